@@ -60,8 +60,11 @@ async function endOf({ localPort }: Socket): Promise<string | null> {
   return ends.get(localPort)!
 }
 
+/** A socket that is bound has its port to itself. Others share theirs with connections to elsewhere, and then nobody can bind it. */
+const BOUND = { host: '127.0.0.1', localAddress: '127.0.0.1' }
+
 async function dial(bytes: Buffer): Promise<Socket> {
-  const socket = connect(port, '127.0.0.1')
+  const socket = connect({ ...BOUND, port })
   socket.on('error', () => {})
   await new Promise((resolve) => socket.write(bytes, resolve))
   return socket
@@ -134,7 +137,7 @@ test('a client that gives up and comes back from its port is another one, though
   // Who has just accepted a connection looks for the next before he looks after the others.
   const second = new Promise<Socket>((resolve) => server.once('connection', () => {
     first.resetAndDestroy()
-    resolve(connectTls({ port, host: '127.0.0.1', localPort: localPort!, ca: testAuthority } as ConnectionOptions))
+    resolve(connectTls({ ...BOUND, port, localPort: localPort!, ca: testAuthority } as ConnectionOptions))
   }))
   const between = await dial(Buffer.alloc(0))
   const secured = await second
