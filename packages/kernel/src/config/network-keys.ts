@@ -36,7 +36,8 @@ export const networkKeys = {
     default: 104857600, min: 1, importance: 'HIGH', doc: 'Largest request accepted; a larger one closes the connection.',
   }),
   socketListenBacklogSize: int('socket.listen.backlog.size', {
-    default: 50, min: 1, doc: 'Connections that wait to be accepted.',
+    default: 4096, min: 1,
+    doc: 'Connections that may wait to be accepted; the system may allow fewer (net.core.somaxconn). A client beyond them tries again after a second.',
   }),
   maxConnections: int('max.connections', {
     default: 2 ** 31 - 1, min: 0, scope: 'cluster-wide', doc: 'Most client connections of this node; others wait until one ends.',
