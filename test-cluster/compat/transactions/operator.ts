@@ -1,7 +1,8 @@
+import { TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import { same } from '../check.ts'
 import type { ClusterClient } from '../../client/cluster-client.ts'
 import { abandon, arriveLate } from './abandoned-transaction.ts'
-import type { TransactionsCommand } from './transactions-command.ts'
+import type { Row, TransactionsCommand } from './transactions-command.ts'
 
 /** Where a producer leaves its records, and where one more batch of it arrives when its transaction is over. */
 export interface AbandonedTransaction {
@@ -70,8 +71,25 @@ export class Operator {
   }
 
   async #listed(transactionalId: string): Promise<readonly unknown[] | undefined> {
-    const row = (await this.#command.rows('list')).find((one) => one['TransactionalId'] === transactionalId)
+    const row = (await this.#wholeList()).find((one) => one['TransactionalId'] === transactionalId)
     return row === undefined ? undefined : [row['ProducerId'], row['TransactionState']]
+  }
+
+  /**
+   * Brokers are asked each by itself, a dead one when it is back: what has moved from it meanwhile is told by nobody. The list of a command that
+   * does not notice that is judged when no coordinator has moved.
+   */
+  async #wholeList(): Promise<Row[]> {
+    if (this.#command.noticesMoves) return await this.#command.rows('list')
+    for (;;) {
+      const before = await this.#coordinatorEpochs()
+      const rows = await this.#command.rows('list')
+      if (await this.#coordinatorEpochs() === before) return rows
+    }
+  }
+
+  async #coordinatorEpochs(): Promise<string> {
+    return (await this.#client.partitions(TRANSACTION_STATE_TOPIC)).map(({ leaderEpoch }) => leaderEpoch).join()
   }
 
   async #describe(transactionalId: string): Promise<Producer & { readonly state: string; readonly partitions: readonly string[] }> {

@@ -3,6 +3,8 @@ import type { CommandResult } from '../../foreign/kafka-tools.ts'
 /** Runs `kafka-transactions` of one maker with these arguments. */
 export type RunTransactions = (args: readonly string[]) => Promise<CommandResult>
 
+type Maker = 'Apache Kafka' | 'Kavka'
+
 /** A line of a table that the command prints, by the names of its columns. */
 export type Row = Readonly<Record<string, string>>
 
@@ -20,14 +22,19 @@ const ATTEMPTS_MAX = 5
 
 /** `kafka-transactions` while brokers die: an error may only name what passes, and then the same is asked again. */
 export class TransactionsCommand {
-  readonly maker: string
+  readonly maker: Maker
   readonly bootstrap: string
   readonly #run: RunTransactions
 
-  constructor(maker: string, bootstrap: string, run: RunTransactions) {
+  constructor(maker: Maker, bootstrap: string, run: RunTransactions) {
     this.maker = maker
     this.bootstrap = bootstrap
     this.#run = run
+  }
+
+  /** It asks all brokers again when a coordinator has moved while they answered. */
+  get noticesMoves(): boolean {
+    return this.maker === 'Kavka'
   }
 
   async rows(subcommand: string, options: Readonly<Record<string, string | number>> = {}): Promise<Row[]> {
