@@ -1,14 +1,19 @@
+import { ToolHost } from '../../../foreign/tool-host.ts'
 import { addressed } from '../clusters/compared-cluster.ts'
 import { forgetFiles, rememberFiles, segmentsOf } from '../page-cache.ts'
 import { bothSides } from '../measurement.ts'
 import type { Bench, Figures, Measurement } from '../measurement.ts'
 import { withServerUsage } from '../server-usage.ts'
+import { summarize } from '../statistics.ts'
 import { consumerPerformance } from '../tools/consumer-performance.ts'
+import { loadFlags } from '../tools/load-flags.ts'
 import { baseCase } from './produce-case.ts'
 import { warmRecords } from './warm-up.ts'
 
 const group = 'Consume'
 const GROUPS = 5
+const WARM_UP_READINGS = 2
+const COUNTED_READINGS = 7
 
 /** One consumer reads what is in the page cache. */
 export const consume: Measurement = {
@@ -54,11 +59,28 @@ function warmSegments({ cluster, warmTopic }: Bench): string[] {
   return cluster.nodeIds.flatMap((nodeId) => segmentsOf(cluster.dataDirectory(nodeId), warmTopic))
 }
 
+/**
+ * Medians of readings by one consumer whose code is compiled. A fresh JVM spends its first second on that, with TLS as long as a reading
+ * takes, and would measure itself.
+ */
+export async function measureWarmReading(bench: Bench, name: string): Promise<Figures> {
+  await rememberFiles(warmSegments(bench))
+  const host = new ToolHost([...loadFlags, '-XX:TieredStopAtLevel=4'])
+  try {
+    const readings: Figures[] = []
+    for (let index = 0; index < WARM_UP_READINGS + COUNTED_READINGS; index++) readings.push(await measureReading(bench, [`${name}-${index}`], host))
+    const medianOf = (figure: string): number => summarize(readings.slice(WARM_UP_READINGS).map((reading) => reading[figure]!))!.median
+    return { rate: medianOf('rate'), cpu: medianOf('cpu') }
+  } finally {
+    host.dispose()
+  }
+}
+
 /** Reads the warm topic once for each group, all at the same time. */
-export async function measureReading({ cluster, sizes, round, warmTopic }: Bench, groups: readonly string[]): Promise<Figures> {
+async function measureReading({ cluster, sizes, round, warmTopic }: Bench, groups: readonly string[], host?: ToolHost): Promise<Figures> {
   const records = warmRecords(sizes)
   const { result, usage } = await withServerUsage(cluster, () => Promise.all(groups.map((name) => (
-    consumerPerformance({ ...addressed(cluster), topic: warmTopic, records, group: `${name}-${round}` })
+    consumerPerformance({ ...addressed(cluster), topic: warmTopic, records, group: `${name}-${round}` }, host)
   ))))
   return {
     rate: result.reduce((sum, { megabytesPerSecond }) => sum + megabytesPerSecond, 0),

@@ -2,7 +2,7 @@
 import { bothSides } from '../measurement.ts'
 import type { Bench, Figures, Measurement } from '../measurement.ts'
 import { coldStart } from './cold-start.ts'
-import { measureReading } from './consume.ts'
+import { measureWarmReading } from './consume.ts'
 import { idle } from './idle.ts'
 import { baseCase, measureProducing } from './produce-case.ts'
 import { warmUp } from './warm-up.ts'
@@ -58,7 +58,7 @@ const openIdle: Measurement = {
 
 async function producedAndConsumed(bench: Bench, name: string): Promise<Figures> {
   const produced = await measureProducing(bench, name, baseCase)
-  const consumed = await measureReading(bench, [name])
+  const consumed = await measureWarmReading(bench, name)
   return { produceRate: produced['rate']!, produceCpu: produced['cpu']!, consumeRate: consumed['rate']!, consumeCpu: consumed['cpu']! }
 }
 

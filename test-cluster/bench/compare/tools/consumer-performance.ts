@@ -1,4 +1,5 @@
 import { runTool } from '../../../foreign/kafka-tools.ts'
+import type { ToolHost } from '../../../foreign/tool-host.ts'
 import { connecting, TOOL_MS_MAX, loadFlags } from './load-flags.ts'
 
 export interface ConsumerRun {
@@ -23,11 +24,11 @@ export interface ConsumerFigures {
 
 const MEBIBYTE_IN_MB = 1.048576
 
-/** Reads a topic from its start with one consumer of a new group. Throws with its output when it did not read everything. */
-export async function consumerPerformance(run: ConsumerRun): Promise<ConsumerFigures> {
-  const { stdout, stderr } = await runTool('kafka-consumer-perf-test', [
-    '--topic', run.topic, '--num-records', String(run.records), '--group', run.group, '--timeout', '60000', ...connecting(run),
-  ], '', TOOL_MS_MAX, loadFlags)
+/** Reads a topic from its start with one consumer of a new group, in `host` or a JVM of its own. Throws with its output when it did not read everything. */
+export async function consumerPerformance(run: ConsumerRun, host?: ToolHost): Promise<ConsumerFigures> {
+  const args = ['--topic', run.topic, '--num-records', String(run.records), '--group', run.group, '--timeout', '60000', ...connecting(run)]
+  const tool = 'kafka-consumer-perf-test'
+  const { stdout, stderr } = await (host?.run(tool, args, '', TOOL_MS_MAX) ?? runTool(tool, args, '', TOOL_MS_MAX, loadFlags))
   const figures = parseConsumerPerformance(stdout)
   if (figures === null || figures.records < run.records) throw new Error(`the consumer failed: ${stdout.slice(-1000)} ${stderr.slice(-2000)}`)
   return figures
