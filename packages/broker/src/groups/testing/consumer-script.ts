@@ -2,7 +2,7 @@
  * The commands of `testdata/consumer/*.txt`: members of the consumer protocol talk to one core. Each keeps what it was told, gives up what it is
  * to give up only when the script says so, and sends everything it owns when that changed.
  */
-import { ErrorCode, errorName } from '@kavka/protocol'
+import { consumerProtocolSubscriptionCodec, encodeVersioned, ErrorCode, errorName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { ScriptCommand } from '@kavka/testkit'
 import type { ConsumerGroupHeartbeatAnswer, ErrorAnswer, JoinGroupAnswer, LeaveGroupAnswer, OffsetCommitAnswer, SyncGroupAnswer } from '../group-coordinator-api.ts'
@@ -80,16 +80,21 @@ export class ConsumerScript extends CoreScript {
   /** `assign=(t0,t1)`: what the leader of a classic group, the only member there is, gives itself. */
   #classicSync(command: ScriptCommand): string {
     const member = this.#classicMember(command)
-    const partitions = (command.options.get('assign') ?? []).map((partition) => ({ topic: partition.slice(0, 1), partitions: [Number(partition.slice(1))] }))
+    const partitions = namedPartitionsOf(command.options.get('assign') ?? [])
     const assignments = partitions.length === 0 ? [] : [{ memberId: member.memberId, assignment: encodeAssignment(partitions, subscription([])) }]
     return this.ask(command, 'sync', operations.syncGroup, { ...member, protocolType: 'consumer', protocolName: null, assignments })
   }
 
+  /** `owned=(t0,t1)`: what a member that rebalances cooperatively still has. */
   #classicJoin(command: ScriptCommand): string {
     const consumer = this.#consumer(command.positional[0]!)
+    const [topics, owned] = [command.options.get('topics') ?? ['t'], command.options.get('owned')]
+    const metadata = owned === undefined
+      ? subscription(topics)
+      : encodeVersioned(consumerProtocolSubscriptionCodec, { topics: [...topics], userData: null, ownedPartitions: namedPartitionsOf(owned) }, 1)
     return this.ask(command, 'join', operations.joinGroup, {
       groupId: GROUP, memberId: command.option('member') ?? (consumer.epoch < 0 ? '' : consumer.memberId), groupInstanceId: command.option('instance'), sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 60_000,
-      protocolType: 'consumer', protocols: [{ name: command.option('protocol') ?? 'range', metadata: subscription(command.options.get('topics') ?? ['t']) }], reason: null,
+      protocolType: 'consumer', protocols: [{ name: command.option('protocol') ?? 'range', metadata }], reason: null,
     })
   }
 
@@ -159,6 +164,10 @@ function told(consumer: Consumer, { memberEpoch, heartbeatIntervalMs, assignment
 
 function partitionsOf(owned: readonly string[]): { topicId: Uuid; partitions: number[] }[] {
   return owned.map((partition) => ({ topicId: topicIdOf(partition.slice(0, 1)), partitions: [Number(partition.slice(1))] }))
+}
+
+function namedPartitionsOf(names: readonly string[]): { topic: string; partitions: number[] }[] {
+  return names.map((partition) => ({ topic: partition.slice(0, 1), partitions: [Number(partition.slice(1))] }))
 }
 
 function contentOf({ kind, value }: Stored<ConsumerGroupChange>): string {

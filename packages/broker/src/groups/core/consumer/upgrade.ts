@@ -24,8 +24,10 @@ export function upgraded(classic: ClassicGroup, image: MetadataImage): Upgrade |
   const group = new ConsumerGroup(classic.groupId)
   const holdings = holdingsOf(classic, image, group)
   if (holdings === null) return null
-  const { generationId: epoch } = classic
-  const epochs = { memberEpoch: epoch, previousMemberEpoch: epoch }
+  const { generationId } = classic
+  const epochs = { memberEpoch: generationId, previousMemberEpoch: generationId }
+  // Who gives something up is behind the target: it needs an epoch to move to when it has let go, so that its late commits are refused.
+  const epoch = generationId + Number(holdings.some(({ pendingRevocation }) => pendingRevocation.size > 0))
   const changes: ConsumerGroupChange[] = [
     ...holdings.map(({ member, subscription }) => ({ kind: 'member', memberId: member.memberId, value: metadataOf(member, subscription) }) as const),
     { kind: 'epoch', value: { epoch, topicsHash: group.topicsHash } },
