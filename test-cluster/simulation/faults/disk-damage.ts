@@ -135,7 +135,7 @@ export class DiskDamage {
     if (path === undefined) return
     this.#takeDown(id, path)
     const content = disk.peek(path)
-    const isBinary = /\.(index|timeindex|txnindex|snapshot)$/.test(path)
+    const isBinary = /\.(index|timeindex|txnindex|txncheck|snapshot)$/.test(path)
     const at = isBinary ? Math.floor(dice[3]! * content.length) : Math.floor(dice[3]! * Math.ceil(content.length / SECTOR_BYTES)) * SECTOR_BYTES
     const damaged = isBinary ? Buffer.from([content[at]! ^ (1 << Math.floor(dice[1]! * 8))]) : Buffer.alloc(Math.min(SECTOR_BYTES, content.length - at))
     disk.corrupt(path, at, damaged)

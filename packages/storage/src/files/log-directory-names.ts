@@ -33,7 +33,12 @@ export function offsetFileName(offset: number, suffix: SegmentSuffix): string {
   return `${String(offset).padStart(FILE_OFFSET_DIGITS, '0')}${suffix}`
 }
 
-export type SegmentSuffix = '.log' | '.index' | '.timeindex' | '.txnindex' | '.snapshot'
+/** Of what lies beside the batches of a segment, and comes and goes with them. */
+export const INDEX_SUFFIXES = ['.index', '.timeindex', '.txnindex', '.txncheck'] as const
+
+export type SegmentSuffix = '.log' | (typeof INDEX_SUFFIXES)[number] | '.snapshot'
+
+const SUFFIXES: ReadonlySet<string> = new Set<SegmentSuffix>(['.log', ...INDEX_SUFFIXES, '.snapshot'])
 
 export interface SegmentFile {
   readonly offset: number
@@ -56,8 +61,8 @@ export function parseSegmentFile(name: string): SegmentFile | null {
 }
 
 function parse(name: string): SegmentFile | null {
-  const match = /^(\d{20})(\.log|\.index|\.timeindex|\.txnindex|\.snapshot)(\.deleted|\.cleaned|\.swap|)$/.exec(name)
-  if (match === null || !Number.isSafeInteger(Number(match[1]))) return null
+  const match = /^(\d{20})(\.[a-z]+)(\.deleted|\.cleaned|\.swap|)$/.exec(name)
+  if (match === null || !SUFFIXES.has(match[2]!) || !Number.isSafeInteger(Number(match[1]))) return null
   return { offset: Number(match[1]), suffix: match[2] as SegmentSuffix, state: match[3] as '' | '.deleted' | '.cleaned' | '.swap' }
 }
 

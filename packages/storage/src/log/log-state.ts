@@ -6,6 +6,7 @@ import { assert } from '@kavka/kernel'
 import type { Logger } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
+import { INDEX_SUFFIXES } from '../files/log-directory-names.ts'
 import { PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogCorruption } from '../partition-log.ts'
@@ -310,7 +311,7 @@ export class LogState {
 
   /** Before the directory is renamed or removed: the next use opens what then has the names. */
   forgetFiles(): void {
-    const suffixes = ['.log', '.index', '.timeindex', '.txnindex'] as const
+    const suffixes = ['.log', ...INDEX_SUFFIXES] as const
     for (const segment of this.segments.all) {
       for (const suffix of suffixes) this.ports.files.forget(segment.path(suffix))
     }

@@ -1,28 +1,46 @@
-/** The aborted transactions whose marker lies in one segment, in memory and in its `.txnindex`. */
+/** The aborted transactions whose marker lies in one segment: in memory, and in its `.txnindex` with the checksums beside it. */
 import type { FileSystem } from '@kavka/kernel'
-import { bringUpFile, readIfThere, UNKNOWN } from './index-files.ts'
+import { bringUpFile, readIfThere, UNKNOWN, writeFileFrom } from './index-files.ts'
+import { CHECKSUM_BYTES, checksumsOf, firstWrongEntry } from './transaction-checksums.ts'
 import { encodeAbortedTransactions, readAbortedTransactions, TRANSACTION_INDEX_ENTRY_BYTES } from './transaction-index.ts'
 import type { AbortedTransactionEntry } from './transaction-index.ts'
 
+export interface AbortedTransactionsDependencies {
+  readonly fs: FileSystem
+  /** Of the segment, whose names change when it takes the place of others. */
+  readonly files: { path(suffix: '.txnindex' | '.txncheck'): string }
+}
+
+/** The leading entries of the file that can be believed, whether they are all there is, and how many of them have a checksum. */
+interface Found {
+  readonly entries: AbortedTransactionEntry[]
+  readonly isWhole: boolean
+  readonly checked: number
+}
+
 export class AbortedTransactions {
   readonly #fs: FileSystem
+  readonly #files: AbortedTransactionsDependencies['files']
   readonly #baseOffset: number
   readonly #directory: string
   #entries: AbortedTransactionEntry[] | null = null
-  /** Leading bytes of the file that are right. */
+  /** Leading bytes of the index file that are right. */
   #heldBytes = UNKNOWN
-  /** The file holds more than what is right. */
+  /** Leading entries whose checksums are in their file. */
+  #checked = 0
+  /** The files hold more than what is right. */
   #mustCut = false
 
-  constructor(options: { readonly baseOffset: number; readonly directory: string }, dependencies: { readonly fs: FileSystem }) {
+  constructor(options: { readonly baseOffset: number; readonly directory: string }, { fs, files }: AbortedTransactionsDependencies) {
     this.#baseOffset = options.baseOffset
     this.#directory = options.directory
-    this.#fs = dependencies.fs
+    this.#fs = fs
+    this.#files = files
   }
 
   /** Null when the file that tells is damaged; `restore` mends it. */
-  entries(path: string): readonly AbortedTransactionEntry[] | null {
-    if (this.#entries === null) this.#load(path)
+  get entries(): readonly AbortedTransactionEntry[] | null {
+    if (this.#entries === null) this.#load()
     return this.#entries
   }
 
@@ -31,63 +49,88 @@ export class AbortedTransactions {
     this.restore([])
   }
 
-  add(entry: AbortedTransactionEntry, path: string): void {
-    if (this.#entries === null) this.#load(path)
-    if (this.#entries === null) this.restore([])
+  add(entry: AbortedTransactionEntry): void {
+    if (this.entries === null) this.restore([])
     this.#entries!.push(entry)
   }
 
   restore(entries: readonly AbortedTransactionEntry[]): void {
     this.#entries = [...entries]
     this.#heldBytes = UNKNOWN
+    this.#checked = 0
   }
 
   /**
    * After a crash: believes the entries below `offset`, which a sync had covered; a replay finds the others again. Where the file is of no use
    * before one that lies behind, others below may have followed: then it counts as damaged.
    */
-  keepBelow(offset: number, path: string): void {
-    const content = offset > this.#baseOffset ? readIfThere(this.#fs, path) : null
-    const { entries, isWhole } = readAbortedTransactions(content ?? Buffer.alloc(0), this.#baseOffset)
-    if (!isWhole && (entries.at(-1)?.lastOffset ?? -1) < offset) return
-    this.#entries = entries
-    this.dropFrom(offset, path)
-    this.#heldBytes = this.#entries.length * TRANSACTION_INDEX_ENTRY_BYTES
+  keepBelow(offset: number): void {
+    const found = offset > this.#baseOffset ? this.#read() : nothingFound()
+    if (!found.isWhole && (found.entries.at(-1)?.lastOffset ?? -1) < offset) return
+    this.#believe(found)
+    this.dropFrom(offset)
     this.#mustCut = true
   }
 
   /** Forgets those whose marker lies at or above `offset`. A damaged file stays one: the batches that are left tell. */
-  dropFrom(offset: number, path: string): void {
-    const entries = this.entries(path)
+  dropFrom(offset: number): void {
+    const { entries } = this
     if (entries === null) return
     this.#entries = entries.filter((entry) => entry.lastOffset < offset)
     this.#heldBytes = Math.min(this.#heldBytes, this.#entries.length * TRANSACTION_INDEX_ENTRY_BYTES)
+    this.#checked = Math.min(this.#checked, this.#entries.length)
     this.#mustCut ||= this.#entries.length < entries.length
   }
 
-  /** Brings the file up to memory; true when it was written. Without entries there is no file. */
-  write(path: string): boolean {
-    if (this.#entries === null) return false
+  /** Brings the files up to memory; returns the paths written. Without entries there are no files. */
+  write(): string[] {
+    if (this.#entries === null) return []
     const sizeBytes = this.#entries.length * TRANSACTION_INDEX_ENTRY_BYTES
-    if (this.#heldBytes === sizeBytes && !this.#mustCut) return false
-    if (sizeBytes > 0) bringUpFile(this.#fs, path, encodeAbortedTransactions(this.#entries), this.#heldBytes)
-    else if (this.#fs.exists(path)) this.#remove(path)
+    if (this.#heldBytes === sizeBytes && !this.#mustCut) return []
+    const written = sizeBytes > 0 ? this.#bringUp(encodeAbortedTransactions(this.#entries)) : this.#remove()
     this.#heldBytes = sizeBytes
+    this.#checked = this.#entries.length
     this.#mustCut = false
-    return sizeBytes > 0
+    return written
   }
 
-  /** Durably: brought back by a power cut once the recovery point has passed its entries, it would be believed. */
-  #remove(path: string): void {
-    this.#fs.removeFile(path)
+  #bringUp(index: Buffer): string[] {
+    const [indexPath, checksumsPath] = [this.#files.path('.txnindex'), this.#files.path('.txncheck')]
+    bringUpFile(this.#fs, indexPath, index, this.#heldBytes)
+    writeFileFrom(this.#fs, checksumsPath, checksumsOf(index, this.#checked), this.#checked * CHECKSUM_BYTES)
+    return [indexPath, checksumsPath]
+  }
+
+  /** Durably: brought back by a power cut once the recovery point has passed its entries, the index would be believed. */
+  #remove(): string[] {
+    if (!this.#fs.exists(this.#files.path('.txnindex'))) return []
+    for (const path of [this.#files.path('.txnindex'), this.#files.path('.txncheck')]) if (this.#fs.exists(path)) this.#fs.removeFile(path)
     this.#fs.syncDirectory(this.#directory)
+    return []
   }
 
-  #load(path: string): void {
-    const content = readIfThere(this.#fs, path)
-    const { entries, isWhole } = readAbortedTransactions(content ?? Buffer.alloc(0), this.#baseOffset)
-    if (!isWhole) return
-    this.#entries = entries
-    this.#heldBytes = content?.length ?? 0
+  #load(): void {
+    const found = this.#read()
+    if (found.isWhole) this.#believe(found)
   }
+
+  #believe({ entries, checked }: Found): void {
+    this.#entries = entries
+    this.#heldBytes = entries.length * TRANSACTION_INDEX_ENTRY_BYTES
+    this.#checked = checked
+  }
+
+  #read(): Found {
+    const index = readIfThere(this.#fs, this.#files.path('.txnindex'))
+    if (index === null) return nothingFound()
+    const checksums = readIfThere(this.#fs, this.#files.path('.txncheck')) ?? Buffer.alloc(0)
+    const wrong = firstWrongEntry(index, checksums)
+    const sound = wrong === null ? index : index.subarray(0, wrong * TRANSACTION_INDEX_ENTRY_BYTES)
+    const { entries, isWhole } = readAbortedTransactions(sound, this.#baseOffset)
+    return { entries, isWhole: isWhole && wrong === null, checked: Math.min(entries.length, Math.floor(checksums.length / CHECKSUM_BYTES)) }
+  }
+}
+
+function nothingFound(): Found {
+  return { entries: [], isWhole: true, checked: 0 }
 }

@@ -3,11 +3,13 @@ import { buildBatch, buildEndTransactionMarker } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import { LOG_DIR, LogFixture } from '../../testing/log-fixture.ts'
 import type { DiskLog } from '../disk-log.ts'
+import { CHECKSUM_BYTES, checksumsOf } from './transaction-checksums.ts'
 import { TRANSACTION_INDEX_ENTRY_BYTES } from './transaction-index.ts'
 
 const CHECKPOINTED_MS = 61_000
 const EPOCH = 0 as LeaderEpoch
 const INDEX = `${LOG_DIR}/golden-0/00000000000000000000.txnindex`
+const CHECKSUMS = `${LOG_DIR}/golden-0/00000000000000000000.txncheck`
 
 /** Two offsets: a record and the marker. */
 function abort(log: DiskLog, producerId: number): void {
@@ -19,13 +21,18 @@ function abort(log: DiskLog, producerId: number): void {
 
 const aborted = (log: DiskLog) => log.abortedTransactions(0 as Offset, log.logEndOffset).map(({ producerId }) => producerId)
 
-/** Producers 1 to 3 have aborted, and of the second the index tells nothing that can be true. */
-async function damaged(fixture: LogFixture, end: 'killed' | 'closed'): Promise<DiskLog> {
+/** Producers 1 to 3 have aborted. */
+async function stopped(fixture: LogFixture, end: 'killed' | 'closed'): Promise<void> {
   const log = await fixture.log()
   for (const producerId of [1, 2, 3]) abort(log, producerId)
   await fixture.scheduler.advance(CHECKPOINTED_MS)
   if (end === 'closed') await fixture.close()
   else fixture.kill()
+}
+
+/** Of the second the index tells nothing that can be true. */
+async function damaged(fixture: LogFixture, end: 'killed' | 'closed'): Promise<DiskLog> {
+  await stopped(fixture, end)
   fixture.fs.corrupt(INDEX, TRANSACTION_INDEX_ENTRY_BYTES, Buffer.of(1))
   return fixture.log()
 }
@@ -37,6 +44,39 @@ describe.each(['killed', 'closed'] as const)('after the process was %s', (end) =
     expect(aborted(log)).toEqual([1, 2, 3])
     abort(log, 4)
     expect(aborted(log)).toEqual([1, 2, 3, 4])
+  })
+
+  test('no flipped bit is believed, in the index or in its checksums', async () => {
+    const whole = [1, 2, 3].map((producerId) => ({ producerId, firstOffset: 2 * producerId - 2 }))
+    for (const [path, entryBytes] of [[INDEX, TRANSACTION_INDEX_ENTRY_BYTES], [CHECKSUMS, CHECKSUM_BYTES]] as const) {
+      for (let position = entryBytes; position < 3 * entryBytes; position++) {
+        const fixture = new LogFixture()
+        await stopped(fixture, end)
+        fixture.fs.corrupt(path, position, Buffer.of(fixture.fs.readFile(path)[position]! ^ 1))
+        const log = await fixture.log()
+        const told = whole.map(({ firstOffset }) => log.abortedTransactions(firstOffset as Offset, firstOffset + 2 as Offset))
+        expect({ path, position, told }).toEqual({ path, position, told: whole.map((one) => [one]) })
+      }
+    }
+  })
+
+  test('entries that the disk has lost at the end are missed', async () => {
+    const fixture = new LogFixture()
+    await stopped(fixture, end)
+    fixture.fs.writeFile(INDEX, fixture.fs.readFile(INDEX).subarray(0, TRANSACTION_INDEX_ENTRY_BYTES))
+    expect(aborted(await fixture.log())).toEqual([1, 2, 3])
+  })
+
+  test('an index without checksums, as Kafka leaves it, gets them when it grows', async () => {
+    const fixture = new LogFixture()
+    await stopped(fixture, end)
+    fixture.fs.removeFile(CHECKSUMS)
+    const log = await fixture.log()
+    abort(log, 4)
+    expect(aborted(log)).toEqual([1, 2, 3, 4])
+    await fixture.close()
+    expect(fixture.fs.readFile(CHECKSUMS)).toEqual(checksumsOf(fixture.fs.readFile(INDEX), 0))
+    expect(fixture.fs.readFile(CHECKSUMS)).toHaveLength(4 * CHECKSUM_BYTES)
   })
 
   test('those that a truncation leaves are known', async () => {

@@ -23,6 +23,17 @@ export function bringUpFile(fs: FileSystem, path: string, content: Buffer, heldB
   }
 }
 
+/** Makes `rest` all that a file holds from `position` on. A crash may leave any part of it. */
+export function writeFileFrom(fs: FileSystem, path: string, rest: Buffer, position: number): void {
+  const file = fs.open(path, 'create')
+  try {
+    if (file.sizeBytes() > position) file.truncateSync(position)
+    if (rest.length > 0) file.writevSync([rest], position)
+  } finally {
+    file.close()
+  }
+}
+
 /** Entries of 8 and of 12 bytes begin at multiples of it. */
 const ENTRIES_BYTES = 24
 /** A page and a little: a last page that the disk lost, or took from elsewhere, does not fit what is before it. */

@@ -47,7 +47,8 @@ function logOf(fixture: LogFixture, topicPartition: TopicPartition): DiskLog {
 function expectSameFiles(fixture: LogFixture, directory: string): void {
   const source = join(goldenPath, 'log-dir', directory)
   const names = readdirSync(source).toSorted()
-  expect(fixture.fs.list(`${LOG_DIR}/${directory}`)).toEqual(names)
+  // Checksums of aborted transactions are Kavka's own.
+  expect(fixture.fs.list(`${LOG_DIR}/${directory}`).filter((name) => !name.endsWith('.txncheck'))).toEqual(names)
   for (const name of names) {
     const actual = fixture.fs.readFile(`${LOG_DIR}/${directory}/${name}`).toString('hex')
     expect([name, actual]).toEqual([name, readFileSync(join(source, name)).toString('hex')])

@@ -1,5 +1,5 @@
 /**
- * A transaction index has no checksums. Of an entry that was being written when the power failed the disk may hold a part, and that may
+ * Of an entry of the transaction index that was being written when the power failed the disk may hold a part, and no checksum yet. It may
  * name an offset below the recovery point: believed, it would hide what its producer committed.
  */
 import type { File } from '@kavka/kernel'

@@ -1,5 +1,5 @@
 import type { FileSystem } from '@kavka/kernel'
-import { offsetFileName } from '../../files/log-directory-names.ts'
+import { INDEX_SUFFIXES, offsetFileName } from '../../files/log-directory-names.ts'
 import type { SegmentSuffix } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
 
@@ -13,7 +13,7 @@ export interface SegmentFileNames {
   readonly state?: SegmentState
 }
 
-const SUFFIXES: readonly SegmentSuffix[] = ['.log', '.index', '.timeindex', '.txnindex']
+const SUFFIXES: readonly SegmentSuffix[] = ['.log', ...INDEX_SUFFIXES]
 
 /** The names of a segment's files, and their renaming when it takes the place of others or is deleted. */
 export class SegmentFiles {
@@ -43,7 +43,7 @@ export class SegmentFiles {
 
   /** Index files that exist. */
   indexPaths(): string[] {
-    return this.#existing(SUFFIXES.slice(1))
+    return this.#existing(INDEX_SUFFIXES)
   }
 
   moveTo(state: SegmentState): void {
@@ -70,7 +70,7 @@ export class SegmentFiles {
    * finds no log of this segment can tell that the indexes of its name are those of its successor.
    */
   markDeletedFor(step: 'indexes' | 'log'): string[] {
-    return this.#existing(step === 'log' ? SUFFIXES.slice(0, 1) : SUFFIXES.slice(1)).map((path) => this.#markDeleted(path))
+    return this.#existing(step === 'log' ? ['.log'] : INDEX_SUFFIXES).map((path) => this.#markDeleted(path))
   }
 
   #existing(suffixes: readonly SegmentSuffix[]): string[] {

@@ -70,7 +70,7 @@ export class Segment {
     this.#ports = ports
     this.#indexIntervalBytes = options.indexIntervalBytes
     this.#files = new SegmentFiles(options, ports)
-    this.#aborted = new AbortedTransactions(options, ports)
+    this.#aborted = new AbortedTransactions(options, { fs: ports.fs, files: this.#files })
   }
 
   get sizeBytes(): number {
@@ -101,7 +101,7 @@ export class Segment {
 
   /** Aborted transactions whose marker is here; null when the file that tells is damaged (`restoreAborted` mends it). */
   get aborted(): readonly AbortedTransactionEntry[] | null {
-    return this.#aborted.entries(this.path('.txnindex'))
+    return this.#aborted.entries
   }
 
   /** After a start thousands of segments are asked, most of which nobody reads: the ends of their index files tell. */
@@ -155,7 +155,7 @@ export class Segment {
   }
 
   noteAborted(entry: AbortedTransactionEntry): void {
-    this.#aborted.add(entry, this.path('.txnindex'))
+    this.#aborted.add(entry)
   }
 
   restoreAborted(entries: readonly AbortedTransactionEntry[]): void {
@@ -164,12 +164,12 @@ export class Segment {
 
   /** After a crash: believes the entries below `offset`, which a sync had covered; a replay finds the others again. */
   keepAbortedBelow(offset: number): void {
-    this.#aborted.keepBelow(offset, this.path('.txnindex'))
+    this.#aborted.keepBelow(offset)
   }
 
   /** Forgets aborted transactions whose marker lies at or above `offset`. */
   dropAbortedFrom(offset: number): void {
-    this.#aborted.dropFrom(offset, this.path('.txnindex'))
+    this.#aborted.dropFrom(offset)
   }
 
   /**
@@ -199,8 +199,7 @@ export class Segment {
       this.#heldTimeBytes = this.#bringUp('.timeindex', times.content, this.#heldTimeBytes, written)
       this.#mustCut = false
     }
-    if (this.#aborted.write(this.path('.txnindex'))) written.push(this.path('.txnindex'))
-    return written
+    return [...written, ...this.#aborted.write()]
   }
 
   /** Writes those down that were made again because their files were of no use: a start after a crash would believe a part of them. */

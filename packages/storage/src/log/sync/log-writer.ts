@@ -4,6 +4,7 @@
  */
 import { assert } from '@kavka/kernel'
 import type { File, FileSystem, Scheduler } from '@kavka/kernel'
+import { INDEX_SUFFIXES } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
 import { syncFile, syncOpenFile } from './background-sync.ts'
 import type { NameSyncs } from './background-sync.ts'
@@ -159,7 +160,7 @@ export class LogWriter implements SyncedLog {
   /** A file that is gone need not be synced. */
   forget(segment: Segment): void {
     this.#dirtySegments = this.#dirtySegments.filter((dirty) => dirty !== segment)
-    const gone = [segment.path('.index'), segment.path('.timeindex'), segment.path('.txnindex')]
+    const gone = INDEX_SUFFIXES.map((suffix) => segment.path(suffix))
     this.#dirtyPaths = this.#dirtyPaths.filter((path) => !gone.includes(path))
   }
 

@@ -8,10 +8,11 @@ import { indexedPositions, segmentBasesIn, segmentContentOf } from '../segment-i
 
 /** Not what says whose directory it is (a start refuses another's), nor the lock. */
 const LEFT_ALONE = /(\.log|\.lock|meta\.properties)$/
-/** Its entries have no checksum: that some are lost shows where one is left in part. */
+/** That entries are lost shows where one is left in part. */
 const INDEX = /index$/
 /** Beside those whose end is anything after a crash. */
 const SPARSE_INDEX = /\.(index|timeindex)$/
+const OF_TRANSACTIONS = /\.txn(index|check)$/
 const ENTRY_BYTES_MIN = 8
 
 /** Records of one segment that are not what was written. */
@@ -77,7 +78,7 @@ export class LyingDisk {
   }
 
   /**
-   * The end of an index, a bit of a snapshot, or all of a text: a digit that became another is beyond what Kafka's files can tell. After a crash
+   * The end of an index, a bit of what has a checksum, or all of a text: a digit that became another is beyond what Kafka's files can tell. After a crash
    * an index may end in anything, so that its loss would be taken for one of what was not synced.
    */
   damageBesideRecords(shutdown: 'clean' | 'unclean'): void {
@@ -92,8 +93,9 @@ export class LyingDisk {
     const path = candidates[this.#random.below(candidates.length)]
     if (path === undefined) return
     const sizeBytes = this.#disk.sizeBytes(path)
-    if (INDEX.test(path)) this.#cut(path, sizeBytes - 1 - this.#random.below(ENTRY_BYTES_MIN - 1))
-    else if (path.endsWith('.snapshot')) this.#flipBit(path, this.#random.below(sizeBytes))
+    const isFlipped = path.endsWith('.snapshot') || (OF_TRANSACTIONS.test(path) && this.#random.below(2) === 0)
+    if (isFlipped) this.#flipBit(path, this.#random.below(sizeBytes))
+    else if (INDEX.test(path)) this.#cut(path, sizeBytes - 1 - this.#random.below(ENTRY_BYTES_MIN - 1))
     else this.#disk.corrupt(path, 0, Buffer.alloc(sizeBytes))
   }
 

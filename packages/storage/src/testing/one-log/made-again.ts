@@ -3,7 +3,7 @@ import { LOG_DIR } from '../log-fixture.ts'
 import { assertSame } from './assert-same.ts'
 import type { OwnedLog } from './owned-log.ts'
 
-const INDEX = /\.(index|timeindex|txnindex)$/
+const INDEX = /\.(index|timeindex|txnindex|txncheck)$/
 
 export async function checkIndexesMadeAgain(owned: OwnedLog): Promise<void> {
   const { fixture: { fs }, log, movesStart } = owned
@@ -21,7 +21,7 @@ export async function checkIndexesMadeAgain(owned: OwnedLog): Promise<void> {
   await closeQuietly(owned)
   for (const [path, content] of before) {
     // What began below the log start cannot be found again, and an empty log begins again at it.
-    const isGone = movesStart && (path.endsWith('.txnindex') || !fs.exists(path))
+    const isGone = movesStart && (path.includes('.txn') || !fs.exists(path))
     if (!isGone) assertSame(`${path} is not what the batches make`, contentOf(path), content)
   }
 }

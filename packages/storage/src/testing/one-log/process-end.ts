@@ -87,7 +87,7 @@ export class ProcessEnd {
   async #ofItsDisk(): Promise<void> {
     const { random } = this.#owned
     const fault = random.below(3) > 0 ? ({ operation: 'sync', code: 'EIO' } as const) : ({ operation: 'write', code: 'ENOSPC' } as const)
-    const pathIncludes = ['', '.index', '.timeindex', '.timeindex', '.txnindex'][random.below(5)]!
+    const pathIncludes = ['', '.index', '.timeindex', '.timeindex', '.txn'][random.below(5)]!
     const work = [() => this.#lastSteps(), () => this.#fillSegment(), () => this.#leaveCheckpoint()][random.below(3)]!
     await this.#refused({ ...fault, pathIncludes }, work)
     if (random.below(2) === 0) await this.#afterNextStart()
