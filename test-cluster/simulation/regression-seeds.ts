@@ -4,6 +4,8 @@ export interface RegressionSeed {
   readonly found: string
   /** Its planted bug, which undoes the fix: `npm run sim -- --mutants --only 'NAME'`. Where the order of events has changed another seed may find it. */
   readonly bug?: string
+  /** It found that in an intense run about a group, and would be calm by its own choice. */
+  readonly staysIntense?: true
 }
 
 export const regressionSeeds: readonly RegressionSeed[] = [
@@ -90,15 +92,15 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 5_017, found: 'S2, a false alarm: a disk failed a sync in the middle of a truncation, and the process ended only after the observer had forgotten what was being cut' },
   { seed: 900_257, found: 'P11, a false alarm: the log grew between the answer and its leaving the node' },
   { seed: 61_642, bug: 'a late answer hands out share records that others have rejected since', found: 'G9: a fetch of a share group that waited for its acknowledgments handed out what others had rejected since' },
-  { seed: 30_431, found: 'G11, a false alarm: the answer that gave a member its partitions was lost, and it did not ask for all of them' },
+  { seed: 30_431, staysIntense: true, found: 'G11, a false alarm: the answer that gave a member its partitions was lost, and it did not ask for all of them' },
   { seed: 292, found: 'S7, a false alarm: a coordinator wrote something for its group while logs were compared' },
   { seed: 727, bug: 'a group changes over though its coordinator has yet to hear of a topic', found: 'G6: a coordinator that had yet to hear of a topic changed a classic group over and forgot who read it' },
-  { seed: 100_514, bug: 'a coordinator that was replaced lets classic members go on', found: 'G6: a replaced coordinator let classic members go on reading what its successor had given to others' },
-  { seed: 102_056, found: 'G6, a false alarm: a coordinator that loads says yes to every heartbeat of the classic protocol' },
+  { seed: 100_514, staysIntense: true, bug: 'a coordinator that was replaced lets classic members go on', found: 'G6: a replaced coordinator let classic members go on reading what its successor had given to others' },
+  { seed: 102_056, staysIntense: true, found: 'G6, a false alarm: a coordinator that loads says yes to every heartbeat of the classic protocol' },
   { seed: 2_000_376, bug: 'files of a deleted log go before the disk knows its new name', found: 'P13: a power cut forgot the new name of a deleted log, but not which of its files were gone, and gave it back with a hole' },
   { seed: 2_000_942, bug: 'the clock of an id that another group gave out ends the session of a member', found: 'G6: an id that an empty classic group had given out expired, and its member with it, though the group had been another since' },
-  { seed: 4_000_764, bug: 'a new coordinator puts out members that the former one still talks to', found: 'G6: a coordinator that had yet to hear that it was replaced told a member that it was in, and its successor gave away what that read a moment too early' },
+  { seed: 4_000_764, staysIntense: true, bug: 'a new coordinator puts out members that the former one still talks to', found: 'G6: a coordinator that had yet to hear that it was replaced told a member that it was in, and its successor gave away what that read a moment too early' },
   { seed: 6_000_481, found: 'P4, a false alarm: a replica that had been proposed for the in-sync set started anew before its leader had an answer, and told less' },
   { seed: 6_001_038, bug: 'an old batch that arrives again holds up the next ones', found: 'T1: a copy of an old batch was sent away by the coordinator, and its producer was refused what it had to send next' },
-  { seed: 6_001_132, bug: 'a coordinator that is cut off while it loads keeps classic members for ever', found: 'G6: a coordinator that was cut off while it loaded told classic members that they were in, though they had been put out' },
+  { seed: 6_001_132, staysIntense: true, bug: 'a coordinator that is cut off while it loads keeps classic members for ever', found: 'G6: a coordinator that was cut off while it loaded told classic members that they were in, though they had been put out' },
 ]

@@ -17,6 +17,7 @@ import { planFaults } from './faults/fault-plan.ts'
 import type { PlannedFault } from './faults/fault-plan.ts'
 import { judgeCleanedLogs } from './invariants/storage/cleaned-logs.ts'
 import { judgeDirectories, judgeIndexes } from './invariants/storage/files-of-topics.ts'
+import { regressionSeeds } from './regression-seeds.ts'
 import { ShareConsumers } from './share-groups/share-consumers.ts'
 import { chooseSwarm } from './swarm.ts'
 import type { SwarmOptions } from './swarm.ts'
@@ -69,11 +70,9 @@ export async function simulate(options: RunOptions): Promise<RunResult> {
 
 /** What a seed chooses. */
 export function swarmOf(seed: number): SwarmOptions {
-  return swarmIn(new World({ seed }))
-}
-
-function swarmIn(world: World): SwarmOptions {
-  return chooseSwarm((purpose) => world.random(purpose))
+  const world = new World({ seed })
+  const staysIntense = regressionSeeds.some((known) => known.seed === seed && known.staysIntense === true)
+  return chooseSwarm((purpose) => world.random(purpose), { mayBeCalm: !staysIntense })
 }
 
 class Run {
@@ -94,7 +93,7 @@ class Run {
   constructor(options: RunOptions) {
     this.#options = options
     this.#world = new World({ seed: options.seed, ...(options.only === undefined ? {} : { only: options.only }) })
-    const swarm = { ...swarmIn(this.#world), ...options.swarm }
+    const swarm = { ...swarmOf(options.seed), ...options.swarm }
     this.#plan = options.plan ?? planFaults(swarm, this.#world.random('faults'), FAULTS_FROM_MS)
     this.#cluster = new Cluster({ swarm, ...(options.logger === undefined ? {} : { logger: options.logger }) }, this.#world)
     this.#admin = new Admin('admin', 100, this.#cluster)

@@ -84,7 +84,7 @@ const handOverFaults = ['successor-lacks-tail', 'leader-hears-late'] as const
 
 export type FaultKind = (typeof faultKinds)[number] | (typeof diskFaults)[number] | (typeof handOverFaults)[number] | 'overtaken-proposal' | 'replaced-in-silence' | 'reassign' | 'cancel-reassignment' | 'steal-from-originals' | 'elect-who-is-behind' | 'lost-by-successor' | 'rot-before-election' | 'recreate-while-down' | 'forget-while-down' | 'commit-untold' | 'group-coordinator-moves' | TransactionalFault
 
-/** Of seeds that are about something of their own. */
+/** Of intense seeds that are about something of their own. */
 const FAULTY_MS_MAX = 10_000
 
 /** Of seeds with transactions. */
@@ -115,7 +115,7 @@ type Pick = <T>(...values: readonly T[]) => T
  * Each stream is for choices of its kind: one more of another kind changes none of them, and old seeds go on choosing what they chose. The texts
  * are part of the seeds.
  */
-export function chooseSwarm(stream: (purpose: string) => Random): SwarmOptions {
+export function chooseSwarm(stream: (purpose: string) => Random, { mayBeCalm }: { readonly mayBeCalm: boolean }): SwarmOptions {
   const random = stream('swarm')
   const more = stream('more swarm')
   const disks = stream('later swarm')
@@ -184,16 +184,18 @@ export function chooseSwarm(stream: (purpose: string) => Random): SwarmOptions {
   const consumerGroup = transactions === null && ofConsumers === null && shareGroup === null ? chooseStreamsGroup(stream('streams group 420')) : ofConsumers
   const segmentBytes = cleansCoordinators ? Math.min(chosen.segmentBytes, 4_000) : chosen.segmentBytes
   const all = { ...chosen, cleansCoordinators, transactions, consumerGroup, shareGroup, segmentBytes }
-  if (consumerGroup !== null || shareGroup !== null) return aboutGroup(all)
-  return transactions === null ? all : aboutTransactions(all)
+  if (transactions === null && consumerGroup === null && shareGroup === null) return all
+  const paced = mayBeCalm && tempo.kind === 'calm' ? all : shortAndIntense(all)
+  return transactions === null ? aboutGroup(paced) : aboutTransactions(paced)
 }
 
-/** The others keep out of the way: short and dense. */
+function shortAndIntense(chosen: SwarmOptions): SwarmOptions {
+  return { ...chosen, tempo: { ...INTENSE, retentionMs: chosen.tempo.retentionMs }, faultyMs: Math.min(chosen.faultyMs, FAULTY_MS_MAX) }
+}
+
+/** The others keep out of the way. */
 function aboutOneThing(chosen: SwarmOptions): SwarmOptions {
-  return {
-    ...chosen, tempo: { ...INTENSE, retentionMs: chosen.tempo.retentionMs }, faultyMs: Math.min(chosen.faultyMs, FAULTY_MS_MAX),
-    producerCount: 1, memberCount: 0, adminCount: 0, staticDoubles: false, passing: null, offsetsRetentionMs: null,
-  }
+  return { ...chosen, producerCount: 1, memberCount: 0, adminCount: 0, staticDoubles: false, passing: null, offsetsRetentionMs: null }
 }
 
 function aboutTransactions(chosen: SwarmOptions): SwarmOptions {

@@ -110,8 +110,10 @@ export class MemoryFileContent {
   }
 }
 
+const NO_MEMORY = Buffer.alloc(0)
+
 class GrowingBuffer {
-  #memory = Buffer.alloc(0)
+  #memory = NO_MEMORY
   size = 0
 
   bytes(): Buffer {

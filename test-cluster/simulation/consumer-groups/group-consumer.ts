@@ -20,6 +20,8 @@ const READ_EXPRESSION = '__read-.*'
 /** As `node-configuration.ts` has it. */
 const SESSION_MS = 3_000
 const LOOKS_EVERY_MS = 150
+/** At most, in an intense run. */
+const COMMITS_EVERY_MS = 100
 const GO_AWAY_PROBABILITY = 0.015
 const PAUSE_MS_MAX = 8_000
 const AWAY_MS_MAX = 4_000
@@ -168,8 +170,9 @@ export class GroupConsumer implements Believer {
   /** Beside its heartbeats, as consumers do. */
   async #work(): Promise<void> {
     const { client } = this
+    let commitsAtMs = 0
     for (;;) {
-      await client.process.sleep(100 + client.random.unit() * 300)
+      await client.process.sleep(COMMITS_EVERY_MS + client.random.unit() * 300)
       const membership = this.#membership
       const { memberId, instanceId, epoch, revoked, owned } = membership
       const committer = { memberId, instanceId, epoch }
@@ -182,7 +185,8 @@ export class GroupConsumer implements Believer {
         const late = this.#released
         this.#released = null
         await this.#commit(late.committer, late.partition)
-      } else {
+      } else if (this.#nowMs >= commitsAtMs) {
+        commitsAtMs = this.#nowMs + client.inTempoMs(COMMITS_EVERY_MS)
         const partition = [...owned][client.random.below(Math.max(1, owned.size))]
         if (partition === undefined) continue
         await this.#commit(committer, partition)

@@ -105,7 +105,8 @@ export class ShareConsumer {
   async #work(): Promise<void> {
     const { client } = this
     for (;;) {
-      await client.process.sleep(50 + client.random.unit() * 100)
+      const pauseMs = 50 + client.random.unit() * 100
+      await (this.isStopping ? client.process.sleep(pauseMs) : client.pause(pauseMs))
       const partition = this.#assigned[client.random.below(Math.max(1, this.#assigned.length))]
       if (partition === undefined) continue
       const topicPartition = { topic: SHARED_TOPIC, partition }

@@ -63,7 +63,7 @@ export class ShareConsumers {
     }
     while (!this.#isStopping) {
       await this.#write()
-      await client.process.sleep(client.random.unit() * 400)
+      await client.pause(client.random.unit() * 400)
     }
   }
 
