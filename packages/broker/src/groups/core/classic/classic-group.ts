@@ -51,6 +51,11 @@ export class ClassicGroup implements GroupRules {
   /** Wall time of the last change of state; null when an old record did not say. */
   stateTimestampMs: number | null
   generationId = 0
+  /**
+   * How far it had come as a group of the consumer protocol, and where it goes on when it is one again: members of that keep their ids, and a late
+   * commit of an epoch that came twice would count. 0: it was none under this coordinator, for the record of a classic group has no room for it.
+   */
+  formerEpoch = 0
   /** Null: a simple group, or one that nobody has joined yet. */
   protocolType: string | null = null
   protocolName: string | null = null

@@ -53,6 +53,7 @@ function downgraded(context: GroupContext, group: ConsumerGroup, now: Now): Clas
     }, CONSUMER_PROTOCOL_TYPE)
   }
   classic.generationId = generationId
+  classic.formerEpoch = group.epoch
   classic.protocolName = classic.selectProtocol()
   classic.state = { kind: 'Stable', pendingSync: new Set() }
   classic.refreshSubscribedTopics()

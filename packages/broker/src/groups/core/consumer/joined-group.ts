@@ -25,6 +25,7 @@ export function groupToJoin(context: GroupContext, groupId: string): JoinedGroup
   if (existing?.type === 'consumer') return { group: existing, settle: () => {} }
   if (existing === null || (existing.type === 'classic' && existing.state.kind === 'Empty')) {
     const group = new ConsumerGroup(groupId)
+    if (existing !== null && existing.formerEpoch > group.epoch) group.put({ kind: 'epoch', value: { ...group.metadata, epoch: existing.formerEpoch } })
     return { group, settle: (turn) => found(context, turn, group) }
   }
   if (existing.type !== 'classic' || existing.state.kind === 'Dead') return null

@@ -27,7 +27,8 @@ export function upgraded(classic: ClassicGroup, image: MetadataImage): Upgrade |
   const { generationId } = classic
   const epochs = { memberEpoch: generationId, previousMemberEpoch: generationId }
   // Who gives something up is behind the target: it needs an epoch to move to when it has let go, so that its late commits are refused.
-  const epoch = generationId + Number(holdings.some(({ pendingRevocation }) => pendingRevocation.size > 0))
+  const isRevoking = holdings.some(({ pendingRevocation }) => pendingRevocation.size > 0)
+  const epoch = Math.max(generationId + Number(isRevoking), classic.formerEpoch)
   const changes: ConsumerGroupChange[] = [
     ...holdings.map(({ member, subscription }) => ({ kind: 'member', memberId: member.memberId, value: metadataOf(member, subscription) }) as const),
     { kind: 'epoch', value: { epoch, topicsHash: group.topicsHash } },

@@ -7,7 +7,7 @@ import { joinClassicGroup } from '../classic/classic-join.ts'
 import { giveUpSurplus } from '../classic/new-groups.ts'
 import { dissolveNewGroup } from '../classic/classic-rebalance.ts'
 import type { GroupContext } from '../group-context.ts'
-import type { Group, GroupRules } from '../group.ts'
+import type { Group } from '../group.ts'
 import { contentBytes, joiningBytes, unusualBytes } from '../group-bytes.ts'
 import { newGroupRecord } from '../group-records.ts'
 import { joinAsClassic } from '../consumer/classic-join.ts'
@@ -82,11 +82,13 @@ function joinConsumerGroup(context: GroupContext, group: ConsumerGroup, call: Ca
 }
 
 /** Applications may go back to the classic protocol when all their members have left. */
-function makeRoom(context: GroupContext, group: GroupRules, call: Call): void {
+function makeRoom(context: GroupContext, group: Group, call: Call): void {
   call.turn.isLast = true
   for (const record of group.tombstones()) call.turn.write(record)
   call.turn.afterwards((storedAt) => {
     context.table.erase(group.groupId)
+    const simple = context.table.get(group.groupId)
+    if (simple?.type === 'classic' && group.type === 'consumer') simple.formerEpoch = group.epoch
     if (!call.turn.isGivenUp) joinGroup.run(context, { ...call, now: storedAt })
   })
 }
