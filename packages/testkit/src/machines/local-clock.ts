@@ -1,11 +1,13 @@
 /**
  * The clocks of one machine. Its monotonic clock may run at another rate than true time; its wall clock runs along and may also be
- * set. Never backwards: when the rate changes while a timer is under way, the clock jumps ahead to where the timer says it is.
+ * set.
  */
 export interface TrueTime {
   monotonicMs(): number
   wallMs(): number
 }
+
+const ROUNDING_MS_MAX = 0.001
 
 export class LocalClock {
   readonly #trueTime: TrueTime
@@ -44,10 +46,13 @@ export class LocalClock {
     return ownDelayMs / this.#rate
   }
 
-  /** A timer for then is due. */
-  reached(ownMs: number): void {
-    if (this.monotonicMs() >= ownMs) return
+  /** Whether a timer for then is due: not if the clock has been slower since it was set. What is lacking by rounding alone is made up for. */
+  reaches(ownMs: number): boolean {
+    const lackingMs = ownMs - this.monotonicMs()
+    if (lackingMs > ROUNDING_MS_MAX) return false
+    if (lackingMs <= 0) return true
     this.#ownMs = ownMs
     this.#trueMs = this.#trueTime.monotonicMs()
+    return true
   }
 }

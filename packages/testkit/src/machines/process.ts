@@ -3,6 +3,19 @@ import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import { LocalClock } from './local-clock.ts'
 import type { Universe } from './universe.ts'
 
+/** Set anew when it has come too early. */
+class ProlongedTimer implements TimerHandle {
+  handle: TimerHandle
+
+  constructor(handle: TimerHandle) {
+    this.handle = handle
+  }
+
+  cancel(): void {
+    this.handle.cancel()
+  }
+}
+
 export class SimulatedProcess implements Scheduler {
   readonly name: string
   readonly #universe: Universe
@@ -33,10 +46,13 @@ export class SimulatedProcess implements Scheduler {
   after(delayMs: number, callback: () => void): TimerHandle {
     const { clock } = this
     const dueMs = clock.monotonicMs() + delayMs
-    return this.#universe.scheduler.after(clock.trueDelayMs(delayMs), () => {
-      clock.reached(dueMs)
-      this.run(callback)
-    })
+    const { scheduler } = this.#universe
+    const look = (): void => {
+      if (clock.reaches(dueMs)) this.run(callback)
+      else timer.handle = scheduler.after(clock.trueDelayMs(dueMs - clock.monotonicMs()), look)
+    }
+    const timer = new ProlongedTimer(scheduler.after(clock.trueDelayMs(delayMs), look))
+    return timer
   }
 
   soon(callback: () => void): void {
