@@ -6,6 +6,7 @@ import {
 } from '@kavka/protocol'
 import type { LogRecord } from '@kavka/protocol'
 import { BatchesFile } from './batches-file.ts'
+import type { PlacedBatch } from './batches-file.ts'
 import { describeControlRecord } from './control-record.ts'
 import type { DumpGiven } from './dump-given.ts'
 
@@ -18,7 +19,7 @@ export function dumpBatches(path: string, given: DumpGiven): void {
     let [validBytes, lastOffset] = [0, -1]
     for (const { bytes, position } of file.from(0, bytesMax)) {
       terminal.out(describeBatch(bytes, position))
-      if (isDeep) lastOffset = dumpRecords(bytes, path, lastOffset, given)
+      if (isDeep) lastOffset = dumpRecords({ bytes, position }, path, lastOffset, given)
       validBytes = position + bytes.length
     }
     const trailing = file.sizeBytes - validBytes
@@ -59,9 +60,13 @@ function legacyFacts(message: Buffer, magic: number): { time: string; codec: num
   return { time: `${type}: ${magic === 0 ? -1 : message.readBigInt64BE(18)}`, codec: attributes & 7, crc: message.readUInt32BE(12) }
 }
 
-function dumpRecords(batch: Buffer, path: string, lastOffset: number, { terminal, isPrinted, skipsMetadata, parse, gaps }: DumpGiven): number {
+function dumpRecords({ bytes: batch, position }: PlacedBatch, path: string, lastOffset: number, given: DumpGiven): number {
+  const { terminal, isPrinted, skipsMetadata, parse, gaps, unreadable } = given
   const records = recordsOf(batch, 0)
-  if (!records.ok) throw new Error(records.error.message)
+  if (!records.ok) {
+    unreadable.push(`The records of the batch at position ${position} of ${path} cannot be read: ${records.error.message}\n`)
+    return lastOffset
+  }
   const isControl = batchMagic(batch, 0) >= 2 && batchIsControl(batch, 0)
   let previous = lastOffset
   let text = ''

@@ -14,6 +14,8 @@ export interface DumpGiven {
   readonly onlyChecksSanity: boolean
   readonly onlyVerifies: boolean
   readonly parse: RecordParser
+  /** Batches whose records cannot be read, a sentence each. Those behind them are dumped all the same. */
+  readonly unreadable: string[]
   /** Offsets that do not follow each other. */
   readonly gaps: IndexFaults
   /** Entries of an offset index that name another batch than the one that they point to. */

@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { BATCH_HEADER_BYTES, buildBatch } from '@kavka/protocol'
 import { dumpLog } from './dump-log.ts'
 
 const dumps = join(__dirname, '../../../testdata/dumps')
@@ -24,6 +26,27 @@ test.each(files)('%s: %s is dumped as Kafka dumps it', (directory, name) => {
   const exitCode = dumpLog(['--files', paths.join(','), decoder], { out: write, err: write } as never)
   expect(exitCode).toBe(0)
   expect(linesOf(text.replaceAll(`${join(golden, directory)}/`, ''), name)).toEqual(linesOf(expected, name))
+})
+
+test('records behind a damaged batch are dumped too, and the damage is named', () => {
+  const batches = ['first', 'second', 'third'].map((value, offset) => {
+    const batch = buildBatch([{ timestamp: 1, key: null, value: Buffer.from(value) }], {})
+    batch.writeBigInt64BE(BigInt(offset))
+    return batch
+  })
+  batches[1]!.fill(0xff, BATCH_HEADER_BYTES)
+  const directory = mkdtempSync(join(tmpdir(), 'kavka-dump-'))
+  const path = join(directory, '00000000000000000000.log')
+  const told = { out: '', err: '' }
+  try {
+    writeFileSync(path, Buffer.concat(batches))
+    const terminal = { out: (text: string) => void (told.out += text), err: (text: string) => void (told.err += text) }
+    expect(dumpLog(['--files', path, '--print-data-log'], terminal as never)).toBe(1)
+  } finally {
+    rmSync(directory, { recursive: true })
+  }
+  expect(told.out.match(/isvalid: \w+|payload: \w+/g)).toEqual(['isvalid: true', 'payload: first', 'isvalid: false', 'isvalid: true', 'payload: third'])
+  expect(told.err).toContain(`The records of the batch at position ${batches[0]!.length} of ${path} cannot be read`)
 })
 
 /** The files with gaps are listed in the order of a hash of their whole paths. */

@@ -31,9 +31,9 @@ export function dumpLog(args: readonly string[], terminal: Terminal): number {
     const { code, path, message } = error as NodeJS.ErrnoException
     throw new Exit(1, `${code === 'ENOENT' ? path : message}\n`)
   }
-  const { mismatches, timeFaults, gaps } = given
-  terminal.err([mismatches, timeFaults.wrongTime, timeFaults.wrongOrder, timeFaults.notFound, gaps].join(''))
-  return 0
+  const { mismatches, timeFaults, gaps, unreadable } = given
+  terminal.err([mismatches, timeFaults.wrongTime, timeFaults.wrongOrder, timeFaults.notFound, gaps, ...unreadable].join(''))
+  return unreadable.length === 0 ? 0 : 1
 }
 
 function dumpFile(path: string, given: DumpGiven): void {
@@ -61,6 +61,7 @@ function givenOf(options: Options, terminal: Terminal): DumpGiven {
     bytesMax: options.value('max-bytes'), batchBytesMax: options.value('max-message-size'),
     onlyChecksSanity: options.has('index-sanity-check'), onlyVerifies: options.has('verify-index-only'),
     parse: parserOf(options, names),
+    unreadable: [],
     gaps: new IndexFaults('Non-consecutive offsets in ', (first, second) => `  ${first} is followed by ${second}`),
     mismatches: new IndexFaults('Mismatches in :', (first, second) => `  Index offset: ${first}, log offset: ${second}`),
     timeFaults: {
