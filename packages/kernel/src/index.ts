@@ -26,7 +26,7 @@ export { nodeFileSystem } from './node-file-system.ts'
 export type { KeyValueStore, KeyValueWrite } from './key-value-store.ts'
 export { silentLogger } from './logging.ts'
 export type { Logger } from './logging.ts'
-export { RefusalLog } from './refusal-log.ts'
+export { RefusalLog, withBoundedWarnings } from './refusal-log.ts'
 export {
   FIRST_USERS_FILE, LONG_MAX, SEGMENT_BYTES_MIN, brokerConfigKeys, brokerSynonymsOf, configKey, contradictionInTopicConfig, contradictionsOf,
   describeConfigError, formatFirstUsers, keysWithoutEffect, layoutOf, listenerConfig, listenerKeyName, listenerKeyOf, loadBrokerConfig, parseFirstUsers,

@@ -1,4 +1,4 @@
-/** One line about refused connections and requests per second and reason at most: a hostile peer must not fill the disk. */
+/** Ten lines a second about refused connections and requests at most: a hostile peer must not fill the disk. */
 import type { Logger } from './logging.ts'
 import type { Clock } from './time.ts'
 
@@ -8,11 +8,13 @@ const INTERVAL_MS = 1000
 export class RefusalLog {
   readonly #logger: Logger
   readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #level: 'info' | 'warn'
   #intervalStartMs = -Infinity
   #lines = 0
   #suppressed = 0
 
-  constructor(deps: { readonly logger: Logger; readonly clock: Pick<Clock, 'monotonicMs'> }) {
+  constructor(deps: { readonly logger: Logger; readonly clock: Pick<Clock, 'monotonicMs'> }, level: 'info' | 'warn' = 'info') {
+    this.#level = level
     this.#logger = deps.logger
     this.#clock = deps.clock
   }
@@ -25,13 +27,20 @@ export class RefusalLog {
       return
     }
     this.#lines++
-    this.#logger.info(details, message)
+    this.#logger[this.#level](details, message)
   }
 
   #newInterval(now: number): void {
-    if (this.#suppressed > 0) this.#logger.info({ suppressed: this.#suppressed }, 'more refusals were not logged')
+    if (this.#suppressed > 0) this.#logger[this.#level]({ suppressed: this.#suppressed }, 'more refusals were not logged')
     this.#intervalStartMs = now
     this.#lines = 0
     this.#suppressed = 0
   }
+}
+
+/** For a part all of whose warnings are about what peers do. */
+export function withBoundedWarnings(logger: Logger, clock: Pick<Clock, 'monotonicMs'>): Logger {
+  const warnings = new RefusalLog({ logger, clock }, 'warn')
+  // Not a copy: its level may be changed while the node runs.
+  return Object.create(logger, { warn: { value: warnings.write.bind(warnings) } }) as Logger
 }

@@ -1,5 +1,7 @@
 /** Nodes of a cluster speak gRPC to each other, over connections that come to their listeners as those of clients do. */
 import type { Socket } from 'node:net'
+import { withBoundedWarnings } from '@kavka/kernel'
+import type { Logger } from '@kavka/kernel'
 import { ControllerChannelClient, ControllerServiceAdapter, credentialsBy, GrpcEndpoint, GrpcQuorumPeers, GrpcReplicationTransport, TcpLivenessProbe } from '@kavka/transport'
 import type { NodeId } from '@kavka/protocol'
 import type { ServiceProvider } from '@kavka/transport'
@@ -7,6 +9,7 @@ import type { LinkNode } from './node-links.ts'
 
 export const linkOverGrpc: LinkNode = ({ clusterId, nodeId, voters }, { scheduler, loggers, trust }) => {
   const credentialsOf = credentialsBy((address) => trust.securityTo(address))
+  const loggerOf = (name: string): Logger => withBoundedWarnings(loggers.get(name), scheduler)
   const self = { clusterId, nodeId }
   const providers: ServiceProvider[] = []
   const provided = <Provider extends ServiceProvider>(provider: Provider): Provider => {
@@ -18,16 +21,16 @@ export const linkOverGrpc: LinkNode = ({ clusterId, nodeId, voters }, { schedule
   return {
     probe,
     quorumPeers: (events) => {
-      const logger = loggers.get('org.apache.kafka.raft.KafkaRaftClient')
+      const logger = loggerOf('org.apache.kafka.raft.KafkaRaftClient')
       return provided(new GrpcQuorumPeers({ ...self, voters }, { scheduler, logger, probe, credentialsOf }, events))
     },
     controllerChannel: (service) => {
-      const logger = loggers.get('kafka.server.NodeToControllerChannelManager')
+      const logger = loggerOf('kafka.server.NodeToControllerChannelManager')
       if (service !== null) provided(new ControllerServiceAdapter(self, { service, logger }))
       return new ControllerChannelClient({ ...self, voters }, { scheduler, logger, credentialsOf, localService: service })
     },
     replication: () => {
-      const logger = loggers.get('kafka.server.ReplicaFetcherManager')
+      const logger = loggerOf('kafka.server.ReplicaFetcherManager')
       return provided(new GrpcReplicationTransport(self, { scheduler, logger, credentialsOf }))
     },
     accept: (socket, allowed, proven = null) => endpoint.accept(socket as unknown as Socket, allowed, proven as NodeId | null),
