@@ -93,7 +93,8 @@ export class ConsumerScript extends CoreScript {
       ? subscription(topics)
       : encodeVersioned(consumerProtocolSubscriptionCodec, { topics: [...topics], userData: null, ownedPartitions: namedPartitionsOf(owned) }, 1)
     return this.ask(command, 'join', operations.joinGroup, {
-      groupId: GROUP, memberId: command.option('member') ?? (consumer.epoch < 0 ? '' : consumer.memberId), groupInstanceId: command.option('instance'), sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 60_000,
+      groupId: GROUP, memberId: command.option('member') ?? (consumer.epoch < 0 ? '' : consumer.memberId), groupInstanceId: command.option('instance'),
+      sessionTimeoutMs: 10_000, rebalanceTimeoutMs: command.number('rebalance', 60_000),
       protocolType: 'consumer', protocols: [{ name: command.option('protocol') ?? 'range', metadata }], reason: null,
     })
   }

@@ -39,7 +39,7 @@ export function timerPassed<Group extends AnyAssignedGroup>(
       else if (!group.members.has(memberId)) clocks.forget(context.timers, memberId)
     },
     retryAt: (atMs) => {
-      if (!clocks.isSet(memberId, what)) clocks.set(context.timers, memberId, what, atMs)
+      if (clocks.isOverdue(memberId, what)) clocks.set(context.timers, memberId, what, atMs)
     },
   }, passedAt)
 }
@@ -47,7 +47,7 @@ export function timerPassed<Group extends AnyAssignedGroup>(
 /** A member that was silent, or kept what it was to give up, is out: a client that is still there joins again. */
 function isLate(group: AnyAssignedGroup, { memberId, what, clocks }: MemberTimer): boolean {
   // It was heard of while this waited for its turn.
-  if (clocks !== group.clocks || clocks.isSet(memberId, what) || !group.members.has(memberId)) return false
+  if (clocks !== group.clocks || !clocks.isOverdue(memberId, what) || !group.members.has(memberId)) return false
   return what !== 'revoke' || group.isRevoking(memberId)
 }
 

@@ -31,9 +31,17 @@ export class MemberClocks {
     return (this.#deadlines.get(memberId)?.get(what)?.deadlineMs ?? null) !== null
   }
 
+  /** The time is over, and the member has neither done it since nor been given more. */
+  isOverdue(memberId: string, what: MemberDeadline): boolean {
+    return this.#deadlines.get(memberId)?.get(what)?.deadlineMs === null
+  }
+
+  /** It is done; also when the time is over, for the request may have waited for its turn. */
   cancel(timers: DeadlineQueue<GroupTimer>, memberId: string, what: MemberDeadline): void {
-    const deadline = this.#deadlines.get(memberId)?.get(what)
+    const deadlines = this.#deadlines.get(memberId)
+    const deadline = deadlines?.get(what)
     if (deadline !== undefined) timers.cancel(deadline)
+    deadlines?.delete(what)
   }
 
   forget(timers: DeadlineQueue<GroupTimer>, memberId: string): void {

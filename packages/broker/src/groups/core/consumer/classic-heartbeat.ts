@@ -18,13 +18,13 @@ export function syncAsClassic(context: GroupContext, group: ConsumerGroup, reque
   const { name, metadata } = classic.protocols[0]!
   const isOther = (protocolType ?? CONSUMER_PROTOCOL_TYPE) !== CONSUMER_PROTOCOL_TYPE || (protocolName ?? name) !== name
   if (isOther) return syncError(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
+  group.clocks.cancel(context.timers, memberId, 'sync')
+  group.clocks.set(context.timers, memberId, 'session', now.monotonicMs + classic.sessionTimeoutMs)
   const current = group.currentOf(memberId)
   if (current.memberEpoch < group.target.epoch && current.state !== 'unrevoked') {
     expectToJoin(context, group, memberId, now)
     return syncError(ErrorCode.REBALANCE_IN_PROGRESS)
   }
-  group.clocks.cancel(context.timers, memberId, 'sync')
-  group.clocks.set(context.timers, memberId, 'session', now.monotonicMs + classic.sessionTimeoutMs)
   return { errorCode, protocolType, protocolName, assignment: encodeAssignment(byName(current.assigned, context.image()), metadata) }
 }
 
