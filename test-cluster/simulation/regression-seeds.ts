@@ -103,4 +103,9 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 6_000_481, found: 'P4, a false alarm: a replica that had been proposed for the in-sync set started anew before its leader had an answer, and told less' },
   { seed: 6_001_038, bug: 'an old batch that arrives again holds up the next ones', found: 'T1: a copy of an old batch was sent away by the coordinator, and its producer was refused what it had to send next' },
   { seed: 6_001_132, staysIntense: true, bug: 'a coordinator that is cut off while it loads keeps classic members for ever', found: 'G6: a coordinator that was cut off while it loaded told classic members that they were in, though they had been put out' },
+  { seed: 85, bug: 'who is revoking at a change-over is in the epoch of the target', found: 'G8: a member that was giving up a partition when its group changed over let go of one more in the same epoch, and could still commit for it' },
+  { seed: 678, bug: 'a transaction index is believed whatever its checksums say', found: 'T6: a flipped bit in a transaction index told readers that committed records were aborted' },
+  { seed: 1394, bug: 'a group that was a classic one gives out its epochs again', found: 'G8: a group went back to the generation of a classic member that lagged, and another member got an epoch again that it had had' },
+  { seed: 2313, found: 'G6, a false alarm: a clock that had been slow jumped ahead by seconds when a timer of before came' },
+  { seed: 103_326, bug: 'a member whose request waits beyond its time is put out', found: 'G6: a SyncGroup waited for the log until its time was over, and was answered with partitions in the turn that put its member out' },
 ]

@@ -134,4 +134,16 @@ export const consumerGroupMutants: readonly Mutant[] = [
     name: 'a coordinator that is cut off while it loads keeps classic members for ever', seed: 6_001_132, proves: 'G6 OneOwnerBelievesIt', takes: 'consumer-group',
     file: 'packages/broker/src/groups/group-coordinator.ts', find: 'errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS && mustBeCurrent', replace: 'errorCode < 0 && mustBeCurrent',
   },
+  {
+    name: 'who is revoking at a change-over is in the epoch of the target', seed: 85, proves: 'G8 OwnersCommit', takes: 'consumer-group',
+    file: `${consumer}/upgrade.ts`, find: 'generationId + Number(isRevoking)', replace: 'generationId + Number(isRevoking) * 0',
+  },
+  {
+    name: 'a group that was a classic one gives out its epochs again', seed: 1394, proves: 'G8 OwnersCommit', takes: 'consumer-group',
+    file: `${consumer}/downgrade.ts`, find: '  classic.formerEpoch = group.epoch\n', replace: '',
+  },
+  {
+    name: 'a member whose request waits beyond its time is put out', seed: 103_326, proves: 'G6 OneOwnerBelievesIt', takes: 'consumer-group',
+    file: `${assigned}/member-clocks.ts`, find: '    deadlines?.delete(what)\n', replace: '',
+  },
 ]

@@ -78,4 +78,8 @@ export const transactionMutants: readonly Mutant[] = [
     name: 'an old batch that arrives again holds up the next ones', seed: 6_001_038, proves: 'T1 ProduceIsLegal', takes: 'transactions',
     file: 'packages/broker/src/transactions/admission/transaction-admission.ts', find: 'const isNew = !this.#knowsProducer(write)', replace: 'const isNew = write.producerId >= 0',
   },
+  {
+    name: 'a transaction index is believed whatever its checksums say', seed: 1, world: 'one-log', file: `${storage}/index/aborted-transactions.ts`,
+    find: 'firstWrongEntry(index, checksums)', replace: 'firstWrongEntry(index, checksums.subarray(0, 0))',
+  },
 ]
