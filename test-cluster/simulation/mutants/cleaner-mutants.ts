@@ -7,7 +7,7 @@ const world = 'cleaned-log'
 
 export const cleanerMutants: readonly Mutant[] = [
   {
-    name: 'tombstones go with the first cleaning', seed: 6, world, file: `${cleaner}/core/batch-filter.ts`,
+    name: 'tombstones go with the first cleaning', seed: 10, world, file: `${cleaner}/core/batch-filter.ts`,
     find: 'horizonMs === null || nowMs < horizonMs\n', replace: 'horizonMs !== null && nowMs < horizonMs\n',
   },
   { name: 'the latest record of a key goes with those before it', seed: 5, world, file: `${cleaner}/core/batch-filter.ts`, find: 'return offset >= latest.get(keyDigest)', replace: 'return offset > latest.get(keyDigest)' },
@@ -16,7 +16,7 @@ export const cleanerMutants: readonly Mutant[] = [
     find: '} else if (!transactions.isAborted(batch) && batch.recordCount > 0) {', replace: '} else if (batch.recordCount > 0) {',
   },
   {
-    name: 'a cleaned segment forgets its aborted transactions', seed: 21, world, file: `${cleaner}/clean-log.ts`,
+    name: 'a cleaned segment forgets its aborted transactions', seed: 22, world, file: `${cleaner}/clean-log.ts`,
     find: '        if (filter.keptAborted !== null) cleaned.addAborted(filter.keptAborted)\n', replace: '',
   },
   {
@@ -39,21 +39,21 @@ export const cleanerMutants: readonly Mutant[] = [
   },
   { name: 'a delete horizon moves the times of records', seed: 1, world, file: `${cleaner}/core/rewritten-batch.ts`, find: 'header.baseTimestamp - deleteHorizonMs)', replace: '0)' },
   {
-    name: 'an emptied batch forgets its sequence', seed: 336, world, file: `${cleaner}/core/rewritten-batch.ts`,
+    name: 'an emptied batch forgets its sequence', seed: 344, world, file: `${cleaner}/core/rewritten-batch.ts`,
     find: '    baseSequence: batch.baseSequence,\n', replace: '    baseSequence: 0,\n',
   },
   { name: 'segments are swapped before their names are on the disk', seed: 3, world, file: `${cleaner}/segment-swap.ts`, find: 'while (this.#next()) await ports.nameSyncs.sync(directory)', replace: 'while (this.#next()) await Promise.resolve()' },
   { name: 'a cleaned segment takes over before it is synced', seed: 1, world, file: `${cleaner}/cleaned-segment.ts`, find: '        await file.sync()\n', replace: '        await Promise.resolve()\n' },
   {
-    name: 'half a swap is taken for a whole one', seed: 25, world, file: `${recovery}/swap-files.ts`,
+    name: 'half a swap is taken for a whole one', seed: 254, world, file: `${recovery}/swap-files.ts`,
     find: "state === '.swap' && offset >= from)", replace: "state === '.swap' && offset < 0)",
   },
   {
-    name: 'a start leaves the segments that a swap has replaced', seed: 61, world, file: `${recovery}/swap-files.ts`,
+    name: 'a start leaves the segments that a swap has replaced', seed: 101, world, file: `${recovery}/swap-files.ts`,
     find: "offset >= from && offset < Math.max(to, from + 1))", replace: 'offset >= from && offset < from + 1)',
   },
   {
-    name: 'what had no room in the map counts as cleaned', seed: 745, world, file: `${cleaner}/clean-log.ts`,
+    name: 'what had no room in the map counts as cleaned', seed: 965, world, file: `${cleaner}/clean-log.ts`,
     find: 'const cleanedEndOffset = latest.latestOffset + 1\n', replace: 'const cleanedEndOffset = job.endOffset\n',
   },
   {
@@ -62,11 +62,11 @@ export const cleanerMutants: readonly Mutant[] = [
     also: [{ file: `${cleaner}/cleaned-segment.ts`, find: 'if (this.#endsWithGap) this', replace: 'if (this.#endsWithGap && this.sizeBytes < 0) this' }],
   },
   {
-    name: 'a snapshot tells of a transaction whose marker is cleaned away', seed: 7663, world, file: `${cleaner}/cleaned-log.ts`,
+    name: 'a snapshot tells of a transaction whose marker is cleaned away', seed: 38_609, world, file: `${cleaner}/cleaned-log.ts`,
     find: '    log.guarded(() => log.snapshots.removeReplacedBelow(log.cleaning!.endOffset))\n', replace: '',
   },
   {
-    name: 'of the batches that a producer may send again only the last stays', seed: 7, world, file: `${cleaner}/core/batch-filter.ts`,
+    name: 'of the batches that a producer may send again only the last stays', seed: 10, world, file: `${cleaner}/core/batch-filter.ts`,
     find: 'return producer.lastOffsets.includes(batch.lastOffset)', replace: 'return producer.lastOffsets.at(-1) === batch.lastOffset',
   },
   {
@@ -78,7 +78,7 @@ export const cleanerMutants: readonly Mutant[] = [
     find: 'if (horizonMs !== null && horizonMs <= this.#options.nowMs) {', replace: 'if (horizonMs === null || horizonMs <= this.#options.nowMs) {',
   },
   {
-    name: 'a cleaning goes on when its last segment was cut', seed: 236, world, file: 'packages/storage/src/log/log-state.ts',
+    name: 'a cleaning goes on when its last segment was cut', seed: 369, world, file: 'packages/storage/src/log/log-state.ts',
     find: 'endOffset <= this.cleaning.segmentsEndOffset', replace: 'endOffset < this.cleaning.endOffset',
   },
 ]

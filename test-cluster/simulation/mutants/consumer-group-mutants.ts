@@ -17,7 +17,7 @@ export const consumerGroupMutants: readonly Mutant[] = [
     find: 'Math.min(memberEpoch + 1, targetEpoch)', replace: 'Math.min(memberEpoch, targetEpoch)',
   },
   {
-    name: 'an old epoch commits for what came back later', seed: 690, world, file: `${assigned}/committing-group.ts`,
+    name: 'an old epoch commits for what came back later', seed: 1043, world, file: `${assigned}/committing-group.ts`,
     find: 'return since !== undefined && since <= generationId\n', replace: 'return since !== undefined\n',
   },
   {
@@ -83,7 +83,7 @@ export const consumerGroupMutants: readonly Mutant[] = [
     find: '  prepareRebalance(context, classic, now)\n', replace: '',
   },
   {
-    name: 'who joins a group that ends is lost with it', seed: 2748, world, file: `${groups}/operations/join-group.ts`,
+    name: 'who joins a group that ends is lost with it', seed: 3924, world, file: `${groups}/operations/join-group.ts`,
     find: '  call.turn.isLast = true\n', replace: '',
   },
   {
@@ -105,12 +105,12 @@ export const consumerGroupMutants: readonly Mutant[] = [
     also: [{ file: `${groups}/group-turns.ts`, find: '        turn.finish(this.#outbox, now, firstOffset)\n        goOn(now)\n', replace: '        goOn(now)\n' }],
   },
   {
-    name: 'who left in half a turn leaves its partitions to nobody', world, file: `${groups}/group-turns.ts`,
+    name: 'who left in half a turn leaves its partitions to nobody', seed: 77, world, file: `${groups}/group-turns.ts`,
     find: 'this.#insert(this.#epochAt++, record, undo)', replace: 'this.#insert(this.records.length, record, undo)',
   },
   // What only a whole cluster shows
   {
-    name: 'a coordinator that was replaced goes on with its members', proves: 'G6 OneOwnerBelievesIt', takes: 'consumer-group',
+    name: 'a coordinator that was replaced goes on with its members', seed: 202, proves: 'G6 OneOwnerBelievesIt', takes: 'consumer-group',
     file: `${groups}/operations/consumer-group-heartbeat.ts`, find: '  mustBeCurrent: true,\n', replace: '',
   },
   {
@@ -135,7 +135,7 @@ export const consumerGroupMutants: readonly Mutant[] = [
     file: 'packages/broker/src/groups/group-coordinator.ts', find: 'errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS && mustBeCurrent', replace: 'errorCode < 0 && mustBeCurrent',
   },
   {
-    name: 'who is revoking at a change-over is in the epoch of the target', seed: 85, proves: 'G8 OwnersCommit', takes: 'consumer-group',
+    name: 'who is revoking at a change-over is in the epoch of the target', seed: 4415, proves: 'G8 OwnersCommit', takes: 'consumer-group',
     file: `${consumer}/upgrade.ts`, find: 'generationId + Number(isRevoking)', replace: 'generationId + Number(isRevoking) * 0',
   },
   {

@@ -33,7 +33,7 @@ export const groupMutants: readonly Mutant[] = [
     find: 'const isCurrent = this.#isCurrentCoordinator(partition)\n', replace: 'const isCurrent = partition >= 0\n',
   },
   {
-    name: 'a member that was replaced may still act', file: `${broker}/groups/core/classic/classic-group.ts`,
+    name: 'a member that was replaced may still act', seed: 31, file: `${broker}/groups/core/classic/classic-group.ts`,
     find: '      if (current !== memberId) return ErrorCode.FENCED_INSTANCE_ID\n', replace: '      if (current !== memberId) return ErrorCode.NONE\n',
   },
   {

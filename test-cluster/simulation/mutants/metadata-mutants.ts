@@ -17,7 +17,7 @@ export const metadataMutants: readonly Mutant[] = [
   { name: 'a fenced broker keeps its partitions', file: `${metadata}/brokers/broker-transitions.ts`, find: 'return [...leavePartitions(context, broker), ...fenced]', replace: 'return fenced' },
   { name: 'a new registration keeps the broker epoch', file: `${metadata}/brokers/register-broker.ts`, find: 'registrationOf(request, endpoints, again)]', replace: "{ ...registrationOf(request, endpoints, again), brokerEpoch: existing?.epoch ?? 'offset-of-batch' }]" },
   {
-    name: 'who was forgotten is trusted', proves: 'C7 UncleanExclusion', takes: 'forget-while-down', file: `${metadata}/brokers/register-broker.ts`,
+    name: 'who was forgotten is trusted', seed: 37, proves: 'C7 UncleanExclusion', takes: 'forget-while-down', file: `${metadata}/brokers/register-broker.ts`,
     find: '  if (unclean) return excludeAfterUncleanStop(', replace: '  if (unclean && existing !== undefined) return excludeAfterUncleanStop(',
   },
   {
@@ -25,7 +25,7 @@ export const metadataMutants: readonly Mutant[] = [
     find: '  if (unclean) return excludeAfterUncleanStop(', replace: '  if (unclean && existing === undefined) return excludeAfterUncleanStop(',
   },
   {
-    name: 'a preferred leader is elected though it is not in sync', takes: 'elect-who-is-behind', file: `${metadata}/partitions/election.ts`,
+    name: 'a preferred leader is elected though it is not in sync', seed: 21, takes: 'elect-who-is-behind', file: `${metadata}/partitions/election.ts`,
     find: "if (election === 'preferred' && mayLead(decision, isr, elr, preferred))", replace: "if (election === 'preferred' && decision.isActive(preferred))",
   },
   {
@@ -38,15 +38,15 @@ export const metadataMutants: readonly Mutant[] = [
     }],
   },
   {
-    name: 'a reassignment is over before those who join are in sync', takes: 'reassign', file: `${metadata}/partitions/election.ts`,
+    name: 'a reassignment is over before those who join are in sync', seed: 21, takes: 'reassign', file: `${metadata}/partitions/election.ts`,
     find: 'const isComplete = remaining.length > 0 && adding.every((id) => remaining.includes(id))', replace: 'const isComplete = remaining.length > 0',
   },
   {
-    name: 'a second reassignment starts from what the first had added', proves: 'P18 ArrivesWhereSent', takes: 'reassign', file: `${metadata}/partitions/alter-reassignments.ts`,
+    name: 'a second reassignment starts from what the first had added', seed: 21, proves: 'P18 ArrivesWhereSent', takes: 'reassign', file: `${metadata}/partitions/alter-reassignments.ts`,
     find: '  return replicas.filter((id) => !addingReplicas.includes(id))\n', replace: '  return replicas.filter((id) => !addingReplicas.includes(id) || id > 0)\n',
   },
   {
-    name: 'a reassignment is canceled though only those who joined are in sync', takes: 'steal-from-originals', file: `${metadata}/partitions/alter-reassignments.ts`,
+    name: 'a reassignment is canceled though only those who joined are in sync', seed: 59, takes: 'steal-from-originals', file: `${metadata}/partitions/alter-reassignments.ts`,
     find: '  if (losesAll && !allowsUncleanElection(', replace: '  if (losesAll && registration.replicas.length === 0 && !allowsUncleanElection(',
   },
   {
@@ -63,7 +63,7 @@ export const metadataMutants: readonly Mutant[] = [
     find: 'const isReplica = (id: NodeId): boolean => partition.replicas.includes(id)', replace: 'const isReplica = (id: NodeId): boolean => id >= 0 || partition.replicas.includes(id)',
   },
   {
-    name: 'a change that was held up while others led is carried out', seed: 21, proves: 'C8 FormerLeadershipRefused', file: `${controller}/quorum-controller/quorum-controller.ts`,
+    name: 'a change that was held up while others led is carried out', seed: 29, proves: 'C8 FormerLeadershipRefused', file: `${controller}/quorum-controller/quorum-controller.ts`,
     find: 'leaderEpoch !== undefined && leaderEpoch < this.#deps.quorum.role.epoch', replace: 'leaderEpoch !== undefined && leaderEpoch < 0',
   },
   {

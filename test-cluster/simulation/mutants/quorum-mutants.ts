@@ -24,7 +24,7 @@ export const quorumMutants: readonly Mutant[] = [
   { name: 'stored vote is lost', file: `${quorum}/raft-storage.ts`, find: 'if (write.hardState !== null) writes.push(sealed(keys.hardState, encodeObject(write.hardState)))', replace: 'if (write.hardState !== null) writes.push(sealed(keys.hardState, encodeObject({ ...write.hardState, votedFor: null })))' },
   { name: 'a truncation is not stored', file: `${quorum}/raft-storage.ts`, find: "writes.push({ kind: 'delete-range', from: keys.entry(write.truncateTo), to: keys.entriesEnd })", replace: 'writes.push()' },
   {
-    name: 'the leader serves from any offset that it has', proves: 'R4 LogMatching', file: `${raft}/fetch-serving.ts`,
+    name: 'the leader serves from any offset that it has', seed: 21, proves: 'R4 LogMatching', file: `${raft}/fetch-serving.ts`,
     find: '  if (log.hasPrefix(request.fetchOffset, request.lastFetchedEpoch)) return null\n',
     replace: '  if (request.fetchOffset <= log.endOffset) return null\n',
   },
@@ -37,7 +37,7 @@ export const quorumMutants: readonly Mutant[] = [
     find: '    this.#send(ready.messages)\n', replace: '    this.#send([...ready.messages, ...ready.messagesAfterSync])\n',
   },
   {
-    name: 'a vote is given whatever the logs hold', proves: 'R10 MonotonicHW', file: `${raft}/election.ts`,
+    name: 'a vote is given whatever the logs hold', seed: 38, proves: 'R10 MonotonicHW', file: `${raft}/election.ts`,
     find: '    eligible && upToDate && (', replace: '    eligible && (',
   },
   {

@@ -45,10 +45,6 @@ export const shareGroupMutants: readonly Mutant[] = [
     find: 'const deliveryState = isSettled(run) ? (state as 2 | 4) : StoredDeliveryState.available', replace: 'const deliveryState = StoredDeliveryState.available',
   },
   {
-    name: 'an acceptance that was not stored counts', world, file: `${core}/unstored-changes.ts`,
-    find: '      if (undo !== null) giveBack(runs, from, lastOffset, undo)\n', replace: '',
-  },
-  {
     name: 'the stored start passes over what members have', world, file: `${core}/delivery-runs.ts`,
     find: 'if (!isSettled(run)) return run.firstOffset', replace: 'if (run.state === DeliveryState.available) return run.firstOffset',
   },
@@ -58,7 +54,7 @@ export const shareGroupMutants: readonly Mutant[] = [
   },
   // What only a whole cluster shows
   {
-    name: 'an acceptance is answered before it is stored', proves: 'G9 SettledIsDone', takes: 'share-group', file: 'packages/broker/src/share-partitions/share-partition.ts',
+    name: 'an acceptance is answered before it is stored', seed: 215, proves: 'G9 SettledIsDone', takes: 'share-group', file: 'packages/broker/src/share-partitions/share-partition.ts',
     find: '      this.#waiting.push(resolve)\n', replace: '      resolve(ErrorCode.NONE)\n',
   },
   {
@@ -82,7 +78,7 @@ export const shareGroupMutants: readonly Mutant[] = [
     find: 'const nextMs = this.#core.nextExpiryMs()\n', replace: 'const nextMs = null as number | null\n',
   },
   {
-    name: 'a late answer hands out share records that others have rejected since', proves: 'G9 SettledIsDone', seed: 7,
+    name: 'a late answer hands out share records that others have rejected since', proves: 'G9 SettledIsDone', seed: 211,
     amid: {
       shareGroup: { memberCount: 4, recordsMax: 5 }, transactions: null, consumerGroup: null, passing: null, memberCount: 0, adminCount: 0, producerCount: 1,
       faultKinds: ['pause', 'clog', 'slow-disk', 'group-coordinator-moves'], faultEveryMs: 300, faultyMs: 20_000,

@@ -16,7 +16,7 @@ export const storageMutants: readonly Mutant[] = [
     find: '  log.producers.complete(entry, found)\n', replace: '  log.producers.complete(entry, [])\n',
   },
   {
-    name: 'what a failed sync left in the page cache counts as synced', takes: 'sync-error', file: `${storage}/log/recovery/log-loader.ts`,
+    name: 'what a failed sync left in the page cache counts as synced', seed: 169, takes: 'sync-error', file: `${storage}/log/recovery/log-loader.ts`,
     find: 'if (corruption === null && recoveryPoint < logEndOffset) writeTailAgain(', replace: 'if (corruption !== null && recoveryPoint < logEndOffset) writeTailAgain(',
   },
   {
@@ -29,11 +29,11 @@ export const storageMutants: readonly Mutant[] = [
     ],
   },
   {
-    name: 'an older epoch of a producer is taken', file: `${storage}/log/producers/producer-state.ts`,
+    name: 'an older epoch of a producer is taken', seed: 26, file: `${storage}/log/producers/producer-state.ts`,
     find: '    if (entry === undefined || batch.producerEpoch >= entry.producerEpoch) return null\n', replace: '    if (entry === undefined || batch.producerEpoch >= 0) return null\n',
   },
   {
-    name: 'the mark of a clean stop outlives the start', file: `${storage}/manager/log-manager.ts`,
+    name: 'the mark of a clean stop outlives the start', seed: 33, file: `${storage}/manager/log-manager.ts`,
     find: '        removeCleanShutdown(this.#fs, store.directory.path)\n', replace: '',
   },
   {
@@ -42,11 +42,11 @@ export const storageMutants: readonly Mutant[] = [
     replace: '    const unclean = new Set<LogDirectoryStore>()\n    for (const store of this.#stores) this.#closeStore(store, brokerEpoch)\n',
   },
   {
-    name: 'a truncation forgets who wrote below the log start', seed: 113, proves: 'T2 ProducerState', takes: 'successor-lacks-tail', file: `${storage}/log/recovery/log-truncation.ts`,
+    name: 'a truncation forgets who wrote below the log start', seed: 238, proves: 'T2 ProducerState', takes: 'successor-lacks-tail', file: `${storage}/log/recovery/log-truncation.ts`,
     find: 'log.snapshots.load(log.producers, log.segments.first.baseOffset, log.logEndOffset)', replace: 'log.snapshots.load(log.producers, log.logStartOffset, log.logEndOffset)',
   },
   {
-    name: 'a failed sync is taken for done', proves: 'S5 NoAckAfterFailedSync', takes: 'sync-error', file: `${storage}/log/sync/log-writer.ts`,
+    name: 'a failed sync is taken for done', seed: 28, proves: 'S5 NoAckAfterFailedSync', takes: 'sync-error', file: `${storage}/log/sync/log-writer.ts`,
     find: '    return Promise.all(syncs)\n', replace: '    return Promise.allSettled(syncs)\n',
   },
   {
@@ -54,7 +54,7 @@ export const storageMutants: readonly Mutant[] = [
     find: "  if (nextOffset >= recoveryPoint) return { kind: 'cut' }\n", replace: "  if (nextOffset >= 0) return { kind: 'cut' }\n",
   },
   {
-    name: 'a damaged log that may be elected is emptied', proves: 'S3 RotIsNotCut', takes: 'rot-before-election', file: `${replication}/partition/replica-health.ts`,
+    name: 'a damaged log that may be elected is emptied', seed: 127, proves: 'S3 RotIsNotCut', takes: 'rot-before-election', file: `${replication}/partition/replica-health.ts`,
     find: '    if (isr.includes(this.#localId) || elr.includes(this.#localId)) return false\n    return directoryOf(registration, this.#localId) === LOST_DIRECTORY && followed !== leaderEpoch',
     replace: '    return isr.length + elr.length >= 0 && followed !== leaderEpoch',
   },
@@ -67,7 +67,7 @@ export const storageMutants: readonly Mutant[] = [
     find: '    const before = times.count\n    times.maybeAppend(timestampMs, offset)\n', replace: '    const before = times.count + 0 * (timestampMs + offset)\n',
   },
   {
-    name: 'indexes in memory are not cut with the log', proves: 'S4 IndexesAreOfTheLog', takes: 'successor-lacks-tail', file: `${storage}/log/segment/segment.ts`,
+    name: 'indexes in memory are not cut with the log', seed: 77, proves: 'S4 IndexesAreOfTheLog', takes: 'successor-lacks-tail', file: `${storage}/log/segment/segment.ts`,
     find: '    offsets.truncateToCount(count)\n', replace: '    offsets.truncateToCount(Math.max(count, offsets.count - 1))\n',
   },
   {
@@ -94,7 +94,7 @@ export const storageMutants: readonly Mutant[] = [
   },
   { name: 'a log that is deleted writes what its turn staged', file: `${storage}/log/disk-log.ts`, find: '    this.#state.writer.abandon()\n', replace: '' },
   {
-    name: 'a read of a log that is deleted goes on', file: `${storage}/log/read/log-file-reads.ts`,
+    name: 'a read of a log that is deleted goes on', seed: 49, file: `${storage}/log/read/log-file-reads.ts`,
     find: '    if (log.unavailable() !== null) return unavailableRead(log)\n', replace: '',
   },
   {
@@ -115,15 +115,15 @@ export const storageMutants: readonly Mutant[] = [
     replace: '    const known = this.#open.get(path) ?? [...this.#open.values()].find(({ file }) => file.path.slice(-24) === path.slice(-24))\n',
   },
   {
-    name: 'names that a killed process has left count as synced', seed: 123, proves: 'S2 RecoveryKeepsSynced', takes: 'power-loss', file: `${storage}/log/recovery/log-loader.ts`,
+    name: 'names that a killed process has left count as synced', seed: 133, proves: 'S2 RecoveryKeepsSynced', takes: 'power-loss', file: `${storage}/log/recovery/log-loader.ts`,
     find: '    hasUnsyncedNames: trustedBelow !== TRUST_ALL || found === null || isWiped,\n', replace: '    hasUnsyncedNames: isWiped,\n',
   },
   {
-    name: 'a disk that cannot be read is thrown out of an append', seed: 45, proves: 'R18 IllegalState', takes: 'read-error', file: `${storage}/log/append/log-appender.ts`,
+    name: 'a disk that cannot be read is thrown out of an append', seed: 164, proves: 'R18 IllegalState', takes: 'read-error', file: `${storage}/log/append/log-appender.ts`,
     find: 'if (log.guarded(() => mustRoll(log, batch)) === true) {', replace: 'if (mustRoll(log, batch)) {',
   },
   {
-    name: 'retention takes names while those of an earlier round are not synced', seed: 45, world: 'one-log', file: `${storage}/log/retention/log-retention.ts`,
+    name: 'retention takes names while those of an earlier round are not synced', seed: 252, world: 'one-log', file: `${storage}/log/retention/log-retention.ts`,
     find: '  if (log.writer.hasUnsyncedNames(log.directory)) log.ports.fs.syncDirectory(log.directory)\n', replace: '',
     also: [{ file: `${storage}/log/retention/log-retention.ts`, find: 'segment.markDeleted(() => log.ports.fs.syncDirectory(log.directory))', replace: 'segment.markDeleted()' }],
   },

@@ -51,7 +51,7 @@ export const streamsGroupMutants: readonly Mutant[] = [
   },
   // What only a whole cluster shows
   {
-    name: 'a coordinator that was replaced goes on with its threads', proves: 'G6 OneOwnerBelievesIt', takes: 'streams-group',
+    name: 'a coordinator that was replaced goes on with its threads', seed: 306, proves: 'G6 OneOwnerBelievesIt', takes: 'streams-group',
     file: 'packages/broker/src/groups/core/operations/streams-group-heartbeat.ts', find: '  mustBeCurrent: true,\n', replace: '',
   },
 ]

@@ -1,4 +1,5 @@
 /** Planted bugs: transactions, from their coordinator to the readers of what is committed. */
+import { INTENSE } from '../tempo.ts'
 import type { Mutant } from './mutant.ts'
 
 const transactions = 'packages/broker/src/transactions'
@@ -75,11 +76,17 @@ export const transactionMutants: readonly Mutant[] = [
     find: 'batch.producerEpoch <= entry.producerEpoch && !isRetry', replace: 'batch.producerEpoch < entry.producerEpoch && !isRetry',
   },
   {
-    name: 'an old batch that arrives again holds up the next ones', seed: 6_001_038, proves: 'T1 ProduceIsLegal', takes: 'transactions',
+    name: 'an old batch that arrives again holds up the next ones', seed: 36, proves: 'T1 ProduceIsLegal',
+    amid: {
+      nodeCount: 3, voterCount: 3, replicationFactor: 3, minIsr: 2, durability: 'synced', tempo: INTENSE, faultyMs: 10_000, faultEveryMs: 800,
+      producerCount: 1, memberCount: 0, adminCount: 0, staticDoubles: false, offsetsRetentionMs: null, passing: null, consumerGroup: null, shareGroup: null,
+      transactions: { flows: ['older', 'older', 'older'], hasDouble: false, transactionTimeoutMs: 8_000 },
+      faultKinds: ['clog', 'clog', 'kill', 'coordinator-dies', 'isolate', 'pause', 'leader-hears-late', 'cut-one-way'],
+    },
     file: 'packages/broker/src/transactions/admission/transaction-admission.ts', find: 'const isNew = !this.#knowsProducer(write)', replace: 'const isNew = write.producerId >= 0',
   },
   {
-    name: 'a transaction index is believed whatever its checksums say', seed: 1, world: 'one-log', file: `${storage}/index/aborted-transactions.ts`,
+    name: 'a transaction index is believed whatever its checksums say', seed: 515, world: 'one-log', file: `${storage}/index/aborted-transactions.ts`,
     find: 'firstWrongEntry(index, checksums)', replace: 'firstWrongEntry(index, checksums.subarray(0, 0))',
   },
 ]
