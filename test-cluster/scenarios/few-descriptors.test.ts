@@ -8,6 +8,11 @@ import { WriteLoad } from './write-load.ts'
 const DESCRIPTORS_MAX = 256
 const limited = ['sh', '-c', `ulimit -n ${DESCRIPTORS_MAX}; exec "$0" "$@"`]
 
+/** A connection that waits to be accepted looks open, yet costs the node nothing. They are accepted in order: this one comes last, and leaves at once. */
+function allAccepted(port: number): Promise<void> {
+  return new Promise((resolve) => connect(port, '127.0.0.1').on('error', () => {}).once('close', () => resolve()).resume().end())
+}
+
 class Strangers {
   readonly #sockets: Socket[] = []
   readonly #ports: readonly number[]
@@ -28,6 +33,7 @@ class Strangers {
       if (first !== null) socket.write(first)
       this.#sockets.push(socket)
     }
+    await Promise.all(this.#ports.map(allAccepted))
   }
 
   leave(): void {
