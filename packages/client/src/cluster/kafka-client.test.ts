@@ -1,7 +1,9 @@
 import { ErrorCode } from '@kavka/protocol'
 import { BrokerError, ClientClosedError, DeadlineError } from '../errors.ts'
 import { metadataOf, MockBroker } from '../testing/mock-broker.ts'
+import { skippingClock } from '../testing/skipping-clock.ts'
 import { KafkaClient } from './kafka-client.ts'
+import type { ClientDeps } from './kafka-client.ts'
 
 const brokers: MockBroker[] = []
 const clients: KafkaClient[] = []
@@ -12,8 +14,8 @@ async function broker(...args: Parameters<typeof MockBroker.start>): Promise<Moc
   return started
 }
 
-function clientOf(properties: Readonly<Record<string, string | number>>): KafkaClient {
-  const client = new KafkaClient({ 'retry.backoff.ms': 1, 'reconnect.backoff.ms': 1, ...properties })
+function clientOf(properties: Readonly<Record<string, string | number>>, deps: ClientDeps = {}): KafkaClient {
+  const client = new KafkaClient({ 'retry.backoff.ms': 1, 'reconnect.backoff.ms': 1, ...properties }, deps)
   clients.push(client)
   return client
 }
@@ -68,11 +70,15 @@ test('a coordinator that moved is found again', async () => {
 })
 
 test('errors that no retry mends are thrown at once, others when the time is over', async () => {
+  const scheduler = skippingClock()
   const one = await broker({
     ListGroups: () => ({ errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, groups: [] }),
-    DescribeCluster: () => ({ errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: 'too busy' }),
+    DescribeCluster: () => {
+      scheduler.skip(25_000)
+      return { errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: 'too busy' }
+    },
   })
-  const client = clientOf({ 'bootstrap.servers': one.address, 'default.api.timeout.ms': 20 })
+  const client = clientOf({ 'bootstrap.servers': one.address, 'default.api.timeout.ms': 70_000 }, { scheduler })
   const refused = await client.toAnyBroker('ListGroups', {}).catch((error: unknown) => error)
   expect(refused).toBeInstanceOf(BrokerError)
   expect((refused as BrokerError).errorName).toBe('GROUP_AUTHORIZATION_FAILED')
@@ -81,6 +87,7 @@ test('errors that no retry mends are thrown at once, others when the time is ove
   expect(late).toBeInstanceOf(DeadlineError)
   expect((late as DeadlineError).message).toBe('DescribeCluster did not succeed in time: too busy')
   expect((late as DeadlineError).neverAsked).toBe(false)
+  expect(one.asked.filter((name) => name === 'DescribeCluster')).toHaveLength(3)
 })
 
 test('when every known broker is gone, the bootstrap addresses are asked again', async () => {

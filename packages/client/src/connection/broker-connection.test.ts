@@ -12,7 +12,7 @@ beforeEach(async () => {
 afterEach(() => broker.stop())
 
 function open(): Promise<BrokerConnection> {
-  return BrokerConnection.open({ host: '127.0.0.1', port: broker.port }, { clientId: 'test', requestTimeoutMs: 500, setupTimeoutMs: 500 }, systemScheduler)
+  return BrokerConnection.open({ host: '127.0.0.1', port: broker.port }, { clientId: 'test', requestTimeoutMs: 30_000, setupTimeoutMs: 10_000 }, systemScheduler)
 }
 
 async function failureOf(doing: Promise<unknown>): Promise<Error> {

@@ -1,5 +1,6 @@
 import { batchIsTransactional, ErrorCode } from '@kavka/protocol'
 import { allVersions, metadataOf, MockBroker } from '../testing/mock-broker.ts'
+import { skippingClock } from '../testing/skipping-clock.ts'
 import { Producer } from './producer.ts'
 
 let broker: MockBroker
@@ -155,14 +156,16 @@ test('without the fresh epoch that an abort is to bring, no other transaction be
 
 test('a partition that could not be added in time is added later', async () => {
   producer.abort()
-  producer = new Producer({ 'bootstrap.servers': broker.address, 'transactional.id': 'tx', 'linger.ms': 0, 'retry.backoff.ms': 1, 'default.api.timeout.ms': 100, 'delivery.timeout.ms': 2_000 })
+  const scheduler = skippingClock()
+  producer = new Producer({ 'bootstrap.servers': broker.address, 'transactional.id': 'tx', 'linger.ms': 0, 'retry.backoff.ms': 1, 'default.api.timeout.ms': 20_000 }, { scheduler })
   await producer.initTransactions()
   const { AddPartitionsToTxn } = broker.handlers
-  const startedMs = performance.now()
+  let refusals = 0
   broker.handlers = {
     ...broker.handlers,
     AddPartitionsToTxn: (request, about) => {
-      if (performance.now() - startedMs > 200) return AddPartitionsToTxn!(request, about)
+      if (refusals++ === 2) return AddPartitionsToTxn!(request, about)
+      scheduler.skip(20_000)
       return { resultsByTopicV3AndBelow: [{ name: 't', resultsByPartition: [{ partitionIndex: 0, partitionErrorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS }] }] }
     },
   }
