@@ -59,17 +59,21 @@ export function epochCache(world: World, { shadow, log, nodeId, topicPartition }
 
 /** T2: what the log knows of its producers is what its batches say, also those below a log start that may fall back. */
 export function producerState(world: World, { shadow, log, nodeId, topicPartition }: ObservedReplica): void {
-  const expected = new Map<number, { readonly epoch: number; readonly lastSequence: number; readonly isOpen: boolean }>()
+  const expected = new Map<number, { readonly epoch: number; readonly lastSequence: number | null; readonly isOpen: boolean }>()
   const { firstSegmentOffset } = log as SegmentedLog
   for (const batch of shadow.batches) {
     if (batch.producerId < 0 || batch.base < firstSegmentOffset) continue
-    const lastSequence = lastSequenceAfter(expected.get(batch.producerId), batch)
+    const before = expected.get(batch.producerId)
+    // A marker keeps the sequence of its epoch, whose batches may have gone with earlier segments: null, any is right.
+    const mayFollowRemoved = before === undefined ? firstSegmentOffset > 0 : before.lastSequence === null && before.epoch === batch.producerEpoch
+    const known = before === undefined || before.lastSequence === null ? undefined : { epoch: before.epoch, lastSequence: before.lastSequence }
+    const lastSequence = batch.marker !== undefined && mayFollowRemoved ? null : lastSequenceAfter(known, batch)
     expected.set(batch.producerId, { epoch: batch.producerEpoch, lastSequence, isOpen: batch.isTransactional === true && batch.marker === undefined })
   }
-  const known = new Map(log.activeProducers.map((producer) => [producer.producerId, producer]))
+  const active = new Map(log.activeProducers.map((producer) => [producer.producerId, producer]))
   for (const [producerId, { lastSequence, isOpen }] of expected) {
-    const found = known.get(producerId)
-    const isRight = found?.lastSequence === lastSequence && found.currentTransactionStartOffset >= 0 === isOpen
+    const found = active.get(producerId)
+    const isRight = found !== undefined && (lastSequence === null || found.lastSequence === lastSequence) && found.currentTransactionStartOffset >= 0 === isOpen
     const details = () => ({ node: nodeId, partition: `${topicPartition.topic}-${topicPartition.partition}`, producerId, lastSequence, isOpen, known: found ?? null })
     world.judge('T2 ProducerState', isRight, details)
   }
