@@ -108,4 +108,6 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 1394, bug: 'a group that was a classic one gives out its epochs again', found: 'G8: a group went back to the generation of a classic member that lagged, and another member got an epoch again that it had had' },
   { seed: 2313, found: 'G6, a false alarm: a clock that had been slow jumped ahead by seconds when a timer of before came' },
   { seed: 103_326, bug: 'a member whose request waits beyond its time is put out', found: 'G6: a SyncGroup waited for the log until its time was over, and was answered with partitions in the turn that put its member out' },
+  { seed: 793_117_376, found: 'T2, a false alarm: a log knew the sequence of a producer of whom retention had left only a marker' },
+  { seed: 793_118_226, bug: 'a broker that is behind deletes by name', found: 'R17: a deletion that came while no controller answered went by name, was repeated, and took the next topic of that name' },
 ]

@@ -53,4 +53,9 @@ export const quorumMutants: readonly Mutant[] = [
     name: 'a controller that was replaced tells what it knew', seed: 6, proves: 'R17 LinearizableMetadata', takes: 'replaced-in-silence', file: `${controller}/operation-queue.ts`,
     find: '    if (!answers.some(wantsCommit)) return [...answers]\n', replace: '    if (answers.length >= 0) return [...answers]\n',
   },
+  {
+    name: 'a broker that is behind deletes by name', seed: 793_118_226, proves: 'R17 LinearizableMetadata', file: 'packages/broker/src/controller-gateway/forwarding-gateway.ts',
+    find: 'await this.#until(deadlineMs, request.lookUpTopicIds)\n      if (topicIds === null) return TIMED_OUT\n      asked = { ...asked, topicIds }\n    }\n    const answer = await this.#until(deadlineMs,',
+    replace: 'await request.lookUpTopicIds()\n      if (topicIds !== null) asked = { ...asked, topicIds }\n    }\n    const answer = await this.#until(this.#deps.scheduler.monotonicMs() + timeoutMs,',
+  },
 ]

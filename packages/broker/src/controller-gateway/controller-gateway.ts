@@ -13,8 +13,8 @@ export interface GatewayRequest {
   readonly apiVersion: number
   readonly body: unknown
   readonly timeoutMs: number
-  /** What the names of topics in the body stand for, however often it is asked; absent: whatever bears them. */
-  readonly topicIds?: readonly Uuid[]
+  /** What the names of topics in the body stand for now, so that they mean the same however often it is asked. Null while this node cannot know. */
+  readonly lookUpTopicIds?: () => Promise<readonly Uuid[] | null>
 }
 
 export interface ControllerGateway {

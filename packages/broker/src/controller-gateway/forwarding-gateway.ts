@@ -11,6 +11,7 @@ const RETRY_PAUSE_MS = 50
 const TIMEOUT_MS_MIN = 1000
 /** Kafka's brokers give up after a minute too. */
 const TIMEOUT_MS_MAX = 60_000
+const TIMED_OUT: GatewayAnswer = { kind: 'failed', errorCode: ErrorCode.REQUEST_TIMED_OUT }
 
 export interface ForwardingGatewayDeps {
   readonly channel: ControllerChannel
@@ -34,17 +35,31 @@ export class ForwardingGateway implements ControllerGateway {
   /**
    * A controller that dies under a request may have carried it out: asked again, the next one may answer TOPIC_ALREADY_EXISTS or the like.
    * Kafka takes that for the lesser evil, for clients give up at REQUEST_TIMED_OUT where they had allowed half a minute.
-   * What is deleted is named by its id (`topicIds`), which no other topic will have.
+   * What is deleted is named by its id (`topicIds`), which no other topic will have: the request waits here until the ids are known.
    */
   async request(request: GatewayRequest, context: RequestContext): Promise<GatewayAnswer> {
     const timeoutMs = Math.min(TIMEOUT_MS_MAX, Math.max(request.timeoutMs, TIMEOUT_MS_MIN))
     const deadlineMs = this.#deps.scheduler.monotonicMs() + timeoutMs
-    const asked = controllerRequest(request, context)
+    let asked = controllerRequest(request, context)
+    if (request.lookUpTopicIds !== undefined) {
+      const topicIds = await this.#until(deadlineMs, request.lookUpTopicIds)
+      if (topicIds === null) return TIMED_OUT
+      asked = { ...asked, topicIds }
+    }
+    const answer = await this.#until(deadlineMs, async (leftMs) => {
+      const reply = await this.#deps.channel.request(asked, leftMs)
+      return reply.kind === 'answered' ? reply : null
+    })
+    return answer ?? TIMED_OUT
+  }
+
+  /** The first result that is not null; null when the time is up or the node stops. */
+  async #until<Result>(deadlineMs: number, attempt: (leftMs: number) => Promise<Result | null>): Promise<Result | null> {
     for (;;) {
       const leftMs = deadlineMs - this.#deps.scheduler.monotonicMs()
-      if (leftMs <= 0 || this.#deps.isStopping()) return { kind: 'failed', errorCode: ErrorCode.REQUEST_TIMED_OUT }
-      const reply = await this.#deps.channel.request(asked, leftMs)
-      if (reply.kind === 'answered') return reply
+      if (leftMs <= 0 || this.#deps.isStopping()) return null
+      const result = await attempt(leftMs)
+      if (result !== null) return result
       await sleep(this.#deps.scheduler, Math.min(RETRY_PAUSE_MS, leftMs))
     }
   }
@@ -59,6 +74,5 @@ export function controllerRequest(request: GatewayRequest, context: RequestConte
     clientId: context.clientId,
     clientHost: context.clientHost,
     listener: context.listener,
-    ...(request.topicIds === undefined ? {} : { topicIds: request.topicIds }),
   }
 }

@@ -88,6 +88,11 @@ describe('R17 LinearizableMetadata flags', () => {
     expect(violationOf(lines, (ms) => (ms < 4 ? null : { partitions: 2, ...value(ms) }))).toBe('R17 LinearizableMetadata')
   })
 
+  test('a deletion that was asked twice and took two topics', () => {
+    const lines: Line[] = [[1, 5, CREATE, NONE], [10, 50, DELETE, NONE, 1], [20, 30, CREATE, NONE]]
+    expect(violationOf(lines, (ms) => ((ms > 4 && ms < 15) || (ms > 25 && ms < 45) ? { partitions: 2 } : null))).toBe('R17 LinearizableMetadata')
+  })
+
   test('one creation too many', () => {
     expect(violationOf([[1, 9, CREATE, NONE], [2, 8, CREATE, NONE]], (ms) => (ms < 4 ? null : { partitions: 2 }))).toBe('R17 LinearizableMetadata')
   })

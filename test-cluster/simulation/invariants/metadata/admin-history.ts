@@ -47,7 +47,7 @@ export class AdminHistory {
 
   /** `errorCode` null: there was no answer. `timesBefore`: it may have been done so often before it was answered. */
   answered(pending: PendingOperation, errorCode: number | null, timesBefore = 0): void {
-    for (let time = 0; time < timesBefore && pending.operation.kind !== 'validate-create'; time++) this.#of(pending.topic).push({ ...pending })
+    for (let time = 0; time < effectsBeforeMax(pending.operation, errorCode, timesBefore); time++) this.#of(pending.topic).push({ ...pending })
     if (errorCode === null || !TELLING.has(errorCode)) {
       if (errorCode !== null && errorCode !== ErrorCode.REQUEST_TIMED_OUT && errorCode !== ErrorCode.NOT_CONTROLLER) this.#forget(pending)
       return
@@ -95,6 +95,13 @@ export class AdminHistory {
 const TELLING: ReadonlySet<number> = new Set([
   ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.INVALID_PARTITIONS,
 ])
+
+/** However often a deletion is asked, it takes one topic: that is either told, or the reason why the topic is found missing. */
+function effectsBeforeMax({ kind }: AdminOperation, errorCode: number | null, timesBefore: number): number {
+  if (kind === 'validate-create') return 0
+  if (kind !== 'delete') return timesBefore
+  return errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ? Math.min(1, timesBefore) : 0
+}
 
 function stateOf(partitions: number, value: string): string {
   return `${partitions}/${value}`

@@ -1,6 +1,6 @@
 import { emptyImage } from '@kavka/controller'
 import type { ControllerReply, ControllerRequest, TopicImage } from '@kavka/controller'
-import { ApiKey } from '@kavka/protocol'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { DeleteTopicsRequest } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
 import { contextOfNode } from '../../controller-gateway/controller-gateway.ts'
@@ -10,9 +10,10 @@ import { mayAll } from '../../security/permission.ts'
 import type { NodeServices } from '../services.ts'
 import { deleteTopicsHandler } from './delete-topics.ts'
 
-/** What a controller hears of a deletion whose first answer is lost, while somebody makes the topic anew. */
-async function asked(standing: MetadataStanding): Promise<ControllerRequest['topicIds'][]> {
+/** What a controller hears of a deletion whose first answer is lost, while somebody makes the topic anew. The broker is behind for `behindMs`. */
+async function deletion(behindMs: number): Promise<{ readonly heard: ControllerRequest['topicIds'][]; readonly answer: unknown }> {
   const scheduler = new VirtualScheduler()
+  const startedMs = scheduler.monotonicMs()
   const heard: ControllerRequest[] = []
   let id = 'the first'
   const channel = {
@@ -25,21 +26,26 @@ async function asked(standing: MetadataStanding): Promise<ControllerRequest['top
   }
   const services = {
     image: () => ({ ...emptyImage, topics: { byId: new Map(), byName: new Map([['orders', { id } as unknown as TopicImage]]) } }),
-    metadata: { catchUp: async () => standing },
+    metadata: { catchUp: async (): Promise<MetadataStanding> => (scheduler.monotonicMs() - startedMs < behindMs ? 'behind' : 'current') },
     controller: new ForwardingGateway({ channel, scheduler, activeControllerId: () => null, isStopping: () => false }),
   } as unknown as NodeServices
   const request = { topicNames: ['orders', 'never'], topics: [], timeoutMs: 5_000 } as unknown as DeleteTopicsRequest
   const context = { ...contextOfNode('PLAINTEXT'), apiKey: ApiKey.DeleteTopics, apiVersion: 5 }
   const answer = Promise.resolve(deleteTopicsHandler.handle(request, context, services, mayAll))
-  await scheduler.advance(1_000)
-  await answer
-  return heard.map(({ topicIds }) => topicIds)
+  await scheduler.advance(5_100)
+  return { answer: await answer, heard: heard.map(({ topicIds }) => topicIds) }
 }
 
 test('a topic is meant by its id, however often the controller is asked', async () => {
-  expect(await asked('current')).toEqual([['the first'], ['the first']])
+  expect((await deletion(0)).heard).toEqual([['the first'], ['the first']])
 })
 
-test('a broker that does not know the topics of now leaves it at the names', async () => {
-  expect(await asked('behind')).toEqual([undefined, undefined])
+test('a broker that does not know the topics of now waits until it does', async () => {
+  expect((await deletion(3_000)).heard).toEqual([['the first'], ['the first']])
+})
+
+test('if that takes longer than the client has allowed, nothing is deleted', async () => {
+  const { heard, answer } = await deletion(Infinity)
+  expect(heard).toEqual([])
+  expect(answer).toMatchObject({ body: { responses: ['orders', 'never'].map((name) => ({ name, errorCode: ErrorCode.REQUEST_TIMED_OUT })) } })
 })

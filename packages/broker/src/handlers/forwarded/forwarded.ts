@@ -26,8 +26,9 @@ export function forwardedHandler<Request, Response>(
     versions: api.versions,
     async handle(request, context, services) {
       const { apiKey, apiVersion } = context
-      const topicIds = await idsOf(api.topicNames?.(request) ?? [], services)
-      const asked = { apiKey, apiVersion, body: request, timeoutMs: api.timeoutMs(request), ...(topicIds === null ? {} : { topicIds }) }
+      const names = api.topicNames?.(request) ?? []
+      const byIds = names.length === 0 ? {} : { lookUpTopicIds: () => idsOf(names, services) }
+      const asked = { apiKey, apiVersion, body: request, timeoutMs: api.timeoutMs(request), ...byIds }
       const answer = await services.controller.request(asked, context)
       const body = answer.kind === 'failed' ? refusalOfAll(asked, answer.errorCode) : answer.body
       return { kind: 'response', body: body as Encodable<Response> }
@@ -35,9 +36,9 @@ export function forwardedHandler<Request, Response>(
   }
 }
 
-/** Null where this node cannot be sure that it knows the topics of now: then their names say it all. */
+/** Null where this node cannot be sure that it knows the topics of now. */
 async function idsOf(names: readonly string[], services: NodeServices): Promise<readonly Uuid[] | null> {
-  if (names.length === 0 || (await services.metadata.catchUp()) === 'behind') return null
+  if ((await services.metadata.catchUp()) === 'behind') return null
   const { byName } = services.image().topics
   return names.flatMap((name) => byName.get(name)?.id ?? [])
 }
