@@ -28,6 +28,10 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
 
   // Safer, or clearer.
   {
+    api: 'DescribeConfigs', caseName: 'the broker', field: '*/socket.listen.backlog.size/*', kafka: '"50"', kavka: '"4096"',
+    why: 'Clients that come all at once do not wait a second for TCP to try again.',
+  },
+  {
     api: 'Metadata', caseName: 'a missing topic that is created*', field: 'topics/new/*',
     why: 'Kavka tells of the topic at once, Apache Kafka calls it unknown first.',
   },
