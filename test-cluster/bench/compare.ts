@@ -10,6 +10,7 @@ import type { CompareOptions } from './compare/compare-options.ts'
 import { Comparison } from './compare/comparison.ts'
 import { thisMachine } from './compare/machine.ts'
 import { allMeasurements } from './compare/measurements/all-measurements.ts'
+import { commitProblem, commitsOf } from './compare/published.ts'
 import { withComparison } from './compare/report/document.ts'
 import { comparisonSvg } from './compare/report/picture.ts'
 import { comparisonMarkdown } from './compare/report/table.ts'
@@ -31,7 +32,8 @@ async function main(): Promise<void> {
     return
   }
   const results = new ResultsFile(options.directory)
-  if (options.action === 'measure') await measure(options, results)
+  if (options.action === 'publish') requireOneCommit([...(options.resume ? commitsOf(results.read()) : []), commit()])
+  if (options.action !== 'report') await measure(options, results)
   const lines = results.read()
   if (!lines.some(({ kind }) => kind === 'measured')) throw new Error(`${results.path} holds no results`)
   writeReport(options, lines)
@@ -68,6 +70,13 @@ async function measure(options: CompareOptions, results: ResultsFile): Promise<v
   await comparison.run()
 }
 
+function requireOneCommit(commits: readonly string[]): void {
+  const problem = commitProblem(commits)
+  if (problem === null) return
+  console.error(`Cannot write docs/performance.md: ${problem}.`)
+  process.exit(1)
+}
+
 function requireKafka(): void {
   try {
     kafkaClasspath()
@@ -94,6 +103,7 @@ function writeReport({ action, directory }: CompareOptions, lines: readonly Resu
     console.log(markdown)
     return
   }
+  requireOneCommit(commitsOf(lines))
   const document = join(root, 'docs/performance.md')
   writeFileSync(join(root, 'docs/performance.svg'), svg)
   writeFileSync(

@@ -2,10 +2,11 @@ import { parseArgs } from 'node:util'
 import { sideTitles } from './clusters/compared-cluster.ts'
 import type { Side } from './clusters/compared-cluster.ts'
 import type { Measurement, Profile, Sizes } from './measurement.ts'
+import { PUBLISHED_ROUNDS, publishedMeasurements } from './published.ts'
 
 /** The parsed command line. */
 export interface CompareOptions {
-  readonly action: 'measure' | 'report' | 'list' | 'help'
+  readonly action: 'measure' | 'publish' | 'report' | 'list' | 'help'
   readonly measurements: readonly Measurement[]
   readonly sides: readonly Side[]
   readonly rounds: number
@@ -28,6 +29,7 @@ const SIDES = Object.keys(sideTitles) as Side[]
 const PROFILES = ['quick', 'full', 'matrix'] as const
 
 export const usage = `npm run bench:compare [-- OPTIONS]: Apache Kafka and Kavka alternately on this machine under the same load.
+  --publish             measure the table of docs/performance.md (${PUBLISHED_ROUNDS} rounds, about 25 minutes) and write it there with its chart
   --quick               the core rows, five rounds in about 20 minutes (--profile quick)
   --profile NAME        quick, full (default), or matrix: every combination of the produce measurements too
   --only NAME,NAME      these measurements only; a trailing * is a wildcard within the profile
@@ -52,11 +54,12 @@ export function parseCompareOptions(
   const { values } = parseArgs({
     args: [...args],
     options: {
+      publish: { type: 'boolean', default: false },
       quick: { type: 'boolean', default: false },
       profile: { type: 'string' },
       only: { type: 'string' },
       sides: { type: 'string' },
-      rounds: { type: 'string', default: '5' },
+      rounds: { type: 'string' },
       megabytes: { type: 'string' },
       records: { type: 'string' },
       'warm-megabytes': { type: 'string' },
@@ -72,14 +75,17 @@ export function parseCompareOptions(
   })
   if (values.megabytes !== undefined && values.records !== undefined)
     throw new Error('--megabytes and --records are mutually exclusive')
+  const selection = (['only', 'profile', 'sides', 'quick', 'report'] as const).find((option) => values[option])
+  if (values.publish && selection !== undefined) throw new Error(`--publish cannot be combined with --${selection}`)
   const records = positive('records', values.records)
   const megabytes = records === undefined ? positive('megabytes', values.megabytes) : (records * RECORD_BYTES) / 1e6
   const profile = profileOf(values.profile ?? (values.quick ? 'quick' : 'full'))
+  const selected = values.only === undefined ? ofProfile(all, profile) : chosen(all, profile, values.only)
   return {
-    action: values.help ? 'help' : values.list ? 'list' : values.report ? 'report' : 'measure',
-    measurements: values.only === undefined ? ofProfile(all, profile) : chosen(all, profile, values.only),
+    action: (['help', 'list', 'report', 'publish'] as const).find((action) => values[action]) ?? 'measure',
+    measurements: values.publish ? publishedMeasurements(all) : selected,
     sides: values.sides === undefined ? SIDES : values.sides.split(',').map(sideOf),
-    rounds: positive('rounds', values.rounds)!,
+    rounds: positive('rounds', values.rounds) ?? (values.publish ? PUBLISHED_ROUNDS : 5),
     directory: values.out,
     resume: values.resume,
     sizes: given({

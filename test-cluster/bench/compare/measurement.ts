@@ -38,6 +38,8 @@ export interface Measurement {
   readonly phase: Phase
   readonly profile: Profile
   readonly sides: readonly Side[]
+  /** Limits `--rounds` for a slow measurement. */
+  readonly roundsMax?: number
   /** The size of a dedicated cluster. Defaults to three. */
   readonly nodes?: number
   /** Setting overrides for a dedicated cluster. */

@@ -42,7 +42,10 @@ export function schedule(measurements: readonly Measurement[], rounds: number, d
             properties: group[0]?.properties ?? {},
             cluster,
             measurements: group.filter(
-              (one) => one.sides.includes(side) && !done.has(resultKey({ round, side, measurement: one.name })),
+              (one) =>
+                round <= (one.roundsMax ?? rounds) &&
+                one.sides.includes(side) &&
+                !done.has(resultKey({ round, side, measurement: one.name })),
             ),
           })),
         ),

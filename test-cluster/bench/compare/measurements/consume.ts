@@ -12,6 +12,8 @@ import { warmRecords } from './warm-up.ts'
 
 const group = 'Consume'
 const GROUPS = 5
+/** Kavka verifies the checksums of the batches that it serves, and Kafka does not. */
+const CPU_TARGET = 1.2
 const WARM_UP_READINGS = 2
 const COUNTED_READINGS = 7
 
@@ -28,7 +30,7 @@ export const consume: Measurement = {
       title: 'From the page cache',
       unit: 'CPU s/GB',
       better: 'lower',
-      target: 1,
+      target: CPU_TARGET,
       inPicture: 'Consume, broker CPU time',
     },
   },
@@ -47,7 +49,7 @@ export const consumeCold: Measurement = {
   sides: bothSides,
   rows: {
     rate: { title: 'Cold read from disk', unit: 'MB/s', better: 'higher', target: 1 },
-    cpu: { title: 'Cold read from disk', unit: 'CPU s/GB', better: 'lower', target: 1 },
+    cpu: { title: 'Cold read from disk', unit: 'CPU s/GB', better: 'lower', target: CPU_TARGET },
   },
   async measure(bench) {
     await evictFromPageCache(warmSegments(bench))
@@ -64,7 +66,13 @@ export const consumeFanOut: Measurement = {
   sides: bothSides,
   rows: {
     rate: { title: 'Five concurrent groups, total', unit: 'MB/s', better: 'higher', target: 1 },
-    cpu: { title: 'Five concurrent groups', unit: 'CPU s/GB', better: 'lower', target: 1 },
+    cpu: {
+      title: 'Five concurrent groups',
+      unit: 'CPU s/GB',
+      better: 'lower',
+      target: CPU_TARGET,
+      inPicture: 'Five groups, broker CPU time',
+    },
   },
   async measure(bench) {
     await loadIntoPageCache(warmSegments(bench))

@@ -19,7 +19,7 @@ export const endToEnd: Measurement = {
   profile: 'quick',
   sides: bothSides,
   rows: {
-    avg: { title: 'One record at a time, average', unit: 'ms', better: 'lower' },
+    avg: { title: 'One record at a time, average', unit: 'ms', better: 'lower', target: 0.5 },
     p99: { title: 'One record at a time, p99', unit: 'ms', better: 'lower', target: 1 },
   },
   async measure(bench) {

@@ -33,13 +33,13 @@ export const baseCase: ProduceCase = {
  */
 const WARMUP_SHARE = 0.25
 /**
- * Cases that use fsync are slow, so they write less data. The case that has a performance target writes the full
- * volume. With a third of the volume, it would finish before the producer is warmed up.
+ * Cases that use fsync are slow, so they write less data. The cases that have a performance target write the full
+ * volume. With a third of the volume, they would finish before the producer is warmed up.
  */
 const SYNC_SHARE = 1 / 3
 
 /** See SYNC_SHARE. */
-const SYNC_WITH_GOAL = 'produce-sync'
+const SYNC_WITH_GOAL = ['produce-sync', 'produce-defaults']
 
 /**
  * Returns the name of a case: `produce`, followed by the parameters that differ from the base case. Example:
@@ -110,7 +110,7 @@ export async function measureProducing(bench: Bench, name: string, one: ProduceC
     partitions: one.partitions,
     durability: effectiveDurability(bench, one),
   })
-  const share = one.durability === 'page cache' || name === SYNC_WITH_GOAL ? 1 : SYNC_SHARE
+  const share = one.durability === 'page cache' || SYNC_WITH_GOAL.includes(name) ? 1 : SYNC_SHARE
   const megabytes = bench.sizes.megabytes * share
   const records = Math.ceil((megabytes * 1e6) / one.recordBytes / one.producers)
   const warmupRecords = Math.ceil(records * WARMUP_SHARE)

@@ -105,6 +105,8 @@ export const produceMeasurements: readonly Measurement[] = withoutRepeats([
         title: '1 KiB records, 16 KiB batches, default settings (Kavka syncs, Kafka does not)',
         unit: 'MB/s',
         better: 'higher',
+        target: 1,
+        inPicture: 'Produce, defaults (only Kavka syncs)',
       },
       cpu: { title: '1 KiB records, 16 KiB batches, default settings', unit: 'CPU s/GB', better: 'lower' },
     },

@@ -1,4 +1,4 @@
-const BEGIN = '<!-- comparison: begin (written by npm run bench:compare -- --report) -->'
+const BEGIN = '<!-- comparison: begin (written by npm run bench:compare -- --publish) -->'
 const END = '<!-- comparison: end -->'
 
 /** Replaces the comparison section of a document. Throws if the markers are missing. */

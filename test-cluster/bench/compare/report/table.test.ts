@@ -52,7 +52,7 @@ test('formats numbers with about three significant digits', () => {
 
 test('replaces the previous comparison and preserves the rest of the document', () => {
   const [begin, end] = [
-    '<!-- comparison: begin (written by npm run bench:compare -- --report) -->',
+    '<!-- comparison: begin (written by npm run bench:compare -- --publish) -->',
     '<!-- comparison: end -->',
   ]
   const once = withComparison(`# Title\n${begin}\nold\n${end}\nrest\n`, 'new')

@@ -41,7 +41,7 @@ function conditions(lines: readonly ResultLine[], measured: readonly MeasuredLin
   const loads = measured.map(({ load }) => load)
   const { megabytes, warmMegabytes, seconds, recoveryMegabytes } = runs[0]!.sizes
   return [
-    `Measured on ${days.join(' and ')} with ${machines.join('; ')}. The figures apply to these Kavka commits: ${commits.join(', ')}.`,
+    `Measured on ${days.join(' and ')} with ${machines.join('; ')}. The figures apply to Kavka at commit ${commits.join(' and ')}.`,
     'Three nodes and the load generator share one host. Topics have replication factor 3, min.insync.replicas=2 and 12 partitions unless a row says otherwise.',
     `Each produce measurement writes ${short(megabytes)} MB, after a warm-up in steps of ${short(warmMegabytes)} MB. Each fixed-rate measurement lasts ${seconds} s. The recovered node holds ${short(recoveryMegabytes)} MB. Kafka runs with the flags of its start script (G1, 1 GiB heap).`,
     `Each value is a median, followed by the minimum and maximum. Each ratio compares the medians, followed by the range of the per-round ratios. The load average before a cluster started was ${short(Math.min(...loads))} to ${short(Math.max(...loads))}.`,

@@ -1,0 +1,22 @@
+import { parseCompareOptions } from './compare-options.ts'
+import { allMeasurements } from './measurements/all-measurements.ts'
+import { commitProblem } from './published.ts'
+import { schedule } from './schedule.ts'
+
+const parse = (...args: string[]) => parseCompareOptions(args, allMeasurements, 'somewhere')
+
+test('--publish measures three rounds, and the recovery once', () => {
+  const { action, measurements, rounds } = parse('--publish')
+  const names = schedule(measurements, rounds, new Set())
+    .filter(({ side }) => side === 'kavka')
+    .flatMap((pass) => pass.measurements.map(({ name }) => name))
+  const countOf = (name: string): number => names.filter((one) => one === name).length
+  expect([action, ...['produce', 'consume-cold', 'recovery'].map(countOf)]).toEqual(['publish', 3, 3, 1])
+  expect(() => parse('--publish', '--only', 'produce')).toThrow('--publish cannot be combined with --only')
+})
+
+test('only the results of one clean commit are published', () => {
+  expect(commitProblem(['abc', 'abc'])).toBeNull()
+  expect(commitProblem(['abc', 'def'])).toContain('several commits (abc, def)')
+  expect(commitProblem(['abc-dirty'])).toContain('uncommitted changes')
+})

@@ -1,0 +1,38 @@
+/** The measurements of the table in docs/performance.md. */
+import assert from 'node:assert/strict'
+import type { Measurement } from './measurement.ts'
+import type { ResultLine } from './results-file.ts'
+
+export const PUBLISHED_ROUNDS = 3
+
+/** Together with the core rows, these include the loads in which Kafka is strongest. */
+const BEYOND_QUICK = [
+  'produce-batch128K',
+  'produce-batch128K-zstd',
+  'produce-defaults',
+  'consume-fan-out',
+  'consume-cold',
+  'recovery',
+]
+
+export function publishedMeasurements(all: readonly Measurement[]): Measurement[] {
+  assert(BEYOND_QUICK.every((name) => all.some((one) => one.name === name)))
+  return (
+    all
+      .filter(({ name, profile }) => profile === 'quick' || BEYOND_QUICK.includes(name))
+      // One round of the recovery takes as long as a round of all other measurements.
+      .map((one) => (one.name === 'recovery' ? { ...one, roundsMax: 1 } : one))
+  )
+}
+
+/** Returns why figures from these commits (`git describe --dirty`) cannot be published, or null. */
+export function commitProblem(commits: readonly string[]): string | null {
+  const distinct = [...new Set(commits)]
+  if (distinct.length > 1) return `the results are from several commits (${distinct.join(', ')}). Measure again`
+  const dirty = distinct.find((commit) => commit.endsWith('-dirty'))
+  return dirty === undefined ? null : `the checkout has uncommitted changes (${dirty}). Commit them and measure again`
+}
+
+export function commitsOf(lines: readonly ResultLine[]): string[] {
+  return lines.flatMap((line) => (line.kind === 'run' ? [line.commit] : []))
+}
