@@ -67,3 +67,11 @@ test('one command drains all processes, and they exit when the supervisor is kil
   await host.node.signal('SIGKILL')
   await eventually(() => host.brokerPids().length === 0, { what: 'the brokers exit' })
 }, 60_000)
+
+test('the host stays ready while a decommissioned process is still running', async () => {
+  await host.start(2)
+  kavka('broker maintenance 1 off --all-processes')
+  kavka('broker decommission 1001 --yes')
+  await eventually(() => host.node.log().includes('this broker is decommissioned'), { what: 'it cannot register' })
+  expect(await get('/readyz')).toContain('"ready"')
+}, 60_000)

@@ -2,7 +2,7 @@
 export { newClusterWarning } from './assembly/metadata-directory.ts'
 export { METADATA_FOLDER } from './assembly/metadata-directory.ts'
 export { ownEndpointsOf } from './assembly/voters.ts'
-export type { Monitoring, NodeParts, NodeSettings, RunningNode } from './assembly/node-settings.ts'
+export type { Monitoring, NodeParts, NodeSettings, ProcessMonitoring, RunningNode } from './assembly/node-settings.ts'
 export { startNode } from './start-node.ts'
 export { machineWorld } from './world/machine-world.ts'
 export { Switchboard } from './world/wired/switchboard.ts'

@@ -4,7 +4,7 @@
  */
 import { AssertionError, failure, success } from '@kavka/kernel'
 import type { ListenerLayout, Result } from '@kavka/kernel'
-import { AUDIT_LOGGER, AuditTrail, emptyImage } from '@kavka/controller'
+import { AUDIT_LOGGER, AuditTrail, emptyImage, modeOf } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import {
   ClientGate,
@@ -306,7 +306,9 @@ function createEndpoints(
     replicationProblems: () => replicationCheck?.problems ?? [],
   })
   const own = { scrape, readiness: () => readiness.ask() }
-  const { http, logins } = createHttpPort(settings, { ...deps, ...(deps.monitorHost?.(own) ?? own) })
+  const isDecommissioned = (): boolean => modeOf(loader.image, nodeId) === 'decommissioned'
+  const monitoring = deps.monitorHost?.({ ...own, isDecommissioned }) ?? own
+  const { http, logins } = createHttpPort(settings, { ...deps, ...monitoring })
   registerSecurityMetrics(
     metrics,
     logins.isOpen && !servesHttpApi(settings) ? listeners : [...listeners, logins],

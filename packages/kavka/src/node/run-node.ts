@@ -1,7 +1,7 @@
 import { flushCompileCache } from 'node:module'
 import { createMetrics, nodeFileSystem, systemScheduler } from '@kavka/kernel'
 import { machineWorld, newClusterWarning, startNode } from '@kavka/node'
-import type { Monitoring } from '@kavka/node'
+import type { Monitoring, ProcessMonitoring } from '@kavka/node'
 import { UsageError } from '../usage-error.ts'
 import { KAVKA_VERSION } from '../version.ts'
 import { addBufferHeadroom } from './heap-growth.ts'
@@ -22,7 +22,7 @@ export function withNewClusterWarning(settings: LoadedNodeSettings): LoadedNodeS
 /** Replaces the signals and the standard output of a node that is one of several processes (`kavka.processes`). */
 export interface HostLink {
   readonly stopRequested: Promise<void>
-  readonly monitorHost: (own: Monitoring) => Monitoring
+  readonly monitorHost: (own: ProcessMonitoring) => Monitoring
   serving(text: string, clusterId: string): void
 }
 

@@ -1,6 +1,6 @@
 /** One broker process under the supervisor of `kavka.processes`. */
 import { backgroundScheduler } from '@kavka/kernel'
-import type { Monitoring } from '@kavka/node'
+import type { Monitoring, ProcessMonitoring } from '@kavka/node'
 import { settingsOf } from '../node/node-settings.ts'
 import { runNode } from '../node/run-node.ts'
 import { QUERY_TIMEOUTS_MS } from './host-supervisor.ts'
@@ -32,7 +32,7 @@ export async function runChild(): Promise<void> {
       stopRequested,
       serving: (text, clusterId) => send({ kind: 'serving', text, clusterId }),
       monitorHost: (monitoring) => {
-        own = monitoring
+        own = start.isFirst ? monitoring : readyIfDecommissioned(monitoring)
         return start.isFirst ? hostMonitoring(queries, monitoring) : monitoring
       },
     })
@@ -60,6 +60,14 @@ async function answerOf(own: Monitoring | null, subject: Subject): Promise<Answe
   if (own === null) return 'the process is starting'
   const { ready, reasons } = await own.readiness()
   return ready ? '' : reasons.join('\n') || 'not ready'
+}
+
+/**
+ * A decommissioned process keeps running until `kavka.processes` is lowered. It has no replicas, so it must not take
+ * the host out of a load balancer.
+ */
+function readyIfDecommissioned({ scrape, readiness, isDecommissioned }: ProcessMonitoring): Monitoring {
+  return { scrape, readiness: () => (isDecommissioned() ? { ready: true, reasons: [] } : readiness()) }
 }
 
 /** The HTTP port of the first process keeps its TLS and authentication, and reports on the whole host. */

@@ -32,7 +32,7 @@ export interface NodeDependencies extends World {
   /** Set under `kavka cluster`, whose console can kill, pause and restart nodes. */
   readonly supervisor?: Supervisor
   /** Set under `kavka.processes`. It receives this node's monitoring, and returns what the HTTP port serves. */
-  readonly monitorHost?: (own: Monitoring) => Monitoring
+  readonly monitorHost?: (own: ProcessMonitoring) => Monitoring
   /** Additional routes that are served together with the console's routes. Tests of the HTTP API layer use them. */
   readonly extraRoutes?: readonly Route[]
 }
@@ -41,6 +41,10 @@ export interface NodeDependencies extends World {
 export interface Monitoring {
   readonly scrape: Pick<Metrics, 'text' | 'contentType'>
   readonly readiness: () => Readiness | Promise<Readiness>
+}
+
+export interface ProcessMonitoring extends Monitoring {
+  readonly isDecommissioned: () => boolean
 }
 
 /** The components of a node. */
