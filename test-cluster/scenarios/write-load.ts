@@ -12,6 +12,7 @@ export interface WriteLoadOptions {
   readonly bootstrap: string
   readonly topic: string
   readonly partitions: number
+  readonly replicationFactor?: number
   readonly recordsPerBatch?: number
   readonly valueBytes?: number
   readonly security?: ConnectionSecurity
@@ -32,9 +33,9 @@ export class WriteLoad {
   }
 
   static async start(options: WriteLoadOptions): Promise<WriteLoad> {
-    const { bootstrap, topic, partitions, recordsPerBatch = 10, valueBytes = 100 } = options
+    const { bootstrap, topic, partitions, replicationFactor = 3, recordsPerBatch = 10, valueBytes = 100 } = options
     const client = new ClusterClient(bootstrap, options.security)
-    await client.createTopic(topic, { partitions, replicationFactor: 3, configs: { 'min.insync.replicas': '2' } })
+    await client.createTopic(topic, { partitions, replicationFactor, configs: { 'min.insync.replicas': '2' } })
     const common = { topic, recordsPerBatch, valueBytes, nowMs: () => performance.now(), pauseMs: PAUSE_MS }
     const writers: PartitionWriter[] = []
     for (let partition = 0; partition < partitions; partition++) {

@@ -30,6 +30,7 @@ export const containersSuite: CompatSuite = {
       name: "the image: dedicated user, heap limit, health check, Kafka's tools, persistent data",
       run: clean(oneNode),
     },
+    { name: 'the image with KAFKA_KAVKA_PROCESSES=2: both brokers serve and stop cleanly', run: clean(twoProcesses) },
     {
       name: 'deploy/compose.yaml: three nodes (Prometheus and Grafana have no images here)',
       run: clean(ourThreeNodes),
@@ -115,6 +116,38 @@ async function oneNode(): Promise<void> {
     'greetings',
     'topics of a new container with the old volume',
   )
+}
+
+async function twoProcesses(): Promise<void> {
+  const [first, second] = (await freePorts(2)).toSorted((a, b) => a - b) as [number, number]
+  const variables = [
+    'KAFKA_KAVKA_PROCESSES=2',
+    `KAFKA_KAVKA_PROCESSES_PORT_STEP=${second - first}`,
+    `KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://localhost:${first}`,
+  ]
+  const options = [
+    ...[first, second].flatMap((port) => ['--publish', `127.0.0.1:${port}:${port}`]),
+    ...variables.flatMap((variable) => ['--env', variable]),
+  ]
+  podman('run', '--detach', '--name', 'host', '--read-only', '--tmpfs', '/tmp', ...options, IMAGE)
+  await healthy('host')
+  const load = await WriteLoad.start({
+    bootstrap: `localhost:${first}`,
+    topic: 'orders',
+    partitions: 2,
+    replicationFactor: 1,
+  })
+  try {
+    same((await load.client.metadata(null)).brokers.length, 2, 'brokers')
+    await sleep(2_000)
+    await load.stop()
+    const { acknowledged, lost } = await load.verify()
+    same([acknowledged > 0, lost], [true, 0], 'records written, and lost')
+  } finally {
+    load.close()
+  }
+  podman('stop', '--time', '30', 'host')
+  same(podman('inspect', 'host', '--format', '{{.State.ExitCode}}').trim(), '0', 'exit code of the supervisor')
 }
 
 async function ourThreeNodes(): Promise<void> {

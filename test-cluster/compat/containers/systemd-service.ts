@@ -35,9 +35,23 @@ export async function systemdService(): Promise<void> {
   await ready()
   inMachine('systemctl', 'stop', 'kavka')
   same([property('Result'), property('ExecMainStatus')], ['success', '0'], 'how it ended')
+  await runTwoProcesses()
   inMachine('kavka', 'install-service', '--uninstall')
   same(succeeds('systemctl', 'cat', 'kavka'), false, 'the service is gone')
   same(succeeds('test', '-s', FILE), true, 'its settings stay')
+}
+
+/** The unit's sandbox must allow the child processes, and its stop signal must end all of them cleanly. */
+async function runTwoProcesses(): Promise<void> {
+  inMachine('sh', '-c', `echo kavka.processes=2 >> ${FILE}`)
+  inMachine('systemctl', 'start', 'kavka')
+  await ready()
+  const brokers = JSON.parse(inMachine('kavka', 'broker', 'list', '--json')) as unknown[]
+  same(brokers.length, 2, 'brokers')
+  inMachine('systemctl', 'stop', 'kavka')
+  same([property('Result'), property('ExecMainStatus')], ['success', '0'], 'the result with two processes')
+  const markers = inMachine('find', '/var/lib/kavka', '-name', '.kafka_cleanshutdown')
+  same(markers.split('\n').length, 2, `clean shutdown markers: ${markers}`)
 }
 
 function ready(): Promise<unknown> {
