@@ -1,11 +1,16 @@
-# The number of brokers. To scale, change it with `helm upgrade`, never with `kubectl scale`.
+# The number of pods. To scale, change it with `helm upgrade`, never with `kubectl scale`.
 # The chart rebalances after it adds brokers, and decommissions the highest-numbered ones before it removes them.
 nodes: 3
 # The number of nodes that are also controllers, at most `nodes`. Use 3 or 5, or 1 for a single node.
 # The first change converts the quorum to a dynamic one. The nodes can then not be downgraded below 0.3.0.
 controllers: 3
 
-# The Jobs that apply changes of `nodes` and `controllers`. On a secured cluster, they need testClientConfig.
+# The number of brokers in each pod (kavka.processes). Give each one about two cores and 1Gi in `resources`.
+# Each further broker adds 1000 to the pod's node ID, and 10 to its client ports: 9102, 9112 and so on.
+processes: 1
+
+# The Jobs that apply changes of `nodes`, `controllers` and `processes`.
+# On a secured cluster, they need testClientConfig.
 scaling:
   # If false, you must decommission brokers and rebalance yourself, and `controllers` cannot change.
   enabled: true

@@ -17,7 +17,8 @@ import { ScalingApi } from './scaling-api.ts'
 
 const KAVKA = fileURLToPath(new URL('../../../packages/kavka/bin/kavka.cjs', import.meta.url))
 const PODS_MAX = 5
-const PORTS = ['9092', '9093', '8080']
+/** 9102 belongs to a pod's second process. */
+const PORTS = ['9092', '9093', '8080', '9102']
 
 type Objects = readonly KubernetesObject[]
 
@@ -40,7 +41,7 @@ export class LocalRelease {
 
   /** `kavka` is the command of the nodes, for a release with an earlier image. */
   async install(objects: Objects, kavka = KAVKA): Promise<void> {
-    this.#ports = await freePorts(PODS_MAX * PORTS.length)
+    this.#ports = (await freePorts(PODS_MAX * PORTS.length)).toSorted((a, b) => a - b)
     this.#apiPort = await this.#api.listen()
     const command = `#!/bin/sh\nexec '${process.execPath}' '${KAVKA}' "$@"\n`
     writeFileSync(join(this.#directoryOf('bin'), 'kavka'), command, { mode: 0o755 })
@@ -104,6 +105,8 @@ export class LocalRelease {
     const bound = (_: string, name: string, port: string): string => `${name}://127.0.0.1:${this.#portOf(id, port)}`
     writeFileSync(file, localize(readFileSync(file, 'utf8')).replaceAll(/(\w+):\/\/:(\d+)/g, bound))
     appendFileSync(file, `kavka.http.port=${this.#portOf(id, '8080')}\n`)
+    if (readFileSync(file, 'utf8').includes('kavka.processes='))
+      appendFileSync(file, `kavka.processes.port.step=${this.#portOf(id, '9102') - this.#portOf(id, '9092')}\n`)
     const running = this.#spawn([kavka, 'server', file], variablesOf(node, localize))
     this.#pods.set(id, { process: running, template: JSON.stringify(spec.template) })
     this.starts.push(id)

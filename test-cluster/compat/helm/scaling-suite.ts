@@ -29,6 +29,7 @@ export const chartScalingSuite: CompatSuite = {
   install: () => Promise.resolve(installHelm()),
   checks: [
     { name: '1, 3, 5, 3 and 4 nodes lose no record', run: () => withRelease(growAndShrink) },
+    { name: '1, 2, 1 and 2 processes per pod lose no record', run: () => withRelease(changeProcesses) },
     { name: 'a secured cluster scales with testClientConfig', run: () => withRelease(scaleSecured) },
     { name: 'a release of the previous chart and image upgrades and scales', run: () => withRelease(scalePrevious) },
   ],
@@ -79,6 +80,33 @@ async function growAndShrink(release: LocalRelease): Promise<void> {
   await release.kavka(['cluster', 'health', '--wait', '--timeout', '60'])
   await expectSize(release, 4, 3)
   same((await query<{ cluster: string }>(release, 'cluster', 'info')).cluster, cluster, 'cluster ID')
+}
+
+async function changeProcesses(release: LocalRelease): Promise<void> {
+  const expectBrokers = async (ids: readonly number[]): Promise<void> => {
+    await release.kavka(['cluster', 'rebalance', '--status', '--wait'])
+    const brokers = await query<{ id: number; replicas: number }[]>(release, 'broker', 'list')
+    const used = brokers.filter(({ replicas }) => replicas > 0).map(({ id }) => id)
+    same([brokers.length, used.toSorted((a, b) => a - b)], [ids.length, ids], 'brokers, and those with replicas')
+  }
+  await release.install(await render(3, 3))
+  const bootstrap = release.pods.map((id) => release.addressOf(id)).join(',')
+  const load = await WriteLoad.start({ bootstrap, topic: 'orders', partitions: 4, recordsPerBatch: 1 })
+  try {
+    await release.change(await upgradeTo(3, 3, 'processes=2'))
+    await expectBrokers([0, 1, 2, 1000, 1001, 1002])
+    // This also checks that all pods stay ready between the decommission and their restart.
+    await release.change(await upgradeTo(3, 3))
+    await expectBrokers([0, 1, 2])
+    await release.change(await upgradeTo(4, 3, 'processes=2'))
+    await expectBrokers([0, 1, 2, 3, 1000, 1001, 1002, 1003])
+    await release.change(await upgradeTo(3, 3, 'processes=2'))
+    await expectBrokers([0, 1, 2, 1000, 1001, 1002])
+  } finally {
+    await load.stop().finally(() => load.close())
+  }
+  const { acknowledged, lost, duplicated } = await load.verify()
+  same([acknowledged > 0, lost, duplicated], [true, 0, 0], 'records written, lost, duplicated')
 }
 
 async function scaleSecured(release: LocalRelease): Promise<void> {

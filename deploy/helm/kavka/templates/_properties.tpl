@@ -10,16 +10,13 @@
 {{- fail (printf "config.%s cannot be set: it follows from the pod's ordinal and the value controllers" $key) -}}
 {{- end -}}
 {{- end -}}
-{{- $processes := list (get .Values.config "kavka.processes") -}}
 {{- range .Values.env -}}
-{{- if has .name (list "KAFKA_KAVKA_PROCESSES" "KAFKA_CFG_KAVKA_PROCESSES") -}}
-{{- $processes = append $processes (.value | default "valueFrom") -}}
+{{- if regexMatch "^KAFKA_(CFG_)?KAVKA_PROCESSES(_PORT_STEP)?$" .name -}}
+{{- fail (printf "env %s cannot be set, because the Services must know the ports: use the value processes or config.kavka.processes.port.step" .name) -}}
 {{- end -}}
 {{- end -}}
-{{- range $processes -}}
-{{- if not (has (toString .) (list "" "1")) -}}
-{{- fail "kavka.processes cannot be set: the chart runs one broker in each pod. To use more cores, raise the value nodes" -}}
-{{- end -}}
+{{- if hasKey .Values.config "kavka.processes" -}}
+{{- fail "config.kavka.processes cannot be set, because the Services and the scaling Jobs must know the number: use the value processes" -}}
 {{- end -}}
 {{- if and .Values.rack.enabled (hasKey .Values.config "broker.rack") -}}
 {{- fail "config.broker.rack would be replaced by the label rack.label: set rack.enabled=false" -}}
@@ -43,6 +40,9 @@
   "transaction.state.log.min.isr" (toString $minIsr)
   "share.coordinator.state.topic.min.isr" (toString $minIsr)
 -}}
+{{- if ne (include "kavka.processes" .) "1" -}}
+{{- $_ := set $defaults "kavka.processes" (include "kavka.processes" .) -}}
+{{- end -}}
 {{- $rest := .Values.restProxy | default dict -}}
 {{- if $rest.enabled -}}
 {{- $protocols := toString (get .Values.config "listener.security.protocol.map") -}}

@@ -114,6 +114,7 @@ spec:
         {{- if ne $step "record" }}
         - {name: NODES, value: {{ quote .Values.nodes }}}
         - {name: CONTROLLERS, value: {{ quote .Values.controllers }}}
+        - {name: PROCESSES, value: {{ include "kavka.processes" . | quote }}}
         - {name: REPLICATION_FACTOR, value: {{ include "kavka.scaledReplicationFactor" . | quote }}}
         - {name: BROKERS, value: {{ join "," $brokers | quote }}}
         {{- end }}

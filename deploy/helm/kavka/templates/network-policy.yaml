@@ -1,4 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
+{{- $brokers := include "kavka.brokersOfPod" . | fromJsonArray }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -10,10 +11,14 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - ports:
-        - {port: kafka}
+        {{- range $brokers }}
+        - {port: kafka{{ .suffix }}}
+        {{- end }}
         - {port: http}
         {{- if .Values.external.enabled }}
-        - {port: external}
+        {{- range $brokers }}
+        - {port: external{{ .suffix }}}
+        {{- end }}
         {{- end }}
     - ports:
         - {port: controller}

@@ -1,3 +1,4 @@
+{{- $brokers := include "kavka.brokersOfPod" . | fromJsonArray -}}
 # Gives each node a DNS name even before it is ready, because the nodes must find each other to become ready.
 apiVersion: v1
 kind: Service
@@ -11,7 +12,9 @@ spec:
   publishNotReadyAddresses: true
   selector: {{- include "kavka.selector" . | nindent 4 }}
   ports:
-    - {name: kafka, port: 9092}
+    {{- range $brokers }}
+    - {name: kafka{{ .suffix }}, port: {{ add 9092 .offset }}}
+    {{- end }}
     - {name: controller, port: 9093}
     - {name: http, port: 8080}
 ---
@@ -26,6 +29,7 @@ spec:
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
 {{- if .Values.external.enabled }}
+{{- $taken := dict }}
 {{- range $id := until (int .Values.nodes) }}
 ---
 apiVersion: v1
@@ -44,11 +48,18 @@ spec:
     {{- include "kavka.selector" $ | nindent 4 }}
     statefulset.kubernetes.io/pod-name: {{ include "kavka.name" $ }}-{{ $id }}
   ports:
-    - name: external
-      port: 9094
-      targetPort: external
+    {{- range $brokers }}
+    - name: external{{ .suffix }}
+      port: {{ add 9094 .offset }}
+      targetPort: external{{ .suffix }}
       {{- if $.Values.external.nodePorts }}
-      nodePort: {{ index $.Values.external.nodePorts $id }}
+      {{- $nodePort := add (index $.Values.external.nodePorts $id) .offset | toString }}
+      {{- if hasKey $taken $nodePort }}
+      {{- fail (printf "external.nodePorts: nodes %v and %d both need port %s. Each further process of a pod adds kavka.processes.port.step (10 by default) to the pod's port" (get $taken $nodePort) $id $nodePort) }}
       {{- end }}
+      {{- $_ := set $taken $nodePort $id }}
+      nodePort: {{ $nodePort }}
+      {{- end }}
+    {{- end }}
 {{- end }}
 {{- end }}

@@ -4,6 +4,7 @@
 {{- if gt (int .Values.controllers) (int .Values.nodes) }}
 {{- fail "controllers must not exceed nodes: every controller is one of the nodes" }}
 {{- end }}
+{{- $brokers := include "kavka.brokersOfPod" . | fromJsonArray }}
 {{- $scheme := ternary ", scheme: HTTPS" "" (eq (toString (get .Values.config "kavka.http.tls")) "true") }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -13,6 +14,7 @@ metadata:
   annotations:
     kavka/nodes: {{ quote .Values.nodes }}
     kavka/controllers: {{ quote .Values.controllers }}
+    kavka/processes: {{ include "kavka.processes" . | quote }}
 spec:
   replicas: {{ .Values.nodes }}
   serviceName: {{ include "kavka.name" . }}-nodes
@@ -122,10 +124,14 @@ spec:
           envFrom: {{- toYaml . | nindent 12 }}
           {{- end }}
           ports:
-            - {name: kafka, containerPort: 9092}
+            {{- range $brokers }}
+            - {name: kafka{{ .suffix }}, containerPort: {{ add 9092 .offset }}}
+            {{- end }}
             - {name: controller, containerPort: 9093}
             {{- if .Values.external.enabled }}
-            - {name: external, containerPort: 9094}
+            {{- range $brokers }}
+            - {name: external{{ .suffix }}, containerPort: {{ add 9094 .offset }}}
+            {{- end }}
             {{- end }}
             {{- if (.Values.restProxy | default dict).enabled }}
             - {name: rest-proxy, containerPort: 8082}

@@ -220,10 +220,13 @@ data:
     const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG, SERVICE_ACCOUNT } = process.env
     const nodes = Number(process.env.NODES)
     const controllers = Number(process.env.CONTROLLERS)
+    const processes = Number(process.env.PROCESSES)
     /** 0 if the chart must leave the replication factor alone. */
     const replicationFactor = Number(process.env.REPLICATION_FACTOR)
     const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
     const STATE = `/api/v1/namespaces/${NAMESPACE}/configmaps/${NAME}-state`
+    /** The distance between the broker IDs of one pod (kavka.processes). */
+    const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
     
@@ -247,7 +250,9 @@ data:
       let state = stored ?? { staticControllers: controllersOf(set) }
       // A cluster that was stopped with `kubectl scale --replicas=0` has kept its brokers.
       const current = set.spec.replicas || Number(set.metadata.annotations?.['kavka/nodes'] ?? nodes)
-      if (current === nodes && controllersOf(set) === controllers && state.pending === undefined) {
+      const currentProcesses = Number(set.metadata.annotations?.['kavka/processes'] ?? 1)
+      const keepsSize = current === nodes && controllersOf(set) === controllers && currentProcesses === processes
+      if (keepsSize && state.pending === undefined) {
         if (stored === null && set.status.readyReplicas > 0) await writeState(set, state)
         return console.log('The size of the cluster does not change.')
       }
@@ -255,15 +260,17 @@ data:
       state = { pending: {}, ...state }
       await writeState(set, state)
       const hasRecommissioned = recommission(brokers)
-      const surplus = brokers.map(({ id }) => id).filter((id) => id >= nodes)
+      const surplus = brokers.map(({ id }) => id).filter((id) => !brokerIds().includes(id))
       if (surplus.length > 0) {
         awaitOperationOtherThan('decommission')
         run('broker', 'decommission', ...surplus, '--yes')
       }
       const { isDynamic } = removeSurplusVoters()
+      const grows = nodes > current || processes > currentProcesses
+      const shrinks = nodes < current || processes < currentProcesses
       const pending = {
         replicate: state.pending.replicate || Math.min(3, current) !== Math.min(3, nodes),
-        rebalance: nodes >= current && (state.pending.rebalance || hasRecommissioned || nodes > current),
+        rebalance: grows || (!shrinks && (state.pending.rebalance || hasRecommissioned)),
       }
       await writeState(set, { ...state, isDynamic, pending })
     }
@@ -297,7 +304,7 @@ data:
     
     /** A decommissioned broker cannot register with its retained volume. Also calls off an abandoned scale-down. */
     function recommission(brokers) {
-      const leaving = idsBelow(nodes).filter((id) => {
+      const leaving = brokerIds().filter((id) => {
         const broker = brokers.find((one) => one.id === id)
         return broker === undefined || broker.mode?.startsWith('decommission')
       })
@@ -314,8 +321,9 @@ data:
     
     /** The pod of a broker that was recommissioned a moment ago can count as ready before the broker has registered. */
     async function awaitBrokers() {
-      console.log(`Waiting until ${nodes} brokers are running.`)
-      while (query('broker', 'list').filter(({ id, state }) => id < nodes && state === 'running').length < nodes)
+      const ids = brokerIds()
+      console.log(`Waiting until ${ids.length} brokers are running.`)
+      while (query('broker', 'list').filter(({ id, state }) => ids.includes(id) && state === 'running').length < ids.length)
         await sleep(POLL_MS)
     }
     
@@ -344,6 +352,11 @@ data:
       const { operation } = query('cluster', 'rebalance', '--status')
       if (operation?.state === 'running' && operation.type !== type && !operation.isAutomatic)
         kavka(['cluster', 'rebalance', '--status', '--wait'], 'inherit')
+    }
+    
+    /** The brokers that the cluster must have after the upgrade. */
+    function brokerIds() {
+      return idsBelow(processes).flatMap((index) => idsBelow(nodes).map((ordinal) => ordinal + index * ID_STEP))
     }
     
     function idsBelow(count) {
@@ -558,6 +571,7 @@ metadata:
   annotations:
     kavka/nodes: "3"
     kavka/controllers: "3"
+    kavka/processes: "1"
 spec:
   replicas: 3
   serviceName: shop-kavka-nodes
@@ -814,10 +828,13 @@ data:
     const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG, SERVICE_ACCOUNT } = process.env
     const nodes = Number(process.env.NODES)
     const controllers = Number(process.env.CONTROLLERS)
+    const processes = Number(process.env.PROCESSES)
     /** 0 if the chart must leave the replication factor alone. */
     const replicationFactor = Number(process.env.REPLICATION_FACTOR)
     const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
     const STATE = `/api/v1/namespaces/${NAMESPACE}/configmaps/${NAME}-state`
+    /** The distance between the broker IDs of one pod (kavka.processes). */
+    const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
     
@@ -841,7 +858,9 @@ data:
       let state = stored ?? { staticControllers: controllersOf(set) }
       // A cluster that was stopped with `kubectl scale --replicas=0` has kept its brokers.
       const current = set.spec.replicas || Number(set.metadata.annotations?.['kavka/nodes'] ?? nodes)
-      if (current === nodes && controllersOf(set) === controllers && state.pending === undefined) {
+      const currentProcesses = Number(set.metadata.annotations?.['kavka/processes'] ?? 1)
+      const keepsSize = current === nodes && controllersOf(set) === controllers && currentProcesses === processes
+      if (keepsSize && state.pending === undefined) {
         if (stored === null && set.status.readyReplicas > 0) await writeState(set, state)
         return console.log('The size of the cluster does not change.')
       }
@@ -849,15 +868,17 @@ data:
       state = { pending: {}, ...state }
       await writeState(set, state)
       const hasRecommissioned = recommission(brokers)
-      const surplus = brokers.map(({ id }) => id).filter((id) => id >= nodes)
+      const surplus = brokers.map(({ id }) => id).filter((id) => !brokerIds().includes(id))
       if (surplus.length > 0) {
         awaitOperationOtherThan('decommission')
         run('broker', 'decommission', ...surplus, '--yes')
       }
       const { isDynamic } = removeSurplusVoters()
+      const grows = nodes > current || processes > currentProcesses
+      const shrinks = nodes < current || processes < currentProcesses
       const pending = {
         replicate: state.pending.replicate || Math.min(3, current) !== Math.min(3, nodes),
-        rebalance: nodes >= current && (state.pending.rebalance || hasRecommissioned || nodes > current),
+        rebalance: grows || (!shrinks && (state.pending.rebalance || hasRecommissioned)),
       }
       await writeState(set, { ...state, isDynamic, pending })
     }
@@ -891,7 +912,7 @@ data:
     
     /** A decommissioned broker cannot register with its retained volume. Also calls off an abandoned scale-down. */
     function recommission(brokers) {
-      const leaving = idsBelow(nodes).filter((id) => {
+      const leaving = brokerIds().filter((id) => {
         const broker = brokers.find((one) => one.id === id)
         return broker === undefined || broker.mode?.startsWith('decommission')
       })
@@ -908,8 +929,9 @@ data:
     
     /** The pod of a broker that was recommissioned a moment ago can count as ready before the broker has registered. */
     async function awaitBrokers() {
-      console.log(`Waiting until ${nodes} brokers are running.`)
-      while (query('broker', 'list').filter(({ id, state }) => id < nodes && state === 'running').length < nodes)
+      const ids = brokerIds()
+      console.log(`Waiting until ${ids.length} brokers are running.`)
+      while (query('broker', 'list').filter(({ id, state }) => ids.includes(id) && state === 'running').length < ids.length)
         await sleep(POLL_MS)
     }
     
@@ -938,6 +960,11 @@ data:
       const { operation } = query('cluster', 'rebalance', '--status')
       if (operation?.state === 'running' && operation.type !== type && !operation.isAutomatic)
         kavka(['cluster', 'rebalance', '--status', '--wait'], 'inherit')
+    }
+    
+    /** The brokers that the cluster must have after the upgrade. */
+    function brokerIds() {
+      return idsBelow(processes).flatMap((index) => idsBelow(nodes).map((ordinal) => ordinal + index * ID_STEP))
     }
     
     function idsBelow(count) {
@@ -1153,6 +1180,7 @@ spec:
             - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
             - {name: NODES, value: "3"}
             - {name: CONTROLLERS, value: "3"}
+            - {name: PROCESSES, value: "1"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
           resources:
@@ -1225,6 +1253,7 @@ spec:
             - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
             - {name: NODES, value: "3"}
             - {name: CONTROLLERS, value: "3"}
+            - {name: PROCESSES, value: "1"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
           resources:

@@ -1,5 +1,6 @@
 nodes: 5
 controllers: 3
+processes: 2
 image: {repository: registry.example.com/kavka, tag: "1.2", pullSecrets: [{name: registry}]}
 config:
   log.retention.hours: 72

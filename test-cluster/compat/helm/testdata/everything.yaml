@@ -19,8 +19,10 @@ spec:
   ingress:
     - ports:
         - {port: kafka}
+        - {port: kafka-1}
         - {port: http}
         - {port: external}
+        - {port: external-1}
     - ports:
         - {port: controller}
       from:
@@ -95,6 +97,7 @@ data:
     kavka.console.read.only=true
     kavka.http.port=8080
     kavka.http.tls=true
+    kavka.processes=2
     kavka.rest.proxy.allow.anonymous=true
     kavka.rest.proxy.cors.allowed.origins=https://shop.example.com
     kavka.rest.proxy.enable=true
@@ -238,10 +241,13 @@ data:
     const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG, SERVICE_ACCOUNT } = process.env
     const nodes = Number(process.env.NODES)
     const controllers = Number(process.env.CONTROLLERS)
+    const processes = Number(process.env.PROCESSES)
     /** 0 if the chart must leave the replication factor alone. */
     const replicationFactor = Number(process.env.REPLICATION_FACTOR)
     const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
     const STATE = `/api/v1/namespaces/${NAMESPACE}/configmaps/${NAME}-state`
+    /** The distance between the broker IDs of one pod (kavka.processes). */
+    const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
     
@@ -265,7 +271,9 @@ data:
       let state = stored ?? { staticControllers: controllersOf(set) }
       // A cluster that was stopped with `kubectl scale --replicas=0` has kept its brokers.
       const current = set.spec.replicas || Number(set.metadata.annotations?.['kavka/nodes'] ?? nodes)
-      if (current === nodes && controllersOf(set) === controllers && state.pending === undefined) {
+      const currentProcesses = Number(set.metadata.annotations?.['kavka/processes'] ?? 1)
+      const keepsSize = current === nodes && controllersOf(set) === controllers && currentProcesses === processes
+      if (keepsSize && state.pending === undefined) {
         if (stored === null && set.status.readyReplicas > 0) await writeState(set, state)
         return console.log('The size of the cluster does not change.')
       }
@@ -273,15 +281,17 @@ data:
       state = { pending: {}, ...state }
       await writeState(set, state)
       const hasRecommissioned = recommission(brokers)
-      const surplus = brokers.map(({ id }) => id).filter((id) => id >= nodes)
+      const surplus = brokers.map(({ id }) => id).filter((id) => !brokerIds().includes(id))
       if (surplus.length > 0) {
         awaitOperationOtherThan('decommission')
         run('broker', 'decommission', ...surplus, '--yes')
       }
       const { isDynamic } = removeSurplusVoters()
+      const grows = nodes > current || processes > currentProcesses
+      const shrinks = nodes < current || processes < currentProcesses
       const pending = {
         replicate: state.pending.replicate || Math.min(3, current) !== Math.min(3, nodes),
-        rebalance: nodes >= current && (state.pending.rebalance || hasRecommissioned || nodes > current),
+        rebalance: grows || (!shrinks && (state.pending.rebalance || hasRecommissioned)),
       }
       await writeState(set, { ...state, isDynamic, pending })
     }
@@ -315,7 +325,7 @@ data:
     
     /** A decommissioned broker cannot register with its retained volume. Also calls off an abandoned scale-down. */
     function recommission(brokers) {
-      const leaving = idsBelow(nodes).filter((id) => {
+      const leaving = brokerIds().filter((id) => {
         const broker = brokers.find((one) => one.id === id)
         return broker === undefined || broker.mode?.startsWith('decommission')
       })
@@ -332,8 +342,9 @@ data:
     
     /** The pod of a broker that was recommissioned a moment ago can count as ready before the broker has registered. */
     async function awaitBrokers() {
-      console.log(`Waiting until ${nodes} brokers are running.`)
-      while (query('broker', 'list').filter(({ id, state }) => id < nodes && state === 'running').length < nodes)
+      const ids = brokerIds()
+      console.log(`Waiting until ${ids.length} brokers are running.`)
+      while (query('broker', 'list').filter(({ id, state }) => ids.includes(id) && state === 'running').length < ids.length)
         await sleep(POLL_MS)
     }
     
@@ -362,6 +373,11 @@ data:
       const { operation } = query('cluster', 'rebalance', '--status')
       if (operation?.state === 'running' && operation.type !== type && !operation.isAutomatic)
         kavka(['cluster', 'rebalance', '--status', '--wait'], 'inherit')
+    }
+    
+    /** The brokers that the cluster must have after the upgrade. */
+    function brokerIds() {
+      return idsBelow(processes).flatMap((index) => idsBelow(nodes).map((ordinal) => ordinal + index * ID_STEP))
     }
     
     function idsBelow(count) {
@@ -596,6 +612,7 @@ spec:
     app.kubernetes.io/instance: shop
   ports:
     - {name: kafka, port: 9092}
+    - {name: kafka-1, port: 9102}
     - {name: controller, port: 9093}
     - {name: http, port: 8080}
 ---
@@ -644,6 +661,10 @@ spec:
       port: 9094
       targetPort: external
       nodePort: 30001
+    - name: external-1
+      port: 9104
+      targetPort: external-1
+      nodePort: 30011
 ---
 # Source: kavka/templates/services.yaml
 apiVersion: v1
@@ -671,6 +692,10 @@ spec:
       port: 9094
       targetPort: external
       nodePort: 30002
+    - name: external-1
+      port: 9104
+      targetPort: external-1
+      nodePort: 30012
 ---
 # Source: kavka/templates/services.yaml
 apiVersion: v1
@@ -698,6 +723,10 @@ spec:
       port: 9094
       targetPort: external
       nodePort: 30003
+    - name: external-1
+      port: 9104
+      targetPort: external-1
+      nodePort: 30013
 ---
 # Source: kavka/templates/services.yaml
 apiVersion: v1
@@ -725,6 +754,10 @@ spec:
       port: 9094
       targetPort: external
       nodePort: 30004
+    - name: external-1
+      port: 9104
+      targetPort: external-1
+      nodePort: 30014
 ---
 # Source: kavka/templates/services.yaml
 apiVersion: v1
@@ -752,6 +785,10 @@ spec:
       port: 9094
       targetPort: external
       nodePort: 30005
+    - name: external-1
+      port: 9104
+      targetPort: external-1
+      nodePort: 30015
 ---
 # Source: kavka/templates/statefulset.yaml
 apiVersion: apps/v1
@@ -767,6 +804,7 @@ metadata:
   annotations:
     kavka/nodes: "5"
     kavka/controllers: "3"
+    kavka/processes: "2"
 spec:
   replicas: 5
   serviceName: shop-kavka-nodes
@@ -784,7 +822,7 @@ spec:
         app.kubernetes.io/instance: shop
         team: streams
       annotations:
-        checksum/config: 0639b4a4ce6da179f5bb9f6934aa0b19375027efbbba53a0507d1a67e8dc793d
+        checksum/config: 1dcba3d45a87da6a8b55fa414b8103000855af2c255dbeed76992f95af6c0252
         example.com/team: streams
     spec:
       serviceAccountName: shop-kavka
@@ -872,8 +910,10 @@ spec:
                 name: kafka-passwords
           ports:
             - {name: kafka, containerPort: 9092}
+            - {name: kafka-1, containerPort: 9102}
             - {name: controller, containerPort: 9093}
             - {name: external, containerPort: 9094}
+            - {name: external-1, containerPort: 9104}
             - {name: rest-proxy, containerPort: 8082}
             - {name: http, containerPort: 8080}
             - {name: schema-registry, containerPort: 8081}
@@ -1091,10 +1131,13 @@ data:
     const { NAME, NAMESPACE, BROKERS, CLIENT_CONFIG, SERVICE_ACCOUNT } = process.env
     const nodes = Number(process.env.NODES)
     const controllers = Number(process.env.CONTROLLERS)
+    const processes = Number(process.env.PROCESSES)
     /** 0 if the chart must leave the replication factor alone. */
     const replicationFactor = Number(process.env.REPLICATION_FACTOR)
     const STATEFUL_SET = `/apis/apps/v1/namespaces/${NAMESPACE}/statefulsets/${NAME}`
     const STATE = `/api/v1/namespaces/${NAMESPACE}/configmaps/${NAME}-state`
+    /** The distance between the broker IDs of one pod (kavka.processes). */
+    const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
     
@@ -1118,7 +1161,9 @@ data:
       let state = stored ?? { staticControllers: controllersOf(set) }
       // A cluster that was stopped with `kubectl scale --replicas=0` has kept its brokers.
       const current = set.spec.replicas || Number(set.metadata.annotations?.['kavka/nodes'] ?? nodes)
-      if (current === nodes && controllersOf(set) === controllers && state.pending === undefined) {
+      const currentProcesses = Number(set.metadata.annotations?.['kavka/processes'] ?? 1)
+      const keepsSize = current === nodes && controllersOf(set) === controllers && currentProcesses === processes
+      if (keepsSize && state.pending === undefined) {
         if (stored === null && set.status.readyReplicas > 0) await writeState(set, state)
         return console.log('The size of the cluster does not change.')
       }
@@ -1126,15 +1171,17 @@ data:
       state = { pending: {}, ...state }
       await writeState(set, state)
       const hasRecommissioned = recommission(brokers)
-      const surplus = brokers.map(({ id }) => id).filter((id) => id >= nodes)
+      const surplus = brokers.map(({ id }) => id).filter((id) => !brokerIds().includes(id))
       if (surplus.length > 0) {
         awaitOperationOtherThan('decommission')
         run('broker', 'decommission', ...surplus, '--yes')
       }
       const { isDynamic } = removeSurplusVoters()
+      const grows = nodes > current || processes > currentProcesses
+      const shrinks = nodes < current || processes < currentProcesses
       const pending = {
         replicate: state.pending.replicate || Math.min(3, current) !== Math.min(3, nodes),
-        rebalance: nodes >= current && (state.pending.rebalance || hasRecommissioned || nodes > current),
+        rebalance: grows || (!shrinks && (state.pending.rebalance || hasRecommissioned)),
       }
       await writeState(set, { ...state, isDynamic, pending })
     }
@@ -1168,7 +1215,7 @@ data:
     
     /** A decommissioned broker cannot register with its retained volume. Also calls off an abandoned scale-down. */
     function recommission(brokers) {
-      const leaving = idsBelow(nodes).filter((id) => {
+      const leaving = brokerIds().filter((id) => {
         const broker = brokers.find((one) => one.id === id)
         return broker === undefined || broker.mode?.startsWith('decommission')
       })
@@ -1185,8 +1232,9 @@ data:
     
     /** The pod of a broker that was recommissioned a moment ago can count as ready before the broker has registered. */
     async function awaitBrokers() {
-      console.log(`Waiting until ${nodes} brokers are running.`)
-      while (query('broker', 'list').filter(({ id, state }) => id < nodes && state === 'running').length < nodes)
+      const ids = brokerIds()
+      console.log(`Waiting until ${ids.length} brokers are running.`)
+      while (query('broker', 'list').filter(({ id, state }) => ids.includes(id) && state === 'running').length < ids.length)
         await sleep(POLL_MS)
     }
     
@@ -1215,6 +1263,11 @@ data:
       const { operation } = query('cluster', 'rebalance', '--status')
       if (operation?.state === 'running' && operation.type !== type && !operation.isAutomatic)
         kavka(['cluster', 'rebalance', '--status', '--wait'], 'inherit')
+    }
+    
+    /** The brokers that the cluster must have after the upgrade. */
+    function brokerIds() {
+      return idsBelow(processes).flatMap((index) => idsBelow(nodes).map((ordinal) => ordinal + index * ID_STEP))
     }
     
     function idsBelow(count) {
@@ -1459,6 +1512,7 @@ spec:
             - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
             - {name: NODES, value: "5"}
             - {name: CONTROLLERS, value: "3"}
+            - {name: PROCESSES, value: "2"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
             - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
@@ -1552,6 +1606,7 @@ spec:
             - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
             - {name: NODES, value: "5"}
             - {name: CONTROLLERS, value: "3"}
+            - {name: PROCESSES, value: "2"}
             - {name: REPLICATION_FACTOR, value: "3"}
             - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
             - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
