@@ -32,6 +32,7 @@ export { RejectionLog, withBoundedWarnings } from './rejection-log.ts'
 export {
   FIRST_USERS_FILE,
   LONG_MAX,
+  PROCESS_ID_STEP,
   PROCESSES_MAX,
   addressText,
   SEGMENT_BYTES_MIN,

@@ -1,7 +1,7 @@
-/** Recognizes the processes of a host in a client's view of the cluster, by their host name and derived IDs. */
+/** Recognizes the processes of a host in a client's view of the cluster. */
+import { groupedByHost } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { UsageError } from '../usage-error.ts'
-import { ID_STEP } from './process-names.ts'
 
 const FENCED_SINCE = 2
 
@@ -10,12 +10,7 @@ export async function brokersByHost(client: KafkaClient): Promise<number[][]> {
   const { brokers } = await client.toAnyBroker('DescribeCluster', (version) =>
     version < FENCED_SINCE ? {} : { includeFencedBrokers: true },
   )
-  const hosts = new Map<string, number[]>()
-  for (const { brokerId, host } of brokers.toSorted((a, b) => a.brokerId - b.brokerId)) {
-    const key = `${brokerId % ID_STEP} ${host}`
-    hosts.set(key, [...(hosts.get(key) ?? []), brokerId])
-  }
-  return [...hosts.values()]
+  return groupedByHost(brokers.map(({ brokerId, host }) => ({ id: brokerId, host })))
 }
 
 /** Adds the other processes of the brokers' hosts. */

@@ -1,11 +1,11 @@
 /** The IDs and directories of the processes of one host. With one process, nothing else here is loaded. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { PROCESS_ID_STEP } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 
 /** Marks a `kavka server` process that receives its settings from the supervisor. */
 export const CHILD_VARIABLE = '_KAVKA_PROCESS'
-export const ID_STEP = 1_000
 
 export interface FurtherDirectory {
   /** The position of the owning process. The first process is 0. */
@@ -14,7 +14,7 @@ export interface FurtherDirectory {
 }
 
 export function processId(firstId: number, index: number): number {
-  return firstId + index * ID_STEP
+  return firstId + index * PROCESS_ID_STEP
 }
 
 /**
@@ -29,7 +29,7 @@ export function processDirectory(directory: string, nodeId: number): string {
 export function furtherDirectoriesOf({ config, layout }: Pick<NodeSettings, 'config' | 'layout'>): FurtherDirectory[] {
   return layout.dataDirectories.flatMap((directory) =>
     namesIn(directory).flatMap((name) => {
-      const index = (Number(/^broker_(\d+)$/.exec(name)?.[1]) - config.nodeId) / ID_STEP
+      const index = (Number(/^broker_(\d+)$/.exec(name)?.[1]) - config.nodeId) / PROCESS_ID_STEP
       return Number.isInteger(index) && index > 0 ? [{ index, path: join(directory, name) }] : []
     }),
   )

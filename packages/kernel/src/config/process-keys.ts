@@ -3,6 +3,8 @@ import type { Result } from '../result.ts'
 import { int, key, optionalInt } from './config-key.ts'
 
 export const PROCESSES_MAX = 64
+/** The distance between the broker IDs of one host. */
+export const PROCESS_ID_STEP = 1_000
 
 /** Settings for several brokers on one host. */
 export const processKeys = {

@@ -1,9 +1,9 @@
 /** The findings of `kavka cluster health` that do not affect its exit code. */
 import { ClientError } from '@kavka/client'
 import type { ActiveController, KafkaClient } from '@kavka/client'
+import { PROCESS_ID_STEP } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
 import { brokersByHost } from '../../processes/host-brokers.ts'
-import { ID_STEP } from '../../processes/process-names.ts'
 import { placementStatusIfKnown } from '../placement/requests.ts'
 import { titleOf } from '../placement/texts.ts'
 import { faultToleranceWarnings } from './fault-tolerance.ts'
@@ -41,7 +41,7 @@ async function findWarnings(
   }))
   const { operation = null, progress = null, modes = [] } = status ?? {}
   // Only another host can take another replica, so each host counts as one broker.
-  const hosts = brokers.some((id) => id >= ID_STEP) ? await brokersByHost(client) : []
+  const hosts = brokers.some((id) => id >= PROCESS_ID_STEP) ? await brokersByHost(client) : []
   const firsts = brokers.map((id) => hosts.find((members) => members.includes(id))?.[0] ?? id)
   return [
     ...faultToleranceWarnings({ brokers: [...new Set(firsts)], voters, topics }),

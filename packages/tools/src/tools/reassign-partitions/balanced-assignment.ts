@@ -13,9 +13,14 @@ interface Assigned {
 
 /**
  * Moves the partitions to the usable brokers and evens out their replicas and leaders over all topics together, with
- * as few moves as possible. Each partition spans as many racks as possible.
+ * as few moves as possible. Each partition spans as many racks as possible. `hosts` groups the brokers
+ * that must not hold replicas of the same partition.
  */
-export function balancedAssignment(usable: readonly UsableBroker[], current: readonly Assigned[]): Assigned[] {
+export function balancedAssignment(
+  usable: readonly UsableBroker[],
+  current: readonly Assigned[],
+  hosts: readonly (readonly number[])[],
+): Assigned[] {
   const tooHigh = current.find(({ replicas }) => replicas.length > usable.length)
   if (tooHigh !== undefined) {
     throw new Error(
@@ -26,10 +31,14 @@ export function balancedAssignment(usable: readonly UsableBroker[], current: rea
   const others = new Set(
     current.flatMap(({ replicas }) => replicas).filter((id) => !usable.some((one) => one.id === id)),
   )
+  const hostOf = (id: number): number => hosts.find((ids) => ids.includes(id))?.[0] ?? id
+  const hostCount = new Set(usable.map(({ id }) => hostOf(id))).size
+  // Hosts are only inferred. If they make the assignment impossible, the controller decides when it is executed.
+  const usesHosts = current.every(({ replicas }) => replicas.length <= hostCount)
   const brokers = [
     ...usable.map((one) => ({ ...one, role: 'target', freeBytes: null }) as const),
     ...[...others].map((id) => ({ id, rack: null, role: 'evicted', freeBytes: null }) as const),
-  ]
+  ].map((one) => ({ ...one, host: usesHosts ? hostOf(one.id) : one.id }))
   const partitions = current.map((one) => ({
     ...one,
     replicationFactor: one.replicas.length,

@@ -1,3 +1,4 @@
+import { groupedByHost } from '@kavka/client'
 import { Exit } from '../../tool.ts'
 import { repeatedIn } from '../../text/repeated.ts'
 import { readTopicsToMove } from './assignment-file.ts'
@@ -18,7 +19,9 @@ export const generateReassignment: ReassignAction = async ({ client, options, te
   const topics = readTopicsToMove(options.value('topics-to-move-json-file')!)
   const current = await currentAssignment(client, topics)
   const logDirsOf = await findReplicaDirectories(client, current)
-  const brokers = (await client.refresh([])).brokers.filter(({ nodeId }) => ids.includes(nodeId))
+  const { brokers: all } = await client.refresh([])
+  const hosts = groupedByHost(all.map(({ nodeId, host }) => ({ id: nodeId, host })))
+  const brokers = all.filter(({ nodeId }) => ids.includes(nodeId))
   const isByRack = !options.has('disable-rack-aware')
   const racks = brokers.filter(({ rack }) => rack !== null).length
   if (isByRack && racks > 0 && racks < brokers.length) {
@@ -27,7 +30,7 @@ export const generateReassignment: ReassignAction = async ({ client, options, te
     )
   }
   const usable = brokers.map(({ nodeId, rack }) => ({ id: nodeId as number, rack: isByRack ? rack : null }))
-  const proposed = balancedAssignment(usable, current)
+  const proposed = balancedAssignment(usable, current, hosts)
   terminal.out(
     `Current partition replica assignment\n${formatAssignment(current, (partition, broker) => logDirsOf(partition, broker).current)}\n\n` +
       `Proposed partition reassignment configuration\n${formatAssignment(proposed, () => undefined)}\n`,
