@@ -16,6 +16,7 @@ const BUNDLES = {
   'kavka-testing': 'kavka/dist/testing.js',
   commands: 'kavka/dist/main.js',
   tools: 'tools/dist/index.js',
+  'batch-thread-main': 'storage/dist/log/batch-workers/batch-thread-main.js',
   'cleaning-thread-main': 'storage/dist/log/cleaner/thread/cleaning-thread-main.js',
 }
 

@@ -1,15 +1,18 @@
-import { buildBatch, errorName } from '@kavka/protocol'
+import { batchRecordCount, buildBatch, errorName } from '@kavka/protocol'
 import { ClusterClient } from '../client/cluster-client.ts'
 import { openConnection } from '../client/open-connection.ts'
 import { Latencies } from './latencies.ts'
 
-export interface ProduceLoadOptions {
-  readonly bootstrap: string
-  readonly topic: string
+interface GeneratedBatch {
   readonly recordBytes: number
   /** The value of every record. The default is repeated text. */
   readonly value?: Buffer
   readonly batchBytes: number
+}
+
+export type ProduceLoadOptions = (GeneratedBatch | { readonly batch: Buffer }) & {
+  readonly bootstrap: string
+  readonly topic: string
   readonly acks: -1 | 1
   readonly seconds: number
   /** The maximum number of requests in flight per partition connection. */
@@ -30,9 +33,8 @@ export async function produceLoad(options: ProduceLoadOptions): Promise<ProduceF
   const client = new ClusterClient(options.bootstrap)
   const { topics, brokers } = await client.metadata([options.topic])
   client.close()
-  const count = Math.max(1, Math.floor(options.batchBytes / options.recordBytes))
-  const value = options.value ?? Buffer.alloc(options.recordBytes, 'kavka ')
-  const records = buildBatch(Array.from({ length: count }, () => ({ timestamp: Date.now(), key: null, value })))
+  const records = 'batch' in options ? options.batch : batchOf(options)
+  const count = batchRecordCount(records, 0)
   const latencies = new Latencies()
   const startedMs = performance.now()
   const endMs = startedMs + options.seconds * 1000
@@ -64,4 +66,9 @@ export async function produceLoad(options: ProduceLoadOptions): Promise<ProduceF
     seconds: (performance.now() - startedMs) / 1000,
     latencies,
   }
+}
+
+function batchOf({ batchBytes, recordBytes, value = Buffer.alloc(recordBytes, 'kavka ') }: GeneratedBatch): Buffer {
+  const length = Math.max(1, Math.floor(batchBytes / recordBytes))
+  return buildBatch(Array.from({ length }, () => ({ timestamp: Date.now(), key: null, value })))
 }

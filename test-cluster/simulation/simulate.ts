@@ -74,7 +74,9 @@ export function swarmOf(seed: number): SwarmOptions {
   const world = new World({ seed })
   const staysIntense = regressionSeeds.some((known) => known.seed === seed && known.staysIntense === true)
   const mayChangeVoters = regressionSeeds.every((known) => known.seed !== seed || known.changesVoters === true)
-  return chooseSwarm((purpose) => world.random(purpose), { mayBeCalm: !staysIntense, mayChangeVoters })
+  // Few mutants are pinned to a multiple of eight.
+  const compresses = seed % 8 === 0 && regressionSeeds.every((known) => known.seed !== seed)
+  return chooseSwarm((purpose) => world.random(purpose), { mayBeCalm: !staysIntense, mayChangeVoters, compresses })
 }
 
 class Run {

@@ -17,6 +17,8 @@ export interface SwarmOptions {
   readonly voterCount: number
   /** If set, every node is a controller, and voters are added and removed during the faults. */
   readonly changesVoters: boolean
+  /** If set, producers compress their batches, and most of these batches wait for a simulated thread. */
+  readonly compresses: boolean
   readonly replicationFactor: number
   readonly minIsr: number
   readonly segmentBytes: number
@@ -193,7 +195,7 @@ type Pick = <T>(...values: readonly T[]) => T
  */
 export function chooseSwarm(
   stream: (purpose: string) => Random,
-  { mayBeCalm, mayChangeVoters }: { readonly mayBeCalm: boolean; readonly mayChangeVoters: boolean },
+  { mayBeCalm, mayChangeVoters, compresses }: Readonly<Record<'mayBeCalm' | 'mayChangeVoters' | 'compresses', boolean>>,
 ): SwarmOptions {
   const random = stream('swarm')
   const more = stream('more swarm')
@@ -216,6 +218,7 @@ export function chooseSwarm(
     nodeCount,
     voterCount: voterCount === 2 ? pick(1, 2) : voterCount === 4 ? 3 : voterCount,
     changesVoters: mayChangeVoters && nodeCount > 1 && stream('voter changes').below(5) === 0,
+    compresses,
     replicationFactor,
     minIsr: Math.min(replicationFactor, pick(1, 2, 2)),
     segmentBytes: pick(1_000, 4_000, 1_000_000),

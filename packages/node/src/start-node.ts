@@ -37,6 +37,8 @@ import { misplacedMetadataError } from './assembly/metadata-directory.ts'
 import { createMetadataSide } from './assembly/metadata-side.ts'
 import type { MetadataSide } from './assembly/metadata-side.ts'
 import { registerBrokerMetrics, registerNodeMetrics } from './assembly/node-metrics.ts'
+import { ScheduledBatchWorkers } from '@kavka/storage'
+import type { BatchWorkers } from '@kavka/storage'
 import type { NodeDependencies, NodeParts, NodeSettings, RunningNode } from './assembly/node-settings.ts'
 import { boundListeners, httpUrlOf, servingLine } from './assembly/serving-line.ts'
 import { secureNode } from './assembly/secure-node.ts'
@@ -154,6 +156,7 @@ async function bringUp(
 interface SharedServices extends NodeDependencies, SecuredNode {
   readonly loggers: LoggerLevels
   readonly audit: AuditTrail
+  readonly batchWorkers: BatchWorkers
   readonly incarnation: Incarnation
   readonly clients: ClientGate
   readonly dynamicConfig: DynamicConfig
@@ -198,9 +201,11 @@ async function openState(
     loggers,
     audit,
     schemaRegistry,
+    batchWorkers: batchWorkersOf(world, loggers),
     incarnation: newIncarnation(world.random),
     clients: new ClientGate(),
   }
+  stops.add(() => deps.batchWorkers.stop())
   const { incarnation } = deps
   const { failed, fail } = new Fatality()
   const dynamicConfig = new DynamicConfig(
@@ -247,6 +252,11 @@ async function openState(
     broker,
     failed,
   })
+}
+
+function batchWorkersOf({ createBatchWorkers, scheduler }: NodeDependencies, loggers: LoggerLevels): BatchWorkers {
+  const logger = loggers.get('kafka.log.LogManager')
+  return createBatchWorkers?.(logger) ?? new ScheduledBatchWorkers((run) => scheduler.soon(run))
 }
 
 function unsupervisedError({ config }: NodeSettings, { monitorHost }: NodeDependencies): string | null {

@@ -113,7 +113,7 @@ export {
 } from './records/control-records.ts'
 export type { ControlRecord, EndTransactionMarker } from './records/control-records.ts'
 export { checkProduceRecords } from './records/produce-records.ts'
-export { openRecords, recordsOf } from './records/read-records.ts'
+export { openDecompressedRecords, openRecords, recordsOf } from './records/read-records.ts'
 export { RecordCursor } from './records/record-cursor.ts'
 export type { LogRecord, RecordHeader } from './records/record.ts'
 export type { RecordFault } from './records/record-fault.ts'

@@ -1,6 +1,6 @@
 import type { MetadataPublisher } from '@kavka/controller'
 import type { LeaderEpoch, NodeId, Offset, TopicPartition, Uuid } from '@kavka/protocol'
-import type { AbortedTransaction, AppendOrigin, LentMemory, PartitionLog } from '@kavka/storage'
+import type { AbortedTransaction, AppendOrigin, CheckedRecords, LentMemory, PartitionLog } from '@kavka/storage'
 
 /** Manages the replicas on this broker. It serves request handlers and coordinators and applies metadata changes. */
 export interface ReplicaManager extends MetadataPublisher {
@@ -62,6 +62,8 @@ export interface AppendEntry {
    * and copies small ones.
    */
   readonly records: Buffer
+  /** The result of inspecting a client's records beforehand. Without it, the append inspects them. */
+  readonly checked?: CheckedRecords | undefined
 }
 
 export interface AppendResult {

@@ -1,5 +1,6 @@
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { LentMemory } from './log/read/read-memory.ts'
+import type { CheckedRecords } from './log/batches/record-check.ts'
 import type { LogConfig } from './log-config.ts'
 
 /**
@@ -39,13 +40,14 @@ export interface PartitionLog {
   /**
    * Validates batches from a client or coordinator and assigns offsets and the epoch in place. Clients can send only
    * one batch. With `transactionVersion` 2 or higher (KIP-890), a marker must have a newer epoch than its data, and a
-   * producer without state must start at sequence 0. The default is 0.
+   * producer without state must start at sequence 0. The default is 0. `checked` saves inspecting the records.
    */
   appendAsLeader(
     records: Buffer,
     leaderEpoch: LeaderEpoch,
     origin: AppendOrigin,
     transactionVersion?: number,
+    checked?: CheckedRecords,
   ): LeaderAppendOutcome
   /**
    * Appends replicated batches unchanged and skips those below the log end offset. `leaderEpochMax` is the epoch of the

@@ -2,6 +2,10 @@ import { batchBaseOffset, batchesIn, batchLastOffset, buildBatch, recordsOf, ver
 
 const WRITERS_MAX = 1000
 const VALUE_BYTES = 100
+/** Large enough that the leader checks the batch on a thread. */
+const LARGE_BATCH_BYTES = 400 * 1024
+const LARGE_EVERY = 41
+const CODECS = ['zstd', 'gzip', 'lz4', 'snappy'] as const
 
 /** Returns a value that is unique in a history and encodes its writer and sequence index. */
 export function valueOf(writer: number, index: number): number {
@@ -15,15 +19,18 @@ export interface SequencedProducer {
   readonly baseSequence: number
 }
 
-/** Builds a batch. Pass null for a non-idempotent producer. */
+/** Builds a batch. Pass null for a non-idempotent producer. A few batches are large and compressed. */
 export function batchOf(values: readonly number[], producer: SequencedProducer | null): Buffer {
   const timestamp = Date.now()
+  const index = Math.floor((values[0] ?? 0) / WRITERS_MAX)
+  const isLarge = index % LARGE_EVERY === LARGE_EVERY - 1
+  const valueBytes = isLarge ? Math.ceil(LARGE_BATCH_BYTES / values.length) : VALUE_BYTES
   const records = values.map((value) => ({
     timestamp,
     key: null,
-    value: Buffer.from(String(value).padEnd(VALUE_BYTES, '.')),
+    value: Buffer.from(String(value).padEnd(valueBytes, '.')),
   }))
-  return buildBatch(records, producer ?? {})
+  return buildBatch(records, { ...producer, compression: isLarge ? CODECS[index % CODECS.length]! : 'none' })
 }
 
 export interface Decoded {

@@ -4,6 +4,7 @@
  */
 import { buildBatch, batchCrc, ErrorCode } from '@kavka/protocol'
 import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
+import { compressionOf } from './compression.ts'
 import type { Cluster } from '../cluster.ts'
 import { newProducerId } from './ask.ts'
 import { BatchesForNodes } from './batches-for-nodes.ts'
@@ -165,7 +166,8 @@ export class Producer {
       Buffer.from(`${name}:${this.#made++}:${FILLER.slice(0, random.below(FILLER.length))}`, 'latin1')
     const records = Array.from({ length: count }, () => ({ timestamp, key: null, value: value() }))
     const { producerId, producerEpoch, nextSequence: sequence } = target
-    const bytes = buildBatch(records, producerId < 0 ? {} : { producerId, producerEpoch, baseSequence: sequence })
+    const producer = producerId < 0 ? {} : { producerId, producerEpoch, baseSequence: sequence }
+    const bytes = buildBatch(records, { ...producer, compression: compressionOf(this.client) })
     target.queue.push({
       index: target.nextIndex++,
       producerEpoch,

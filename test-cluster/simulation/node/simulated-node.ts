@@ -5,6 +5,7 @@ import { startNode } from '@kavka/node'
 import type { NodeParts, NodeSettings, RunningNode, Switchboard } from '@kavka/node'
 import type { LeaderFrame } from '@kavka/replication'
 import type { NodeId } from '@kavka/protocol'
+import { ScheduledBatchWorkers } from '@kavka/storage'
 import { ProcessFileSystem, secretsIn, SecretWatch } from '@kavka/testkit'
 import type { DiskEvents, MemoryFileSystem, MemoryKeyValueStore, SimulatedProcess } from '@kavka/testkit'
 import type { Sockets } from '../world/sockets.ts'
@@ -35,6 +36,9 @@ export interface NodeDependencies {
 
 /** Latency summaries are not needed in the simulation. */
 const NOT_SUMMED: SummaryFamily = { child: () => ({ observe: () => {} }), remove: () => {} }
+
+/** Simulated batches are tiny, so this limit is too. */
+const INLINE_BYTES_MAX = 100
 
 type Metadata = NodeParts['metadata']
 type Broker = NonNullable<NodeParts['broker']>
@@ -119,6 +123,7 @@ export class SimulatedNode {
       processes: { id: 1, host: `node-${this.id}`, incarnation: () => null },
       lockFile: () => () => {},
       mountPointOf: () => null,
+      createBatchWorkers: () => new ScheduledBatchWorkers((run) => this.#onThread(run), INLINE_BYTES_MAX),
       net: sockets.netOf(this.id, process),
       linkNode: this.#link(),
       process: { descriptorsMax: Infinity, heapBytesMax: Infinity, lastingHeapBytesMax: Infinity, describe: () => {} },
@@ -134,6 +139,13 @@ export class SimulatedNode {
     const running = this.#running
     this.#running = null
     await running?.stop()
+  }
+
+  /** Most tasks are quick. A few take long enough for a leader change or a transaction marker to come first. */
+  #onThread(run: () => void): void {
+    const { world, process, random } = this.#deps
+    world.probes.hit('batch waited for a thread')
+    process.after(random.unit() * (random.below(20) === 0 ? 300 : 5), run)
   }
 
   #assembled(parts: NodeParts): void {

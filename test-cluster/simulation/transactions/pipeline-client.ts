@@ -13,6 +13,7 @@ import {
   TRANSACTION_STATE_TOPIC,
 } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { compressionOf } from '../clients/compression.ts'
 import { ask } from '../clients/ask.ts'
 import { Client } from '../clients/client.ts'
 import type { Cluster } from '../cluster.ts'
@@ -222,7 +223,8 @@ export class PipelineClient {
       value: Buffer.from(value),
     }))
     this.#sequences.set(key, baseSequence + count)
-    return buildBatch(records, { producerId, producerEpoch, baseSequence, transactional: true })
+    const compression = compressionOf(client)
+    return buildBatch(records, { producerId, producerEpoch, baseSequence, transactional: true, compression })
   }
 
   /** Retries a request until it succeeds or fails permanently. */

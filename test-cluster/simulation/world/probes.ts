@@ -123,6 +123,7 @@ export const probeNames = [
   'marker lost',
   'marker late',
   'marker unanswered',
+  'batch waited for a thread',
   'fetch session continued',
   'reader restarted',
   'reader paused',

@@ -40,6 +40,7 @@ export class ApiCall {
   #quotaClient: QuotaClient | null = null
   /** Holds the request if the audit trail must record the changes that the request makes on this broker. */
   #changing: unknown = null
+  #threadMs = 0
 
   constructor(
     bound: BoundHandler,
@@ -66,6 +67,10 @@ export class ApiCall {
     const finishTrace = startTrace(this.bound.api.name, request, context, this.#deps.trace, this.#deps.scheduler)
     const result = this.bound.handle(request, context)
     if (result instanceof Promise) this.#moments.localDoneMs = this.#deps.scheduler.monotonicMs()
+    if (result instanceof Promise && this.#quotaClient !== null && context.apiKey === ApiKey.Produce) {
+      // This runs before the caller's continuation, which charges the request and reports a failure.
+      result.then(({ threadMs = 0 }) => void (this.#threadMs = threadMs)).catch(() => {})
+    }
     if (finishTrace === null) return result
     return result instanceof Promise ? result.then(finishTrace) : finishTrace(result)
   }
@@ -86,7 +91,7 @@ export class ApiCall {
   charge(requestBytes: number, replyBytes: number): number {
     if (this.#quotaClient === null) return 0
     const { startedMs, localDoneMs } = this.#moments
-    const busyMs = (localDoneMs === 0 ? this.#deps.scheduler.monotonicMs() : localDoneMs) - startedMs
+    const busyMs = (localDoneMs === 0 ? this.#deps.scheduler.monotonicMs() : localDoneMs) - startedMs + this.#threadMs
     const cost = { apiKey: this.context.apiKey, requestBytes, replyBytes, busyMs }
     const { quotas } = this.#deps
     const throttleTimeMs = quotas.charge(this.#quotaClient, cost)

@@ -13,7 +13,7 @@ export interface RequestCost {
   readonly apiKey: number
   readonly requestBytes: number
   readonly replyBytes: number
-  /** Time spent on the event loop. */
+  /** Time spent on the event loop and on compression threads. */
   readonly busyMs: number
 }
 

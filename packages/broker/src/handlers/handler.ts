@@ -4,7 +4,12 @@ import type { May, Permission } from '../security/permission.ts'
 import type { RequestAccess } from './request-access.ts'
 
 /** `no-response` is for acks=0. `close` closes the connection where the protocol cannot report the error otherwise. */
-export type HandlerResult<Response> =
+export type HandlerResult<Response> = Outcome<Response> & {
+  /** The time that threads spent on a Produce request. It counts toward the client's request quota. */
+  readonly threadMs?: number
+}
+
+type Outcome<Response> =
   | {
       readonly kind: 'response'
       readonly body: Encodable<Response>

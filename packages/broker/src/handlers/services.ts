@@ -24,6 +24,7 @@ import type { SchemaValidation } from '../schema-validation/schema-validation.ts
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import type { TopicCreation } from '../topic-creation/topic-creation.ts'
 import type { ApiTable } from './api-table.ts'
+import type { RecordChecks } from './records/record-checks.ts'
 import type { WaitingProduces } from './records/waiting-produces.ts'
 import type { May } from '../security/permission.ts'
 
@@ -69,6 +70,7 @@ export interface BrokerServices extends NodeServices {
   readonly transactions: TransactionCoordinator
   readonly transactionAdmission: TransactionAdmission
   readonly waitingProduces: WaitingProduces
+  readonly recordChecks: RecordChecks
   readonly schemaValidation: Pick<SchemaValidation, 'check'>
   readonly recentBrokers: Pick<RecentBrokers, 'has'>
   readonly shareGroups: ShareGroups

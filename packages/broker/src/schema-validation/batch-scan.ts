@@ -1,6 +1,6 @@
 /** Checks the records of one batch against their schemas, in steps that can be interrupted. */
 import type { Clock, SchemaRules } from '@kavka/kernel'
-import { batchFault, openRecords } from '@kavka/protocol'
+import { batchFault, openDecompressedRecords, openRecords } from '@kavka/protocol'
 import type { RecordCursor, RecordFault, TopicPartition } from '@kavka/protocol'
 import type { RecordSchemas, SchemaCheck, SchemaViolation } from './record-schemas.ts'
 
@@ -24,9 +24,11 @@ export type ScanResult =
   /** A schema is unknown here, but it may have been registered through another node a moment ago. */
   | { readonly kind: 'needs-catch-up' }
   | { readonly kind: 'too-slow' }
+  /** The batch is too large to decompress on the event loop. The scan can continue after `resume`. */
+  | { readonly kind: 'needs-thread' }
 
 export interface ScanOptions {
-  readonly unpackedBytesMax: number
+  readonly inlineBytesMax: number
   readonly isCaughtUp: boolean
 }
 
@@ -52,12 +54,19 @@ export class BatchScan {
     this.#checkValue = rules.value && schemas.checkFor(topic, 'value', rules.value)
   }
 
+  resume(decompressed: Uint8Array): void {
+    const records = Buffer.from(decompressed.buffer, decompressed.byteOffset, decompressed.length)
+    this.#cursor = openDecompressedRecords(this.#records, 0, records)
+  }
+
   /** Returns null if records remain after `durationMs`. */
   step(clock: Clock, durationMs: number): ScanResult | null {
     const startedMs = clock.monotonicMs()
     const result = this.#scan(clock, startedMs + durationMs)
     this.spentMs += clock.monotonicMs() - startedMs
     if (result === null) return this.spentMs > SCAN_MS_MAX ? { kind: 'too-slow' } : null
+    // The request keeps this object until it ends, so the decompressed records are released here.
+    this.#cursor = null
     // The log verifies the checksum of a valid batch. Corruption in transit must get its own, retriable error.
     const fault = result.kind === 'valid' ? null : batchFault(this.#records, 0)
     return fault === null ? result : { kind: 'malformed', fault }
@@ -65,7 +74,8 @@ export class BatchScan {
 
   #scan(clock: Clock, deadlineMs: number): ScanResult | null {
     if (this.#cursor === null) {
-      const opened = openRecords(this.#records, 0, { decompressedBytesMax: this.#options.unpackedBytesMax })
+      const opened = openRecords(this.#records, 0, { decompressedBytesMax: this.#options.inlineBytesMax })
+      if (!opened.ok && opened.error.kind === 'too-large') return { kind: 'needs-thread' }
       if (!opened.ok) return { kind: 'malformed', fault: opened.error }
       this.#cursor = opened.value
     }

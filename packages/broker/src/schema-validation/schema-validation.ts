@@ -15,6 +15,7 @@ import {
 } from '@kavka/protocol'
 import type { AppendResult, ReplicaManager } from '@kavka/replication'
 import { unpackedBytesMax } from '@kavka/storage'
+import type { BatchWorkers } from '@kavka/storage'
 import { BatchScan, SCAN_MS_MAX } from './batch-scan.ts'
 import type { BatchToValidate, ScanResult } from './batch-scan.ts'
 import type { RecordSchemas } from './record-schemas.ts'
@@ -38,6 +39,7 @@ export interface SchemaValidationDependencies {
   schemas(): RecordSchemas | null
   image(): MetadataImage
   readonly replicas: Pick<ReplicaManager, 'partition'>
+  readonly batchWorkers: BatchWorkers
   readonly scheduler: Scheduler
   readonly metrics: Metrics
   readonly logger: Logger
@@ -61,6 +63,8 @@ export class SchemaValidation {
   readonly #meters: ValidationMeters
   readonly #log: RejectionLog
   readonly #retried = new RejectedBatches()
+  /** Large batches are scanned one at a time, because each holds its decompressed records. */
+  #lastLargeScan: Promise<unknown> = Promise.resolve()
 
   constructor(deps: SchemaValidationDependencies) {
     this.#deps = deps
@@ -69,7 +73,7 @@ export class SchemaValidation {
     this.#log = new RejectionLog({ logger: deps.logger, clock: deps.scheduler }, 'warn')
   }
 
-  /** The verdict is immediate unless the batch waits for the registry or for a later time slice. */
+  /** The verdict is immediate unless the batch waits for the registry, a thread or a later time slice. */
   check(batch: BatchToValidate): Verdict | Promise<Verdict> {
     const verdict = this.#scan(batch, false)
     return verdict instanceof Promise
@@ -90,8 +94,11 @@ export class SchemaValidation {
       const message = `Topic ${batch.topicPartition.topic} has schema validation, but this broker does not run the schema registry. Set kavka.schema.registry.enable=true on the broker, or turn the validation off.`
       return this.#reject(batch, 'registry_disabled', { errorCode: ErrorCode.POLICY_VIOLATION, message })
     }
-    const scan = new BatchScan(batch, schemas, { unpackedBytesMax: unpackedBytesMax(partition.log.config), isCaughtUp })
-    const conclude = (result: ScanResult): Verdict | Promise<Verdict> => {
+    const scan = new BatchScan(batch, schemas, { inlineBytesMax: this.#deps.batchWorkers.inlineBytesMax, isCaughtUp })
+    const conclude = (result: ScanResult | null): Verdict | Promise<Verdict> => {
+      if (result === null) return NOT_HOSTED
+      if (result.kind === 'needs-thread')
+        return this.#scanLarge(batch, scan, unpackedBytesMax(partition.log.config)).then(conclude)
       this.#meterOf(batch)
         ?.seconds.child(batch.topicPartition.topic)
         .add(scan.spentMs / 1000)
@@ -101,7 +108,26 @@ export class SchemaValidation {
     return result instanceof Promise ? result.then(conclude) : conclude(result)
   }
 
-  #verdictOf(batch: BatchToValidate, result: ScanResult, schemas: RecordSchemas): Verdict | Promise<Verdict> {
+  /** Resolves with null if the node is stopping. */
+  #scanLarge({ records }: BatchToValidate, scan: BatchScan, decompressedBytesMax: number): Promise<ScanResult | null> {
+    const task = { kind: 'decompress', decompressedBytesMax } as const
+    const job = { batch: records, task, owner: 'schema validation', weightBytes: records.length }
+    const scanned = this.#lastLargeScan.then(async () => {
+      const finished = await this.#deps.batchWorkers.run(job)
+      if (finished === null) return null
+      if (finished.result.kind === 'malformed') return finished.result
+      scan.resume(finished.result.bytes)
+      return this.#queue.run(scan)
+    })
+    this.#lastLargeScan = scanned.catch(() => {})
+    return scanned
+  }
+
+  #verdictOf(
+    batch: BatchToValidate,
+    result: Exclude<ScanResult, { kind: 'needs-thread' }>,
+    schemas: RecordSchemas,
+  ): Verdict | Promise<Verdict> {
     const { topic } = batch.topicPartition
     switch (result.kind) {
       case 'valid':

@@ -4,7 +4,7 @@ import type { BrokerConfig, Logger, Result } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
-import type { LogCleanerSettings } from '@kavka/storage'
+import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
 import { BrokerMembership, TrashKeeper, trashNoteSender } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import type { NodeLinks } from '../world/node-links.ts'
@@ -56,8 +56,7 @@ const PRODUCER_BYTES = 414
 export async function openLogs(
   settings: NodeSettings,
   dynamicConfig: DynamicConfig,
-  deps: PartDependencies &
-    Pick<
+  deps: PartDependencies & { readonly batchWorkers: BatchWorkers } & Pick<
       World,
       'calendar' | 'random' | 'fs' | 'process' | 'processes' | 'lockFile' | 'mountPointOf' | 'createCleaningRunner'
     >,

@@ -14,6 +14,7 @@ import {
   LocalGateway,
   MetadataCatchUp,
   RecentBrokers,
+  RecordChecks,
   SchemaValidation,
   WaitingProduces,
 } from '@kavka/broker'
@@ -29,6 +30,7 @@ import type {
   NodeServices,
   TopicMeters,
 } from '@kavka/broker'
+import type { BatchWorkers } from '@kavka/storage'
 import { registerClientTelemetryMetrics } from '../metrics/client-telemetry-metrics.ts'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
@@ -36,7 +38,8 @@ import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import type { SchemaRegistrySlot } from './service-declaration.ts'
 
-interface ServicesDependencies extends PartDependencies, Pick<World, 'random' | 'net' | 'fs'> {
+interface ServicesDependencies extends PartDependencies, Pick<World, 'random' | 'net' | 'fs' | 'calendar'> {
+  readonly batchWorkers: BatchWorkers
   readonly metrics: Metrics
   readonly schemaRegistry: SchemaRegistrySlot
   readonly dynamicConfig: DynamicConfig
@@ -158,7 +161,7 @@ function brokerServices(
     schemaValidation,
     telemetry,
   }: Pick<BrokerServices, 'topicMeters' | 'recentBrokers' | 'schemaValidation' | 'telemetry'>,
-  { fs, reporter }: ServicesDependencies,
+  { fs, reporter, batchWorkers, scheduler, calendar }: ServicesDependencies,
 ): BrokerServices {
   const { replicas, fetchSessions, groups, producerIds, topicCreation } = broker
   const { coordinator: transactions, admission: transactionAdmission } = broker.transactions
@@ -181,6 +184,7 @@ function brokerServices(
     endOffsets,
     telemetry,
     waitingProduces: new WaitingProduces(),
+    recordChecks: new RecordChecks({ replicas, batchWorkers, scheduler, calendar }),
     ...(reporter === null ? {} : { reports: reporter }),
   }
   // Spreading would evaluate the `config` getter only once.

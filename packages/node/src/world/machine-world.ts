@@ -1,7 +1,7 @@
 /** The real environment of a node that runs in its own process. */
 import { getHeapStatistics } from 'node:v8'
 import { nodeFileSystem, systemRandom, systemScheduler } from '@kavka/kernel'
-import { LevelStore, systemProcesses, ThreadedCleaningRunner } from '@kavka/storage'
+import { LevelStore, systemProcesses, ThreadedBatchWorkers, ThreadedCleaningRunner } from '@kavka/storage'
 import { descriptorsMax, machineNet } from '@kavka/network'
 import { registerDiskMetrics } from '../metrics/disk-metrics.ts'
 import { registerProcessMetrics } from '../metrics/event-loop-metrics.ts'
@@ -21,6 +21,7 @@ export const machineWorld: World = {
   lockFile,
   mountPointOf,
   createCleaningRunner: (inline) => new ThreadedCleaningRunner(inline),
+  createBatchWorkers: (logger) => new ThreadedBatchWorkers({ scheduler: systemScheduler, logger }),
   net: machineNet,
   linkNode: linkOverGrpc,
   process: {

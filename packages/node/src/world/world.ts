@@ -2,8 +2,8 @@
  * A node's interface to everything outside its own memory. `machineWorld` is the real implementation. Simulations and
  * test clusters run the same node code with their own implementations.
  */
-import type { FileSystem, KeyValueStore, Metrics, Random, Scheduler } from '@kavka/kernel'
-import type { CleaningRunner, LockFile, MountPointOf, Processes } from '@kavka/storage'
+import type { FileSystem, KeyValueStore, Logger, Metrics, Random, Scheduler } from '@kavka/kernel'
+import type { BatchWorkers, CleaningRunner, LockFile, MountPointOf, Processes } from '@kavka/storage'
 import type { Net } from '@kavka/network'
 import type { LinkNode } from './node-links.ts'
 
@@ -30,6 +30,8 @@ export interface World {
    * the real file system.
    */
   readonly createCleaningRunner?: (inline: CleaningRunner) => CleaningRunner
+  /** Decompresses, validates and recompresses large batches. If absent, that runs in a later event-loop tick. */
+  readonly createBatchWorkers?: (logger: Logger) => BatchWorkers
   readonly net: Net
   /** Creates the transport to the other nodes. */
   readonly linkNode: LinkNode

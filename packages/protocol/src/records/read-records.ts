@@ -27,7 +27,12 @@ export function openRecords(
   }
   const plain = decompress(codecId, buffer.subarray(start, end), 2, options)
   if (!plain.ok) return plain
-  return success(new RecordCursor(recordsSource(buffer, at, plain.value, 0, plain.value.length)))
+  return success(openDecompressedRecords(buffer, at, plain.value))
+}
+
+/** As `openRecords`, for a compressed batch whose records have already been decompressed. */
+export function openDecompressedRecords(buffer: Buffer, at: number, records: Buffer): RecordCursor {
+  return new RecordCursor(recordsSource(buffer, at, records, 0, records.length))
 }
 
 /**

@@ -5,7 +5,7 @@ import { directoryOf, LOST_DIRECTORY } from '@kavka/controller'
 import type { KnownBrokers, PartitionRegistration } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, NodeId, Offset, TopicPartition, Uuid } from '@kavka/protocol'
-import type { AppendOrigin, LeaderAppendOutcome, PartitionLog } from '@kavka/storage'
+import type { AppendOrigin, CheckedRecords, LeaderAppendOutcome, PartitionLog } from '@kavka/storage'
 import type { CurrentLeader, PartitionView } from '../api.ts'
 import { FollowerState } from '../core/follower-state.ts'
 import type { IsrProposal, LeaderState, LeaderStep, ProposalAnswer } from '../core/leader-state.ts'
@@ -238,10 +238,15 @@ export class Partition implements PartitionView {
   }
 
   /** Appends records from a client or coordinator. The caller has checked that this replica is the leader. */
-  appendAsLeader(records: Buffer, origin: AppendOrigin, transactionVersion = 0): LeaderAppendOutcome {
+  appendAsLeader(
+    records: Buffer,
+    origin: AppendOrigin,
+    transactionVersion = 0,
+    checked?: CheckedRecords,
+  ): LeaderAppendOutcome {
     const state = this.leaderState
     assert(state !== null, 'append at a replica that does not lead', { partition: this.name })
-    const outcome = this.log.appendAsLeader(records, state.leaderEpoch, origin, transactionVersion)
+    const outcome = this.log.appendAsLeader(records, state.leaderEpoch, origin, transactionVersion, checked)
     if (outcome.kind !== 'appended') return outcome
     state.appended(this.log.logEndOffset, this.#nowMs())
     this.waiters.notifyData()

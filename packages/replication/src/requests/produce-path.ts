@@ -3,7 +3,6 @@ import type { Scheduler } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { AppendEntry, AppendRequest, AppendResult, CurrentLeader } from '../api.ts'
 import { Purgatory } from '../core/purgatory.ts'
-import { DeferredAppends } from './deferred-appends.ts'
 import { findLed, hasOtherTopicId } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
 import type { Partition } from '../partition/partition.ts'
@@ -27,12 +26,9 @@ const byLog: ReadonlySet<number> = new Set([
 ])
 
 const NO_RECORD_ERRORS: AppendResult['recordErrors'] = []
-/** A placeholder for the result of a deferred entry. It is never returned. */
-const DEFERRED = refusal(ErrorCode.UNKNOWN_SERVER_ERROR, null, null)
 
 export class ProducePath {
   readonly purgatory: Purgatory
-  readonly #deferred: DeferredAppends
   readonly #timer: PurgatoryTimer
   readonly #directory: PartitionDirectory
   readonly #scheduler: Scheduler
@@ -41,36 +37,12 @@ export class ProducePath {
     // The per-connection limit on in-flight requests already bounds this purgatory. Rejecting a batch here would
     // reorder records.
     this.purgatory = new Purgatory({ parkedMax: Infinity })
-    this.#deferred = new DeferredAppends(dependencies)
     this.#timer = new PurgatoryTimer(this.purgatory, dependencies)
     this.#directory = dependencies.directory
     this.#scheduler = dependencies.scheduler
   }
 
   append(request: AppendRequest): Promise<readonly AppendResult[]> {
-    const later: Promise<void>[] = []
-    const appended = this.#begin(request, (entry, results) => {
-      if (request.origin === 'transaction-marker') this.#deferred.flushBefore(entry)
-      if (request.origin !== 'client' || !this.#deferred.mustWait(entry)) return false
-      later.push(this.#appendLater({ ...request, entries: [entry] }, results, results.length))
-      return true
-    })
-    return later.length === 0 ? appended : Promise.all([appended, ...later]).then(([results]) => results)
-  }
-
-  /** `request` has one entry, whose result goes to `results[index]`. */
-  async #appendLater(request: AppendRequest, results: AppendResult[], index: number): Promise<void> {
-    const [result] = await new Promise<readonly AppendResult[]>((resolve) => {
-      this.#deferred.defer(request.entries[0]!, () => resolve(this.#begin(request, () => false)))
-    })
-    results[index] = result!
-  }
-
-  /** Appends the entries that `defers` does not select for a later append. */
-  #begin(
-    request: AppendRequest,
-    defers: (entry: AppendEntry, results: AppendResult[]) => boolean,
-  ): Promise<readonly AppendResult[]> {
     const results: AppendResult[] = []
     const startedMs = this.#scheduler.monotonicMs()
     return new Promise((resolve) => {
@@ -96,7 +68,7 @@ export class ProducePath {
         },
       )
       for (const entry of request.entries) {
-        results.push(defers(entry, results) ? DEFERRED : this.#appendEntry(request, entry, results.length, pending))
+        results.push(this.#appendEntry(request, entry, results.length, pending))
       }
       if (pending.allBegun() === 'waits') this.#timer.park(pending, request.timeoutMs)
       else resolve(results)
@@ -144,7 +116,7 @@ export class ProducePath {
     index: number,
     pending: PendingRequest,
   ): AppendResult {
-    const outcome = partition.appendAsLeader(entry.records, request.origin, request.transactionVersion)
+    const outcome = partition.appendAsLeader(entry.records, request.origin, request.transactionVersion, entry.checked)
     if (outcome.kind === 'refused') {
       const logStartOffset = byLog.has(outcome.errorCode) ? partition.log.logStartOffset : -1
       return {

@@ -6,6 +6,7 @@ import { assert, replaceFileDurably } from '@kavka/kernel'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import { formatPartitionMetadata, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
+import type { CheckedRecords } from './batches/record-check.ts'
 import type { LogConfig } from '../log-config.ts'
 import type {
   AbortedTransaction,
@@ -153,8 +154,9 @@ export class DiskLog implements PartitionLog {
     leaderEpoch: LeaderEpoch,
     origin: AppendOrigin,
     transactionVersion = 0,
+    checked?: CheckedRecords,
   ): LeaderAppendOutcome {
-    return this.#appender.asLeader(records, leaderEpoch, origin, transactionVersion)
+    return this.#appender.asLeader(records, leaderEpoch, origin, transactionVersion, checked)
   }
 
   appendAsFollower(records: Buffer, leaderEpochMax: LeaderEpoch): FollowerAppendOutcome {

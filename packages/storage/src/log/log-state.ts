@@ -8,6 +8,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import { INDEX_SUFFIXES } from '../files/log-directory-names.ts'
 import { PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
+import type { BatchWorkers } from './batch-workers/batch-workers.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogCorruption } from '../partition-log.ts'
 import { LeaderEpochFile } from './epochs/leader-epoch-file.ts'
@@ -47,6 +48,7 @@ export interface DiskLogPorts extends LogWriterPorts {
   readonly tailCache: TailCache
   readonly readMemory: ReadMemory
   readonly readAhead: ReadAhead
+  readonly batchWorkers?: BatchWorkers | undefined
   /** Creates a segment object for an existing or new file. */
   readonly segment: (options: SegmentOptions) => Segment
   /** Synchronously and durably writes the `recordedPoint` of all logs. */

@@ -22,6 +22,7 @@ import { LogMoves } from './moves/log-moves.ts'
 import { createLogPorts } from './log-ports.ts'
 import { LogTrash } from './log-trash.ts'
 import { startUpkeep } from './log-upkeep.ts'
+import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { InlineCleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import type { CleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import type { DiskLog } from '../log/disk-log.ts'
@@ -48,6 +49,8 @@ export interface LogManagerDeps {
   readonly mountPointOf?: MountPointOf
   /** Creates the runner for compaction. By default, compaction runs incrementally on this event loop. */
   readonly createCleaningRunner?: (inline: CleaningRunner) => CleaningRunner
+  /** Searches large batches by timestamp. By default, the search runs on this event loop. */
+  readonly batchWorkers?: BatchWorkers
 }
 
 export type DirectoryFailedListener = (directory: LogDirectoryStatus, cause: Error) => void
@@ -91,7 +94,13 @@ export class LogManager {
     this.#files = new OpenFiles({ openFilesMax: options.openFilesMax }, { fs: room })
     room.onShortage(() => this.#files.giveBack())
     this.#removals = new DelayedRemovals({ fs: room, scheduler, logger })
-    const ports = createLogPorts(options, stores, { fs: room, files: this.#files, scheduler, logger })
+    const ports = createLogPorts(options, stores, {
+      fs: room,
+      files: this.#files,
+      scheduler,
+      logger,
+      batchWorkers: deps.batchWorkers,
+    })
     this.#syncQueues = Array.from(ports.values(), ({ syncQueue }) => syncQueue)
     this.moves = new LogMoves({
       ...deps,

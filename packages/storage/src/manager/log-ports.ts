@@ -7,6 +7,7 @@ import type { OpenFiles } from '../files/open-files.ts'
 import type { LogDirectoryStore } from './log-directory-store.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
 import { NameSyncs } from '../log/sync/background-sync.ts'
+import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { IndexMemory } from '../log/index/index-memory.ts'
 import type { DiskLogPorts } from '../log/log-state.ts'
 import { ReadMemory } from '../log/read/read-memory.ts'
@@ -28,6 +29,7 @@ export interface SharedPorts {
   readonly files: OpenFiles
   readonly scheduler: Scheduler
   readonly logger: Logger
+  readonly batchWorkers?: BatchWorkers | undefined
 }
 
 /** Returns the ports for each log directory. */

@@ -42,6 +42,7 @@ test.each([null, 'tx'])(
       replicas,
       scheduler,
       waitingProduces: new WaitingProduces(),
+      recordChecks: { check: () => undefined, checkEarly: () => undefined },
       topicMeters: new TopicMeters(createMetrics()),
       image: () => ({ ...emptyImage, topics: { byId: new Map(), byName: new Map([['orders', orders]]) } }),
       transactionAdmission: new TransactionAdmission(

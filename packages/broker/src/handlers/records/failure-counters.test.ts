@@ -39,6 +39,7 @@ function answeringWith(errorCode: number, meanwhile: (meters: TopicMeters) => vo
     replicas: { append: answer, fetch: answer },
     transactionAdmission: { isIdle: true },
     waitingProduces: new WaitingProduces(),
+    recordChecks: { check: () => undefined, checkEarly: () => undefined },
   } as unknown as BrokerServices
   return { metrics, services }
 }

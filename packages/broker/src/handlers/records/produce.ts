@@ -3,7 +3,7 @@
  * any error closes the connection.
  * The append starts before the handler returns, so a connection's requests are appended in order. A request whose
  * topics are all unknown waits for fresh metadata, and later requests of its connection wait behind it. The same holds
- * for a request that waits for schema validation.
+ * for a request that waits for schema validation, or for a thread to check a large compressed batch.
  * v7 adds zstd (KIP-110), v8 record errors (KIP-467), v10 the current leader in error responses (KIP-951) and v11
  * TRANSACTION_ABORTABLE. v12 adds partitions to the transaction implicitly (KIP-890). v13 uses topic IDs (KIP-516).
  */
@@ -12,9 +12,12 @@ import type { Result } from '@kavka/kernel'
 import { ApiKey, batchRecordCount, ErrorCode, isInternalTopic, REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
 import type { Encodable, ProduceRequest, ProduceResponse, TopicPartition, Uuid } from '@kavka/protocol'
 import type { AppendEntry, AppendResult } from '@kavka/replication'
+import type { TopicImage } from '@kavka/controller'
 import { deliveryDelayMs } from '@kavka/coordinator'
 import type { RequestContext } from '@kavka/network'
 import { appendInOrder } from './append-in-order.ts'
+import { CheckedAppend } from './checked-append.ts'
+import type { StartedAppend } from './checked-append.ts'
 import { checkClientBatch } from './client-batch.ts'
 import type { BatchRejection } from './client-batch.ts'
 import { deliveryAfterRetention } from './delivery-after-retention.ts'
@@ -48,12 +51,18 @@ export const produceHandler: ApiHandler<ProduceRequest, ProduceResponse, BrokerS
     const { waitingProduces } = services
     const waits = () =>
       waitingProduces.enter(context.connectionId, () => appendOnceKnown(request, context, services, may))
-    if (waitingProduces.has(context.connectionId)) return waits()
+    const isBehind = waitingProduces.has(context.connectionId)
+    // An earlier request may be fetching the metadata that this one lacks.
+    if (isBehind && !produce.areAllKnown) return waits()
     produce.prepare()
     if (produce.areAllUnknown) return waits()
-    const validating = produce.validateSchemas()
-    if (validating === null) return produce.append()
-    return waitingProduces.enter(context.connectionId, () => validating.then(() => ({ answer: produce.append() })))
+    if (isBehind) {
+      produce.checkEarly()
+      return waitingProduces.enter(context.connectionId, async () => appendOnceValidated(produce))
+    }
+    const begun = appendOnceValidated(produce)
+    if (!(begun instanceof Promise)) return begun.answer
+    return waitingProduces.enter(context.connectionId, () => begun)
   },
 }
 
@@ -61,10 +70,9 @@ interface BegunAppend {
   readonly answer: HandlerResult<ProduceResponse> | Promise<HandlerResult<ProduceResponse>>
 }
 
-async function appendOnceValidated(produce: Produce): Promise<BegunAppend> {
+function appendOnceValidated(produce: Produce): BegunAppend | Promise<BegunAppend> {
   const validating = produce.validateSchemas()
-  if (validating !== null) await validating
-  return { answer: produce.append() }
+  return validating === null ? produce.append() : validating.then(() => produce.append())
 }
 
 /** Resolves when the append has begun. */
@@ -90,6 +98,7 @@ class Produce {
   readonly #context: RequestContext
   readonly #services: BrokerServices
   readonly #may: May<Asked>
+  readonly #checkedAppend: CheckedAppend
   #entries: AppendEntry[] = []
   /** The entries for topics with schema validation, each with its index in `#rejections`. */
   #unvalidated:
@@ -104,6 +113,11 @@ class Produce {
     this.#context = context
     this.#services = services
     this.#may = may
+    this.#checkedAppend = new CheckedAppend({
+      checks: services.recordChecks,
+      connectionId: context.connectionId,
+      append: (entries) => this.#appendEntries(entries),
+    })
   }
 
   mayUseTransactionalId(): boolean {
@@ -132,6 +146,17 @@ class Produce {
     return this.#rejections.length > 0 && this.#rejections.every((rejection) => isUnknown(rejection?.errorCode))
   }
 
+  get areAllKnown(): boolean {
+    return this.#request.topicData.every((topic) => {
+      const partitions = this.#find(topic)?.partitions.length ?? 0
+      return topic.partitionData.every(({ index }) => index < partitions)
+    })
+  }
+
+  checkEarly(): void {
+    this.#checkedAppend.checkEarly(this.#entries)
+  }
+
   /** Removes the batches that fail schema validation. Returns null if that is complete, or if no topic has it. */
   validateSchemas(): Promise<void> | null {
     if (this.#unvalidated === null) return null
@@ -154,23 +179,33 @@ class Produce {
     return null
   }
 
-  append(): HandlerResult<ProduceResponse> | Promise<HandlerResult<ProduceResponse>> {
-    const entries = this.#entries
-    if (entries.length === 0) return this.answer([])
+  append(): BegunAppend | Promise<BegunAppend> {
+    if (this.#entries.length === 0) return { answer: this.answer([]) }
+    const started = this.#checkedAppend.start(this.#entries)
+    return started instanceof Promise ? started.then((later) => this.#begun(later)) : this.#begun(started)
+  }
+
+  #begun({ results }: StartedAppend): BegunAppend {
+    const { threadMs } = this.#checkedAppend
+    return { answer: results.then((all) => (threadMs === 0 ? this.answer(all) : { ...this.answer(all), threadMs })) }
+  }
+
+  #appendEntries(entries: readonly AppendEntry[]): Promise<readonly AppendResult[]> {
     const { acks, timeoutMs, transactionalId } = this.#request
     const { replicas, transactionAdmission } = this.#services
     const append = { acks: acks as -1 | 0 | 1, timeoutMs: Math.max(0, timeoutMs), origin: 'client', entries } as const
     const isPlain = transactionalId === null && transactionAdmission.isIdle
-    const appended = isPlain
-      ? replicas.append(append)
-      : appendInOrder(append, transactionalId, this.#context, this.#services)
-    return appended.then((results) => this.answer(results))
+    return isPlain ? replicas.append(append) : appendInOrder(append, transactionalId, this.#context, this.#services)
+  }
+
+  #find({ topicId, name }: TopicRequest): TopicImage | undefined {
+    const { byId, byName } = this.#services.image().topics
+    return this.#context.apiVersion >= TOPIC_ID_VERSION_MIN ? byId.get(topicId) : byName.get(name)
   }
 
   #prepareTopic(topic: TopicRequest): void {
     const byId = this.#context.apiVersion >= TOPIC_ID_VERSION_MIN
-    const { byId: topics, byName } = this.#services.image().topics
-    const found = byId ? topics.get(topic.topicId) : byName.get(topic.name)
+    const found = this.#find(topic)
     const name = found?.name ?? topic.name
     const rejection = this.#rejectionOfTopic(name, found !== undefined, byId)
     const rules = rejection === null ? topicSchemaRules(name, this.#services.image()) : null

@@ -28,6 +28,7 @@ test("a connection's batches keep their order when the first one waits for metad
     image: () => image,
     transactionAdmission: { isIdle: true },
     waitingProduces: new WaitingProduces(),
+    recordChecks: { check: () => undefined, checkEarly: () => undefined },
     metadata: { catchUp: () => new Promise<MetadataStanding>((resolve) => void asked.push(resolve)) },
     replicas: {
       append: async ({ entries }: AppendRequest) =>

@@ -6,6 +6,7 @@ import { buildBatch, ConfigResourceType, ErrorCode, recordsOf } from '@kavka/pro
 import type { BatchOptions, ProduceRequest, ProduceResponse } from '@kavka/protocol'
 import type { AppendRequest } from '@kavka/replication'
 import type { RequestContext } from '@kavka/network'
+import { ScheduledBatchWorkers } from '@kavka/storage'
 import { VirtualScheduler } from '@kavka/testkit'
 import { TopicMeters } from '../../meters/topic-meters.ts'
 import type { RecordSchemas } from '../../schema-validation/record-schemas.ts'
@@ -75,8 +76,10 @@ function setUp({ hasRegistry = true } = {}) {
     topicMeters: new TopicMeters(metrics),
     transactionAdmission: { isIdle: true },
     waitingProduces: new WaitingProduces(),
+    recordChecks: { check: () => undefined, checkEarly: () => undefined },
     schemaValidation: new SchemaValidation({
       ...shared,
+      batchWorkers: new ScheduledBatchWorkers((run) => timers.soon(run), 2_000),
       metrics,
       logger: silentLogger,
       schemas: () => (hasRegistry ? schemas : null),
@@ -117,6 +120,16 @@ test.each(['none', 'gzip', 'zstd'] as const)(
     expect(await metrics.text()).toContain('rejected_batches_total{topic="orders",reason="missing_schema_id"} 1')
   },
 )
+
+test('a large batch is decompressed on a thread, and later batches wait behind it', async () => {
+  const { timers, codeOf, appended } = setUp()
+  const many = Array.from({ length: 500 }, () => 'a')
+  const codes = [[...many, 'raw'], many, ['b']].map((values) => codeOf(batchOf(values, { compression: 'zstd' })))
+  expect(appended).toEqual([])
+  await timers.runUntil(() => appended.length === 2)
+  expect(await Promise.all(codes)).toEqual([ErrorCode.INVALID_RECORD, ErrorCode.NONE, ErrorCode.NONE])
+  expect(appended).toEqual(['a', 'b'])
+})
 
 test('valid records and tombstones are appended before the handler returns', () => {
   const { produce, appended } = setUp()

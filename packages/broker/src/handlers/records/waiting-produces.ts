@@ -1,6 +1,6 @@
 /**
- * Queues Produce requests that wait for metadata or for schema validation, and later requests of the same connection,
- * to preserve their order.
+ * Queues Produce requests that wait for metadata, for schema validation or for a compression thread, and later requests
+ * of the same connection, to preserve their order.
  */
 export class WaitingProduces {
   /**

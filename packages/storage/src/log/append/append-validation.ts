@@ -2,25 +2,22 @@
  * Validates and normalizes batches on the leader, like Kafka's UnifiedLog.analyzeAndValidateRecords and LogValidator.
  * No I/O. Batches are patched in place; only recompression allocates.
  */
-import { LONG_MAX } from '@kavka/kernel'
 import {
   BATCH_HEADER_BYTES,
   batchStep,
-  codecId,
   codecOfId,
-  compress,
-  DECOMPRESSED_BYTES_MAX,
   ErrorCode,
   setAttributes,
   setMaxTimestamp,
   verifyBatchCrc,
 } from '@kavka/protocol'
-import type { CompressionCodec, RecordFault } from '@kavka/protocol'
+import type { RecordFault } from '@kavka/protocol'
 import type { LogConfig } from '../../log-config.ts'
 import type { AppendOrigin } from '../../partition-log.ts'
 import { BatchView } from '../batches/batch-view.ts'
-import { inspectRecords } from '../batches/record-inspection.ts'
-import type { FaultyRecord, Inspection, InspectionRules } from '../batches/record-inspection.ts'
+import { checkRecords, recordCheckOf, targetCodecId, unpackedBytesMax } from '../batches/record-check.ts'
+import type { CheckedRecords } from '../batches/record-check.ts'
+import type { FaultyRecord } from '../batches/record-inspection.ts'
 
 export interface AppendContext {
   readonly config: LogConfig
@@ -28,6 +25,8 @@ export interface AppendContext {
   readonly nowMs: number
   /** Used only in error messages. */
   readonly partition: string
+  /** Only for a client's batch. */
+  readonly checked?: CheckedRecords | undefined
 }
 
 export interface RecordError {
@@ -120,7 +119,7 @@ function validateBatch(batch: BatchView, context: AppendContext): BatchView | Re
     const refusal = checkClientHeader(batch, context.partition)
     if (refusal !== null) return refusal
   }
-  const codec = batch.isControl ? batch.codecId : targetCodecId(context.config.compressionType, batch.codecId)
+  const codec = batch.isControl ? batch.codecId : targetCodecId(context.config, batch.codecId)
   // Coordinator batches are trusted. Records are inspected only for client batches or for recompression.
   if (context.origin !== 'client' && codec === batch.codecId)
     return correctTimestamps(batch, batch.maxTimestampMs, context)
@@ -154,11 +153,19 @@ function checkClientHeader(batch: BatchView, partition: string): Refusal | null 
 function validateRecords(batch: BatchView, codec: number, context: AppendContext): BatchView | Refusal {
   const logAppendTimeRejection = checkTimestampType(batch, context)
   if (logAppendTimeRejection !== null) return logAppendTimeRejection
-  const inspection = inspectRecords(batch, inspectionRules(batch, context))
-  if (inspection.kind === 'malformed') return refuseMalformed(inspection.fault, context)
-  if (inspection.faultyRecords.length > 0) return refuseRecords(inspection.faultyRecords, context)
-  if (codec === batch.codecId) return correctTimestamps(batch, inspection.maxTimestampMs, context)
-  return repack(batch, codec, inspection, context)
+  const { nowMs, result } = checkedRecords(batch, context)
+  if (result.kind === 'malformed') return refuseMalformed(result.fault, context)
+  if (result.kind === 'faulty') return refuseRecords(result.faultyRecords, { ...context, nowMs })
+  if (result.kind === 'oversized')
+    return refuseTooLarge(result.sizeBytes, context.config.maxMessageBytes, context.partition)
+  if (result.bytes === null) return correctTimestamps(batch, result.maxTimestampMs, context)
+  return repack(batch, codec, result.bytes, result.maxTimestampMs, context)
+}
+
+function checkedRecords(batch: BatchView, { config, origin, nowMs, checked }: AppendContext): CheckedRecords {
+  if (checked?.config === config) return checked
+  const check = recordCheckOf(batch.buffer, batch.position, config, origin === 'client' ? nowMs : null)
+  return { config, nowMs, result: checkRecords(batch, check) }
 }
 
 /** Rejects a client batch marked LogAppendTime if the topic uses LogAppendTime or the batch has no timestamp. */
@@ -172,34 +179,6 @@ function checkTimestampType(batch: BatchView, context: AppendContext): Refusal |
     message,
     recordErrors: [{ batchIndex: 0, message }],
   }
-}
-
-function inspectionRules(batch: BatchView, { config, origin, nowMs }: AppendContext): InspectionRules {
-  const checksTime = origin === 'client' && config.messageTimestampType === 'CreateTime'
-  const fromMs = nowMs - limitOf(config.messageTimestampBeforeMaxMs)
-  const toMs = nowMs + limitOf(config.messageTimestampAfterMaxMs)
-  return {
-    keys: config.cleanupPolicy.includes('compact') ? 'required' : 'optional',
-    timestampBounds: checksTime ? { fromMs, toMs } : null,
-    offsets: batch.codecId === 0 ? 'any' : 'sequential',
-    unpackedBytesMax: unpackedBytesMax(config),
-  }
-}
-
-const UNPACKED_RATIO_MAX = 32
-const UNPACKED_BYTES_ALWAYS = 32 * 1024 * 1024
-
-/**
- * Decompression blocks the event loop, so the decompressed size is limited. The upper bound ensures that timestamp
- * lookups can still read accepted batches after any configuration change.
- */
-export function unpackedBytesMax({ maxMessageBytes }: LogConfig): number {
-  return Math.min(Math.max(maxMessageBytes * UNPACKED_RATIO_MAX, UNPACKED_BYTES_ALWAYS), DECOMPRESSED_BYTES_MAX)
-}
-
-/** The "unlimited" setting must accept every value, because some clients send nanosecond timestamps. */
-function limitOf(limitMs: number): number {
-  return limitMs === LONG_MAX ? Infinity : limitMs
 }
 
 function refuseMalformed(fault: RecordFault, { config, partition }: AppendContext): Refusal {
@@ -241,32 +220,20 @@ function correctTimestamps(batch: BatchView, maxTimestampMs: number, context: Ap
   return batch
 }
 
-/** `producer` keeps what the client chose. */
-function targetCodecId(type: LogConfig['compressionType'], sourceId: number): number {
-  if (type === 'producer') return sourceId
-  return codecId(type === 'uncompressed' ? 'none' : type)
-}
-
-type WellFormed = Extract<Inspection, { readonly kind: 'well-formed' }>
-
-/** Recompresses the records with the codec of `compression.type`, and renumbers non-sequential offset deltas. */
+/** Replaces the batch's records with `packed`, which has the codec of `compression.type`. */
 function repack(
   batch: BatchView,
   targetId: number,
-  { cursor, offsetsSequential, maxTimestampMs }: WellFormed,
+  packed: Uint8Array,
+  maxTimestampMs: number,
   context: AppendContext,
-): BatchView | Refusal {
-  const { config, partition } = context
-  const codec = codecOfId(targetId)!
-  const plain = offsetsSequential ? cursor.recordBytes : cursor.renumbered()
-  const packed = compress(codec, plain, compressionLevel(codec, config))
+): BatchView {
   const sizeBytes = BATCH_HEADER_BYTES + packed.length
-  if (sizeBytes > config.maxMessageBytes) return refuseTooLarge(sizeBytes, config.maxMessageBytes, partition)
   const header = batch.buffer.subarray(batch.position, batch.position + BATCH_HEADER_BYTES)
   const repacked = Buffer.concat([header, packed], sizeBytes)
   repacked.writeInt32BE(sizeBytes - LOG_OVERHEAD_BYTES, BATCH_LENGTH_POSITION)
   setAttributes(repacked, 0, (batch.attributes & ~CODEC_MASK) | targetId)
-  const type = config.messageTimestampType
+  const type = context.config.messageTimestampType
   setMaxTimestamp(repacked, 0, type, type === 'LogAppendTime' ? context.nowMs : maxTimestampMs)
   return new BatchView(repacked, 0)
 }
@@ -274,14 +241,6 @@ function repack(
 const LOG_OVERHEAD_BYTES = 12
 const BATCH_LENGTH_POSITION = 8
 const CODEC_MASK = 0x07
-/** Higher levels block the event loop for up to a second per megabyte and save little space. */
-const ZSTD_LEVEL_MAX = 9
-
-function compressionLevel(codec: CompressionCodec, config: LogConfig): number | undefined {
-  if (codec === 'gzip') return config.compressionGzipLevel
-  if (codec === 'lz4') return config.compressionLz4Level
-  return codec === 'zstd' ? Math.min(config.compressionZstdLevel, ZSTD_LEVEL_MAX) : undefined
-}
 
 function refuseTooLarge(sizeBytes: number, bytesMax: number, partition: string): Refusal {
   return refuse(

@@ -9,6 +9,7 @@ import type { AppendOrigin, FollowerAppendOutcome, LeaderAppendOutcome } from '.
 import { abortedIn } from '../recovery/aborted-rebuild.ts'
 import { validateForLeader } from './append-validation.ts'
 import type { BatchView } from '../batches/batch-view.ts'
+import type { CheckedRecords } from '../batches/record-check.ts'
 import { selectForFollower } from './follower-batches.ts'
 import type { LogState } from '../log-state.ts'
 import type { LogTruncation } from '../recovery/log-truncation.ts'
@@ -33,13 +34,14 @@ export class LogAppender {
     leaderEpoch: LeaderEpoch,
     origin: AppendOrigin,
     transactionVersion: number,
+    checked?: CheckedRecords,
   ): LeaderAppendOutcome {
     const log = this.#log
     const unavailable = log.unavailable()
     if (unavailable !== null) return refuse(ErrorCode.KAFKA_STORAGE_ERROR, unavailable)
     const nowMs = log.ports.scheduler.wallMs()
     const { config, name: partition } = log
-    const validation = validateForLeader(records, { config, origin, nowMs, partition })
+    const validation = validateForLeader(records, { config, origin, nowMs, partition, checked })
     if (validation.kind === 'refused') return validation
     const { batches } = validation
     const verdict = this.#checkProducers(batches, origin, transactionVersion)

@@ -4,25 +4,29 @@ import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { TimestampedOffset } from '../../partition-log.ts'
 import type { BatchView } from './batch-view.ts'
 
-/** Returns the first record at or after `offsetMin` that has a timestamp of at least `timestampMs`. */
-export function firstRecordFrom(batch: BatchView, timestampMs: number, offsetMin: number): TimestampedOffset | null {
-  return find(batch, (recordTimestampMs, offset) => recordTimestampMs >= timestampMs && offset >= offsetMin)
+/** Selects the first record at or after `offsetMin` whose timestamp is within the inclusive bounds. */
+export interface TimestampQuery {
+  readonly fromMs: number
+  readonly toMs: number
+  readonly offsetMin: number
+  readonly decompressedBytesMax: number
 }
 
-/** First record with exactly `timestampMs`. */
-export function recordWithTimestamp(batch: BatchView, timestampMs: number): TimestampedOffset | null {
-  return find(batch, (recordTimestampMs) => recordTimestampMs === timestampMs)
-}
+export type TimestampMatch =
+  | { readonly kind: 'found'; readonly record: TimestampedOffset }
+  | { readonly kind: 'none' }
+  | { readonly kind: 'too-large' }
 
-/** Returns null for a batch with unreadable records. The log stores and serves whatever a leader accepted. */
-function find(batch: BatchView, isIt: (timestampMs: number, offset: number) => boolean): TimestampedOffset | null {
-  const opened = openRecords(batch.buffer, batch.position)
-  if (!opened.ok) return null
+/** A batch with unreadable records has no match. The log stores and serves whatever a leader accepted. */
+export function searchBatch(batch: BatchView, query: TimestampQuery): TimestampMatch {
+  const opened = openRecords(batch.buffer, batch.position, query)
+  if (!opened.ok) return { kind: opened.error.kind === 'too-large' ? 'too-large' : 'none' }
   const cursor = opened.value
   const leaderEpoch = batch.leaderEpoch >= 0 ? (batch.leaderEpoch as LeaderEpoch) : null
   while (cursor.next()) {
-    const { timestamp, offset } = cursor
-    if (isIt(timestamp, offset)) return { offset: offset as Offset, timestampMs: timestamp, leaderEpoch }
+    const { timestamp: timestampMs, offset } = cursor
+    if (timestampMs >= query.fromMs && timestampMs <= query.toMs && offset >= query.offsetMin)
+      return { kind: 'found', record: { offset: offset as Offset, timestampMs, leaderEpoch } }
   }
-  return null
+  return { kind: 'none' }
 }

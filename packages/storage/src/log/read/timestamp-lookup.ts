@@ -1,12 +1,13 @@
 /**
  * Looks up offsets by timestamp. The indexes give a start position, and verified batches are scanned from there. A
  * future timestamp can force a scan of a whole segment, and a log can have thousands of segments, so the lookup yields
- * to the event loop.
+ * to the event loop. A large compressed batch is searched on a thread.
  */
-import { verifyBatchCrc } from '@kavka/protocol'
+import { DECOMPRESSED_BYTES_MAX, verifyBatchCrc } from '@kavka/protocol'
 import type { TimestampedOffset } from '../../partition-log.ts'
 import type { BatchView } from '../batches/batch-view.ts'
-import { firstRecordFrom, recordWithTimestamp } from '../batches/timestamp-search.ts'
+import { searchBatch } from '../batches/timestamp-search.ts'
+import type { TimestampQuery } from '../batches/timestamp-search.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import type { LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -17,6 +18,7 @@ const FIRST_SLICE_BYTES = 64 * 1024
 /** A few milliseconds of reading and checksums. */
 const SLICE_BYTES = 2 * 1024 * 1024
 const ATTEMPTS_MAX = 5
+const ASSUMED_COMPRESSION_RATIO = 8
 
 type Found = TimestampedOffset | 'corrupt' | null
 /** `gone`: the segment was deleted or truncated during the search. */
@@ -24,11 +26,9 @@ type FoundInSegment = Found | 'gone'
 
 interface Search {
   readonly segment: Segment
-  readonly timestampMs: number
   /** The start offset according to the time index. */
   readonly from: number
-  /** Searches a batch whose maximum timestamp is at least `timestampMs`. */
-  readonly find: (batch: BatchView) => TimestampedOffset | null
+  readonly query: TimestampQuery
 }
 
 /** Returns the first record at or above the log start offset that has a timestamp of at least `timestampMs`. */
@@ -39,10 +39,8 @@ export function findTimestamp(log: LogState, timestampMs: number): Promise<Found
       if (!isThere(log, segment)) continue
       if (segment.largestTimestamp.timestampMs < timestampMs) continue
       const from = Math.max(segment.indexes.times.offsetBefore(timestampMs), log.logStartOffset)
-      // Batches below the log start offset are not decompressed, because there can be many.
-      const find = (batch: BatchView) =>
-        batch.lastOffset < log.logStartOffset ? null : firstRecordFrom(batch, timestampMs, log.logStartOffset)
-      const found = await searchSegment(log, { segment, timestampMs, from, find }, turn)
+      const query = queryOf(timestampMs, Infinity, log.logStartOffset)
+      const found = await searchSegment(log, { segment, from, query }, turn)
       if (found !== null && found !== 'gone') return found
     }
     return null
@@ -55,12 +53,12 @@ export function findMaxTimestamp(log: LogState): Promise<Found> {
     const segment = await segmentOfLatest(log, turn)
     if (segment === null) return null
     const { timestampMs, offset } = segment.largestTimestamp
-    return searchSegment(
-      log,
-      { segment, timestampMs, from: offset, find: (batch) => recordWithTimestamp(batch, timestampMs) },
-      turn,
-    )
+    return searchSegment(log, { segment, from: offset, query: queryOf(timestampMs, timestampMs, 0) }, turn)
   })
+}
+
+function queryOf(fromMs: number, toMs: number, offsetMin: number): TimestampQuery {
+  return { fromMs, toMs, offsetMin, decompressedBytesMax: DECOMPRESSED_BYTES_MAX }
 }
 
 async function segmentOfLatest(log: LogState, turn: LookupTimeSlice): Promise<Segment | null> {
@@ -118,12 +116,22 @@ async function searchSegment(log: LogState, search: Search, turn: LookupTimeSlic
   for (let bytes = FIRST_SLICE_BYTES; generation === log.generation && isThere(log, segment); bytes = SLICE_BYTES) {
     place ??= { position: segment.indexes.offsets.positionFor(from), offset: segment.baseOffset }
     const slice = verifiedSlice(log, search, place, bytes)
-    if (slice === null || slice.found !== null || slice.position >= segment.sizeBytes) return slice?.found ?? null
-    place = slice
+    if (slice === null) return null
+    const found = slice.large === null ? slice.found : await searchOnThread(log, slice.large, search.query)
+    if (found !== null) return found
+    place = { position: slice.position + (slice.large?.length ?? 0), offset: slice.offset }
+    if (place.position >= segment.sizeBytes) return null
     if (turn.isOver) await turn.next()
   }
   // The segment was deleted or truncated during the search.
   return 'gone'
+}
+
+async function searchOnThread(log: LogState, batch: Buffer, query: TimestampQuery): Promise<Found> {
+  const task = { kind: 'search', query } as const
+  const weightBytes = batch.length * ASSUMED_COMPRESSION_RATIO
+  const finished = await log.ports.batchWorkers?.run({ batch, task, owner: 'timestamp lookups', weightBytes })
+  return finished?.result.kind === 'found' ? finished.result.record : null
 }
 
 /** The position of a batch and its expected offset. */
@@ -134,6 +142,8 @@ interface Place {
 
 interface Slice extends Place {
   readonly found: Found
+  /** A copy of the batch at `position`, if it is too large to search on the event loop. */
+  readonly large: Buffer | null
 }
 
 interface WalkedSlice extends Slice {
@@ -148,7 +158,7 @@ function verifiedSlice(log: LogState, search: Search, start: Place, bytes: numbe
   const end = start.position + bytes
   const slice = end < sizeBytes ? walkSlice(log, search, start, end) : null
   // Without progress, the first batch is either larger than the slice or corrupt.
-  if (slice !== null && (slice.found !== null || slice.position > start.position)) return slice
+  if (slice !== null && (slice.found !== null || slice.large !== null || slice.position > start.position)) return slice
   const first = walkSlice(log, search, start, sizeBytes)
   if (first.problem === null) return first
   // As for reads, corruption is reported only if a second attempt confirms it.
@@ -159,17 +169,28 @@ function verifiedSlice(log: LogState, search: Search, start: Place, bytes: numbe
 }
 
 /** Verifies each checksum before it uses the batch's timestamp, even to skip the batch. */
-function walkSlice(log: LogState, { segment, timestampMs, find }: Search, start: Place, end: number): WalkedSlice {
+function walkSlice(log: LogState, { segment, query }: Search, start: Place, end: number): WalkedSlice {
   const file = log.ports.files.file(segment.logPath)
   let found: TimestampedOffset | null = null
+  let large: Buffer | null = null
   let nextOffset = start.offset
+  const { batchWorkers } = log.ports
+  const inline = { ...query, decompressedBytesMax: batchWorkers?.inlineBytesMax ?? query.decompressedBytesMax }
   const walk = walkBatches(file, { start: start.position, end }, (batch, position) => {
     if (position - start.position >= SLICE_BYTES) return 'stop'
     if (!verifyBatchCrc(batch.buffer, batch.position)) return { bad: 'batch checksum mismatch' }
     nextOffset = batch.lastOffset + 1
-    if (batch.maxTimestampMs < timestampMs) return null
-    found = find(batch)
-    return found === null ? null : 'stop'
+    // Batches below the log start offset are not decompressed, because there can be many.
+    if (batch.maxTimestampMs < query.fromMs || batch.lastOffset < query.offsetMin) return null
+    const match = searchBatch(batch, inline)
+    if (match.kind === 'found') found = match.record
+    else if (match.kind === 'too-large') large = copyOf(batch)
+    return match.kind === 'none' ? null : 'stop'
   })
-  return { found, position: walk.position, offset: nextOffset, problem: walk.kind === 'bad' ? walk.message : null }
+  const problem = walk.kind === 'bad' ? walk.message : null
+  return { found, large, position: walk.position, offset: nextOffset, problem }
+}
+
+function copyOf({ buffer, position, sizeBytes }: BatchView): Buffer {
+  return Buffer.from(buffer.subarray(position, position + sizeBytes))
 }

@@ -1,21 +1,12 @@
 /** Runs passes on a worker thread, which starts on demand and exits when there is nothing to compact. */
-import { statSync } from 'node:fs'
-import { extname } from 'node:path'
-import { Worker } from 'node:worker_threads'
+import type { Worker } from 'node:worker_threads'
 import { assert } from '@kavka/kernel'
+import { ThreadFile } from '../../../files/thread-file.ts'
 import type { CleanedGroup, CleaningJob, CleaningOutcome } from '../cleaning-job.ts'
 import type { CleaningRunner } from '../cleaning-runner.ts'
 import type { FromThread, ToThread } from './cleaning-messages.ts'
 
-/** Next to this file, with the same extension (source or build). */
-const threadFile = new URL(`./cleaning-thread-main${extname(import.meta.url)}`, import.meta.url)
-
-const loadedIdentity = threadFileIdentity()
-
-function threadFileIdentity(): string | null {
-  const stats = statSync(threadFile, { throwIfNoEntry: false })
-  return stats === undefined ? null : `${stats.ino} ${stats.size} ${stats.ctimeMs}`
-}
+const threadFile = new ThreadFile('cleaning-thread-main', import.meta.url)
 
 interface Pass {
   readonly swap: (group: CleanedGroup) => Promise<boolean>
@@ -37,8 +28,7 @@ export class ThreadedCleaningRunner implements CleaningRunner {
 
   clean(job: CleaningJob, bytesPerSecond: number, swap: Pass['swap']): Promise<CleaningOutcome> {
     assert(this.#pass === null, 'one pass at a time')
-    if (this.#thread === null && threadFileIdentity() !== loadedIdentity)
-      return this.#fallback.clean(job, bytesPerSecond, swap)
+    if (this.#thread === null && !threadFile.isUnchanged) return this.#fallback.clean(job, bytesPerSecond, swap)
     this.#thread ??= this.#start()
     this.#tell({ kind: 'clean', job, bytesPerSecond })
     return new Promise((resolve) => {
@@ -67,7 +57,7 @@ export class ThreadedCleaningRunner implements CleaningRunner {
   }
 
   #start(): Worker {
-    const thread = new Worker(threadFile)
+    const thread = threadFile.start()
     thread.unref()
     thread.on('message', (message: FromThread) => {
       if (message.kind === 'ended') this.#end(message.outcome)
