@@ -161,11 +161,13 @@ export type Trouble =
   | 'streams-group'
   | 'share-group'
   | 'voter-changes'
+  | 'compression'
 
 export function hasChosen(
-  { faultKinds: chosen, passing, transactions, consumerGroup, shareGroup, changesVoters }: SwarmOptions,
+  { faultKinds: chosen, passing, transactions, consumerGroup, shareGroup, changesVoters, compresses }: SwarmOptions,
   trouble: Trouble,
 ): boolean {
+  if (trouble === 'compression') return compresses
   if (trouble === 'voter-changes') return changesVoters
   if (trouble === 'transactions') return transactions !== null
   if (trouble === 'consumer-group') return consumerGroup !== null && !isOfStreams(consumerGroup)

@@ -2,7 +2,7 @@ import { failure, success } from '@kavka/kernel'
 import { crc32, gunzipSync, gzipSync, inflateRawSync } from 'node:zlib'
 import { undecodable } from '../record-fault.ts'
 import type { Decompressed, DecompressOptions } from './codec.ts'
-import { zlibOutcome } from './zlib-outcome.ts'
+import { chunkSizeFor, zlibOutcome } from './zlib-outcome.ts'
 import type { WithEngine } from './zlib-outcome.ts'
 
 const TRAILER_BYTES = 8
@@ -18,7 +18,7 @@ export function gzipCompress(data: Buffer, level = -1): Buffer {
  */
 export function gzipDecompress(data: Buffer, options: DecompressOptions): Decompressed {
   const maxOutputLength = options.decompressedBytesMax
-  const whole = zlibOutcome('gzip', () => gunzipSync(data, { maxOutputLength }))
+  const whole = zlibOutcome('gzip', () => gunzipSync(data, { maxOutputLength, chunkSize: chunkSizeFor(data) }))
   if (whole.ok || whole.error.kind === 'too-large') return whole
   const member = firstMember(data, maxOutputLength)
   return member.ok ? member : whole

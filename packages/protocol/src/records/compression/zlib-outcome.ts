@@ -21,3 +21,11 @@ export function zlibOutcome(codec: string, run: () => Buffer): Decompressed {
     return failure(undecodable(`Failed to decompress ${codec} data: ${message}`))
   }
 }
+
+const CHUNK_BYTES_MIN = 16 * 1024
+const CHUNK_BYTES_MAX = 1024 * 1024
+
+/** The size of zlib's output buffers. With the default of 16 KiB, a large batch takes up to a third more CPU time. */
+export function chunkSizeFor(compressed: Buffer): number {
+  return Math.min(Math.max(2 * compressed.length, CHUNK_BYTES_MIN), CHUNK_BYTES_MAX)
+}

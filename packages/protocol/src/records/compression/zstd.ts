@@ -1,7 +1,7 @@
 import { assert, success } from '@kavka/kernel'
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib'
 import type { Decompressed, DecompressOptions } from './codec.ts'
-import { zlibOutcome } from './zlib-outcome.ts'
+import { chunkSizeFor, zlibOutcome } from './zlib-outcome.ts'
 import type { WithEngine } from './zlib-outcome.ts'
 
 /** Kafka's default for `compression.zstd.level` (range -131072 to 22). */
@@ -23,6 +23,8 @@ export function zstdDecompress(data: Buffer, options: DecompressOptions): Decomp
     const frame = zlibOutcome('zstd', () => {
       const result = zstdDecompressSync(data.subarray(at), {
         maxOutputLength: left,
+        // Later frames use the default, because each of many small frames would retain a large buffer.
+        ...(from === 0 ? { chunkSize: chunkSizeFor(data) } : {}),
         info: true,
       }) as unknown as WithEngine
       at += result.engine.bytesWritten
