@@ -14,6 +14,8 @@ import type { BatchJob, BatchWorkers, FinishedJob } from './batch-workers.ts'
 import { JobQueue } from './job-queue.ts'
 
 const THREADS_MAX = 4
+/** In a container, this much of the memory limit allows one thread. */
+const MEMORY_BYTES_PER_THREAD = 1024 * 1024 * 1024
 /** A thread gets several jobs at once. It would otherwise be idle for the rest of a busy event-loop tick. */
 const THREAD_JOBS_MAX = 16
 const THREAD_WEIGHT_BYTES_MAX = 4 * 1024 * 1024
@@ -44,7 +46,7 @@ export interface ThreadedBatchWorkersDeps {
 export class ThreadedBatchWorkers implements BatchWorkers {
   readonly inlineBytesMax = INLINE_BYTES_MAX
   readonly #deps: Required<ThreadedBatchWorkersDeps>
-  readonly #threadsMax = Math.min(THREADS_MAX, availableParallelism())
+  #threadsMax: number | null = null
   readonly #waiting = new JobQueue<Job>()
   readonly #threads = new Set<Thread>()
   #noStartBeforeMs = -Infinity
@@ -99,6 +101,7 @@ export class ThreadedBatchWorkers implements BatchWorkers {
 
   #start(): Thread | null {
     const { file, scheduler } = this.#deps
+    this.#threadsMax ??= threadsMax()
     if (this.#threads.size >= this.#threadsMax || scheduler.monotonicMs() < this.#noStartBeforeMs) return null
     try {
       if (file.isUnchanged) return this.#adopt(file.start())
@@ -177,4 +180,9 @@ export class ThreadedBatchWorkers implements BatchWorkers {
     }
     this.#dispatch()
   }
+}
+
+function threadsMax(): number {
+  const fitting = Math.floor((process.constrainedMemory() || Infinity) / MEMORY_BYTES_PER_THREAD)
+  return Math.max(1, Math.min(THREADS_MAX, availableParallelism(), fitting))
 }
