@@ -64,9 +64,11 @@ export function observedService(
   }
 }
 
+const SNAPSHOT_CHUNK_BYTES = 512
+
 /** Patches the methods in place, so that calls through any existing reference are observed. */
 export function observeLoader(node: SimulatedNode, loader: MetadataLoader, observer: QuorumObserver): void {
-  const { onCommitted, onSnapshot, onRoleChange } = loader
+  const { onCommitted, onSnapshot, onRoleChange, snapshotState } = loader
   const observed: QuorumStateMachine = {
     onCommitted: (entries) => {
       observer.committed(node, entries)
@@ -78,13 +80,19 @@ export function observeLoader(node: SimulatedNode, loader: MetadataLoader, obser
       onSnapshot.call(loader, bytes, offset, epoch)
       observer.imageAdvanced(node, loader.image)
     },
-    snapshotState: loader.snapshotState.bind(loader),
+    snapshotState: () => inSmallChunks(snapshotState.call(loader)),
     onRoleChange: (role) => {
       observer.role(node, role)
       onRoleChange.call(loader, role)
     },
   }
   Object.assign(loader, observed)
+}
+
+/** Simulated snapshots are small. This makes them span several time slices, as the snapshots of large clusters do. */
+function* inSmallChunks(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+  for (const chunk of chunks)
+    for (let at = 0; at < chunk.length; at += SNAPSHOT_CHUNK_BYTES) yield chunk.subarray(at, at + SNAPSHOT_CHUNK_BYTES)
 }
 
 /** Patches the channel in place, like `observeLoader`. */

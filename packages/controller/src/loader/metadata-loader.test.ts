@@ -9,6 +9,7 @@ import type { Entry } from '../raft/messages.ts'
 import { contentOf, describeImage } from '../testing/describe-image.ts'
 import { jsonRecordCodec } from '../testing/json-record-codec.ts'
 import { TestCluster, testUuid } from '../testing/test-cluster.ts'
+import { RECORDS_PER_CHUNK } from '../metadata/snapshot.ts'
 import { MetadataLoader } from './metadata-loader.ts'
 
 interface Step {
@@ -122,7 +123,7 @@ test('a snapshot loads to an equal image and publishes the differences', () => {
   target.onCommitted([entry(0, topic(1))])
   scheduler.advanceSync(0)
   const end = cluster.batches.length
-  target.onSnapshot(source.snapshotState(), end as Offset, 1 as LeaderEpoch)
+  target.onSnapshot(Buffer.concat([...source.snapshotState()]), end as Offset, 1 as LeaderEpoch)
   scheduler.advanceSync(0)
   expect(contentOf(target.image)).toEqual(contentOf(source.image))
   expect(target.image.offset).toBe(end - 1)
@@ -173,4 +174,17 @@ test('the observer is notified of role changes and commits before the publishers
   loader.onRoleChange({ kind: 'leader', epoch: 1 as LeaderEpoch, leaderId: 1 as NodeId })
   loader.onCommitted([entry(0, topic(1))])
   expect(heard).toEqual(['leader', '0/0'])
+})
+
+test('a snapshot in several chunks excludes the entries that are committed while it is read', () => {
+  const { loader: source } = loaderUnderTest()
+  const topics = Array.from({ length: RECORDS_PER_CHUNK + 1 }, (_, index) => topic(index + 1))
+  source.onCommitted([entry(0, ...topics)])
+  const pending = source.snapshotState()
+  source.onCommitted([entry(1, topic(0))])
+  const chunks = [...pending]
+  expect(chunks).toHaveLength(2)
+  const { loader: target } = loaderUnderTest()
+  target.onSnapshot(Buffer.concat(chunks), 1 as Offset, 1 as LeaderEpoch)
+  expect(target.image.topics.byId.size).toBe(topics.length)
 })

@@ -11,7 +11,7 @@ import { emptyImage } from '../metadata/image.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import { emptyIndexedImage } from '../metadata/partition-index.ts'
 import type { RecordCodec } from '../metadata/record-codec.ts'
-import { imageOf, recordsOf } from '../metadata/snapshot.ts'
+import { imageOf, snapshotChunks } from '../metadata/snapshot.ts'
 import type { QuorumStateMachine } from '../quorum/driver-contract.ts'
 import type { Entry } from '../raft/messages.ts'
 import type { RoleState } from '../raft/ready.ts'
@@ -99,13 +99,13 @@ export class MetadataLoader implements QuorumStateMachine {
   }
 
   onSnapshot(bytes: Uint8Array, offset: Offset, epoch: LeaderEpoch): void {
-    const image = imageOf(this.#codec.decode(bytes), offset - 1, epoch)
+    const image = imageOf(this.#codec.decodeEach(bytes), offset - 1, epoch)
     this.#log.info({ offset, epoch }, 'metadata snapshot loaded')
     this.#advance(image, changesBetween(this.#image, image))
   }
 
-  snapshotState(): Uint8Array {
-    return this.#codec.encode(recordsOf(this.#image))
+  snapshotState(): Iterable<Uint8Array> {
+    return snapshotChunks(this.#image, this.#codec)
   }
 
   #replay(delta: MetadataDelta, entry: Entry): void {

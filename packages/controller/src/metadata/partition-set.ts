@@ -14,7 +14,8 @@ export const emptyPartitionSet: PartitionSet = { size: 0, byTopic: PersistentMap
 /** The working copy of a set while records are replayed. Each modified topic is written only once, at the end. */
 export class PartitionSetDelta {
   readonly #base: PartitionSet
-  readonly #open = new Map<Uuid, Set<number>>()
+  /** A topic is a sorted array while partitions are only appended, which is the case in a snapshot. */
+  readonly #open = new Map<Uuid, number[] | Set<number>>()
   #size: number
 
   constructor(base: PartitionSet) {
@@ -24,9 +25,13 @@ export class PartitionSetDelta {
 
   /** Does nothing if the partition is already in the set. */
   add(topicId: Uuid, partition: number): void {
-    const partitions = this.#openTopic(topicId)
-    if (partitions.has(partition)) return
-    partitions.add(partition)
+    const known = this.#open.get(topicId) ?? this.#base.byTopic.get(topicId)?.slice()
+    if (known === undefined) this.#open.set(topicId, [partition])
+    else if (Array.isArray(known) && partition > known.at(-1)!) {
+      known.push(partition)
+      this.#open.set(topicId, known)
+    } else if (this.#openTopic(topicId).has(partition)) return
+    else this.#openTopic(topicId).add(partition)
     this.#size++
   }
 
@@ -36,24 +41,27 @@ export class PartitionSetDelta {
   }
 
   finish(): PartitionSet {
+    if (this.#open.size === 0) return this.#base
+    const changed = Array.from(this.#open, ([topicId, partitions]) => [topicId, sorted(partitions)] as const)
     let { byTopic } = this.#base
-    for (const [topicId, partitions] of this.#open) {
-      if (partitions.size === 0) byTopic = byTopic.delete(topicId)
-      else
-        byTopic = byTopic.set(
-          topicId,
-          [...partitions].sort((a, b) => a - b),
-        )
+    if (byTopic.size === 0) byTopic = PersistentMap.of(changed.filter(([, partitions]) => partitions.length > 0))
+    else {
+      for (const [topicId, partitions] of changed)
+        byTopic = partitions.length === 0 ? byTopic.delete(topicId) : byTopic.set(topicId, partitions)
     }
-    return this.#open.size === 0 ? this.#base : { size: this.#size, byTopic }
+    return { size: this.#size, byTopic }
   }
 
   #openTopic(topicId: Uuid): Set<number> {
-    let partitions = this.#open.get(topicId)
-    if (partitions === undefined) {
-      partitions = new Set(this.#base.byTopic.get(topicId))
-      this.#open.set(topicId, partitions)
-    }
+    const known = this.#open.get(topicId)
+    if (known instanceof Set) return known
+    const partitions = new Set(known ?? this.#base.byTopic.get(topicId))
+    this.#open.set(topicId, partitions)
     return partitions
   }
+}
+
+/** The copy of an array drops its spare capacity. */
+function sorted(partitions: number[] | Set<number>): readonly number[] {
+  return Array.isArray(partitions) ? partitions.slice() : [...partitions].sort((a, b) => a - b)
 }

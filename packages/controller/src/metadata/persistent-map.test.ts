@@ -41,6 +41,15 @@ test('stores keys with colliding hashes', () => {
   expect(map.delete(one!).delete(other!).size).toBe(0)
 })
 
+test('a map that is built at once equals one that is built key by key', () => {
+  const keys = ['costarring', 'liquid', ...Array.from({ length: 2000 }, (_, index) => `key-${index}`)]
+  const built = PersistentMap.of(keys.map((key, index) => [key, index] as const))
+  const grown = keys.reduce((map, key, index) => map.set(key, index), PersistentMap.empty<string, number>())
+  expect([...built]).toEqual([...grown])
+  expect(keys.map((key) => built.get(key))).toEqual(keys.map((_, index) => index))
+  expect([...keys.reduce((map, key) => map.delete(key), built)]).toEqual([])
+})
+
 test('deleting an absent key returns the same map', () => {
   const map = PersistentMap.empty<string, number>().set('a', 1)
   expect(map.delete('b')).toBe(map)

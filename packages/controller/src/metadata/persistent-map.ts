@@ -20,8 +20,14 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
     return PersistentMap.#empty as unknown as PersistentMap<K, V>
   }
 
+  /** Builds a map without the copying of repeated `set` calls. The keys must be distinct. */
+  static of<K extends string | number, V>(entries: Iterable<readonly [K, V]>): PersistentMap<K, V> {
+    const leaves = Array.from(entries, ([key, value]) => leafOf(hashOf(key), key, value, null))
+    return new PersistentMap(branchOf(leaves, 0), leaves.length)
+  }
+
   get(key: K): V | undefined {
-    return this.#find(key, hashOf(key))?.[1]
+    return this.#find(key, hashOf(key))?.value
   }
 
   has(key: K): boolean {
@@ -31,7 +37,7 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
   set(key: K, value: V): PersistentMap<K, V> {
     const hash = hashOf(key)
     const grown = this.#find(key, hash) === undefined ? 1 : 0
-    return new PersistentMap(insertIntoBranch(this.#root, 0, hash, [key, value]), this.size + grown)
+    return new PersistentMap(insertIntoBranch(this.#root, 0, leafOf(hash, key, value, null)), this.size + grown)
   }
 
   delete(key: K): PersistentMap<K, V> {
@@ -42,27 +48,26 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
     return new PersistentMap(kept as Branch<K, V>, this.size - 1)
   }
 
-  #find(key: K, hash: number): Entry<K, V> | undefined {
+  #find(key: K, hash: number): Leaf<K, V> | undefined {
     let node: Node<K, V> | undefined = this.#root
     for (let shift = 0; node?.kind === 'branch'; shift += BITS) node = childOf(node, bitOf(hash, shift))
     if (node === undefined || node.hash !== hash) return undefined
-    return node.entries.length === 1 && node.entries[0]![0] === key
-      ? node.entries[0]
-      : node.entries.find((entry) => entry[0] === key)
+    for (let leaf: Leaf<K, V> | null = node; leaf !== null; leaf = leaf.next) if (leaf.key === key) return leaf
+    return undefined
   }
 
   *entries(): Generator<[K, V], undefined, unknown> {
-    for (const [key, value] of entriesOf(this.#root)) yield [key, value]
+    for (const { key, value } of entriesOf(this.#root)) yield [key, value]
     return undefined
   }
 
   *keys(): Generator<K, undefined, unknown> {
-    for (const entry of entriesOf(this.#root)) yield entry[0]
+    for (const entry of entriesOf(this.#root)) yield entry.key
     return undefined
   }
 
   *values(): Generator<V, undefined, unknown> {
-    for (const entry of entriesOf(this.#root)) yield entry[1]
+    for (const entry of entriesOf(this.#root)) yield entry.value
     return undefined
   }
 
@@ -71,14 +76,13 @@ export class PersistentMap<K extends string | number, V> implements ReadonlyMap<
   }
 
   forEach(callback: (value: V, key: K, map: ReadonlyMap<K, V>) => void): void {
-    for (const entry of entriesOf(this.#root)) callback(entry[1], entry[0], this)
+    for (const entry of entriesOf(this.#root)) callback(entry.value, entry.key, this)
   }
 }
 
 const BITS = 5
 const SHIFT_MAX = 30
 
-type Entry<K, V> = readonly [K, V]
 type Node<K, V> = Branch<K, V> | Leaf<K, V>
 
 interface Branch<K, V> {
@@ -88,11 +92,18 @@ interface Branch<K, V> {
   readonly children: readonly Node<K, V>[]
 }
 
-/** Entries with the same hash. There is more than one only on a collision. */
+/** One entry. It is a single object, because the partition index has up to one entry per replica. */
 interface Leaf<K, V> {
   readonly kind: 'leaf'
   readonly hash: number
-  readonly entries: readonly Entry<K, V>[]
+  readonly key: K
+  readonly value: V
+  /** Another entry with the same hash. */
+  readonly next: Leaf<K, V> | null
+}
+
+function leafOf<K, V>(hash: number, key: K, value: V, next: Leaf<K, V> | null): Leaf<K, V> {
+  return { kind: 'leaf', hash, key, value, next }
 }
 
 const emptyBranch: Branch<never, never> = { kind: 'branch', bitmap: 0, children: [] }
@@ -109,27 +120,38 @@ function childOf<K, V>(branch: Branch<K, V>, bit: number): Node<K, V> | undefine
   return (branch.bitmap & bit) === 0 ? undefined : branch.children[slotOf(branch.bitmap, bit)]
 }
 
-function insertIntoBranch<K, V>(branch: Branch<K, V>, shift: number, hash: number, entry: Entry<K, V>): Branch<K, V> {
-  const bit = bitOf(hash, shift)
+function branchOf<K, V>(leaves: readonly Leaf<K, V>[], shift: number): Branch<K, V> {
+  let bitmap = 0
+  for (const { hash } of leaves) bitmap |= bitOf(hash, shift)
+  const groups: Leaf<K, V>[][] = []
+  for (let slot = popCount(bitmap); slot > 0; slot--) groups.push([])
+  for (const leaf of leaves) groups[slotOf(bitmap, bitOf(leaf.hash, shift))]!.push(leaf)
+  const children = groups.map((group) =>
+    group.every(({ hash }) => hash === group[0]!.hash)
+      ? group.reduce((next, { hash, key, value }) => leafOf(hash, key, value, next))
+      : branchOf(group, shift + BITS),
+  )
+  return { kind: 'branch', bitmap, children }
+}
+
+function insertIntoBranch<K, V>(branch: Branch<K, V>, shift: number, entry: Leaf<K, V>): Branch<K, V> {
+  const bit = bitOf(entry.hash, shift)
   const slot = slotOf(branch.bitmap, bit)
   if ((branch.bitmap & bit) === 0) {
-    const leaf: Leaf<K, V> = { kind: 'leaf', hash, entries: [entry] }
-    return { kind: 'branch', bitmap: branch.bitmap | bit, children: branch.children.toSpliced(slot, 0, leaf) }
+    return { kind: 'branch', bitmap: branch.bitmap | bit, children: branch.children.toSpliced(slot, 0, entry) }
   }
   const child = branch.children[slot]!
   const replaced =
     child.kind === 'branch'
-      ? insertIntoBranch(child, shift + BITS, hash, entry)
-      : insertBesideLeaf(child, shift + BITS, hash, entry)
-  return { ...branch, children: branch.children.with(slot, replaced) }
+      ? insertIntoBranch(child, shift + BITS, entry)
+      : insertBesideLeaf(child, shift + BITS, entry)
+  return { kind: 'branch', bitmap: branch.bitmap, children: branch.children.with(slot, replaced) }
 }
 
-function insertBesideLeaf<K, V>(leaf: Leaf<K, V>, shift: number, hash: number, entry: Entry<K, V>): Node<K, V> {
-  if (leaf.hash === hash) {
-    return { kind: 'leaf', hash, entries: [...leaf.entries.filter(([key]) => key !== entry[0]), entry] }
-  }
+function insertBesideLeaf<K, V>(leaf: Leaf<K, V>, shift: number, entry: Leaf<K, V>): Node<K, V> {
+  if (leaf.hash === entry.hash) return leafOf(entry.hash, entry.key, entry.value, removeFromLeaf(leaf, entry.key))
   assert(shift <= SHIFT_MAX, 'different hashes must differ in at least one bit')
-  return insertIntoBranch(wrap(leaf, shift), shift, hash, entry)
+  return insertIntoBranch(wrap(leaf, shift), shift, entry)
 }
 
 function wrap<K, V>(leaf: Leaf<K, V>, shift: number): Branch<K, V> {
@@ -159,13 +181,18 @@ function pruned<K, V>(branch: Branch<K, V>, bit: number, slot: number): Node<K, 
 }
 
 function removeFromLeaf<K, V>(leaf: Leaf<K, V>, key: K): Leaf<K, V> | null {
-  const entries = leaf.entries.filter((entry) => entry[0] !== key)
-  return entries.length === 0 ? null : { ...leaf, entries }
+  let kept: Leaf<K, V> | null = null
+  for (let entry: Leaf<K, V> | null = leaf; entry !== null; entry = entry.next)
+    if (entry.key !== key) kept = leafOf(entry.hash, entry.key, entry.value, kept)
+  return kept
 }
 
-function* entriesOf<K, V>(node: Node<K, V>): Generator<Entry<K, V>, undefined, unknown> {
-  if (node.kind === 'leaf') yield* node.entries
-  else for (const child of node.children) yield* entriesOf(child)
+function* entriesOf<K, V>(node: Node<K, V>): Generator<Leaf<K, V>, undefined, unknown> {
+  const pending = [node]
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    if (next.kind === 'branch') pending.push(...next.children.toReversed())
+    else for (let leaf: Leaf<K, V> | null = next; leaf !== null; leaf = leaf.next) yield leaf
+  }
   return undefined
 }
 

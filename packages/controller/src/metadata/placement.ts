@@ -100,7 +100,7 @@ function placePartition(racks: readonly Rack[], partition: number, replicationFa
   const round = Math.floor(partition / leading.length)
   const leaderRack = racks.indexOf(leading[partition % leading.length]!)
   const queues = racks.map((_, distance) => {
-    return brokersInOrder(racks[(leaderRack + distance) % racks.length]!, round, distance)
+    return brokersInOrder(racks[(leaderRack + distance) % racks.length]!, round, distance, replicationFactor)
   })
   const replicas: NodeId[] = []
   for (let i = 0; replicas.length < replicationFactor; i++) {
@@ -110,24 +110,22 @@ function placePartition(racks: readonly Rack[], partition: number, replicationFa
   return replicas
 }
 
-function brokersInOrder({ active, fenced }: Rack, round: number, distance: number): NodeId[] {
-  return [...rotated(active, round, distance), ...rotated(fenced, round, distance)]
+function brokersInOrder({ active, fenced }: Rack, round: number, distance: number, countMax: number): NodeId[] {
+  return [...rotated(active, round, distance, countMax), ...rotated(fenced, round, distance, countMax)]
 }
 
 /**
  * Orders the brokers of a rack round-robin. The brokers after the first one are rotated with each full pass over the
  * rack.
  */
-function rotated(brokers: readonly NodeId[], round: number, distance: number): NodeId[] {
+function rotated(brokers: readonly NodeId[], round: number, distance: number, countMax: number): NodeId[] {
   if (brokers.length <= 1) return [...brokers]
   const lap = Math.floor(round / brokers.length)
-  const [first, ...others] = rotatedBy(brokers, round + distance * lap)
-  return [first!, ...rotatedBy(others, lap)]
-}
-
-function rotatedBy<T>(items: readonly T[], by: number): T[] {
-  const cut = by % items.length
-  return [...items.slice(cut), ...items.slice(0, cut)]
+  const first = round + distance * lap
+  const ordered = [brokers[first % brokers.length]!]
+  for (let index = 0; ordered.length < Math.min(brokers.length, countMax); index++)
+    ordered.push(brokers[(first + 1 + ((lap + index) % (brokers.length - 1))) % brokers.length]!)
+  return ordered
 }
 
 /** Fisher–Yates shuffle. */

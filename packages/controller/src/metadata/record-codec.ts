@@ -5,7 +5,10 @@ import type { MetadataRecord } from './records.ts'
  * metadata log (one atomic batch) or a snapshot.
  */
 export interface RecordCodec {
+  /** The concatenation of several payloads is a payload with all their records. */
   encode(records: readonly MetadataRecord[]): Uint8Array
   /** Throws if the bytes are corrupt or were written by an incompatible version. */
   decode(bytes: Uint8Array): MetadataRecord[]
+  /** Like `decode`, but on demand, so that the records of a snapshot are never all in memory. */
+  decodeEach(bytes: Uint8Array): Iterable<MetadataRecord>
 }

@@ -1,25 +1,42 @@
 import { resourceOf } from './image.ts'
 import type { BrokerRegistration, MetadataImage } from './image.ts'
 import type { MetadataRecord, SupportedFeature } from './records.ts'
+import type { RecordCodec } from './record-codec.ts'
 import { MetadataDelta } from './delta.ts'
 import { partRecords } from './part-records.ts'
 import { emptyIndexedImage } from './partition-index.ts'
 import type { IndexedImage } from './partition-index.ts'
 
+/** Encoding this many records takes a few milliseconds. */
+export const RECORDS_PER_CHUNK = 1_000
+
+/** Encodes a snapshot on demand, one chunk at a time. */
+export function* snapshotChunks(image: MetadataImage, codec: RecordCodec): Generator<Uint8Array> {
+  let records: MetadataRecord[] = []
+  for (const record of eachRecordOf(image)) {
+    if (records.push(record) < RECORDS_PER_CHUNK) continue
+    yield codec.encode(records)
+    records = []
+  }
+  if (records.length > 0) yield codec.encode(records)
+}
+
 /** Returns the content of a snapshot: the records that rebuild this image from an empty one. */
 export function recordsOf(image: MetadataImage): MetadataRecord[] {
-  return [
-    ...featureRecords(image),
-    ...nodeRecords(image),
-    ...topicRecords(image),
-    ...configRecords(image),
-    ...producerIdRecords(image),
-    ...partRecords(image),
-  ]
+  return [...eachRecordOf(image)]
+}
+
+function* eachRecordOf(image: MetadataImage): Generator<MetadataRecord> {
+  yield* featureRecords(image)
+  yield* nodeRecords(image)
+  yield* topicRecords(image)
+  yield* configRecords(image)
+  yield* producerIdRecords(image)
+  yield* partRecords(image)
 }
 
 /** The image of a snapshot that holds everything up to and including `offset`. */
-export function imageOf(records: readonly MetadataRecord[], offset: number, epoch: number): IndexedImage {
+export function imageOf(records: Iterable<MetadataRecord>, offset: number, epoch: number): IndexedImage {
   const delta = new MetadataDelta(emptyIndexedImage)
   for (const record of records) delta.replay(record, offset)
   return delta.finish(offset, epoch).image

@@ -18,8 +18,11 @@ export interface QuorumStateMachine {
    * behind.
    */
   onSnapshot(bytes: Uint8Array, offset: Offset, epoch: LeaderEpoch): void
-  /** The state after the last entry passed to `onCommitted`, as bytes for `onSnapshot`. */
-  snapshotState(): Uint8Array
+  /**
+   * The state after the last entry passed to `onCommitted`, in chunks whose concatenation is the input of `onSnapshot`.
+   * The chunks are read over many event-loop ticks, and entries that are committed meanwhile must not affect them.
+   */
+  snapshotState(): Iterable<Uint8Array>
   /** Always called before the entries committed under the new role are delivered. */
   onRoleChange(role: RoleState): void
 }

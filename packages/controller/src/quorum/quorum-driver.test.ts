@@ -236,6 +236,33 @@ test('snapshots are triggered by size and loaded by a new observer and a lagging
   expect(cluster.node(4).state.texts).toEqual(texts)
 })
 
+test('entries are committed while a snapshot is written, and a restart replays them after it', async () => {
+  const cluster = await startedCluster({ snapshotAfterBytes: 5, logRetainedBytes: 0 })
+  const leader = cluster.leader!
+  leader.state.emptyChunks = 100
+  for (const text of ['first', 'second', 'third']) await proposed(cluster, leader, text)
+  expect(leader.store.content.has('raft/snapshot')).toBe(false)
+  await cluster.scheduler.advance(200)
+  cluster.kill(leader.id, { reported: true })
+  await cluster.start(leader.id)
+  await cluster.untilLed()
+  expect(cluster.node(leader.id).state).toMatchObject({ snapshotsLoaded: 1, texts: ['first', 'second', 'third'] })
+})
+
+test('a snapshot from the leader replaces the one that a node is writing', async () => {
+  const cluster = await startedCluster({ snapshotAfterBytes: 5, logRetainedBytes: 0 })
+  const slow = [...cluster.nodes.values()].find((node) => node !== cluster.leader)!
+  slow.state.emptyChunks = 5_000
+  await proposed(cluster, cluster.leader!, 'first')
+  await cluster.untilLed()
+  slow.alive = false
+  for (const text of ['second', 'third']) await proposed(cluster, cluster.leader!, text)
+  slow.alive = true
+  await cluster.scheduler.advance(6_000)
+  expect(slow.state).toMatchObject({ snapshotsLoaded: 1, texts: ['first', 'second', 'third'] })
+  expect(slow.fatal).toEqual([])
+})
+
 test('snapshots are triggered by time if there are new entries', async () => {
   const cluster = await startedCluster({ snapshotAfterMs: 5000 })
   const hasSnapshot = (): boolean => cluster.leader!.store.content.has('raft/snapshot')

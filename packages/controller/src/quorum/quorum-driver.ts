@@ -24,6 +24,7 @@ import { Proposals } from './proposals.ts'
 import { quorumStateOf } from './quorum-state.ts'
 import { RaftStorage } from './raft-storage.ts'
 import { SnapshotSchedule } from './snapshot-schedule.ts'
+import { SnapshotWriter } from './snapshot-writer.ts'
 import { accepted, secondClusterError } from './storage-advice.ts'
 import type { VoterDirectory } from './voter-directory.ts'
 
@@ -37,6 +38,7 @@ export class QuorumDriver implements Quorum {
   readonly #logger: Logger
   readonly #proposals: Proposals
   readonly #snapshots: SnapshotSchedule
+  readonly #snapshotWriter: SnapshotWriter
   readonly #waits: KnownEverywhereWaits
   readonly #rejectedNodes = new Set<NodeId>()
   #core: RaftCore | null = null
@@ -62,6 +64,7 @@ export class QuorumDriver implements Quorum {
     this.#logger = dependencies.logger.child({ logger: LOGGER_NAME })
     this.#proposals = new Proposals(this.#options)
     this.#snapshots = new SnapshotSchedule(this.#options)
+    this.#snapshotWriter = new SnapshotWriter(dependencies.scheduler, (step) => this.#guarded(step))
     this.#waits = new KnownEverywhereWaits(dependencies.scheduler)
   }
 
@@ -97,6 +100,7 @@ export class QuorumDriver implements Quorum {
     this.resign()
     if (this.#phase === 'running') this.#phase = 'stopping'
     this.#timer.cancel()
+    this.#snapshotWriter.cancel()
     await this.#writing
     this.#phase = 'stopped'
     this.#proposals.failAll()
@@ -243,6 +247,7 @@ export class QuorumDriver implements Quorum {
     const snapshot = ready.snapshotToInstall
     if (snapshot !== null) {
       this.#logger.info({ offset: snapshot.offset, epoch: snapshot.epoch }, 'Loading a snapshot from the leader')
+      this.#snapshotWriter.cancel()
       stateMachine.onSnapshot(snapshot.bytes, snapshot.offset, snapshot.epoch)
       this.#snapshots.restart(this.#dependencies.scheduler.monotonicMs())
     }
@@ -287,12 +292,21 @@ export class QuorumDriver implements Quorum {
       scheduler.monotonicMs(),
     )
     this.#snapshots.applied(committed)
-    if (core.appliedOffset < core.highWatermark || !this.#snapshots.isDue(scheduler.monotonicMs())) return
-    const bytes = stateMachine.snapshotState()
-    this.#logger.info({ offset: core.appliedOffset, bytes: bytes.length }, 'Took a snapshot of the metadata')
-    core.snapshotTaken(core.appliedOffset, bytes)
+    if (core.appliedOffset < core.highWatermark || this.#snapshotWriter.isWriting) return
+    if (this.#snapshots.isDue(scheduler.monotonicMs())) this.#takeSnapshot(core)
+  }
+
+  #takeSnapshot(core: RaftCore): void {
+    const { stateMachine, scheduler } = this.#dependencies
+    const offset = core.appliedOffset
     this.#snapshots.restart(scheduler.monotonicMs())
-    this.#schedulePump()
+    this.#snapshotWriter.start(stateMachine.snapshotState(), (bytes) => {
+      // The core may have just received a newer snapshot from the leader.
+      if (offset <= core.snapshotOffset) return
+      this.#logger.info({ offset, bytes: bytes.length }, 'Took a snapshot of the metadata')
+      core.snapshotTaken(offset, bytes)
+      this.#schedulePump()
+    })
   }
 
   #changeRole(role: RoleState): void {

@@ -220,10 +220,10 @@ export class RaftCore {
     adoptVoters(context)
   }
 
-  /** Stores a snapshot of all entries below `offset`, which must equal the applied offset. */
+  /** Stores a snapshot of all entries below `offset`, which must not exceed the applied offset. */
   snapshotTaken(offset: Offset, bytes: Uint8Array): void {
     const context = this.#context
-    assert(offset === this.#applied, 'a snapshot must cover only applied entries', { offset, applied: this.#applied })
+    assert(offset <= this.#applied, 'a snapshot must cover only applied entries', { offset, applied: this.#applied })
     assert(offset > this.snapshotOffset, 'a snapshot must be newer than the previous one')
     const epoch = context.log.epochAt(offsetAfter(offset, -1))
     assert(epoch !== null, 'the last entry of a snapshot is known')

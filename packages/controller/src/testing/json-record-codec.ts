@@ -9,10 +9,12 @@ import type { MetadataRecord } from '../metadata/records.ts'
 export const jsonRecordCodec: RecordCodec = {
   encode(records) {
     const texts = records.map((record) => (isPartRecord(record) ? encodePartRecord(record).toString('base64') : record))
-    return new TextEncoder().encode(JSON.stringify(texts))
+    return new TextEncoder().encode(`${JSON.stringify(texts)}\n`)
   },
+  decodeEach: (bytes) => jsonRecordCodec.decode(bytes),
   decode(bytes) {
-    const texts = JSON.parse(new TextDecoder().decode(bytes)) as (MetadataRecord | string)[]
+    const lines = new TextDecoder().decode(bytes).split('\n').slice(0, -1)
+    const texts = lines.flatMap((line) => JSON.parse(line) as (MetadataRecord | string)[])
     return texts.map((text) => (typeof text === 'string' ? decodePartRecord(Buffer.from(text, 'base64')) : text))
   },
 }

@@ -225,3 +225,11 @@ test('corrupt input throws only WireDecodeError', () => {
   }
   expect(refused).toBeGreaterThan(2_000)
 })
+
+test('concatenated payloads equal one payload, and can be decoded on demand', () => {
+  const payloads = Array.from({ length: 50 }, () => records)
+  const bytes = Buffer.concat(payloads.map((payload) => protobufRecordCodec.encode(payload)))
+  expect(bytes.equals(protobufRecordCodec.encode(payloads.flat()))).toBe(true)
+  expect([...protobufRecordCodec.decodeEach(bytes)]).toEqual(payloads.flat())
+  expect(() => [...protobufRecordCodec.decodeEach(bytes.subarray(0, -1))]).toThrow(WireDecodeError)
+})

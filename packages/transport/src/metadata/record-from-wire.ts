@@ -13,6 +13,7 @@ import { DecodeError, ZERO_UUID } from '@kavka/protocol'
 import type * as wire from '../gen/metadata.ts'
 import { WireDecodeError, required } from '../proto-runtime.ts'
 import { uuid } from '../wire-uuid.ts'
+import { directoryFromWire } from './directory-ids.ts'
 import { NO_LEADER } from './record-to-wire.ts'
 
 type ConfigRecord = Extract<MetadataRecord, { kind: 'config' }>
@@ -123,7 +124,7 @@ function partition(value: wire.PartitionRecord): PartitionRecord {
     topicId: uuid(value.topicId),
     partition: int32(value.partition),
     replicas: value.replicas.map(nodeId),
-    directories: value.directories.length === 0 ? value.replicas.map(() => ZERO_UUID) : value.directories.map(uuid),
+    directories: value.directories.length === 0 ? value.replicas.map(() => ZERO_UUID) : value.directories.map(directoryFromWire),
     isr: value.isr.map(nodeId),
     elr: value.elr.map(nodeId),
     lastKnownElr: value.lastKnownElr.map(nodeId),
@@ -146,7 +147,7 @@ function partitionChange(value: wire.PartitionChangeRecord): PartitionChangeReco
     elr: list(value.elr),
     lastKnownElr: list(value.lastKnownElr),
     replicas: list(value.replicas),
-    directories: value.directories === null ? null : value.directories.ids.map(uuid),
+    directories: value.directories === null ? null : value.directories.ids.map(directoryFromWire),
     addingReplicas: list(value.addingReplicas),
     removingReplicas: list(value.removingReplicas),
     leaderRecovery: value.leaderRecovery,

@@ -4,6 +4,7 @@ import { assertNever } from '@kavka/kernel'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import { uuidToBytes, ZERO_UUID } from '@kavka/protocol'
 import type * as wire from '../gen/metadata.ts'
+import { directoryToWire } from './directory-ids.ts'
 
 /** An absent leader means "unchanged" on the wire, so "no leader" needs its own value. */
 export const NO_LEADER = -1
@@ -23,8 +24,8 @@ export function recordToWire(record: MetadataRecord): WireRecord {
         kind: 'brokerChange',
         value: {
           ...record,
-          logDirs: record.logDirs === null ? null : { ids: uuids(record.logDirs) },
-          cordonedLogDirs: record.cordonedLogDirs === null ? null : { ids: uuids(record.cordonedLogDirs) },
+          logDirs: record.logDirs === null ? null : { ids: directories(record.logDirs) },
+          cordonedLogDirs: record.cordonedLogDirs === null ? null : { ids: directories(record.cordonedLogDirs) },
         },
       }
     case 'unregister-controller':
@@ -57,15 +58,15 @@ function registerBroker(record: RegisterBrokerRecord): wire.RegisterBrokerRecord
     ...record,
     brokerEpoch: record.brokerEpoch === 'offset-of-batch' ? null : record.brokerEpoch,
     incarnationId: uuidToBytes(record.incarnationId),
-    logDirs: uuids(record.logDirs),
-    cordonedLogDirs: uuids(record.cordonedLogDirs),
+    logDirs: directories(record.logDirs),
+    cordonedLogDirs: directories(record.cordonedLogDirs),
   }
 }
 
 /** Directories are left out when no replica has one. */
 function partition(record: PartitionRecord): wire.PartitionRecord {
   const isSaid = record.directories.some((id) => id !== ZERO_UUID)
-  return { ...record, topicId: uuidToBytes(record.topicId), directories: isSaid ? uuids(record.directories) : [] }
+  return { ...record, topicId: uuidToBytes(record.topicId), directories: isSaid ? directories(record.directories) : [] }
 }
 
 function partitionChange(record: PartitionChangeRecord): wire.PartitionChangeRecord {
@@ -80,7 +81,7 @@ function partitionChange(record: PartitionChangeRecord): wire.PartitionChangeRec
     addingReplicas: list(record.addingReplicas),
     removingReplicas: list(record.removingReplicas),
     leaderRecovery: record.leaderRecovery,
-    directories: record.directories === null ? null : { ids: uuids(record.directories) },
+    directories: record.directories === null ? null : { ids: directories(record.directories) },
   }
 }
 
@@ -93,6 +94,6 @@ function list(ids: readonly NodeId[] | null): wire.NodeIdList | null {
   return ids === null ? null : { ids }
 }
 
-function uuids(ids: readonly Uuid[]): Uint8Array[] {
-  return ids.map(uuidToBytes)
+function directories(ids: readonly Uuid[]): Uint8Array[] {
+  return ids.map(directoryToWire)
 }

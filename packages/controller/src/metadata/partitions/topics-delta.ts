@@ -34,11 +34,11 @@ export class TopicsDelta {
     this.#index.topicAdded(name)
   }
 
-  replayPartition({ kind, topicId, ...registration }: PartitionRecord): void {
+  replayPartition(record: PartitionRecord): void {
+    const { topicId } = record
+    const registration = createdPartition(record)
     const topic = this.#openTopic(topicId)
-    assert(kind === 'partition' && registration.partition === topic.partitions.length, 'partitions come in order', {
-      topicId,
-    })
+    assert(registration.partition === topic.partitions.length, 'partitions come in order', { topicId })
     checkPartition(registration)
     topic.partitions.push(registration)
     this.#index.added(topicId, registration)
@@ -95,6 +95,32 @@ export class TopicsDelta {
     this.#open.set(topicId, copy)
     return copy
   }
+}
+
+const NO_REPLICAS: readonly NodeId[] = []
+
+/** Equal lists share one array, because an image can hold millions of partitions. */
+function createdPartition(record: PartitionRecord): PartitionRegistration {
+  const { replicas, isr } = record
+  const isFullIsr = isr.length === replicas.length && isr.every((id, index) => id === replicas[index])
+  return {
+    partition: record.partition,
+    replicas,
+    directories: record.directories,
+    isr: isFullIsr ? replicas : isr,
+    elr: shared(record.elr),
+    lastKnownElr: shared(record.lastKnownElr),
+    addingReplicas: shared(record.addingReplicas),
+    removingReplicas: shared(record.removingReplicas),
+    leader: record.leader,
+    leaderRecovery: record.leaderRecovery,
+    leaderEpoch: record.leaderEpoch,
+    partitionEpoch: record.partitionEpoch,
+  }
+}
+
+function shared(ids: readonly NodeId[]): readonly NodeId[] {
+  return ids.length === 0 ? NO_REPLICAS : ids
 }
 
 /** Applies a change record to a partition. The new epochs are derived, because the record does not contain them. */

@@ -17,6 +17,8 @@ export class RememberingState implements QuorumStateMachine {
   applied = 0
   readonly roles: RoleState[] = []
   snapshotsLoaded = 0
+  /** Each chunk prolongs a snapshot by one time slice. */
+  emptyChunks = 0
 
   onCommitted(entries: readonly Entry[]): void {
     for (const { offset, kind, payload } of entries) {
@@ -32,8 +34,9 @@ export class RememberingState implements QuorumStateMachine {
     this.snapshotsLoaded++
   }
 
-  snapshotState(): Uint8Array {
-    return Buffer.from(JSON.stringify(this.texts))
+  snapshotState(): Uint8Array[] {
+    const bytes = Buffer.from(JSON.stringify(this.texts))
+    return [...Array.from({ length: this.emptyChunks }, () => new Uint8Array()), bytes]
   }
 
   onRoleChange(role: RoleState): void {
