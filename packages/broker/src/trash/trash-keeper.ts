@@ -16,6 +16,8 @@ const CHECK_INTERVAL_MS = 1_000
 const ABORT_MS_MAX = 60_000
 /** Each erasure syncs a directory on the event loop. */
 const ERASURES_PER_TICK_MAX = 4
+/** Each log needs a rename, so a large topic is erased over several ticks. */
+const LOGS_PER_ERASURE_MAX = 128
 const REPLICAS_PER_REQUEST_MAX = 10_000
 
 export interface TrashKeeperDependencies {
@@ -71,7 +73,8 @@ export class TrashKeeper {
       if (!isSameAttempt(image.trash.get(topicId), entry)) this.#verified.delete(topicId)
     let erasures = 0
     for (const topicId of logs.trash.topicIds) {
-      if (!this.#eraseObsolete(image, topicId) || ++erasures < ERASURES_PER_TICK_MAX) continue
+      const logCount = this.#eraseObsolete(image, topicId)
+      if (logCount === 0 || (++erasures < ERASURES_PER_TICK_MAX && logCount < LOGS_PER_ERASURE_MAX)) continue
       // Eviction and reports wait until no obsolete log is left.
       this.#timer?.cancel()
       this.#timer = null
@@ -91,21 +94,22 @@ export class TrashKeeper {
   }
 
   /**
-   * Returns true if a log was erased. A restored topic needs the logs that are assigned to this broker and are not live
+   * Returns the number of erased logs. A restored topic needs the logs that are assigned to this broker and are not live
    * yet.
    */
-  #eraseObsolete(image: MetadataImage, topicId: Uuid): boolean {
-    if (restorableTopic(image, topicId) !== null) return false
+  #eraseObsolete(image: MetadataImage, topicId: Uuid): number {
+    if (restorableTopic(image, topicId) !== null) return 0
     const { logs } = this.#deps
     const topic = image.topics.byId.get(topicId)
-    const countBefore = logs.trash.replicasOf(topicId).length
-    logs.trash.erase(
-      topicId,
+    const held = logs.trash.replicasOf(topicId).map(({ partition }) => partition)
+    const obsolete = held.filter(
       (partition) =>
         topic?.partitions[partition]?.replicas.includes(this.#nodeId) !== true ||
         logs.get({ topic: topic.name, partition })?.topicId === topicId,
     )
-    return logs.trash.replicasOf(topicId).length < countBefore
+    const erased = new Set(obsolete.slice(0, LOGS_PER_ERASURE_MAX))
+    logs.trash.erase(topicId, (partition) => erased.has(partition))
+    return held.length - logs.trash.replicasOf(topicId).length
   }
 
   /** A topic that is being restored is never evicted, because the controller relies on this broker's report. */

@@ -172,9 +172,12 @@ export class ReplicaHosting {
   #applyTopic(topic: TopicImage, before: TopicImage | undefined, image: MetadataImage): void {
     this.#deletions.makeWayFor(topic)
     for (const registration of topic.partitions) {
+      const isUnchanged = before?.partitions[registration.partition] === registration
+      const isAssigned = registration.replicas.includes(this.#options.nodeId)
+      if (isUnchanged && !isAssigned) continue
       const known = this.#hosted.findById({ topicId: topic.id, partition: registration.partition })
-      if (known !== null && before?.partitions[registration.partition] === registration) continue
-      if (registration.replicas.includes(this.#options.nodeId)) {
+      if (isUnchanged && known !== null) continue
+      if (isAssigned) {
         if (known === null && this.#mustWait(topic, registration)) continue
         this.#applyPartition(known ?? this.#host(topic, registration, image), registration)
       } else if (known !== null) {
@@ -288,9 +291,10 @@ export class ReplicaHosting {
   /** Uses the latest metadata, because a queued topic may have been purged from the trash. */
   #removeLogs(topics: readonly DeletedTopic[]): void {
     const kept = new Set<Uuid>()
-    for (const { id, partitions } of topics) {
-      if (this.#trashed.isKept(id, this.#image!)) kept.add(id)
-      else for (const topicPartition of partitions) this.#deleteLog(topicPartition, id)
+    for (const { id, partitions, isPartial = false } of topics) {
+      if (!this.#trashed.isKept(id, this.#image!)) for (const one of partitions) this.#deleteLog(one, id)
+      else if (isPartial) this.#trashed.put(new Set([id]), new Set(partitions.map(({ partition }) => partition)))
+      else kept.add(id)
     }
     this.#trashed.put(kept)
   }

@@ -1,6 +1,7 @@
 import type { Uuid } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
 import { TopicDeletions } from './topic-deletions.ts'
+import type { DeletedTopic } from './topic-deletions.ts'
 
 const idOf = (name: string): Uuid => `id-${name}` as Uuid
 
@@ -40,4 +41,22 @@ test('removes all queued logs when the broker stops', () => {
   const { batches, deletions } = deleted('abcdefghij')
   deletions.stop()
   expect(batches).toEqual(['abcd', 'efghij'])
+})
+
+test('spreads the logs of one large topic over ticks, and removes the rest when its name is used again', () => {
+  const scheduler = new VirtualScheduler()
+  const batches: DeletedTopic[] = []
+  const deletions = new TopicDeletions((topics) => batches.push(...topics), { scheduler })
+  const partitions = Array.from({ length: 500 }, (_, partition) => ({ topic: 'large', partition }))
+  deletions.add([{ id: idOf('large'), name: 'large', partitions }])
+  scheduler.runNextSync()
+  expect(deletions.has(idOf('large'))).toBe(true)
+  deletions.makeWayFor({ id: idOf('recreated'), name: 'large' })
+  expect(batches.map((batch) => [batch.partitions.length, batch.isPartial ?? false])).toEqual([
+    [128, true],
+    [128, true],
+    [244, false],
+  ])
+  expect(batches.flatMap((batch) => batch.partitions)).toEqual(partitions)
+  expect(deletions.has(idOf('large'))).toBe(false)
 })

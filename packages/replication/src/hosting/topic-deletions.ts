@@ -1,5 +1,5 @@
 /**
- * Limits the deleted topics whose logs are removed per event-loop tick. Each log needs a rename, and each topic that
+ * Limits the logs of deleted topics that are removed per event-loop tick. Each log needs a rename, and each topic that
  * goes to the trash needs two syncs. The replicas of a queued topic are already offline. Its logs stay in place, as on
  * a broker that has not yet received the deletion.
  */
@@ -8,12 +8,15 @@ import type { TopicPartition, Uuid } from '@kavka/protocol'
 import { OncePerTick } from '../once-per-tick.ts'
 
 const TOPICS_PER_TICK_MAX = 4
+const LOGS_PER_TICK_MAX = 128
 
 export interface DeletedTopic {
   readonly id: Uuid
   readonly name: string
   /** The replicas that this broker hosted. */
   readonly partitions: readonly TopicPartition[]
+  /** More logs of this topic follow in a later tick. */
+  readonly isPartial?: boolean
 }
 
 export class TopicDeletions {
@@ -37,8 +40,7 @@ export class TopicDeletions {
   add(topics: readonly DeletedTopic[]): void {
     for (const topic of topics) {
       this.makeWayFor(topic)
-      this.#byId.set(topic.id, topic)
-      this.#byName.set(topic.name.toLowerCase(), topic)
+      this.#enqueue(topic)
     }
     if (topics.length > 0) this.#continue()
   }
@@ -58,9 +60,27 @@ export class TopicDeletions {
 
   #continue(): void {
     const topics: DeletedTopic[] = []
-    for (const topic of this.#byId.values()) if (topics.push(topic) === TOPICS_PER_TICK_MAX) break
+    let room = LOGS_PER_TICK_MAX
+    for (const topic of this.#byId.values()) {
+      if (topic.partitions.length > room) {
+        if (topics.length === 0) this.#removeSome(topic)
+        break
+      }
+      room -= topic.partitions.length
+      if (topics.push(topic) === TOPICS_PER_TICK_MAX) break
+    }
     this.#finish(topics)
     if (this.#byId.size > 0) this.#nextTick.request()
+  }
+
+  #removeSome(topic: DeletedTopic): void {
+    this.#enqueue({ ...topic, partitions: topic.partitions.slice(LOGS_PER_TICK_MAX) })
+    this.#removeLogs([{ ...topic, partitions: topic.partitions.slice(0, LOGS_PER_TICK_MAX), isPartial: true }])
+  }
+
+  #enqueue(topic: DeletedTopic): void {
+    this.#byId.set(topic.id, topic)
+    this.#byName.set(topic.name.toLowerCase(), topic)
   }
 
   #finish(topics: readonly DeletedTopic[]): void {

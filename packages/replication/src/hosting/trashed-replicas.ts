@@ -22,8 +22,8 @@ export class TrashedReplicas {
     return this.#logs.trash !== undefined && (image.trash.has(topicId) || image.topics.byId.has(topicId))
   }
 
-  put(topicIds: ReadonlySet<Uuid>): void {
-    if (topicIds.size > 0) this.#logs.trash?.put(topicIds)
+  put(topicIds: ReadonlySet<Uuid>, partitions?: ReadonlySet<number>): void {
+    if (topicIds.size > 0) this.#logs.trash?.put(topicIds, partitions)
   }
 
   /** Trashes the logs of topics that were deleted, or restored under another name, while they were not hosted. */

@@ -62,6 +62,20 @@ test('a power failure that undoes the move into the trash leaves the live log in
   expectWhole(fixture, PARTITION)
 })
 
+test('a topic can move into the trash in parts, with a kill between them', async () => {
+  const fixture = new LogFixture()
+  const { config } = await fixture.log()
+  const second = { ...PARTITION, partition: 1 }
+  fixture.manager.getOrCreate(second, TOPIC_ID, config)
+  const trashedPartitions = (): number[] => fixture.manager.trash.replicasOf(TOPIC_ID).map(({ partition }) => partition)
+  fixture.manager.trash.put(new Set([TOPIC_ID]), new Set([0]))
+  fixture.kill()
+  await fixture.open()
+  expect([trashedPartitions(), fixture.manager.get(second)?.topicId]).toEqual([[0], TOPIC_ID])
+  fixture.manager.trash.put(new Set([TOPIC_ID]))
+  expect([trashedPartitions(), fixture.manager.get(second)]).toEqual([[0, 1], null])
+})
+
 test('a kill between the move out of the trash and the checkpoints keeps the log start offset', async () => {
   const fixture = await trashed()
   fixture.kill()

@@ -70,10 +70,14 @@ export class LogTrash {
     )
   }
 
-  /** Closes the logs of the topics and moves them into the trash. Their partition names are free on return. */
-  put(topicIds: ReadonlySet<Uuid>): void {
+  /**
+   * Closes the logs of the topics and moves them into the trash. Their partition names are free on return. If
+   * `partitions` is given, the other logs stay in place.
+   */
+  put(topicIds: ReadonlySet<Uuid>, partitions?: ReadonlySet<number>): void {
     const byTopic = new Map(Array.from(topicIds, (topicId) => [topicId, [] as HeldLog[]]))
-    for (const held of this.#logs.all()) byTopic.get(held.log.topicId)?.push(held)
+    for (const held of this.#logs.all())
+      if (partitions?.has(held.log.topicPartition.partition) !== false) byTopic.get(held.log.topicId)?.push(held)
     for (const [topicId, ofTopic] of byTopic) {
       // Startup can find two logs of one partition. The longer one is kept.
       const sorted = ofTopic.toSorted((one, other) => one.log.logEndOffset - other.log.logEndOffset)
