@@ -3,7 +3,7 @@
  * delete. The active controller counts them for the whole cluster. A request of any size is accepted while the client
  * is within its quota. After that, newer clients get THROTTLING_QUOTA_EXCEEDED, and older clients are only throttled.
  */
-import { QuotaShare } from '@kavka/kernel'
+import { dropIdle, QuotaShare } from '@kavka/kernel'
 import type { Clock, QuotaSharers, SlidingRateOptions } from '@kavka/kernel'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import { NODE_PRINCIPAL } from '../metadata/access/permissions.ts'
@@ -27,7 +27,7 @@ const refusedFromByApi: ReadonlyMap<number, number> = new Map([
   [ApiKey.DeleteTopics, 5],
 ])
 
-/** Clients choose their own IDs, so the number of tracked clients is limited. The oldest client is evicted first. */
+/** Clients choose their own IDs, so the number of tracked clients is limited. */
 const CLIENTS_MAX = 10_000
 
 export class MutationQuotas {
@@ -81,6 +81,7 @@ export class MutationQuotas {
   }
 
   #newShare(key: string, sharers: QuotaSharers): QuotaShare {
+    dropIdle(this.#shares, (share) => share.isIdle(this.#clock.monotonicMs()))
     if (this.#shares.size >= CLIENTS_MAX) this.#shares.delete(this.#shares.keys().next().value!)
     const share = new QuotaShare(sharers, this.#options)
     this.#shares.set(key, share)

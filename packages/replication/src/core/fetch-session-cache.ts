@@ -9,6 +9,9 @@ import type {
   SessionPartitionResult,
 } from './fetch-session.ts'
 
+/** Clients often exit without closing their session. A client that returns later starts a new one. */
+const ABANDONED_MS = 3_600_000
+
 export interface FetchSessionCacheOptions {
   /** `max.incremental.fetch.session.cache.slots`; 0 makes every fetch sessionless. */
   readonly sessionsMax: number
@@ -140,6 +143,10 @@ export class FetchSessionCache {
   }
 
   #makeRoom(request: FetchSessionRequest, nowMs: number): boolean {
+    for (const session of this.#sessions.values()) {
+      if (nowMs - session.lastUsedMs < ABANDONED_MS) break
+      this.#remove(session)
+    }
     if (this.#sessions.size < this.#options.sessionsMax) return true
     const victim = this.#victimFor(request, nowMs)
     if (victim === null) return false

@@ -237,3 +237,12 @@ describe('eviction', () => {
     expect(open(cache, 50, {}, OLD_MS)).toBe(0)
   })
 })
+
+test('a new session removes the sessions that were abandoned an hour ago, although the cache has room', () => {
+  const cache = cacheOf()
+  for (const nowMs of [0, 1, 2, 3_600_001]) {
+    const begun = cache.begin(request({ partitions: [partition(0)] }), nowMs)
+    if (begun.ok) begun.value.filterResponse([result()], nowMs)
+  }
+  expect([cache.size, cache.partitionsCached, cache.evictionsTotal]).toEqual([2, 2, 0])
+})

@@ -11,6 +11,7 @@ import type { LockPorts } from '../files/directory-lock.ts'
 import { uuidText } from '../files/log-directory-names.ts'
 import { formatMetaProperties, META_PROPERTIES_FILE, parseMetaProperties } from '../files/meta-properties.ts'
 import { PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
+import { DepartedNames } from './departed-names.ts'
 import type { LogManagerOptions, UnsavedBounds } from './log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import { LogDirectory } from '../log-directory.ts'
@@ -76,8 +77,7 @@ export class LogDirectoryStore {
   readonly cleanedByAllOffsets: Map<string, Offset>
   /** The values read at startup. */
   readonly highWatermarks: Map<string, Offset>
-  /** Partitions whose logs are gone but that may still be in the checkpoint files. */
-  readonly #departed = new Set<string>()
+  readonly #departed = new DepartedNames()
   #checkpointing: Promise<void> | null = null
   readonly #recoveryPointFile: PartitionCheckpointFile<Offset>
   readonly #highWatermarkFile: PartitionCheckpointFile<Offset>
@@ -226,7 +226,7 @@ export class LogDirectoryStore {
     this.logs.add(log)
     this.highWatermarks.set(name, highWatermark)
     try {
-      if (this.#departed.has(name)) return this.forgetDeparted(name)
+      if (this.#departed.mayInclude(name)) return this.forgetDeparted(name)
       this.recordRecoveryPoints()
       this.recordBounds()
       this.recordCleanedOffsets()
@@ -261,7 +261,7 @@ export class LogDirectoryStore {
    * entries would otherwise be applied to the new log.
    */
   forgetDeparted(name: string): void {
-    if (!this.#departed.has(name)) return
+    if (!this.#departed.mayInclude(name)) return
     this.recordRecoveryPoints()
     this.recordBounds()
     this.#topicIdFile.replace(this.#topicIds())

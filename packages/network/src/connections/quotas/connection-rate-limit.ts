@@ -3,7 +3,7 @@
  * are delayed. A connection is closed if it would wait too long or if it exceeds the quota of its address. The close is
  * also delayed, so that a client gains nothing by retrying immediately.
  */
-import { allowanceOf } from '@kavka/kernel'
+import { allowanceOf, dropIdle } from '@kavka/kernel'
 import type { Scheduler, SlidingRateOptions } from '@kavka/kernel'
 import type { ClientSocket } from '../../sockets/net.ts'
 import type { LimitedListener } from '../connection-limits.ts'
@@ -110,7 +110,7 @@ export class ConnectionRateLimit {
     const perSecond = this.#dependencies.addresses.perSecondMax(address)
     if (perSecond === null) return 0
     const allowance = allowanceOf(perSecond, this.#options)
-    const { came, left } = this.#byAddress.get(address) ?? this.#newAddress(address)
+    const { came, left } = this.#byAddress.get(address) ?? this.#newAddress(address, nowMs)
     const waitMs = Math.min(this.#options.windowMs, left.waitMs(1, allowance, nowMs))
     if (waitMs > 0) return waitMs
     came.record(1, nowMs)
@@ -124,8 +124,9 @@ export class ConnectionRateLimit {
     return rate
   }
 
-  /** Evicts the oldest address at the limit. */
-  #newAddress(address: string): ConnectionRate {
+  /** At the limit, evicts an address even if it is not idle. */
+  #newAddress(address: string, nowMs: number): ConnectionRate {
+    dropIdle(this.#byAddress, ({ came }) => came.isIdle(nowMs))
     if (this.#byAddress.size >= ADDRESSES_MAX) this.#byAddress.delete(this.#byAddress.keys().next().value!)
     const rate = new ConnectionRate(this.#options)
     this.#byAddress.set(address, rate)

@@ -77,3 +77,14 @@ test('evicted records can be garbage collected', async () => {
   expect(tail.startOffset).toBe(1)
   expect(old.deref()).toBeUndefined()
 })
+
+test('an old run is evicted although retention keeps the cache from filling', () => {
+  const cache = new TailCache({ bytesMax: 100 * KIBIBYTE })
+  const [idle, busy] = [cache.tail(), cache.tail()]
+  idle.add(0, 1, Buffer.alloc(100))
+  for (let offset = 0; offset < 100; offset++) {
+    busy.add(offset, offset + 1, Buffer.alloc(KIBIBYTE))
+    busy.evictBelow(offset)
+  }
+  expect([idle.startOffset, busy.startOffset]).toEqual([null, 99])
+})

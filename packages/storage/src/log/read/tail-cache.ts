@@ -27,6 +27,13 @@ export class TailCache {
   #bytes = 0
   /** The eviction queue across all logs, with one entry per run, oldest first. Entries before `#head` are consumed. */
   #order: (LogTail | null)[] = []
+  /** The cost of each entry of `#order`. */
+  #costs: number[] = []
+  /**
+   * Includes the runs that retention or truncation has removed. Otherwise a cache that never fills would never consume
+   * its queue, and a few old runs could each retain a whole slab.
+   */
+  #queuedBytes = 0
   #head = 0
   #slab: Buffer | null = null
   #slabBytes = 0
@@ -66,7 +73,10 @@ export class TailCache {
   charge(tail: LogTail, bytes: number): void {
     this.#bytes += bytes
     this.#order.push(tail)
-    while (this.#bytes > this.#bytesMax && this.#head < this.#order.length) {
+    this.#costs.push(bytes)
+    this.#queuedBytes += bytes
+    while (this.#queuedBytes > this.#bytesMax) {
+      this.#queuedBytes -= this.#costs[this.#head]!
       const oldest = this.#order[this.#head]!
       this.#order[this.#head++] = null
       // A cleared or truncated tail leaves stale queue entries, which free nothing.
@@ -74,6 +84,7 @@ export class TailCache {
     }
     if (this.#head >= HOLES_COMPACTED_AT && this.#head * 2 >= this.#order.length) {
       this.#order = this.#order.slice(this.#head)
+      this.#costs = this.#costs.slice(this.#head)
       this.#head = 0
     }
   }
