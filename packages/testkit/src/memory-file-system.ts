@@ -61,6 +61,11 @@ export class MemoryFileSystem implements FileSystem {
     for (const content of this.#names.contents()) content.crash(random)
   }
 
+  /** Makes all directory changes durable, as the operating system eventually does without a sync. */
+  writeBackNames(): void {
+    this.#names.writeBack()
+  }
+
   /** Simulates a killed process. Its open files fail with EIO, and its writes stay in the page cache. */
   abandonOpenFiles(): void {
     this.#crashes++

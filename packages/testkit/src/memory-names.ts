@@ -29,7 +29,7 @@ export class MemoryNames {
   readonly #root = new MemoryDirectory()
   #unsynced: NumberedChange[] = []
   #changes = 0
-  /** An unbounded cache of split paths. */
+  /** A cache of split paths. */
   readonly #parts = new Map<string, readonly string[]>()
 
   find(path: string): MemoryNode | null {
@@ -94,6 +94,12 @@ export class MemoryNames {
       else left.push(change)
     }
     this.#unsynced = left
+  }
+
+  /** Makes all changes durable and releases the memory for paths that no longer exist. */
+  writeBack(): void {
+    for (const { edits } of this.#unsynced.splice(0)) applyDurably(edits)
+    this.#parts.clear()
   }
 
   crash(random: Random | undefined): void {

@@ -14,7 +14,7 @@ export const protobufRecordCodec: RecordCodec = {
   /** Throws WireDecodeError. */
   decode,
   *decodeEach(bytes: Uint8Array): Generator<MetadataRecord> {
-    for (let rest = bytes; rest.length > 0; ) {
+    for (let rest = bytes; rest.length > 0;) {
       const length = decodeProto(skipChunk, rest)
       yield* decode(rest.subarray(0, length))
       rest = rest.subarray(length)

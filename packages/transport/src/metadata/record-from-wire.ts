@@ -124,7 +124,8 @@ function partition(value: wire.PartitionRecord): PartitionRecord {
     topicId: uuid(value.topicId),
     partition: int32(value.partition),
     replicas: value.replicas.map(nodeId),
-    directories: value.directories.length === 0 ? value.replicas.map(() => ZERO_UUID) : value.directories.map(directoryFromWire),
+    directories:
+      value.directories.length === 0 ? value.replicas.map(() => ZERO_UUID) : value.directories.map(directoryFromWire),
     isr: value.isr.map(nodeId),
     elr: value.elr.map(nodeId),
     lastKnownElr: value.lastKnownElr.map(nodeId),
