@@ -1,4 +1,4 @@
-/** A virtual clock that can skip idle time. After a leap, each overdue timer fires once, so periodic tasks stay cheap. */
+/** A virtual clock that skips idle time. After a leap, each overdue timer fires once, so periodic tasks stay cheap. */
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 
 /** The underlying scheduler keeps a cancelled timer until it is due, so distant timers are set in stages. */

@@ -94,8 +94,8 @@ export class TrashKeeper {
   }
 
   /**
-   * Returns the number of erased logs. A restored topic needs the logs that are assigned to this broker and are not live
-   * yet.
+   * Returns the number of erased logs. A restored topic needs the logs that are assigned to this broker and are not
+   * live yet.
    */
   #eraseObsolete(image: MetadataImage, topicId: Uuid): number {
     if (restorableTopic(image, topicId) !== null) return 0
