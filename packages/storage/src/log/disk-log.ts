@@ -25,6 +25,7 @@ import type { LoadedLog } from './recovery/loaded-log.ts'
 import { CleanedLog } from './cleaner/cleaned-log.ts'
 import { LogAppender } from './append/log-appender.ts'
 import { checkpointLog, closeCleanly, isCheckpointDue } from './sync/log-checkpoint.ts'
+import type { CheckpointScope } from './sync/log-checkpoint.ts'
 import { emptyRead, readFiles } from './read/log-file-reads.ts'
 import { abortedBetween } from './read/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp } from './read/timestamp-lookup.ts'
@@ -275,11 +276,16 @@ export class DiskLog implements PartitionLog {
   }
 
   /** Whether a checkpoint would move the recovery point. */
-  get isCheckpointDue(): boolean {
-    return isCheckpointDue(this.#state)
+  isCheckpointDue(scope: CheckpointScope): boolean {
+    return isCheckpointDue(this.#state, scope)
   }
 
-  /** The bytes appended since the last checkpoint, which a recovery would have to read. */
+  /** See `LogState`. */
+  get isSyncedByRecord(): boolean {
+    return this.#state.isSyncedByRecord
+  }
+
+  /** The bytes appended since the last checkpoint of the whole log, which a recovery would have to read. */
   get unsavedBytes(): number {
     return this.#state.unsavedBytes
   }
@@ -292,8 +298,8 @@ export class DiskLog implements PartitionLog {
   /**
    * Asynchronously syncs the state that recovery relies on. `takeRecoveryPoint` then returns the offset that it covers.
    */
-  checkpoint(): Promise<void> {
-    return checkpointLog(this.#state)
+  checkpoint(scope: CheckpointScope = 'synced-records'): Promise<void> {
+    return checkpointLog(this.#state, scope)
   }
 
   /**
