@@ -1,5 +1,6 @@
-// `npm run bench:stalls [-- --seconds N --only TEXT --kavka PATH]`: measures the longest event-loop stall of a node and
-// the latency of a bystander while large compressed batches arrive. PATH is the `kavka.cjs` of another build.
+// `npm run bench:stalls [-- --seconds N --only TEXT --synced --log-dir DIR --kavka PATH]`: measures the longest
+// event-loop stall of a node and the latency of a bystander while large batches arrive. `--synced` syncs those batches.
+// DIR is an empty directory on the disk to test, and PATH is the `kavka.cjs` of another build.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { seededRandom } from '@kavka/kernel'
@@ -17,6 +18,8 @@ const { values } = parseArgs({
   options: {
     seconds: { type: 'string', default: '4' },
     only: { type: 'string', default: '' },
+    synced: { type: 'boolean', default: false },
+    'log-dir': { type: 'string' },
     kavka: { type: 'string', default: kavkaCommand },
   },
 })
@@ -40,6 +43,7 @@ const LOADS: readonly Load[] = [
   { name: 'lz4, 8 MiB in 0.9 MiB', compression: 'lz4', records: 8_000, randomBytes: 100 },
   { name: '0.9 MiB recompressed to gzip', compression: 'none', records: 900, randomBytes: 1024, topicCodec: 'gzip' },
   { name: 'zstd, 210 KiB in 128 KiB', compression: 'zstd', records: 210, randomBytes: 1024 },
+  { name: 'uncompressed, 128 KiB', compression: 'none', records: 128, randomBytes: 0 },
 ]
 
 function batchOf({ compression, records, randomBytes }: Load): Buffer {
@@ -52,13 +56,14 @@ function batchOf({ compression, records, randomBytes }: Load): Buffer {
   return buildBatch(Array.from({ length: records }, record), { compression })
 }
 
-const cluster = await ProcessCluster.create({ nodes: 1 })
+const properties = values['log-dir'] === undefined ? {} : { 'log.dirs': values['log-dir'] }
+const cluster = await ProcessCluster.create({ nodes: 1, properties })
 const probe = new StallProbe(cluster.directory)
 const client = new ClusterClient(cluster.bootstrap)
 const node = cluster.nodes[0]!
 
 async function measure(load: Load, topic: string): Promise<void> {
-  const configs = { ...UNSYNCED, 'compression.type': load.topicCodec ?? 'producer' }
+  const configs = { ...(values.synced ? {} : UNSYNCED), 'compression.type': load.topicCodec ?? 'producer' }
   await client.createTopic(topic, { partitions: 2, replicationFactor: 1, configs })
   const options = { bootstrap: cluster.bootstrap, topic, batch: batchOf(load), acks: -1, inFlight: 5 } as const
   await produceLoad({ ...options, seconds: WARM_UP_SECONDS })

@@ -2,6 +2,7 @@
 import { batchCodecId, batchesIn, buildBatch, codecId, ErrorCode, recordsOf } from '@kavka/protocol'
 import type { BatchOptions } from '@kavka/protocol'
 import { ClusterClient } from '../client/cluster-client.ts'
+import { openConnection } from '../client/open-connection.ts'
 import { ProcessCluster } from '../process/process-cluster.ts'
 
 const LARGE_BYTES = 600 * 1024
@@ -67,6 +68,31 @@ test.each(['producer', 'gzip'] as const)(
   },
   30_000,
 )
+
+test("the time on a thread counts toward the client's request quota", async () => {
+  await produce('quota', { 'compression.type': 'gzip' }, [])
+  const connection = await openConnection(cluster.ports[0]!.host, cluster.ports[0]!.client)
+  const quota = (remove: boolean) =>
+    connection.requestInVersion('AlterClientQuotas', 1, {
+      entries: [
+        {
+          entity: [{ entityType: 'client-id', entityName: null }],
+          ops: [{ key: 'request_percentage', value: 0.2, remove }],
+        },
+      ],
+    })
+  const records = batchOf(0, 30 * 2 ** 20, { compression: 'zstd' })
+  const request = {
+    acks: -1,
+    timeoutMs: 30_000,
+    topicData: [{ name: 'quota', partitionData: [{ index: 0, records }] }],
+  }
+  await quota(false)
+  const { throttleTimeMs } = await connection.requestInVersion('Produce', 9, request)
+  await quota(true)
+  connection.close()
+  expect(throttleTimeMs).toBeGreaterThan(0)
+}, 30_000)
 
 test('a large batch is rejected for the same reasons as a small one, and later batches are appended', async () => {
   const zstd = { compression: 'zstd' } as const

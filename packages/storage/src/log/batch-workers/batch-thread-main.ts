@@ -5,11 +5,15 @@ import { parentPort } from 'node:worker_threads'
 import { runBatchTask } from './batch-tasks.ts'
 import type { BatchTask } from './batch-tasks.ts'
 
-/** V8 alone lets a thread accumulate over 150 MB of decompressed records. Its heap is tiny, so a collection is cheap. */
-const GARBAGE_BYTES_MAX = 48 * 1024 * 1024
+/** V8 alone lets a thread accumulate about 150 MB of decompressed records. */
+const GARBAGE_BYTES_MAX = 24 * 1024 * 1024
+/** A full collection is rare, because after every large batch it would double the CPU cost. */
+const OLD_GARBAGE_BYTES_MAX = 48 * 1024 * 1024
+
+type Collect = (options?: { readonly type: 'minor' }) => void
 
 const port = parentPort!
-let collect: (() => void) | null = null
+let collect: Collect | null = null
 
 port.on('message', ({ batch, task }: { readonly batch: ArrayBuffer; readonly task: BatchTask }) => {
   const startedMs = performance.now()
@@ -19,11 +23,20 @@ port.on('message', ({ batch, task }: { readonly batch: ArrayBuffer; readonly tas
   const bytes = 'bytes' in result && result.bytes !== null ? new Uint8Array(result.bytes) : null
   if (bytes === null) port.postMessage({ result, busyMs })
   else port.postMessage({ result: { ...result, bytes }, busyMs }, [bytes.buffer])
-  if (getHeapStatistics().external_memory > GARBAGE_BYTES_MAX) (collect ??= garbageCollector())()
+  collectGarbage()
 })
 
+function collectGarbage(): void {
+  if (getHeapStatistics().external_memory <= GARBAGE_BYTES_MAX) return
+  collect ??= garbageCollector()
+  // V8 frees buffers in the background, so the second collection waits until the first has taken effect.
+  collect({ type: 'minor' })
+  collect({ type: 'minor' })
+  if (getHeapStatistics().external_memory > OLD_GARBAGE_BYTES_MAX) collect()
+}
+
 /** V8 exposes `gc` only to contexts that are created after the flag is set. */
-function garbageCollector(): () => void {
+function garbageCollector(): Collect {
   setFlagsFromString('--expose-gc')
-  return runInNewContext('gc') as () => void
+  return runInNewContext('gc') as Collect
 }
