@@ -8,6 +8,7 @@ import { AdminHistory } from './invariants/metadata/admin-history.ts'
 import { ControllerRequestChecks } from './invariants/metadata/controller-request-checks.ts'
 import { DeletedTopicChecks } from './invariants/storage/deleted-topic-checks.ts'
 import { DeliveryChecks } from './invariants/groups/delivery-checks.ts'
+import { EarlyFencingChecks } from './invariants/metadata/early-fencing-checks.ts'
 import { GroupChecks } from './invariants/groups/group-checks.ts'
 import { OwnershipChecks } from './invariants/groups/ownership-checks.ts'
 import { LeaderAnswerChecks } from './invariants/replication/leader-answer-checks.ts'
@@ -54,6 +55,7 @@ export class Cluster implements ClusterView {
   readonly quorumLogs: QuorumLogChecks
   readonly metadata: MetadataChecks
   readonly requests: ControllerRequestChecks
+  readonly earlyFencing: EarlyFencingChecks
   readonly repeated = new RepeatedRequests()
   readonly history: AdminHistory
   readonly reassignments: ReassignmentChecks
@@ -69,6 +71,8 @@ export class Cluster implements ClusterView {
   readonly groupSteps = new AwaitedSteps<GroupStep | ShareStep>()
   /** No other fault is injected until this time, because a multi-step fault is in progress. */
   quietUntilMs = 0
+  /** Not even a harmless fault is injected until this time, because a recovery is being timed. */
+  undisturbedUntilMs = 0
   /** Notifies the fault injectors when a member leaves its group, and passes the member's address. */
   readonly memberLeaves = new AwaitedSteps<'left', number>()
   readonly processes: Processes
@@ -109,6 +113,7 @@ export class Cluster implements ClusterView {
       minIsrOf: (image, topic) => minIsrOf(image, topic, swarm),
     })
     this.requests = new ControllerRequestChecks(world, () => this.image)
+    this.earlyFencing = new EarlyFencingChecks(world, this)
     this.indexes = new IndexChecks({ indexIntervalBytes: indexIntervalBytesOf(swarm) }, world)
     this.answers = new LeaderAnswerChecks(world)
     this.metaFiles = new MetaFileChecks(world)

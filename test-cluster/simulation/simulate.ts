@@ -17,6 +17,7 @@ import { planFaults } from './faults/fault-plan.ts'
 import type { PlannedFault } from './faults/fault-plan.ts'
 import { judgeCleanedLogs } from './invariants/storage/cleaned-logs.ts'
 import { judgeDirectories, judgeIndexes } from './invariants/storage/files-of-topics.ts'
+import { mutants } from './mutants/mutants.ts'
 import { regressionSeeds } from './regression-seeds.ts'
 import { ShareConsumers } from './share-groups/share-consumers.ts'
 import { chooseSwarm } from './swarm.ts'
@@ -76,7 +77,18 @@ export function swarmOf(seed: number): SwarmOptions {
   const mayChangeVoters = regressionSeeds.every((known) => known.seed !== seed || known.changesVoters === true)
   // Few mutants are pinned to a multiple of eight.
   const compresses = seed % 8 === 0 && regressionSeeds.every((known) => known.seed !== seed)
-  return chooseSwarm((purpose) => world.random(purpose), { mayBeCalm: !staysIntense, mayChangeVoters, compresses })
+  // Pings would change the course of the seeds that regressions and other mutants are pinned to.
+  const pinned = [
+    ...regressionSeeds,
+    ...mutants.filter(({ takes, world: small }) => takes !== 'silent-host' && small === undefined),
+  ]
+  const mayDetectSilence = pinned.every((known) => known.seed !== seed)
+  return chooseSwarm((purpose) => world.random(purpose), {
+    mayBeCalm: !staysIntense,
+    mayChangeVoters,
+    compresses,
+    mayDetectSilence,
+  })
 }
 
 class Run {

@@ -56,6 +56,8 @@ export interface SwarmOptions {
   readonly cleansCoordinators: boolean
   /** If true, one static member has a second process with the same instance ID. */
   readonly staticDoubles: boolean
+  /** `kavka.silent.host.detection` */
+  readonly detectsSilentHosts: boolean
   readonly faultKinds: readonly FaultKind[]
   readonly faultEveryMs: number
   readonly faultyMs: number
@@ -142,6 +144,7 @@ export type FaultKind =
   | 'recreate-while-down'
   | 'forget-while-down'
   | 'commit-untold'
+  | 'silent-host'
   | 'group-coordinator-moves'
   | TransactionalFault
 
@@ -197,7 +200,12 @@ type Pick = <T>(...values: readonly T[]) => T
  */
 export function chooseSwarm(
   stream: (purpose: string) => Random,
-  { mayBeCalm, mayChangeVoters, compresses }: Readonly<Record<'mayBeCalm' | 'mayChangeVoters' | 'compresses', boolean>>,
+  {
+    mayBeCalm,
+    mayChangeVoters,
+    compresses,
+    mayDetectSilence,
+  }: Readonly<Record<'mayBeCalm' | 'mayChangeVoters' | 'compresses' | 'mayDetectSilence', boolean>>,
 ): SwarmOptions {
   const random = stream('swarm')
   const more = stream('more swarm')
@@ -209,6 +217,8 @@ export function chooseSwarm(
   const forgetting = stream('forgetting')
   // The number is explained at the share group stream below.
   const untold = stream('untold 2456')
+  const silence = stream('silent hosts')
+  const detectsSilentHosts = mayDetectSilence && silence.below(2) === 0
   const pick: Pick = (...values) => values[random.below(values.length)]!
   const nodeCount = pick(1, 2, 3, 3, 3, 3, 4, 5)
   const voterCount = Math.min(nodeCount, pick(1, 3, 3, 3, 5)) as number
@@ -243,6 +253,7 @@ export function chooseSwarm(
     adminCount: [0, 0, 1, 2][more.below(4)]!,
     offsetsRetentionMs: more.below(3) === 0 ? 5_000 : null,
     staticDoubles: replacements.below(3) === 0,
+    detectsSilentHosts,
     denseIndexes: handOvers.below(3) === 0,
     faultKinds: [
       ...chosenFaults(random, disks, durability === 'page-cache'),
@@ -259,6 +270,7 @@ export function chooseSwarm(
       ...(passing.below(5) === 0 ? ['recreate-while-down' as const] : []),
       ...(forgetting.below(5) === 0 ? ['forget-while-down' as const] : []),
       ...(untold.below(6) === 0 && replicationFactor > 2 ? ['commit-untold' as const] : []),
+      ...(detectsSilentHosts && silence.below(2) === 0 ? ['silent-host' as const] : []),
     ],
     faultEveryMs: pick(300, 800, 2_000),
     faultyMs: tempo.faultyMs ?? pick(5_000, 10_000, 20_000),

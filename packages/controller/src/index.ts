@@ -61,8 +61,12 @@ export type {
   ControllerReply,
   ControllerRequest,
   ControllerService,
+  HostProbe,
   LivenessProbe,
 } from './ports.ts'
+export type { LivenessMessage, LivenessPeers } from './liveness/messages.ts'
+export { SilentHostDetector } from './liveness/silent-host-detector.ts'
+export type { VoterLease } from './liveness/voter-lease.ts'
 export { LeaderSessions } from './leader-sessions.ts'
 export { nodeRequest } from './node-request.ts'
 export type { RecordCodec } from './metadata/record-codec.ts'

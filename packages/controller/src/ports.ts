@@ -65,5 +65,13 @@ export interface ControllerService {
 /** Checks whether a port is still open, to distinguish a broken stream from a dead process. */
 export interface LivenessProbe {
   /** `refused`: the host refused the connection. `unknown`: a timeout or an unreachable host, which is inconclusive. */
-  probe(endpoint: Pick<Endpoint, 'host' | 'port'>): Promise<'refused' | 'answered' | 'unknown'>
+  probe(endpoint: ProbeAddress): Promise<'refused' | 'answered' | 'unknown'>
+}
+
+export type ProbeAddress = Pick<Endpoint, 'host' | 'port'>
+
+/** Checks whether a host is running, regardless of the state of its processes. */
+export interface HostProbe {
+  /** `inconclusive`: the probe could not be sent, for example because the name did not resolve. */
+  probeHost(address: ProbeAddress): Promise<'up' | 'silent' | 'inconclusive'>
 }

@@ -84,6 +84,8 @@ export interface ReplicaManagerDependencies {
   readonly logger: Logger
   /** This broker's current epoch. It changes when the broker re-registers. */
   readonly brokerEpoch: () => number
+  /** While this is true, `acks=1` waits for the ISR. False by default. */
+  readonly mayBeFencedEarly?: () => boolean
   /** Returns the effective settings of a topic in that metadata image. */
   readonly logConfigOf: (topic: string, image: MetadataImage) => LogConfig
   /** Throttles for replicas that are catching up. Unthrottled by default. */
@@ -121,7 +123,7 @@ export class ReplicaManagerShell implements ReplicaManager {
     }
     this.#directory = directory
     const { parkedMax, fetchBytesMax: bytesMax } = options
-    this.#produce = new ProducePath({ directory, scheduler })
+    this.#produce = new ProducePath({ ...dependencies, directory })
     this.#deletions = new DeleteRecordsPath({ parkedMax }, { directory, scheduler })
     this.#fetch = new FetchPath(
       { bytesMax, parkedMax },

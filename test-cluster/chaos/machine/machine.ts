@@ -22,6 +22,8 @@ export interface Machine {
   /** strace that may attach and inject. */
   readonly tracing: string | null
   readonly limits: string | null
+  /** Permission to raise the priority of a process again. */
+  readonly priorities: string | null
 }
 
 const PACKAGES: readonly (readonly [command: string, packageName: string])[] = [
@@ -55,6 +57,7 @@ export function probeMachine(): Machine {
       run('strace', '-qq', '-e', 'trace=fsync', '-e', 'inject=fsync:error=EIO', '-o', '/dev/null', 'true'),
     ),
     limits: problemOf(() => run('prlimit', '--nofile', '--pid', String(process.pid))),
+    priorities: needsRoot(),
   }
 }
 

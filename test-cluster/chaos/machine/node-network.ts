@@ -47,6 +47,13 @@ export class NodeNetwork {
     return this.#rule(toNode, 'input', 'ip', 'saddr', this.host(fromNode), 'drop')
   }
 
+  /** Disconnects a node from the bridge. No connection is reset, and nothing answers at its address. */
+  unplug(nodeId: number): Broken {
+    const port = `${this.#name}v${nodeId}`
+    run('ip', 'link', 'set', port, 'down')
+    return { heal: () => void run('ip', 'link', 'set', port, 'up') }
+  }
+
   /** Drops packets from clients to a node. */
   cutClients(nodeId: number): Broken {
     return this.#rule(nodeId, 'input', 'ip', 'saddr', `${this.#subnet}.${SUBNET_HOST}`, 'drop')

@@ -3,10 +3,11 @@ import type { Machine } from '../machine/machine.ts'
 import { clockJump } from './clocks.ts'
 import { bitFlip, fdExhaustion, fullDisk, powerLoss, powerLossAll, slowDisk, syncError, wipeDisk } from './disks.ts'
 import { heldFrames } from './held-frames.ts'
-import { isolateEntirely, isolateLeader, lossyLink, onePair, oneWay, ring, slowLink } from './links.ts'
+import { isolateEntirely, isolateLeader, lossyLink, onePair, oneWay, ring, silentHost, slowLink } from './links.ts'
 import { metadataRot } from './metadata-rot.ts'
 import type { Nemesis } from './nemesis.ts'
 import { kill, killAll, pause, rollingRestart } from './processes.ts'
+import { cpuStarvation } from './starvation.ts'
 
 export const allNemeses: readonly Nemesis[] = [
   kill,
@@ -31,13 +32,15 @@ export const allNemeses: readonly Nemesis[] = [
   metadataRot,
   clockJump,
   fdExhaustion,
+  silentHost,
+  cpuStarvation,
 ]
 
 /** Named groups of nemeses. */
 export const nemesisGroups: ReadonlyMap<string, readonly Nemesis[]> = new Map([
   ['all', allNemeses],
   ['partition', [isolateLeader, isolateEntirely, oneWay, onePair, ring]],
-  ['network', [isolateLeader, isolateEntirely, oneWay, onePair, ring, slowLink, lossyLink, heldFrames]],
+  ['network', [isolateLeader, isolateEntirely, oneWay, onePair, ring, slowLink, lossyLink, heldFrames, silentHost]],
   ['disk', [fullDisk, syncError, slowDisk, powerLoss, powerLossAll, bitFlip, wipeDisk, metadataRot]],
   ['power', [powerLoss, powerLossAll]],
   ['process', [kill, killAll, pause, rollingRestart]],

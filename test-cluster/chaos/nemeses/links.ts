@@ -31,6 +31,11 @@ export const isolateEntirely: Nemesis = partition(
   },
 )
 
+export const silentHost: Nemesis = partition('silent-host', 'the cable of a leader is pulled', (network, stage) => {
+  const victim = someLeader(stage)
+  return [[network.unplug(victim.nodeId)], `${describeNode(stage, victim)} unplugged`]
+})
+
 export const oneWay: Nemesis = partition(
   'partition-one-way',
   'packets from or to one node are dropped, in one direction only',

@@ -22,6 +22,7 @@ import { askBothSides, replaceCoordinator, whomToReplace } from './replaced-in-s
 import type { BothSides } from './replaced-in-silence.ts'
 import { overtakeProposal } from './overtaken-proposal.ts'
 import { rotBeforeElection } from './rot-before-election.ts'
+import { silenceHost } from './silent-host.ts'
 import { stealFromOriginals } from './steal-from-originals.ts'
 import { leaveTailBehind } from './successor-lacks-tail.ts'
 
@@ -51,7 +52,8 @@ export class FaultInjector {
   schedule(plan: readonly PlannedFault[]): void {
     for (const fault of plan) {
       this.#cluster.world.scheduler.after(Math.max(0, fault.atMs - this.#cluster.world.nowMs), () => {
-        if (!this.#cluster.isHealing) this.#inject(fault)
+        if (!this.#cluster.isHealing && this.#cluster.world.nowMs >= this.#cluster.undisturbedUntilMs)
+          this.#inject(fault)
       })
     }
   }
@@ -168,6 +170,8 @@ export class FaultInjector {
         return this.#isolate(id, fault)
       case 'isolate-leader':
         return this.#isolate(this.#cluster.activeController?.id ?? id, fault)
+      case 'silent-host':
+        return void silenceHost(this.#cluster, fault, this.injected === 1)
       case 'split':
         return this.#split(fault)
       case 'reset':
@@ -496,6 +500,7 @@ function isDestructive({ kind }: PlannedFault): boolean {
     'store-failure',
     'isolate',
     'isolate-leader',
+    'silent-host',
     'split',
     'cut-one-way',
     'clog',

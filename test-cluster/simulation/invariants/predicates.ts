@@ -33,6 +33,8 @@ export const predicateNames = [
   'C6 TopicIdNeverReused',
   'C7 UncleanExclusion',
   'C8 FormerLeadershipRefused',
+  'C9 OnlySilentFencedEarly',
+  'C10 FencedHoldsNoLease',
   'P1 StrongIsr',
   'P2 LeaderCompleteness',
   'P3 CandidateCompleteness',
@@ -106,6 +108,7 @@ export const predicateNames = [
   'L1 ClusterHeals',
   'L1 MajorityElectsAndCommits',
   'L3 ReconfigurationEnds',
+  'L4 SilentHostIsFenced',
   'K-DISK ReplicasIdentical',
 ] as const
 

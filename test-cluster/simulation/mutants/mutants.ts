@@ -2,6 +2,7 @@
 import { cleanerMutants } from './cleaner-mutants.ts'
 import { consumerGroupMutants } from './consumer-group-mutants.ts'
 import { groupMutants } from './group-mutants.ts'
+import { livenessMutants } from './liveness-mutants.ts'
 import { metadataMutants } from './metadata-mutants.ts'
 import type { Mutant } from './mutant.ts'
 import { quorumMutants } from './quorum-mutants.ts'
@@ -15,6 +16,7 @@ import { transactionMutants } from './transaction-mutants.ts'
 export const mutants: readonly Mutant[] = [
   ...quorumMutants,
   ...metadataMutants,
+  ...livenessMutants,
   ...replicationMutants,
   ...storageMutants,
   ...cleanerMutants,

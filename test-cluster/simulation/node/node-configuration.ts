@@ -97,6 +97,7 @@ function propertiesOf(id: NodeId, voterIds: readonly NodeId[], swarm: SwarmOptio
     ['metadata.log.dir', '/metadata'],
     ['broker.session.timeout.ms', String(swarm.sessionTimeoutMs)],
     ['broker.heartbeat.interval.ms', String(Math.min(2_000, (swarm.sessionTimeoutMs / 3) | 0))],
+    ['kavka.silent.host.detection', swarm.detectsSilentHosts ? 'auto' : 'off'],
     ['replica.lag.time.max.ms', String(swarm.replicaLagMsMax)],
     ['min.insync.replicas', String(swarm.minIsr)],
     // Simulated clock jumps exceed the default limit of one hour for future timestamps.

@@ -63,6 +63,7 @@ export class NodeSurroundings {
       store,
       random,
       observer: this.#observer,
+      earlyFencing: this.#cluster.earlyFencing,
       congestionMs: () =>
         congestionProbability > 0 && random.unit() < congestionProbability ? random.unit() * CONGESTION_MS_MAX : null,
       isCleaned: (topic) => this.#cluster.isCleaned(topic),

@@ -27,6 +27,7 @@ export interface NodeDependencies {
   readonly rot: Rot
   readonly random: Random
   readonly observer: ReplicaObserver & QuorumObserver
+  readonly earlyFencing: { probeDropped(from: NodeId, to: NodeId): void; fenced(brokerId: NodeId): void }
   readonly congestionMs: () => number | null
   readonly isCleaned: (topic: string) => boolean
   /** Called when the process exits by itself. */
@@ -87,6 +88,10 @@ export class SimulatedNode {
     return this.#parts?.broker?.membership.brokerEpoch ?? -1
   }
 
+  get isCurrentBroker(): boolean {
+    return this.#parts?.broker?.membership.isCurrentBroker ?? false
+  }
+
   /** True once the node responds to quorum messages. */
   get isListening(): boolean {
     return this.process.isAlive && this.#deps.switchboard.isListening(this.id)
@@ -99,9 +104,16 @@ export class SimulatedNode {
   /** Resolves to null when the node is serving, or to the reason why it cannot start. */
   async start(): Promise<string | null> {
     const { world, process, disk, random, sockets, diskEvents } = this.#deps
-    const logger = watchedLogger(this.#deps.logger ?? silentLogger, (mistake, message) => {
-      if (process.isAlive) world.fail(mistake, `node ${this.id}, ${message}`)
-    })
+    const logger = watchedLogger(
+      this.#deps.logger ?? silentLogger,
+      (mistake, message) => {
+        if (process.isAlive) world.fail(mistake, `node ${this.id}, ${message}`)
+      },
+      ({ event, reason, brokerId }) => {
+        if (process.isAlive && event === 'broker-fenced' && reason === 'host-silent')
+          this.#deps.earlyFencing.fenced(brokerId as NodeId)
+      },
+    )
     const secrets = new SecretWatch((what) => world.fail(new Error(what), `node ${this.id} leaked a secret`))
     secrets.learn(secretsIn(this.#settings.explicit))
     // Only node 1 is checked. Scanning all logs would take a seventh of the run time, and all nodes log the same
@@ -162,7 +174,7 @@ export class SimulatedNode {
   }
 
   #link(): ReturnType<Switchboard['link']> {
-    const { switchboard, congestionMs, observer, world, process } = this.#deps
+    const { switchboard, congestionMs, observer, world, process, earlyFencing } = this.#deps
     const link = switchboard.link({
       congestionMs,
       sending: (message) => {
@@ -179,7 +191,12 @@ export class SimulatedNode {
         observeChannel(this, channel, observer)
         return channel
       }
-      return { ...links, controllerChannel }
+      const probeHost: typeof links.hostProbe.probeHost = async (address) => {
+        const state = await links.hostProbe.probeHost(address)
+        if (state === 'silent') earlyFencing.probeDropped(this.id, Number(address.host.slice('node-'.length)) as NodeId)
+        return state
+      }
+      return { ...links, controllerChannel, hostProbe: { probeHost } }
     }
   }
 

@@ -17,13 +17,18 @@ const PROGRAMMING_ERRORS: ReadonlySet<string> = new Set([
   'EncodeError',
 ])
 
-/** Forwards all lines to `inner` and also reports programming errors to `found`. */
-export function watchedLogger(inner: Logger, found: (mistake: Error, message: string) => void): Logger {
+/** Forwards all lines to `inner`. Reports programming errors to `found`, and the fields of warnings to `warned`. */
+export function watchedLogger(
+  inner: Logger,
+  found: (mistake: Error, message: string) => void,
+  warned: (fields: Readonly<Record<string, unknown>>) => void = () => {},
+): Logger {
   const watch = (level: 'warn' | 'error' | 'fatal'): Logger['error'] => {
     const line = inner[level].bind(inner) as Line
     return ((fields: unknown, message = '') => {
       const error = errorIn(fields)
       if (error !== null && isProgrammingError(error)) found(error, message)
+      if (typeof fields === 'object' && fields !== null) warned(fields as Record<string, unknown>)
       line(fields, message)
     }) as Logger['error']
   }
@@ -35,7 +40,7 @@ export function watchedLogger(inner: Logger, found: (mistake: Error, message: st
     warn: watch('warn'),
     error: watch('error'),
     fatal: watch('fatal'),
-    child: ((bindings: object) => watchedLogger(inner.child(bindings), found)) as unknown as Logger['child'],
+    child: ((bindings: object) => watchedLogger(inner.child(bindings), found, warned)) as unknown as Logger['child'],
   }
 }
 

@@ -137,6 +137,7 @@ export const probeNames = [
   'share records from a leader that was replaced',
   'share member paused',
   'share member died or left',
+  'silent broker fenced',
 ] as const
 
 export type ProbeName = (typeof probeNames)[number]

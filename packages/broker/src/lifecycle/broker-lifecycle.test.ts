@@ -69,6 +69,7 @@ function setUp(script: Script, replicaLagMsMax = 30_000) {
       logger: silentLogger,
       metadataOffset: () => world.offset,
       currency,
+      voterLease: { holds: () => true, allowsEarlyFencing: false },
       offlineLogDirs: () => [],
       cordonedLogDirs: () => [],
       registered: () => {},

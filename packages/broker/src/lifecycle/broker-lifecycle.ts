@@ -5,7 +5,7 @@
 import { assert, exponentialBackoffMs, failure, success } from '@kavka/kernel'
 import type { Logger, Result, Scheduler, TimerHandle } from '@kavka/kernel'
 import { nodeRequest } from '@kavka/controller'
-import type { ControllerChannel, ControllerReply } from '@kavka/controller'
+import type { ControllerChannel, ControllerReply, VoterLease } from '@kavka/controller'
 import { ApiKey, ErrorCode, errorName } from '@kavka/protocol'
 import type {
   BrokerEpoch,
@@ -63,6 +63,7 @@ export interface BrokerLifecycleDeps {
   metadataOffset(): number
   /** The last time at which this broker had applied all committed metadata. */
   readonly currency: Pick<MetadataFreshness, 'asOfMs' | 'note'>
+  readonly voterLease: Pick<VoterLease, 'holds' | 'allowsEarlyFencing'>
   offlineLogDirs(): readonly Uuid[]
   cordonedLogDirs(): readonly Uuid[]
   /** Called before the first heartbeat with this epoch. */
@@ -117,6 +118,7 @@ export class BrokerLifecycle {
    * During the lease, the broker cannot have been replaced because of missed heartbeats. A leader that was elected for
    * another reason (preferred leader election) cannot have committed anything without this broker. The other half of
    * the timeout is a margin for clock drift and for a response from a deposed controller.
+   * A broker that can be fenced before its session timeout must also hold its `VoterLease`.
    */
   get isCurrentBroker(): boolean {
     const { sessionTimeoutMs, replicaLagMsMax } = this.#options
@@ -124,7 +126,14 @@ export class BrokerLifecycle {
     const { scheduler, currency } = this.#deps
     const silenceMs = scheduler.monotonicMs() - Math.min(this.#leaseStartMs, currency.asOfMs)
     const isSilent = Math.max(silenceMs, scheduler.wallMs() - this.#leaseStartWallMs) >= leaseMs
-    return !this.#isFenced && !this.#wantsShutDown && !isSilent
+    return !this.#isFenced && !this.#wantsShutDown && !isSilent && this.#deps.voterLease.holds(this.#leaseStartMs)
+  }
+
+  /** Whether this broker may have been fenced as silent although its session has not timed out. */
+  get mayBeFencedEarly(): boolean {
+    const { voterLease, scheduler } = this.#deps
+    if (!voterLease.allowsEarlyFencing || (!this.#isFenced && voterLease.holds(this.#leaseStartMs))) return false
+    return scheduler.monotonicMs() - this.#leaseStartMs < this.#options.sessionTimeoutMs
   }
 
   /** Registers the broker. Resolves when it is unfenced, or with the reason for a permanent failure. */
@@ -150,10 +159,10 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Sends a heartbeat immediately, because partitions whose leader replica is in a failed directory need a new
-   * leader, and a cordon applies to replica placement only after it is reported.
+   * For changes that must not wait for the next interval: a failed or cordoned log directory, or a voter lease that
+   * needs a heartbeat to hold again.
    */
-  directoriesChanged(): void {
+  heartbeatNow(): void {
     // A heartbeat in flight does not include this change.
     this.#mustReportAgain = this.#isHeartbeatInFlight
     if (this.#brokerEpoch >= 0) this.#scheduleHeartbeat(0)

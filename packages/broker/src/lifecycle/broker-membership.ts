@@ -1,6 +1,6 @@
 /** Connects a broker to its cluster: registration, applying metadata, the lease and shutdown. */
 import type { BrokerConfig, ListenerLayout, Logger, Result, Scheduler } from '@kavka/kernel'
-import type { ControllerChannel, MetadataImage, MetadataLoader, MetadataPublisher } from '@kavka/controller'
+import type { ControllerChannel, MetadataImage, MetadataLoader, MetadataPublisher, VoterLease } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { BrokerEpoch, Uuid } from '@kavka/protocol'
 import { BrokerLifecycle } from './broker-lifecycle.ts'
@@ -27,6 +27,7 @@ export interface BrokerMembershipDeps {
   readonly incarnation: Incarnation
   /** See MetadataFreshness. */
   readonly known: MetadataFreshnessDeps['known']
+  readonly voterLease: VoterLease
   readonly logger: Logger
   readonly logs: LogDirectoryStates
   /** Called when the broker is unfenced for the first time. */
@@ -91,6 +92,7 @@ export class BrokerMembership implements Membership {
         logger,
         metadataOffset,
         currency: this.#currency,
+        voterLease: deps.voterLease,
         offlineLogDirs: () => directoriesThatAre('offline'),
         cordonedLogDirs: () => this.#cordonedLogDirs(),
         registered: (brokerEpoch) => {
@@ -99,6 +101,7 @@ export class BrokerMembership implements Membership {
         },
       },
     )
+    deps.voterLease.regained.subscribe(() => this.#lifecycle.heartbeatNow())
   }
 
   get state(): BrokerState {
@@ -117,6 +120,11 @@ export class BrokerMembership implements Membership {
   /** See BrokerLifecycle. */
   get isCurrentBroker(): boolean {
     return this.#lifecycle.isCurrentBroker
+  }
+
+  /** See BrokerLifecycle. */
+  get mayBeFencedEarly(): boolean {
+    return this.#lifecycle.mayBeFencedEarly
   }
 
   /** Sends metadata updates to `publisher`, starting with this broker's registration. */
@@ -145,7 +153,7 @@ export class BrokerMembership implements Membership {
 
   /** A log directory went offline. */
   directoryFailed(): void {
-    this.#lifecycle.directoriesChanged()
+    this.#lifecycle.heartbeatNow()
   }
 
   /** The dynamic broker settings changed. */
@@ -153,7 +161,7 @@ export class BrokerMembership implements Membership {
     const cordoned = this.#cordonedLogDirs().join(',')
     if (cordoned === this.#reportedCordons) return
     this.#reportedCordons = cordoned
-    this.#lifecycle.directoriesChanged()
+    this.#lifecycle.heartbeatNow()
   }
 
   #cordonedLogDirs(): Uuid[] {

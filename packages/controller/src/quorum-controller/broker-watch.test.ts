@@ -1,6 +1,23 @@
 import type { NodeId } from '@kavka/protocol'
 import { ControllerNode } from '../testing/controller-node.ts'
 
+describe('silent hosts', () => {
+  test.each([
+    ['before', 0, true],
+    ['after', 1_000, false],
+  ])('a heartbeat %s the expiry of the voter lease', async (_, heartbeatMs, isFenced) => {
+    const node = await (await new ControllerNode().activate()).start(1, 2)
+    const fromMs = node.scheduler.monotonicMs()
+    await node.settle(heartbeatMs)
+    void node.heartbeat(1)
+    await node.settle(1_500 - heartbeatMs)
+    const broker = { brokerId: 1 as NodeId, brokerEpoch: node.epochOf(1) }
+    node.controller.fenceSilent({ ...broker, witnesses: [], fromMs, untilMs: fromMs + 1_500 })
+    await node.settle()
+    expect([node.isFenced(1), node.controller.metrics.silentBrokersFencedTotal]).toEqual([isFenced, Number(isFenced)])
+  })
+})
+
 describe('dead brokers', () => {
   test('a broken stream and a refused connection fence the broker immediately', async () => {
     const node = await (await new ControllerNode().activate()).start(1, 2)

@@ -6,13 +6,10 @@
 import type { Logger, Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
-import type { BrokerRegistration, Endpoint, MetadataImage } from '../metadata/image.ts'
+import { probedEndpoints } from '../metadata/brokers/probed-endpoints.ts'
+import type { ListenerSettings } from '../metadata/brokers/probed-endpoints.ts'
+import type { BrokerRegistration, MetadataImage } from '../metadata/image.ts'
 import type { LivenessProbe } from '../ports.ts'
-
-export interface BrokerWatchOptions {
-  /** The inter-broker listener to probe. Null if it is not configured on this controller. */
-  readonly probeListener: string | null
-}
 
 export interface BrokerWatchDependencies {
   readonly sessions: BrokerSessions
@@ -37,13 +34,13 @@ interface Suspicion {
 }
 
 export class BrokerWatch {
-  readonly #probeListener: string | null
+  readonly #listeners: ListenerSettings
   readonly #deps: BrokerWatchDependencies
   /** The latest suspicion for each broker, so that only one probe sequence runs per broker. */
   readonly #suspicions = new Map<NodeId, Suspicion>()
 
-  constructor({ probeListener }: BrokerWatchOptions, dependencies: BrokerWatchDependencies) {
-    this.#probeListener = probeListener
+  constructor(listeners: ListenerSettings, dependencies: BrokerWatchDependencies) {
+    this.#listeners = listeners
     this.#deps = dependencies
   }
 
@@ -73,7 +70,7 @@ export class BrokerWatch {
   }
 
   async #probe(suspicion: Suspicion, broker: BrokerRegistration, attempt: number): Promise<void> {
-    const endpoints = this.#endpointsOf(broker)
+    const endpoints = probedEndpoints(broker, this.#listeners)
     const verdicts = await Promise.all(endpoints.map((endpoint) => this.#deps.probe.probe(endpoint)))
     const isDead = verdicts.length > 0 && verdicts.every((verdict) => verdict === 'refused')
     // During the probe, the broker may have reconnected or re-registered, or this controller may have lost leadership.
@@ -85,16 +82,6 @@ export class BrokerWatch {
       `Fencing broker ${suspicion.brokerId}: its port refuses connections`,
     )
     this.#deps.onDead(suspicion.brokerId, suspicion.brokerEpoch)
-  }
-
-  /**
-   * If the inter-broker listener is unknown, all listeners are probed. Any single listener may have an external
-   * address, such as a container's `localhost:9092`. A refused connection at such an address does not show that the
-   * broker is dead.
-   */
-  #endpointsOf({ endpoints }: BrokerRegistration): readonly Endpoint[] {
-    const between = endpoints.find(({ listener }) => listener === this.#probeListener)
-    return between === undefined ? endpoints : [between]
   }
 
   /** Returns null if the broker is no longer a suspect or a newer suspicion replaced this one. */

@@ -1,5 +1,7 @@
 /** Background operations that the active controller queues by itself. */
 import type { NodeId } from '@kavka/protocol'
+import type { SilenceEvidence } from '../liveness/evidence.ts'
+import { VOTER_LEASE_MS } from '../liveness/timing.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
@@ -47,6 +49,19 @@ export function fenceDuty(
     const records = fenceBroker(context, broker)
     sessions.fencing(brokerId)
     return { records, atomicity: 'any-prefix', respond: () => sessions.ended(brokerId, brokerEpoch) }
+  })
+}
+
+/** A broker that has sent a heartbeat since its voter lease expired may hold the lease again, so it is not fenced. */
+export function silenceDuty(evidence: SilenceEvidence, sessions: BrokerSessions, onFencing: () => void): Operation {
+  const { brokerId, brokerEpoch, witnesses, fromMs, untilMs } = evidence
+  const description = `controllers ${witnesses.join(', ')} received nothing from it for ${Math.round(untilMs - fromMs)} ms and its host answered none of their probes`
+  const fence = fenceDuty(brokerId, brokerEpoch, sessions, { reason: 'host-silent', description })
+  return duty(fence.cause, (context) => {
+    if (sessions.lastHeartbeatMs(brokerId, brokerEpoch) >= fromMs + VOTER_LEASE_MS) return decided([], null)
+    const decision = fence.decide(context)
+    if (decision.records.length > 0) onFencing()
+    return decision
   })
 }
 

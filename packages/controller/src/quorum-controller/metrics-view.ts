@@ -29,6 +29,8 @@ export interface ControllerMetricsView {
   readonly operationsStartedTotal: number
   /** Brokers fenced because their session timed out. */
   readonly timedOutBrokerHeartbeatTotal: number
+  /** Brokers fenced because a majority of the voters found their host silent. */
+  readonly silentBrokersFencedTotal: number
   /** Operations decided but not committed yet. */
   readonly operationsPending: number
 }
@@ -40,6 +42,7 @@ export interface ControllerCounters {
   newActiveControllers: number
   operationsStarted: number
   timedOutBrokerHeartbeats: number
+  silentBrokersFenced: number
 }
 
 /** Returns a live view. Values are computed only when they are read. */
@@ -96,6 +99,9 @@ export function metricsView(sources: {
     },
     get timedOutBrokerHeartbeatTotal() {
       return counters.timedOutBrokerHeartbeats
+    },
+    get silentBrokersFencedTotal() {
+      return counters.silentBrokersFenced
     },
     get operationsPending() {
       return sources.pending()

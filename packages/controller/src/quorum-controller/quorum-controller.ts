@@ -6,6 +6,7 @@ import { every, logEvent, Signal } from '@kavka/kernel'
 import type { Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
 import { errorCodesIn } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
+import type { SilenceEvidence } from '../liveness/evidence.ts'
 import type { MetadataLoader, ReplayObserver } from '../loader/metadata-loader.ts'
 import { changedThings } from '../audit/changed-things.ts'
 import type { AuditTrail } from '../audit/audit-trail.ts'
@@ -32,6 +33,7 @@ import {
   fenceDuty,
   overdueElectionDuty,
   preferredElectionDuty,
+  silenceDuty,
   trashDuty,
   uncleanElectionDuty,
 } from './duties.ts'
@@ -99,6 +101,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     newActiveControllers: 0,
     operationsStarted: 0,
     timedOutBrokerHeartbeats: 0,
+    silentBrokersFenced: 0,
   }
   #activity: Activity = { kind: 'standby' }
   #isHandingOver = false
@@ -130,17 +133,14 @@ export class QuorumController implements ControllerService, ReplayObserver {
       scheduler,
       elect: (brokers) => this.#electPreferred((brokerId) => brokers.has(brokerId)),
     })
-    this.#watch = new BrokerWatch(
-      { probeListener: interBrokerListenerOf(config) },
-      {
-        sessions: this.#sessions,
-        probe,
-        scheduler,
-        log,
-        image: () => this.#queue()?.speculativeImage ?? null,
-        onDead: (brokerId, brokerEpoch) => this.#run(fenceDuty(brokerId, brokerEpoch, this.#sessions, PROCESS_GONE)),
-      },
-    )
+    this.#watch = new BrokerWatch(config, {
+      sessions: this.#sessions,
+      probe,
+      scheduler,
+      log,
+      image: () => this.#queue()?.speculativeImage ?? null,
+      onDead: (brokerId, brokerEpoch) => this.#run(fenceDuty(brokerId, brokerEpoch, this.#sessions, PROCESS_GONE)),
+    })
     this.metrics = metricsView({
       image: () => loader.image,
       counters: this.#counters,
@@ -224,6 +224,10 @@ export class QuorumController implements ControllerService, ReplayObserver {
   sessionLost(brokerId: NodeId, brokerEpoch: number): void {
     this.#sessions.streamLost(brokerId, brokerEpoch)
     if (this.isActive && !this.#sessions.hasStream(brokerId, brokerEpoch)) this.#watch.suspect(brokerId, brokerEpoch)
+  }
+
+  fenceSilent(evidence: SilenceEvidence): void {
+    this.#run(silenceDuty(evidence, this.#sessions, () => this.#counters.silentBrokersFenced++))
   }
 
   /** Ends the background work. A driver that has failed reports no last role change, which would do that. */
@@ -418,19 +422,6 @@ export class QuorumController implements ControllerService, ReplayObserver {
     const { leaderId } = this.#deps.quorum.role
     return { kind: 'not-controller', leaderId: leaderId === this.#settings.nodeId ? null : leaderId }
   }
-}
-
-/**
- * Returns null if the inter-broker listener is unknown. As in Kafka, dedicated controllers rarely configure this
- * listener, and the default (PLAINTEXT) may be an external listener.
- */
-function interBrokerListenerOf({
-  processRoles,
-  interBrokerListenerName,
-  securityInterBrokerProtocol,
-}: ControllerSettings['config']): string | null {
-  const known = processRoles.includes('broker') ? securityInterBrokerProtocol : null
-  return (interBrokerListenerName ?? known)?.toUpperCase() ?? null
 }
 
 function allowsUncleanElection(record: MetadataRecord): boolean {

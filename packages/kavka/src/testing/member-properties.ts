@@ -28,6 +28,8 @@ export function memberProperties(
     ['listeners', `PLAINTEXT://127.0.0.1:${port}${isController ? `,CONTROLLER://127.0.0.1:${id}` : ''}`],
     ['controller.listener.names', 'CONTROLLER'],
     ['kavka.http.port', '0'],
+    // Tests choose with `broker.session.timeout.ms` how long an isolated node stays in the cluster.
+    ['kavka.silent.host.detection', 'off'],
     ['log.dirs', '/data'],
     ['log.flush.interval.messages', NEVER],
     ['default.replication.factor', replicas],

@@ -124,6 +124,7 @@ export function createBrokerSide(
     loader,
     channel,
     known: () => quorum.known,
+    voterLease: metadata.voterLease,
     joined: () => replicas.markStrayLogs(),
   })
   const servingChanges = new Signal()
@@ -137,6 +138,7 @@ export function createBrokerSide(
     random,
     logger: loggers.get('kafka.server.ReplicaManager'),
     brokerEpoch: () => incarnation.brokerEpoch,
+    mayBeFencedEarly: () => membership.mayBeFencedEarly,
     // The dynamic configuration is updated before the replica manager receives the same image.
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
     throttles: withMoveThrottles(throttles, dynamicConfig, scheduler),

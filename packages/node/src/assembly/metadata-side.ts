@@ -3,7 +3,14 @@ import { makeDirectoryDurably, Signal } from '@kavka/kernel'
 import type { KeyValueStore, ListenerLayout, Logger, QuorumFile } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { NodeId, Uuid } from '@kavka/protocol'
-import { corruptLogAdvice, MetadataLoader, QuorumController, QuorumDriver, VoterMembership } from '@kavka/controller'
+import {
+  corruptLogAdvice,
+  MetadataLoader,
+  QuorumController,
+  QuorumDriver,
+  SilentHostDetector,
+  VoterMembership,
+} from '@kavka/controller'
 import type {
   AuditTrail,
   LivenessProbe,
@@ -15,6 +22,7 @@ import type {
   VoterAddresses,
   VoterDirectory,
   VoterEndpoint,
+  VoterLease,
   VotersRecord,
 } from '@kavka/controller'
 import { protobufRecordCodec } from '@kavka/transport'
@@ -38,6 +46,7 @@ export interface MetadataSide {
   readonly controller: QuorumController | null
   /** The channel to the active controller. */
   readonly channel: ControllerLink
+  readonly voterLease: VoterLease
   /** Joins the quorum. Messages received earlier are ignored. */
   start(bound: readonly ListenerLayout[]): Promise<void>
   quorumState(): QuorumState
@@ -59,7 +68,7 @@ interface MetadataSideDependencies
   readonly voters: VoterDirectory<NodeAddress>
   readonly links: NodeLinks
   readonly audit: AuditTrail
-  readonly incarnation: { readonly id: Uuid }
+  readonly incarnation: { readonly id: Uuid; readonly brokerEpoch: number }
   /** Reports a fatal error. */
   readonly fail: (cause: Error) => void
 }
@@ -69,11 +78,7 @@ export async function createMetadataSide(
   deps: MetadataSideDependencies,
 ): Promise<MetadataSide> {
   const { scheduler, loggers, links } = deps
-  const directory = `${settings.layout.metadataDirectory}/${METADATA_FOLDER}`
-  const refusal = missingMetadataError(settings, deps)
-  if (refusal !== null) throw new Error(refusal)
-  makeDirectoryDurably(deps.fs, directory)
-  const store = await openStore(directory, corruptLogAdvice(directory, idOf(settings), deps.voters.set.ids), deps)
+  const store = await openStore(settings, deps)
   const loader = new MetadataLoader({
     codec: protobufRecordCodec,
     scheduler,
@@ -85,13 +90,15 @@ export async function createMetadataSide(
   const stateMachine = withRoleListener(loader, ({ leaderId, epoch }) => {
     channel.setLeader(leaderId, epoch)
     peers.setLeader(leaderId)
+    detector.setEpoch(epoch)
     roleChanges.notify()
   })
-  const { peers, quorum } = createQuorum(settings, deps, { store, stateMachine })
+  const { peers, quorum } = createQuorum(settings, deps, { store, stateMachine, detector: () => detector })
   let endpoints: readonly VoterEndpoint[] = []
   const addresses = voterAddressesOf(settings, { ...deps, ownEndpoints: () => endpoints })
   const controller = createController(settings, deps, { loader, probe: links.probe, quorum, addresses })
   const channel: ControllerLink = links.controllerChannel(controller)
+  const detector: SilentHostDetector = createDetector(settings, deps, { peers, quorum, controller, loader })
   const membership = new VoterMembership(
     {
       nodeId: idOf(settings),
@@ -107,6 +114,7 @@ export async function createMetadataSide(
     quorum,
     controller,
     channel,
+    voterLease: detector.lease,
     quorumState: () => quorum.state,
     quorumTraffic: () => peers.traffic,
     start: async (bound) => {
@@ -118,11 +126,13 @@ export async function createMetadataSide(
         directoryId: quorum.directoryId,
       })
       peers.start()
+      detector.start()
       membership.start(endpoints)
     },
     handOver: () => handOver(controller, quorum, { scheduler, roleChanges }),
     stop: async () => {
       membership.stop()
+      detector.stop()
       await quorum.stop()
       controller?.stop()
       peers.stop()
@@ -145,9 +155,14 @@ function joinedNoter(settings: NodeSettings, quorum: QuorumDriver, { fs }: Pick<
  * A node that has lost its log may contradict its earlier votes and acknowledgments. Raft tolerates this only for a
  * minority of the voters.
  */
-async function openStore(directory: string, advice: string, world: Pick<World, 'openStore'>): Promise<KeyValueStore> {
+async function openStore(settings: MetadataSideSettings, deps: MetadataSideDependencies): Promise<KeyValueStore> {
+  const directory = `${settings.layout.metadataDirectory}/${METADATA_FOLDER}`
+  const refusal = missingMetadataError(settings, deps)
+  if (refusal !== null) throw new Error(refusal)
+  makeDirectoryDurably(deps.fs, directory)
+  const advice = corruptLogAdvice(directory, idOf(settings), deps.voters.set.ids)
   try {
-    return await world.openStore(directory)
+    return await deps.openStore(directory)
   } catch (error) {
     if (!(error instanceof CorruptStoreError)) throw error
     throw new Error(`the metadata log cannot be used (${advice})`, { cause: error })
@@ -158,12 +173,21 @@ async function openStore(directory: string, advice: string, world: Pick<World, '
 function createQuorum(
   settings: MetadataSideSettings,
   { scheduler, random, logger, links, voters, fail, fs, incarnation }: MetadataSideDependencies,
-  parts: { readonly store: KeyValueStore; readonly stateMachine: QuorumStateMachine },
+  parts: {
+    readonly store: KeyValueStore
+    readonly stateMachine: QuorumStateMachine
+    readonly detector: () => SilentHostDetector
+  },
 ): { readonly peers: QuorumLink; readonly quorum: QuorumDriver } {
+  const { store, stateMachine, detector } = parts
   const peers: QuorumLink = links.quorumPeers({
     receive: (message) => quorum.receive(message),
     peerReachable: (peer) => quorum.peerReachable(peer),
-    peerUnreachable: (peer) => quorum.peerUnreachable(peer),
+    receiveLiveness: (from, message) => detector().receive(from, message),
+    peerUnreachable: (peer) => {
+      detector().lease.voterDown(peer)
+      quorum.peerUnreachable(peer)
+    },
   })
   const onFatal = (cause: unknown): void => fail(asError(cause))
   // A stored log keeps its own directory ID. A member that has lost only its log has forgotten its votes, so it needs a
@@ -172,7 +196,7 @@ function createQuorum(
   const directoryId = owner?.directoryId ?? incarnation.id
   const quorum: QuorumDriver = new QuorumDriver(
     { ...raftOptions(settings), voters, directoryId },
-    { ...parts, peers, scheduler, random, logger, onFatal },
+    { store, stateMachine, peers, scheduler, random, logger, onFatal },
   )
   return { peers, quorum }
 }
@@ -200,6 +224,26 @@ function createController(
     log,
     audit,
   })
+}
+
+function createDetector(
+  settings: NodeSettings,
+  { scheduler, random, voters, loggers, links, incarnation }: MetadataSideDependencies,
+  { loader, ...parts }: Pick<MetadataSide, 'loader' | 'quorum' | 'controller'> & { readonly peers: QuorumLink },
+): SilentHostDetector {
+  return new SilentHostDetector(
+    { nodeId: idOf(settings), config: settings.config },
+    {
+      ...parts,
+      scheduler,
+      random,
+      voters,
+      log: loggers.get('org.apache.kafka.raft.KafkaRaftClient'),
+      probe: links.hostProbe,
+      image: () => loader.image,
+      brokerEpoch: () => incarnation.brokerEpoch,
+    },
+  )
 }
 
 function idOf({ config }: NodeSettings): NodeId {

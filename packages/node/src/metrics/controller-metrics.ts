@@ -49,6 +49,11 @@ function registerCounters(metrics: Metrics, view: ControllerMetricsView): void {
     collect: () => [[view.riskyLeaderElectionsTotal]],
   })
   metrics.observedCounter({
+    name: 'kavka_silent_brokers_fenced_total',
+    help: 'Brokers fenced before their session timeout because their host was silent.',
+    collect: () => [[view.silentBrokersFencedTotal]],
+  })
+  metrics.observedCounter({
     name: 'kafka_controller_kafkacontroller_timedoutbrokerheartbeat_total',
     help: 'Brokers fenced because their heartbeats timed out.',
     collect: () => [[view.timedOutBrokerHeartbeatTotal]],

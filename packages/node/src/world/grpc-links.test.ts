@@ -42,7 +42,12 @@ test('repeated rejections do not flood the log', async () => {
     voters: new VoterDirectory(new Map([[1 as NodeId, address]])),
   }
   const links = linkOverGrpc(self, { scheduler, loggers: new LoggerLevels(logger), trust: { securityTo: jest.fn() } })
-  links.quorumPeers({ receive: () => {}, peerReachable: () => {}, peerUnreachable: () => {} })
+  links.quorumPeers({
+    receive: () => {},
+    receiveLiveness: () => {},
+    peerReachable: () => {},
+    peerUnreachable: () => {},
+  })
   const server = createServer((socket) => links.accept(socket as unknown as ClientSocket, 'controller')).listen(
     0,
     '127.0.0.1',

@@ -11,6 +11,7 @@ import {
   GrpcEndpoint,
   GrpcQuorumPeers,
   GrpcReplicationTransport,
+  KernelProbe,
   probeReplication,
   TcpLivenessProbe,
 } from '@kavka/transport'
@@ -33,6 +34,7 @@ export const linkOverGrpc: LinkNode = ({ clusterId, nodeId, voters }, { schedule
   setMaxListeners(0, closing.signal)
   return {
     probe,
+    hostProbe: new KernelProbe({ scheduler }),
     describeController: (address) => describeController(address, self, { scheduler, credentialsOf }, closing.signal),
     quorumPeers: (events) => {
       const logger = loggerOf('org.apache.kafka.raft.KafkaRaftClient')

@@ -3,6 +3,9 @@ import type { Result, Scheduler } from '@kavka/kernel'
 import type {
   ControllerChannel,
   ControllerService,
+  HostProbe,
+  LivenessMessage,
+  LivenessPeers,
   LivenessProbe,
   QuorumPeers,
   QuorumTraffic,
@@ -40,6 +43,7 @@ export interface LinkedNode {
 /** The links of one node incarnation. Each factory method is called once. */
 export interface NodeLinks {
   readonly probe: LivenessProbe
+  readonly hostProbe: HostProbe
   /** Identifies the controller at the address. The error is the reason why that failed. */
   describeController(address: NodeAddress): Promise<Result<ControllerDescription, string>>
   quorumPeers(events: QuorumEvents): QuorumLink
@@ -65,12 +69,13 @@ export interface NodeLinks {
 /** Events for this node's quorum driver. */
 export interface QuorumEvents {
   receive(message: RaftMessage): void
+  receiveLiveness(from: NodeId, message: LivenessMessage): void
   peerReachable(nodeId: NodeId): void
   /** The peer's process is down. */
   peerUnreachable(nodeId: NodeId): void
 }
 
-export interface QuorumLink extends QuorumPeers {
+export interface QuorumLink extends QuorumPeers, LivenessPeers {
   readonly traffic: QuorumTraffic
   /** Before this call nothing is sent or received. */
   start(): void

@@ -32,14 +32,20 @@ export class ProducePath {
   readonly #timer: PurgatoryTimer
   readonly #directory: PartitionDirectory
   readonly #scheduler: Scheduler
+  readonly #mayBeFencedEarly: () => boolean
 
-  constructor(dependencies: { readonly directory: PartitionDirectory; readonly scheduler: Scheduler }) {
+  constructor(dependencies: {
+    readonly directory: PartitionDirectory
+    readonly scheduler: Scheduler
+    readonly mayBeFencedEarly?: () => boolean
+  }) {
     // The per-connection limit on in-flight requests already bounds this purgatory. Rejecting a batch here would
     // reorder records.
     this.purgatory = new Purgatory({ parkedMax: Infinity })
     this.#timer = new PurgatoryTimer(this.purgatory, dependencies)
     this.#directory = dependencies.directory
     this.#scheduler = dependencies.scheduler
+    this.#mayBeFencedEarly = dependencies.mayBeFencedEarly ?? (() => false)
   }
 
   append(request: AppendRequest): Promise<readonly AppendResult[]> {
@@ -106,7 +112,9 @@ export class ProducePath {
     if (request.acks === -1 && state.isUnderMinIsr) {
       return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, messageOf(ErrorCode.NOT_ENOUGH_REPLICAS), null)
     }
-    return this.#write(request, entry, partition, index, pending)
+    // A leader that has been replaced will truncate what only it has stored. Under min ISR, nothing would be committed.
+    const needsIsr = request.acks === 1 && !state.isUnderMinIsr && this.#mayBeFencedEarly()
+    return this.#write(needsIsr ? { ...request, acks: -1 } : request, entry, partition, index, pending)
   }
 
   #write(

@@ -134,6 +134,8 @@ export interface RaftMessage {
     | { readonly kind: 'fetchResponse'; readonly value: FetchResponse }
     | { readonly kind: 'fetchSnapshotRequest'; readonly value: FetchSnapshotRequest }
     | { readonly kind: 'fetchSnapshotResponse'; readonly value: FetchSnapshotResponse }
+    | { readonly kind: 'ping'; readonly value: Ping }
+    | { readonly kind: 'pong'; readonly value: Pong }
     | null
 }
 
@@ -171,6 +173,12 @@ export function encodeRaftMessage(message: RaftMessage, writer: Writer): Writer 
       break
     case 'fetchSnapshotResponse':
       encodeFetchSnapshotResponse(message.body.value, writer.uint32(146).fork()).ldelim()
+      break
+    case 'ping':
+      encodePing(message.body.value, writer.uint32(154).fork()).ldelim()
+      break
+    case 'pong':
+      encodePong(message.body.value, writer.uint32(162).fork()).ldelim()
       break
     case undefined:
   }
@@ -233,12 +241,147 @@ export function decodeRaftMessage(reader: Reader, end: number): RaftMessage {
       case 146:
         body = { kind: 'fetchSnapshotResponse', value: decodeFetchSnapshotResponse(reader, reader.uint32() + reader.pos) }
         break
+      case 154:
+        body = { kind: 'ping', value: decodePing(reader, reader.uint32() + reader.pos) }
+        break
+      case 162:
+        body = { kind: 'pong', value: decodePong(reader, reader.uint32() + reader.pos) }
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
   return { clusterId, from, to, epoch, directoryId, isDynamic, body }
+}
+
+export interface Ping {
+  readonly sequence: number
+  readonly brokerEpoch: number
+  readonly voters: readonly number[]
+}
+
+export function encodePing(message: Ping, writer: Writer): Writer {
+  if (message.sequence !== 0) writer.uint32(8).int64(message.sequence)
+  if (message.brokerEpoch !== 0) writer.uint32(16).int64(message.brokerEpoch)
+  if (message.voters.length > 0) {
+    writer.uint32(26).fork()
+    for (const element of message.voters) writer.int32(element)
+    writer.ldelim()
+  }
+  return writer
+}
+
+export function decodePing(reader: Reader, end: number): Ping {
+  let sequence: number = 0
+  let brokerEpoch: number = 0
+  const voters: number[] = []
+  while (reader.pos < end) {
+    const tag = reader.uint32()
+    switch (tag) {
+      case 8:
+        sequence = safeInteger(reader.int64())
+        break
+      case 16:
+        brokerEpoch = safeInteger(reader.int64())
+        break
+      case 24:
+        roomFor(voters).push(reader.int32())
+        break
+      case 26: {
+        const packedEnd = reader.uint32() + reader.pos
+        while (reader.pos < packedEnd) roomFor(voters).push(reader.int32())
+        break
+      }
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  exactEnd(reader, end)
+  return { sequence, brokerEpoch, voters }
+}
+
+export interface Pong {
+  readonly sequence: number
+  readonly voters: readonly number[]
+  readonly lost: readonly LostBroker[]
+}
+
+export function encodePong(message: Pong, writer: Writer): Writer {
+  if (message.sequence !== 0) writer.uint32(8).int64(message.sequence)
+  if (message.voters.length > 0) {
+    writer.uint32(18).fork()
+    for (const element of message.voters) writer.int32(element)
+    writer.ldelim()
+  }
+  for (const element of message.lost) encodeLostBroker(element, writer.uint32(26).fork()).ldelim()
+  return writer
+}
+
+export function decodePong(reader: Reader, end: number): Pong {
+  let sequence: number = 0
+  const voters: number[] = []
+  const lost: LostBroker[] = []
+  while (reader.pos < end) {
+    const tag = reader.uint32()
+    switch (tag) {
+      case 8:
+        sequence = safeInteger(reader.int64())
+        break
+      case 16:
+        roomFor(voters).push(reader.int32())
+        break
+      case 18: {
+        const packedEnd = reader.uint32() + reader.pos
+        while (reader.pos < packedEnd) roomFor(voters).push(reader.int32())
+        break
+      }
+      case 26:
+        roomFor(lost).push(decodeLostBroker(reader, reader.uint32() + reader.pos))
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  exactEnd(reader, end)
+  return { sequence, voters, lost }
+}
+
+export interface LostBroker {
+  readonly brokerId: number
+  readonly brokerEpoch: number
+  readonly silentMs: number
+}
+
+export function encodeLostBroker(message: LostBroker, writer: Writer): Writer {
+  if (message.brokerId !== 0) writer.uint32(8).int32(message.brokerId)
+  if (message.brokerEpoch !== 0) writer.uint32(16).int64(message.brokerEpoch)
+  if (message.silentMs !== 0) writer.uint32(24).int64(message.silentMs)
+  return writer
+}
+
+export function decodeLostBroker(reader: Reader, end: number): LostBroker {
+  let brokerId: number = 0
+  let brokerEpoch: number = 0
+  let silentMs: number = 0
+  while (reader.pos < end) {
+    const tag = reader.uint32()
+    switch (tag) {
+      case 8:
+        brokerId = reader.int32()
+        break
+      case 16:
+        brokerEpoch = safeInteger(reader.int64())
+        break
+      case 24:
+        silentMs = safeInteger(reader.int64())
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  exactEnd(reader, end)
+  return { brokerId, brokerEpoch, silentMs }
 }
 
 export interface VoteRequest {

@@ -6,6 +6,8 @@ import { passThrough } from '../service-provider.ts'
 
 export const EXCHANGE_PATH = '/kavka.internal.v1.Quorum/Exchange'
 export const DESCRIBE_PATH = '/kavka.internal.v1.Quorum/Describe'
+/** The response header with which a node announces that it reads pings. Older versions end the stream on one. */
+export const PINGS_HEADER = 'kavka-pings'
 
 /**
  * The limit on unsent bytes per connection, large enough for several of the largest entries. Further messages are

@@ -2,7 +2,15 @@ import { setMaxListeners } from 'node:events'
 import { isDeepStrictEqual } from 'node:util'
 import type { sendUnaryData, Server, ServerDuplexStream } from '@grpc/grpc-js'
 import { Metadata } from '@grpc/grpc-js'
-import type { LivenessProbe, QuorumPeers, QuorumTraffic, RaftMessage, VoterDirectory } from '@kavka/controller'
+import type {
+  LivenessMessage,
+  LivenessPeers,
+  LivenessProbe,
+  QuorumPeers,
+  QuorumTraffic,
+  RaftMessage,
+  VoterDirectory,
+} from '@kavka/controller'
 import type { Logger, Scheduler, TimerHandle } from '@kavka/kernel'
 import { assert } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
@@ -15,9 +23,10 @@ import { admit, crashOnBug, refuse, whenClosed } from '../service-provider.ts'
 import type { GrpcServiceProvider } from '../service-provider.ts'
 import { describeController, descriptionOf } from './describe-controller.ts'
 import { Discovery } from './discovery.ts'
-import { QUORUM_UNSENT_BYTES_MAX, directionOf, quorumServiceDefinition } from './exchange.ts'
+import { PINGS_HEADER, QUORUM_UNSENT_BYTES_MAX, directionOf, quorumServiceDefinition } from './exchange.ts'
+import { decodeExchanged, encodeLivenessMessage } from './liveness-codec.ts'
 import { PeerLink } from './peer-link.ts'
-import { decodeRaftMessage, encodeRaftMessage } from './raft-message-codec.ts'
+import { encodeRaftMessage } from './raft-message-codec.ts'
 
 export interface GrpcQuorumPeersOptions {
   readonly clusterId: string
@@ -36,6 +45,8 @@ export interface GrpcQuorumPeersDeps {
 /** Events for this node's quorum driver. */
 export interface QuorumPeersEvents {
   receive(message: RaftMessage): void
+  /** Without it, this node tells its peers that it reads no pings. */
+  receiveLiveness?(from: NodeId, message: LivenessMessage): void
   /** A stream to the node was opened or reopened. */
   peerReachable(nodeId: NodeId): void
   /** The stream failed and the node's port refuses connections, which means that its process is down. */
@@ -54,7 +65,7 @@ const SPARE_LINK_MS = 5_000
  * Carries Raft messages over gRPC, with an outbound stream to each voter and an inbound stream from each node. Streams
  * to other controllers are opened on demand.
  */
-export class GrpcQuorumPeers implements QuorumPeers, GrpcServiceProvider {
+export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceProvider {
   readonly group = 'controller'
   readonly #options: GrpcQuorumPeersOptions
   readonly #deps: GrpcQuorumPeersDeps
@@ -134,6 +145,21 @@ export class GrpcQuorumPeers implements QuorumPeers, GrpcServiceProvider {
     if (outcome === 'dropped') this.#droppedMessages++
   }
 
+  /** These messages are not counted as quorum traffic. */
+  sendLiveness(to: NodeId, message: LivenessMessage): 'attempted' | 'unsupported' {
+    const bytes = encodeLivenessMessage(this.#options.nodeId, message)
+    if (message.kind === 'pong') {
+      const writer = this.#inbound.get(to)?.writer
+      if (writer?.full === false) writer.write(bytes, bytes.length)
+      return 'attempted'
+    }
+    if (this.#isRunning) this.#linkIfKnown(to)
+    const link = this.#links.get(to)
+    if (link?.readsPings === true) link.send(bytes)
+    else if (link?.isOpen === true) return 'unsupported'
+    return 'attempted'
+  }
+
   addTo(server: Server): void {
     server.addService(quorumServiceDefinition, {
       exchange: (call: ServerDuplexStream<Buffer, Buffer>) => crashOnBug(() => this.#opened(call)),
@@ -183,8 +209,10 @@ export class GrpcQuorumPeers implements QuorumPeers, GrpcServiceProvider {
   }
 
   #closeSpareLinksLater(): void {
-    const spare = (): NodeId[] =>
-      [...this.#links.keys()].filter((id) => id !== this.#leaderId && !this.#options.voters.set.has(id))
+    const { voters } = this.#options
+    // A node that does not know the voters pings the controllers that it has found.
+    const mayBeVoter = (id: NodeId): boolean => voters.set.ids.length === 0 || voters.set.has(id)
+    const spare = (): NodeId[] => [...this.#links.keys()].filter((id) => id !== this.#leaderId && !mayBeVoter(id))
     if (!this.#isRunning || this.#sweep !== null || spare().length === 0) return
     this.#sweep = this.#deps.scheduler.after(SPARE_LINK_MS, () => {
       this.#sweep = null
@@ -217,7 +245,7 @@ export class GrpcQuorumPeers implements QuorumPeers, GrpcServiceProvider {
   #receivedFromVoter(peerId: NodeId, link: PeerLink, bytes: Buffer): void {
     const outcome = this.#receive(peerId, bytes)
     if (outcome === 'malformed') link.shun()
-    else this.#traffic.responses += 1
+    else if (outcome === 'raft') this.#traffic.responses += 1
   }
 
   #opened(call: ServerDuplexStream<Buffer, Buffer>): void {
@@ -227,7 +255,9 @@ export class GrpcQuorumPeers implements QuorumPeers, GrpcServiceProvider {
     const writer = new CountedWriter({ unsentBytesMax: QUORUM_UNSENT_BYTES_MAX }, { sink: call, onDrained: () => {} })
     const stream: InboundStream = { call, writer }
     this.#replaceInbound(peerId, stream)
-    call.sendMetadata(new Metadata())
+    const headers = new Metadata()
+    if (this.#events.receiveLiveness !== undefined) headers.set(PINGS_HEADER, '1')
+    call.sendMetadata(headers)
     call.on('data', (bytes: Buffer) => this.#receivedFromCaller(peerId, stream, bytes))
     this.#links.get(peerId)?.hurry()
   }
@@ -248,17 +278,21 @@ export class GrpcQuorumPeers implements QuorumPeers, GrpcServiceProvider {
     if (outcome === 'malformed') stream.call.end()
   }
 
-  #receive(peerId: NodeId, bytes: Buffer): 'received' | 'malformed' {
-    this.#traffic.bytesIn += bytes.length
+  #receive(peerId: NodeId, bytes: Buffer): 'raft' | 'liveness' | 'malformed' {
     const message = this.#decode(peerId, bytes)
     if (message === null) return 'malformed'
+    if (message.kind === 'ping' || message.kind === 'pong') {
+      this.#events.receiveLiveness?.(peerId, message)
+      return 'liveness'
+    }
+    this.#traffic.bytesIn += bytes.length
     this.#events.receive(message)
-    return 'received'
+    return 'raft'
   }
 
-  #decode(peerId: NodeId, bytes: Buffer): RaftMessage | null {
+  #decode(peerId: NodeId, bytes: Buffer): ReturnType<typeof decodeExchanged> | null {
     try {
-      const message = decodeRaftMessage(bytes)
+      const message = decodeExchanged(bytes)
       if (message.from === peerId) return message
       this.#logger.warn({ peerId, from: message.from }, 'A quorum peer sent a message with the ID of another node')
     } catch (error) {

@@ -1,5 +1,5 @@
 import { exponentialBackoffMs } from '@kavka/kernel'
-import type { ClientDuplexStream } from '@grpc/grpc-js'
+import type { ClientDuplexStream, Metadata } from '@grpc/grpc-js'
 import type { LivenessProbe } from '@kavka/controller'
 import type { Logger, Scheduler, TimerHandle } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
@@ -9,7 +9,7 @@ import { CONNECT_TIMEOUT_MS, dial } from '../grpc-client.ts'
 import type { CredentialsOf, NodeConnection } from '../grpc-client.ts'
 import type { NodeAddress } from '../node-address.ts'
 import { passThrough } from '../service-provider.ts'
-import { EXCHANGE_PATH, QUORUM_UNSENT_BYTES_MAX } from './exchange.ts'
+import { EXCHANGE_PATH, PINGS_HEADER, QUORUM_UNSENT_BYTES_MAX } from './exchange.ts'
 
 export const BACKOFF_MS_MIN = 20
 export const BACKOFF_MS_MAX = 1_000
@@ -56,7 +56,7 @@ interface Connection {
  */
 type LinkState =
   | { readonly kind: 'connecting'; readonly connection: Connection; readonly timeout: TimerHandle }
-  | { readonly kind: 'open'; readonly connection: Connection; readonly sinceMs: number }
+  | { readonly kind: 'open'; readonly connection: Connection; readonly sinceMs: number; readonly readsPings: boolean }
   | { readonly kind: 'probing' }
   | { readonly kind: 'waiting'; readonly timer: TimerHandle }
   | { readonly kind: 'stopped' }
@@ -99,6 +99,11 @@ export class PeerLink {
     return this.#state.kind === 'open'
   }
 
+  /** False while the stream is not open. */
+  get readsPings(): boolean {
+    return this.#state.kind === 'open' && this.#state.readsPings
+  }
+
   /** Drops the message if the peer is disconnected or too slow. Messages are buffered while connecting. */
   send(message: Buffer): 'sent' | 'dropped' {
     const state = this.#state
@@ -138,18 +143,19 @@ export class PeerLink {
     const call = channel.client.makeBidiStreamRequest<Buffer, Buffer>(EXCHANGE_PATH, passThrough, passThrough, headers)
     const writer = new CountedWriter({ unsentBytesMax: QUORUM_UNSENT_BYTES_MAX }, { sink: call, onDrained: () => {} })
     const connection: Connection = { channel, call, writer }
-    call.once('metadata', () => this.#accepted(connection))
+    call.once('metadata', (metadata: Metadata) => this.#accepted(connection, metadata))
     call.on('data', (message: Buffer) => this.#received(connection, message))
     call.on('error', (error: Error) => this.#broken(connection, error.message))
     call.on('end', () => this.#broken(connection, 'ended by the peer'))
     return connection
   }
 
-  #accepted(connection: Connection): void {
+  #accepted(connection: Connection, metadata: Metadata): void {
     const state = this.#state
     if (state.kind !== 'connecting' || state.connection !== connection) return
     state.timeout.cancel()
-    this.#state = { kind: 'open', connection, sinceMs: this.#deps.scheduler.monotonicMs() }
+    const readsPings = metadata.get(PINGS_HEADER).length > 0
+    this.#state = { kind: 'open', connection, sinceMs: this.#deps.scheduler.monotonicMs(), readsPings }
     this.#reported = false
     this.#loggedReason = null
     this.#events.reachable()

@@ -1,7 +1,7 @@
 import type { Server, Socket } from 'node:net'
 import { createServer } from 'node:net'
 import { VoterDirectory } from '@kavka/controller'
-import type { LivenessProbe, RaftMessage } from '@kavka/controller'
+import type { LivenessMessage, LivenessProbe, RaftMessage } from '@kavka/controller'
 import { silentLogger, systemScheduler } from '@kavka/kernel'
 import type { Logger, Scheduler } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset } from '@kavka/protocol'
@@ -44,6 +44,7 @@ function makeNode(
   clusterId = 'cluster',
   probe: LivenessProbe = tcpProbe,
   scheduler: Scheduler = systemScheduler,
+  liveness?: LivenessMessage[],
 ): Node {
   const voters = new VoterDirectory(new Map([[id as NodeId, at(0)], ...others]))
   const node = {
@@ -60,6 +61,7 @@ function makeNode(
     { scheduler, logger, probe, credentialsOf: plaintext },
     {
       receive: (message) => void node.received.push(message),
+      ...(liveness && { receiveLiveness: (_: NodeId, message: LivenessMessage) => void liveness.push(message) }),
       peerReachable: (peer) => void node.reachable.push(peer),
       peerUnreachable: (peer) => void node.unreachable.push(peer),
     },
@@ -308,3 +310,29 @@ test('an idle stream stays open', async () => {
   await quiet(SILENCE_MS_MAX + 1_500)
   expect(node.reachable).toEqual([1])
 }, 20_000)
+
+describe('pings', () => {
+  const ping: LivenessMessage = { kind: 'ping', sequence: 7, brokerEpoch: -1, voters: [1, 2, 3] as NodeId[] }
+
+  test('a ping and its pong share the quorum stream', async () => {
+    const seen: LivenessMessage[] = []
+    const voter = makeNode(1, new Map(), 'cluster', tcpProbe, systemScheduler, seen)
+    const { port } = await listen(voter)
+    const node = makeNode(2, voterMap([1, port]), 'cluster', tcpProbe, systemScheduler, seen)
+    node.peers.start()
+    await until(() => node.peers.isConnected(voter.id))
+    expect(node.peers.sendLiveness(voter.id, ping)).toBe('attempted')
+    await until(() => seen.length === 1)
+    const lost = [{ brokerId: 3 as NodeId, brokerEpoch: 12, silentMs: 1_600 }]
+    const pong: LivenessMessage = { kind: 'pong', sequence: 7, epoch: 4 as LeaderEpoch, voters: ping.voters, lost }
+    voter.peers.sendLiveness(node.id, pong)
+    await until(() => seen.length === 2)
+    expect(seen).toMatchObject([ping, pong])
+    expect([voter.received, node.received]).toEqual([[], []])
+  })
+
+  test('no ping is sent to a peer that does not announce that it reads them', async () => {
+    const { voter, node } = await pair()
+    expect(node.peers.sendLiveness(voter.id, ping)).toBe('unsupported')
+  })
+})

@@ -5,7 +5,8 @@ import type { Entry, RaftMessage } from '@kavka/controller'
 import { seededRandom } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset } from '@kavka/protocol'
 import { WireDecodeError } from '../proto-runtime.ts'
-import { decodeRaftMessage, encodeRaftMessage } from './raft-message-codec.ts'
+import { decodeExchanged } from './liveness-codec.ts'
+import { encodeRaftMessage } from './raft-message-codec.ts'
 
 const schema = protobuf.parse(
   readFileSync(join(__dirname, '../../../../proto/kavka/internal/v1/raft.proto'), 'utf8'),
@@ -104,7 +105,7 @@ describe('Raft messages', () => {
   test.each(messages.map((message, index) => [`${index} ${message.kind}`, message]))(
     '%s round-trips',
     (_name, message) => {
-      expect(plain(decodeRaftMessage(encodeRaftMessage(message)))).toEqual(plain(message))
+      expect(plain(decodeExchanged(encodeRaftMessage(message)))).toEqual(plain(message))
     },
   )
 
@@ -116,7 +117,7 @@ describe('Raft messages', () => {
       expect(wireType.verify(reread)).toBeNull()
       const rewritten = wireType.encode(reread).finish()
       expect(rewritten.length).toBe(bytes.length)
-      expect(plain(decodeRaftMessage(rewritten))).toEqual(plain(message))
+      expect(plain(decodeExchanged(rewritten))).toEqual(plain(message))
     },
   )
 
@@ -149,7 +150,7 @@ describe('Raft messages', () => {
     ]
     for (const object of refused) {
       const bytes = wireType.encode(wireType.fromObject(object)).finish()
-      expect(() => decodeRaftMessage(bytes)).toThrow(WireDecodeError)
+      expect(() => decodeExchanged(bytes)).toThrow(WireDecodeError)
     }
   })
 
@@ -159,7 +160,7 @@ describe('Raft messages', () => {
     for (let round = 0; round < 20_000; round++) {
       const bytes = corrupted(encodeRaftMessage(messages[random.below(messages.length)] as RaftMessage), random)
       try {
-        decodeRaftMessage(bytes)
+        decodeExchanged(bytes)
       } catch (error) {
         expect(error).toBeInstanceOf(WireDecodeError)
         refused++
@@ -176,7 +177,7 @@ function corrupted(bytes: Buffer, random: ReturnType<typeof seededRandom>): Buff
 }
 
 /** Normalizes Buffer and Uint8Array for comparison. */
-function plain(message: RaftMessage): unknown {
+function plain(message: object): unknown {
   return JSON.parse(
     JSON.stringify(message, (_key, value: unknown) =>
       isBytes(value) ? Buffer.from(bytesOf(value)).toString('hex') : value,

@@ -5,8 +5,8 @@ import type { VotersRecord, Entry, FetchResult, FetchSnapshotResult, RaftMessage
 import { uuidToBytes } from '@kavka/protocol'
 import type { LeaderEpoch, NodeId, Offset } from '@kavka/protocol'
 import type * as wire from '../gen/raft.ts'
-import { decodeRaftMessage as decodeWire, encodeRaftMessage as encodeWire } from '../gen/raft.ts'
-import { WireDecodeError, decodeProto, encodeProto, required } from '../proto-runtime.ts'
+import { encodeRaftMessage as encodeWire } from '../gen/raft.ts'
+import { WireDecodeError, encodeProto, required } from '../proto-runtime.ts'
 import { uuid } from '../wire-uuid.ts'
 
 const ABSENT = new Uint8Array()
@@ -17,9 +17,8 @@ export function encodeRaftMessage(message: RaftMessage): Buffer {
   return encodeProto(encodeWire, { clusterId, from, to, epoch, directoryId, isDynamic, body: bodyOf(message) })
 }
 
-/** Throws WireDecodeError if `bytes` is not a valid Raft message. Payloads are views of `bytes`. */
-export function decodeRaftMessage(bytes: Uint8Array): RaftMessage {
-  const message = decodeProto(decodeWire, bytes)
+/** Throws WireDecodeError if this is not a valid Raft message. Payloads are not copied. */
+export function raftMessageFrom(message: wire.RaftMessage): RaftMessage {
   const envelope = {
     clusterId: message.clusterId,
     from: nodeIdOf(message.from),
@@ -104,6 +103,9 @@ function contentOf(body: NonNullable<WireBody>): Content {
       return fetchSnapshotRequestFrom(body.value)
     case 'fetchSnapshotResponse':
       return fetchSnapshotResponseFrom(body.value)
+    case 'ping':
+    case 'pong':
+      throw new WireDecodeError(`a ${body.kind} is not a Raft message`)
     default:
       return assertNever(body)
   }

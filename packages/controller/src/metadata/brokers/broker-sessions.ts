@@ -8,6 +8,7 @@ import type { BrokerRegistration, MetadataImage } from '../image.ts'
 interface Session {
   readonly brokerEpoch: BrokerEpoch
   lastContactMs: number
+  lastHeartbeatMs: number
   /** The highest metadata offset that the broker reported, or -1 before its first heartbeat. */
   metadataOffset: number
   /**
@@ -72,6 +73,7 @@ export class BrokerSessions {
   heartbeat(brokerId: NodeId, brokerEpoch: BrokerEpoch, metadataOffset: number, nowMs: number): void {
     const session = this.#current(brokerId, brokerEpoch) ?? this.#open(brokerId, brokerEpoch, nowMs)
     session.lastContactMs = nowMs
+    session.lastHeartbeatMs = nowMs
     session.metadataOffset = Math.max(session.metadataOffset, metadataOffset)
   }
 
@@ -100,6 +102,11 @@ export class BrokerSessions {
   isLive(brokerId: NodeId, brokerEpoch: number, nowMs: number): boolean {
     const session = this.#current(brokerId, brokerEpoch)
     return session !== null && nowMs - session.lastContactMs < this.#sessionTimeoutMs
+  }
+
+  /** -Infinity if this controller has received no heartbeat of that registration since it became active. */
+  lastHeartbeatMs(brokerId: NodeId, brokerEpoch: number): number {
+    return this.#current(brokerId, brokerEpoch)?.lastHeartbeatMs ?? -Infinity
   }
 
   hasStream(brokerId: NodeId, brokerEpoch: number): boolean {
@@ -142,7 +149,13 @@ export class BrokerSessions {
   }
 
   #open(brokerId: NodeId, brokerEpoch: BrokerEpoch, nowMs: number): Session {
-    const session = { brokerEpoch, lastContactMs: nowMs, metadataOffset: -1, controlledShutdownOffset: null }
+    const session = {
+      brokerEpoch,
+      lastContactMs: nowMs,
+      lastHeartbeatMs: -Infinity,
+      metadataOffset: -1,
+      controlledShutdownOffset: null,
+    }
     this.#sessions.set(brokerId, session)
     return session
   }

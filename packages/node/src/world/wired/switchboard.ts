@@ -34,6 +34,7 @@ export interface LinkOptions {
 }
 
 const SILENCE_MS = 1_000
+const HOST_PROBE_TIMEOUT_MS = 500
 
 export interface SwitchboardDeps {
   readonly wires: Wires
@@ -75,6 +76,7 @@ export class Switchboard {
       let transport: WiredReplicationTransport | null = null
       return {
         probe: { probe: ({ host, port }) => this.#probe(nodeId, this.#deps.nodeAt(host, port), scheduler) },
+        hostProbe: { probeHost: ({ host, port }) => this.#probeHost(nodeId, this.#deps.nodeAt(host, port), scheduler) },
         describeController: async ({ host, port }) => {
           const id = this.#deps.nodeAt(host, port)
           const probed = await this.#probe(nodeId, id, scheduler)
@@ -100,6 +102,10 @@ export class Switchboard {
           send: (to, message) => {
             sending(message)
             wires.datagram(nodeId, to, () => this.#listening.get(to)?.quorum.receive(message))
+          },
+          sendLiveness: (to, message) => {
+            wires.datagram(nodeId, to, () => this.#listening.get(to)?.quorum.receiveLiveness(nodeId, message))
+            return 'attempted'
           },
           start: () => {
             this.#listening.set(nodeId, {
@@ -138,6 +144,12 @@ export class Switchboard {
     for (const [id, { quorum, scheduler }] of this.#listening) {
       if (id !== about && this.#wires.knock(id, about) !== 'silent') scheduler.soon(() => tell(quorum, id))
     }
+  }
+
+  async #probeHost(from: NodeId, to: NodeId, scheduler: Scheduler): Promise<'up' | 'silent'> {
+    const isSilent = this.#wires.knock(from, to) === 'silent'
+    await sleep(scheduler, isSilent ? HOST_PROBE_TIMEOUT_MS : this.#wires.delayMs() * 2)
+    return isSilent ? 'silent' : 'up'
   }
 
   async #probe(
