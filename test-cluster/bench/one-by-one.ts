@@ -1,5 +1,5 @@
-// `npm run bench:latency [-- --records N --kavka PATH]`: measures the time from producing one record with acks=all until
-// a waiting consumer has it. The next record is sent only then. PATH is the `kavka.cjs` of another build.
+// `npm run bench:latency [-- --records N --kavka PATH]`: measures the time from producing one record with acks=all
+// until a waiting consumer has it. The next record is sent only then. PATH is the `kavka.cjs` of another build.
 import { parseArgs } from 'node:util'
 import { buildBatch, errorName } from '@kavka/protocol'
 import { ClusterClient } from '../client/cluster-client.ts'
