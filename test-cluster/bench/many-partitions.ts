@@ -1,35 +1,29 @@
 // `npm run bench:partitions [-- --partitions N --topics N --memory-mb N --trash --kavka PATH]`: measures the time, the
 // memory and the longest event-loop stall of operations on three nodes that each host every partition. PATH is the
 // `kavka.cjs` of another build.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { readdirSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { errorName } from '@kavka/protocol'
 import type { MetadataResponseMetadataResponsePartition as PartitionMetadata } from '@kavka/protocol'
 import { ClusterClient } from '../client/cluster-client.ts'
 import { openConnection } from '../client/open-connection.ts'
 import { eventually } from '../process/eventually.ts'
-import { kavkaCommand } from '../process/node-process.ts'
 import { ProcessCluster } from '../process/process-cluster.ts'
-import { StallProbe } from './stall-probe.ts'
+import { CappedRun, cappedRunOptions } from './capped-run.ts'
 
 const TIMEOUT_MS = 300_000
 /** Polling is itself a load on the nodes, so it is infrequent. */
 const POLL = { withinMs: TIMEOUT_MS, everyMs: 250 }
-/** Work that follows an operation counts toward its stall and memory, but not toward its time. */
-const SETTLE_MS = 1_500
 const PARTITIONS_PER_REQUEST = 2_000
 const { values } = parseArgs({
   options: {
     partitions: { type: 'string', default: '10000' },
     topics: { type: 'string', default: '1500' },
-    'memory-mb': { type: 'string', default: '512' },
     trash: { type: 'boolean', default: false },
-    kavka: { type: 'string', default: kavkaCommand },
+    ...cappedRunOptions,
   },
 })
 const [partitionCount, topicCount] = [Number(values.partitions), Number(values.topics)]
-const memoryMbMax = Number(values['memory-mb'])
 if (!(topicCount >= 1 && partitionCount >= topicCount)) throw new Error('--topics must be between 1 and --partitions')
 const topics = Array.from({ length: topicCount }, (_, index) => ({
   name: `scale-${index}`,
@@ -40,32 +34,8 @@ const topics = Array.from({ length: topicCount }, (_, index) => ({
 const cluster = await ProcessCluster.create({
   properties: { 'kavka.topic.trash.retention.ms': values.trash ? '86400000' : '0' },
 })
-const probe = new StallProbe(cluster.directory)
-const environment = { NODE_OPTIONS: `--max-old-space-size=${memoryMbMax} ${probe.nodeOption}` }
+const run = new CappedRun(cluster, values)
 const client = new ClusterClient(cluster.bootstrap)
-
-/** Returns the highest resident memory of any node since the last call. */
-function takePeakMegabytes(): number {
-  const peaks = cluster.nodes
-    .filter(({ isRunning }) => isRunning)
-    .map(({ pid }) => {
-      const kibibytes = Number(/^VmHWM:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1])
-      // This value resets the peak.
-      writeFileSync(`/proc/${pid}/clear_refs`, '5')
-      return (kibibytes * 1024) / 1e6
-    })
-  return Math.max(...peaks)
-}
-
-async function measure(operation: string, run: () => Promise<unknown>): Promise<void> {
-  const startedMs = performance.now()
-  await run()
-  const seconds = ((performance.now() - startedMs) / 1_000).toFixed(2)
-  await sleep(SETTLE_MS)
-  const megabytes = takePeakMegabytes()
-  console.log(`| ${operation} | ${seconds} | ${megabytes.toFixed(0)} | ${probe.takeLongestMs().toFixed(0)} |`)
-  if (megabytes > memoryMbMax) throw new Error(`a node exceeded the memory cap of ${memoryMbMax} MB (--memory-mb)`)
-}
 
 function check(results: readonly { readonly errorCode: number }[]): void {
   const failed = results.find(({ errorCode }) => errorCode !== 0)
@@ -114,7 +84,7 @@ async function failOver(): Promise<void> {
 }
 
 async function restart(): Promise<void> {
-  cluster.node(3).launch(environment)
+  cluster.node(3).launch(run.environment)
   await cluster.node(3).serving(TIMEOUT_MS)
   await untilAllPartitions('all replicas are in sync', ({ isrNodes }) => isrNodes.length === 3)
 }
@@ -128,17 +98,14 @@ async function deleteAll(): Promise<void> {
 }
 
 try {
-  for (const node of cluster.nodes) Object.assign(node, { command: values.kavka }).launch(environment)
-  await Promise.all(cluster.nodes.map((node) => node.serving()))
-  console.log(`${partitionCount} partitions per node in ${topicCount} topics, trash ${values.trash ? 'on' : 'off'}`)
-  console.log('| operation | time, s | peak memory per node, MB | longest stall, ms |\n|---|---:|---:|---:|')
-  await measure('idle', async () => probe.takeLongestMs())
-  await measure('create', create)
-  await measure('describe', () => client.metadata(null))
-  await measure('scrape', scrape)
-  await measure('fail over', failOver)
-  await measure('restart', restart)
-  await measure('delete', deleteAll)
+  await run.start()
+  await run.begin(`${partitionCount} partitions per node in ${topicCount} topics, trash ${values.trash ? 'on' : 'off'}`)
+  await run.measure('create', create)
+  await run.measure('describe', () => client.metadata(null))
+  await run.measure('scrape', scrape)
+  await run.measure('fail over', failOver)
+  await run.measure('restart', restart)
+  await run.measure('delete', deleteAll)
 } finally {
   client.close()
   await cluster.dispose()

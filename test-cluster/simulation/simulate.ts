@@ -83,11 +83,13 @@ export function swarmOf(seed: number): SwarmOptions {
     ...mutants.filter(({ takes, world: small }) => takes !== 'silent-host' && small === undefined),
   ]
   const mayDetectSilence = pinned.every((known) => known.seed !== seed)
+  const mayLimitMemory = [...regressionSeeds, ...mutants].every((known) => known.seed !== seed)
   return chooseSwarm((purpose) => world.random(purpose), {
     mayBeCalm: !staysIntense,
     mayChangeVoters,
     compresses,
     mayDetectSilence,
+    mayLimitMemory,
   })
 }
 

@@ -45,6 +45,8 @@ export interface SwarmOptions {
     readonly tailCacheBytes: number
   }
   readonly congestionProbability: number
+  /** The size of each node's memory pools for requests and responses. Null uses the defaults, which are never reached. */
+  readonly memoryPoolBytes: number | null
   readonly producerCount: number
   readonly consumerCount: number
   readonly memberCount: number
@@ -165,13 +167,24 @@ export type Trouble =
   | 'share-group'
   | 'voter-changes'
   | 'compression'
+  | 'small-memory-pools'
 
 export function hasChosen(
-  { faultKinds: chosen, passing, transactions, consumerGroup, shareGroup, changesVoters, compresses }: SwarmOptions,
+  {
+    faultKinds: chosen,
+    passing,
+    transactions,
+    consumerGroup,
+    shareGroup,
+    changesVoters,
+    compresses,
+    memoryPoolBytes,
+  }: SwarmOptions,
   trouble: Trouble,
 ): boolean {
   if (trouble === 'compression') return compresses
   if (trouble === 'voter-changes') return changesVoters
+  if (trouble === 'small-memory-pools') return memoryPoolBytes !== null
   if (trouble === 'transactions') return transactions !== null
   if (trouble === 'consumer-group') return consumerGroup !== null && !isOfStreams(consumerGroup)
   if (trouble === 'streams-group') return consumerGroup !== null && isOfStreams(consumerGroup)
@@ -205,7 +218,8 @@ export function chooseSwarm(
     mayChangeVoters,
     compresses,
     mayDetectSilence,
-  }: Readonly<Record<'mayBeCalm' | 'mayChangeVoters' | 'compresses' | 'mayDetectSilence', boolean>>,
+    mayLimitMemory,
+  }: Readonly<Record<'mayBeCalm' | 'mayChangeVoters' | 'compresses' | 'mayDetectSilence' | 'mayLimitMemory', boolean>>,
 ): SwarmOptions {
   const random = stream('swarm')
   const more = stream('more swarm')
@@ -247,6 +261,7 @@ export function chooseSwarm(
       tailCacheBytes: pick(2_000, 1_000_000),
     },
     congestionProbability: pick(0, 0, 0.1),
+    memoryPoolBytes: mayLimitMemory ? ([100, 1_000][stream('memory pools').below(6)] ?? null) : null,
     producerCount: 1 + random.below(3),
     consumerCount: 1,
     memberCount: random.below(4),

@@ -132,3 +132,5 @@ export type {
 export { exponentialBackoffMs } from './backoff.ts'
 export { DeadlineTimer } from './deadline-timer.ts'
 export { isAddressRange, isInAddressRange, problemOfAddressRange } from './address-ranges.ts'
+export { unlimitedReplyMemory } from './reply-memory.ts'
+export type { ReplyMemory } from './reply-memory.ts'

@@ -18,6 +18,7 @@ import {
 } from '@kavka/broker'
 import type { BrokerReporter, Incarnation, Membership } from '@kavka/broker'
 import { watchReplication } from './assembly/replication-check.ts'
+import { registerMemoryPoolMetrics } from './metrics/memory-pool-metrics.ts'
 import { registerQuotaMetrics } from './metrics/quota-metrics.ts'
 import { registerSecurityMetrics } from './metrics/security-metrics.ts'
 import { bindListener } from './assembly/bind-listener.ts'
@@ -293,7 +294,7 @@ function createEndpoints(
     image: () => loader.image,
     tableOf: (role) => tables[role]!,
   })
-  const { listeners } = nodeListeners
+  const { listeners, pools } = nodeListeners
   const memberships: readonly Membership[] = [
     ...(metadata.controller === null
       ? []
@@ -302,6 +303,7 @@ function createEndpoints(
   ]
 
   registerNodeMetrics(settings, deps, metadata, listeners)
+  registerMemoryPoolMetrics(metrics, pools)
   registerQuotaMetrics(metrics, deps.scheduler, { ...nodeQuotas, mutations: metadata.controller?.mutations ?? null })
   const scrape =
     broker === null ? metrics : registerBrokerMetrics(settings, { ...deps, reporter: reporter! }, metadata, broker)
@@ -324,6 +326,7 @@ function createEndpoints(
     logins.isOpen && !servesHttpApi(settings) ? listeners : [...listeners, logins],
     nodeSecurity,
   )
+  stops.add(() => [pools.requests, pools.responses].forEach((pool) => pool.stop()))
   stops.add(() => http.close())
   stops.add(async () => void (await Promise.all(listeners.map((listener) => listener.close(CONNECTION_GRACE_MS)))))
   stops.add(() => clients.stop())

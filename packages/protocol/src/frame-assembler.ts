@@ -66,6 +66,17 @@ export class FrameAssembler {
     this.#chunkAt = 0
   }
 
+  /** Returns the length of the next frame without allocating it, or 0 if the length is incomplete or invalid. */
+  announcedBytes(): number {
+    if (this.#chunk === null || (this.#frame === null && !this.#beginFrame())) return 0
+    return this.#frameLength > 0 && this.#frameLength <= this.#frameBytesMax ? this.#frameLength : 0
+  }
+
+  /** The number of bytes that have arrived after the length of the next frame. Valid after `announcedBytes`. */
+  get arrivedBytes(): number {
+    return this.#frameFilled + (this.#chunk === null ? 0 : this.#chunk.length - this.#chunkAt)
+  }
+
   /** Returns the next complete frame without its length prefix, or null if more bytes are needed. */
   next(): Buffer | FramingFailure | null {
     if (this.#chunk === null) return null

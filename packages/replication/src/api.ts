@@ -1,4 +1,5 @@
 import type { MetadataPublisher } from '@kavka/controller'
+import type { ReplyMemory } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { AbortedTransaction, AppendOrigin, CheckedRecords, LentMemory, PartitionLog } from '@kavka/storage'
 
@@ -95,6 +96,8 @@ export interface FetchParameters {
   readonly bytesMax: number
   readonly waitMsMax: number
   readonly partitions: readonly FetchPartition[]
+  /** Each read waits for this memory, and may get less than `bytesMax`. Absent for readers inside the node. */
+  readonly memory?: ReplyMemory | undefined
 }
 
 export interface FetchPartition {

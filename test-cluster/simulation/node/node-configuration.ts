@@ -27,6 +27,8 @@ export function configurationOf(id: NodeId, voterIds: readonly NodeId[], swarm: 
     offsetsRetentionMinutes: offsetsRetentionMs === null ? config.offsetsRetentionMinutes : offsetsRetentionMs / 60_000,
     // The controllers may be down for any length of time.
     initialBrokerRegistrationTimeoutMs: 10 ** 9,
+    queuedMaxRequestBytes: swarm.memoryPoolBytes ?? config.queuedMaxRequestBytes,
+    kavkaQueuedMaxResponseBytes: swarm.memoryPoolBytes ?? config.kavkaQueuedMaxResponseBytes,
     ...(swarm.shareGroup === null ? {} : livelyShareGroups),
   }
   return { config: lively, explicit, layout: layout.value, clusterId: CLUSTER_ID, quorum: { logRetainedBytes } }

@@ -1,11 +1,20 @@
 /**
  * Decodes a frame, calls the handler of its API and encodes the response. An undecodable frame closes the connection.
  */
-import type { Clock } from '@kavka/kernel'
+import type { Clock, ReplyMemory } from '@kavka/kernel'
 import { ApiKey, DecodeError, decodeRequestHeader, encodeResponseFrame, ErrorCode } from '@kavka/protocol'
 import type { ApiVersionsRequest, RequestHead } from '@kavka/protocol'
 import { isClientSoftwareWord, Session, TOO_MANY_ATTEMPTS } from '@kavka/network'
-import type { Login, Overlap, Pause, Peer, PipelinedRequest, RequestContext, RequestOutcome } from '@kavka/network'
+import type {
+  Lane,
+  Login,
+  Overlap,
+  Pause,
+  Peer,
+  PipelinedRequest,
+  RequestContext,
+  RequestOutcome,
+} from '@kavka/network'
 import { DELEGATION_CONFIRMED, delegationIn, hasDelegationTag } from '../broker-links/delegation.ts'
 import { peerCallIn, peerCallTag } from '../broker-links/peer-call.ts'
 import type { PeerCallHandler } from '../broker-links/peer-call.ts'
@@ -14,6 +23,7 @@ import type { BoundHandler } from '../handlers/api-table.ts'
 import type { ApiMeter, RequestMoments } from '../meters/request-meters.ts'
 import { acceptedNow, ApiCall, reportFailure, throttleTimeOf } from './api-call.ts'
 import type { ApiCallDeps } from './api-call.ts'
+import { LISTING_BYTES, replyLaneOf } from './large-responses.ts'
 
 export interface DispatcherDeps extends ApiCallDeps {
   /** Whether a decoded request proves that another broker sent it. */
@@ -42,11 +52,13 @@ export class RequestDispatcher {
 
 class DispatchedRequest implements PipelinedRequest {
   readonly overlap: Overlap
+  readonly replyLane: Lane | undefined
   readonly #frame: Buffer
   readonly #peer: Peer
   readonly #deps: DispatcherDeps
   readonly #moments: RequestMoments
   #meter: ApiMeter | null = null
+  #memory!: ReplyMemory
 
   constructor(frame: Buffer, peer: Peer, deps: DispatcherDeps) {
     this.#frame = frame
@@ -54,16 +66,24 @@ class DispatchedRequest implements PipelinedRequest {
     this.#deps = deps
     this.#moments = acceptedNow(deps.scheduler)
     this.overlap = overlapOf(frame)
+    this.replyLane = replyLaneOf(frame)
   }
 
   get sizeBytes(): number {
     return this.#frame.length
   }
 
-  run(): RequestOutcome | Promise<RequestOutcome> {
+  run(memory: ReplyMemory): RequestOutcome | Promise<RequestOutcome> {
+    this.#memory = memory
     const opening = this.#peer.role === 'broker' ? this.#deps.clients.opening : null
-    if (opening === null) return this.#start()
-    return opening.then((state) => (state === 'open' ? this.#start() : close('the node is shutting down')))
+    if (opening === null) return this.#startWithMemory()
+    return opening.then((state) => (state === 'open' ? this.#startWithMemory() : close('the node is shutting down')))
+  }
+
+  /** A fetch reserves memory later, each time it reads records. */
+  #startWithMemory(): RequestOutcome | Promise<RequestOutcome> {
+    const granted = this.replyLane === 'ordinary' ? this.#memory.reserve(LISTING_BYTES) : 0
+    return typeof granted === 'number' ? this.#start() : granted.then(() => this.#start())
   }
 
   #start(): RequestOutcome | Promise<RequestOutcome> {
@@ -98,6 +118,7 @@ class DispatchedRequest implements PipelinedRequest {
     this.#meter = this.#deps.meters.of(bound.api, head.apiVersion)
     const decoded = bound.api.requestCodec.decode(head.body, head.apiVersion)
     const isFromBroker = this.#deps.isFromBroker(decoded, this.#peer)
+    if (isFromBroker) this.#peer.isBroker = true
     if (head.apiKey === ApiKey.ApiVersions) {
       const request = decoded as ApiVersionsRequest
       if (hasDelegationTag(request)) return this.#delegate(bound, head, request)
@@ -152,6 +173,7 @@ class DispatchedRequest implements PipelinedRequest {
     const delegation = delegationIn(request)
     if (delegation === null) return close('malformed delegation')
     peer.session = new Session(delegation.principal, null)
+    peer.isBroker = false
     peer.host = delegation.host
     peer.listener = delegation.listener
     peer.securityProtocol = delegation.securityProtocol
@@ -234,6 +256,7 @@ class DispatchedRequest implements PipelinedRequest {
       login: peer.session.login,
       connectionId: peer.connectionId,
       connectionEnd: peer.connectionEnd,
+      replyMemory: this.#memory,
       clientHost: peer.host,
       clientSoftware: peer.software,
     }

@@ -52,6 +52,14 @@ export const networkKeys = {
     importance: 'HIGH',
     doc: 'Maximum size of a request. The broker closes a connection that sends a larger one.',
   }),
+  queuedMaxRequestBytes: long('queued.max.request.bytes', {
+    default: 134217728,
+    doc: 'Memory for the requests of all connections. When it is used up, the broker stops reading large requests until others complete. One request may exceed it. -1 disables the limit.',
+  }),
+  kavkaQueuedMaxResponseBytes: long('kavka.queued.max.response.bytes', {
+    default: 134217728,
+    doc: 'Memory for the unsent responses of all connections. Fetch responses become smaller as it fills up, and fetches wait when it is used up. -1 disables the limit.',
+  }),
   socketListenBacklogSize: int('socket.listen.backlog.size', {
     default: 4096,
     min: 1,

@@ -1,54 +1,20 @@
 /**
  * One TCP connection. Detects the protocol from the first bytes, reads Kafka frames and sends responses in order. Stops
- * reading while too many requests are in flight or the peer does not read its responses.
+ * reading while too many requests are in flight, the peer does not read its responses, or the node has no memory for
+ * the next request.
  */
-import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import { FrameAssembler } from '@kavka/protocol'
-import type { FramingFailure } from '@kavka/protocol'
 import { isGreeting } from '@kavka/security'
-import { foreignProtocolOf, isHttp2Preface, SNIFF_BYTES } from './foreign-protocols.ts'
+import type { ConnectionDeps, ConnectionEvents, ConnectionOptions } from './connection-ports.ts'
+import { ConnectionThrottle } from './connection-throttle.ts'
+import { framingReasonOf, isHttp2Preface, SNIFF_BYTES } from './foreign-protocols.ts'
+import type { MemoryKind } from './memory/memory-pool.ts'
+import { RequestMemory } from './memory/request-memory.ts'
+import type { RequestMemoryHolder } from './memory/request-memory.ts'
+import { ResponseMemory } from './memory/response-memory.ts'
 import { Pipeline } from './pipeline.ts'
-import type { Pause, PipelinedRequest, RequestState } from './pipeline.ts'
+import type { RequestState } from './pipeline.ts'
 import type { ClientSocket } from '../sockets/net.ts'
-
-const PAUSE_CHECK_INTERVAL_MS = 1_000
-
-export interface ConnectionOptions {
-  /** `socket.request.max.bytes`. */
-  readonly frameBytesMax: number
-  /** The socket is not read while this many requests are in flight. */
-  readonly requestsInFlightMax: number
-  readonly requestBytesInFlightMax: number
-  /** No further request is started while the unsent responses exceed this number of bytes. */
-  readonly replyBytesWaitingMax: number
-}
-
-/** Callbacks from a connection to its listener. */
-export interface ConnectionEvents {
-  /**
-   * Called when the peer is detected as a Kafka client. Returns the reason for closing the connection, or null. If the
-   * result is null, `begin` is called when the client may be served, possibly synchronously.
-   */
-  clientDetected(begin: () => void): string | null
-  /** Creates the request for a frame. The request owns the frame's memory. */
-  requestOf(frame: Buffer): PipelinedRequest
-  /**
-   * Called when the peer uses HTTP/2. Returns the reason for closing the connection, or returns null after taking
-   * ownership of the socket. The bytes that were already read have been pushed back into the socket.
-   */
-  http2(socket: ClientSocket): string | null
-  /**
-   * Called when the peer has started the node authentication handshake. Resolves with the reason for a failure, or
-   * null. The socket is paused before and after the handshake.
-   */
-  greeted(socket: ClientSocket): Promise<string | null>
-  /** Byte counts for the listener's metrics. */
-  received(bytes: number): void
-  sent(bytes: number): void
-  /** Called when this side has closed the connection because of the peer's behavior. */
-  refused(reason: string): void
-  closed(): void
-}
 
 type Phase =
   | { readonly kind: 'sniffing'; readonly start: Buffer | null }
@@ -64,7 +30,7 @@ type Phase =
   | { readonly kind: 'closed' }
   | { readonly kind: 'handed-over' }
 
-export class Connection {
+export class Connection implements RequestMemoryHolder {
   readonly #socket: ClientSocket
   readonly #options: ConnectionOptions
   readonly #events: ConnectionEvents
@@ -76,18 +42,17 @@ export class Connection {
   #progressMark = -1
   #progressMs = 0
   #requestsRead = 0
-  readonly #scheduler: Scheduler
-  /** Set while the connection is muted because of a quota. */
-  #pause: { readonly untilMs: number; readonly timer: TimerHandle } | null = null
+  readonly #throttle: ConnectionThrottle
+  readonly #requestMemory: RequestMemory
+  readonly #responseMemory: ResponseMemory
 
-  constructor(
-    options: ConnectionOptions,
-    deps: { readonly socket: ClientSocket; readonly scheduler: Scheduler; readonly events: ConnectionEvents },
-  ) {
+  constructor(options: ConnectionOptions, deps: ConnectionDeps) {
     this.#options = options
     this.#socket = deps.socket
     this.#events = deps.events
-    this.#scheduler = deps.scheduler
+    this.#throttle = new ConnectionThrottle(deps.scheduler, () => this.#unmute())
+    this.#requestMemory = new RequestMemory(deps.pools.requests, deps.peer, this)
+    this.#responseMemory = new ResponseMemory(deps.pools.responses, deps.peer, this)
     this.#assembler = new FrameAssembler({ frameBytesMax: options.frameBytesMax })
     this.#pipeline = new Pipeline(
       {
@@ -98,9 +63,10 @@ export class Connection {
       {
         reply: (buffers, sent) => this.#send(buffers, sent),
         close: (reason) => this.#refuse(reason),
-        paused: (pause) => this.#pauseFor(pause),
+        paused: (pause) => this.#throttle.extend(pause),
         progressed: () => this.#pump(),
       },
+      { requests: this.#requestMemory, responses: this.#responseMemory },
     )
     this.#listen()
   }
@@ -121,7 +87,7 @@ export class Connection {
   /** Returns the time since the last I/O, or 0 while the peer waits for a request in progress. */
   idleMs(nowMs: number): number {
     const mark = this.#socket.bytesRead + this.#socket.bytesWritten - this.#socket.writableLength
-    const isInWork = this.#pipeline.length > 0 || this.#pause !== null
+    const isInWork = this.#pipeline.length > 0 || this.#throttle.isActive || this.#requestMemory.isWaiting
     const waitsForUs = this.#phase.kind === 'kafka' && isInWork && this.#socket.writableLength === 0
     if (mark !== this.#progressMark || waitsForUs) {
       this.#progressMark = mark
@@ -151,6 +117,7 @@ export class Connection {
     if (this.#isWaiting || this.#phase.kind === 'greeting') return this.destroy()
     if (this.#phase.kind !== 'kafka' && this.#phase.kind !== 'sniffing') return
     this.#phase = { kind: 'draining' }
+    this.#requestMemory.endInput()
     this.#socket.pause()
     this.#pipeline.peerEnded()
     this.#pump()
@@ -177,6 +144,33 @@ export class Connection {
     this.#socket.destroy()
   }
 
+  /**
+   * A throttled client may finish the frame that it has reserved memory for, because other clients need that memory.
+   * The request still counts toward its quota.
+   */
+  memoryWanted(kind: MemoryKind): void {
+    if (kind === 'request' && this.#throttle.isActive && this.#requestMemory.hasReservation) this.#unmute()
+  }
+
+  dependsOnPeer(kind: MemoryKind): boolean {
+    if (kind === 'response' && this.#responseMemory.unsentBytes > 0) return true
+    return !this.#pipeline.isWorking(kind) && this.#takesRequests()
+  }
+
+  evict(reason: string): void {
+    this.#events.refused(reason)
+    this.destroy()
+  }
+
+  memoryGranted(): void {
+    this.#pump()
+  }
+
+  #unmute(): void {
+    this.#pipeline.resume()
+    this.#pump()
+  }
+
   #listen(): void {
     this.#read()
     this.#socket.on('error', this.#onError)
@@ -194,6 +188,7 @@ export class Connection {
     this.#events.received(chunk.length)
     if (this.#phase.kind === 'sniffing') return this.#sniff(chunk)
     if (this.#phase.kind !== 'kafka') return
+    this.#requestMemory.received(chunk.length)
     this.#assembler.push(chunk)
     this.#pump()
   }
@@ -216,12 +211,14 @@ export class Connection {
    * fails. Which requests have run by then depends on timing, so all of them are executed.
    */
   readonly #onClose = (): void => {
-    this.#pause?.timer.cancel()
-    this.#pause = null
+    this.#throttle.cancel()
+    this.#requestMemory.endInput()
+    this.#responseMemory.closed()
     const { kind } = this.#phase
     if (kind === 'handed-over') return
     if (kind !== 'kafka' && kind !== 'draining') {
       this.#phase = { kind: 'closed' }
+      this.#pipeline.abandon()
       return this.#events.closed()
     }
     this.#phase = { kind: 'disconnected' }
@@ -302,11 +299,17 @@ export class Connection {
     if (this.#pumping) return
     this.#pumping = true
     let starved = false
-    while (!starved && this.#takesRequests() && this.#pipeline.hasRoom) starved = !this.#takeFrame()
+    while (!starved && this.#takesRequests() && this.#pipeline.hasRoom && this.#hasMemory())
+      starved = !this.#takeFrame()
     this.#pumping = false
     if (!this.#takesRequests()) return
     if (this.#phase.kind === 'kafka') this.#steerReading(starved)
     else if (starved && this.#pipeline.isDone) this.#end()
+  }
+
+  #hasMemory(): boolean {
+    const frameBytes = this.#assembler.announcedBytes()
+    return frameBytes === 0 || this.#requestMemory.mayRead(frameBytes, this.#assembler.arrivedBytes)
   }
 
   #takesRequests(): boolean {
@@ -323,11 +326,12 @@ export class Connection {
     const frame = this.#assembler.next()
     if (frame === null) return false
     if (!Buffer.isBuffer(frame)) {
-      this.#refuse(reasonOf(frame))
+      this.#refuse(framingReasonOf(frame))
       return false
     }
     this.#requestsRead++
     this.#pipeline.accept(this.#events.requestOf(frame))
+    if (this.#throttle.isActive) this.#pipeline.pause()
     return true
   }
 
@@ -340,34 +344,23 @@ export class Connection {
     if (buffers.length > 1 || this.#pipeline.length > 0 || this.#assembler.hasMore) socket.gather()
     let bytes = 0
     for (const buffer of buffers) bytes += buffer.length
+    this.#responseMemory.written(bytes)
     const last = buffers.length - 1
     for (let index = 0; index < last; index++) socket.write(buffers[index]!)
-    socket.write(buffers[last]!, sent === undefined ? undefined : whenSent(sent))
+    socket.write(buffers[last]!, this.#whenSent(bytes, sent))
     this.#events.sent(bytes)
-    if (socket.writableLength > this.#options.replyBytesWaitingMax) this.#pipeline.hold()
+    const isBehind = socket.writableLength > this.#options.replyBytesWaitingMax
+    if (isBehind || this.#responseMemory.isBacklogged) this.#pipeline.hold()
   }
 
-  /** Keeps the throttle that ends last. */
-  #pauseFor(pause: Pause): void {
-    const untilMs = this.#scheduler.monotonicMs() + pause.lengthMs
-    if (this.#pause !== null && this.#pause.untilMs >= untilMs) return
-    this.#pause?.timer.cancel()
-    this.#pauseUntil(untilMs, pause)
-  }
-
-  /**
-   * Checks again periodically, because a small quota can mute a connection for hours and the quota may be raised in the
-   * meantime.
-   */
-  #pauseUntil(untilMs: number, pause: Pause): void {
-    const leftMs = untilMs - this.#scheduler.monotonicMs()
-    const timer = this.#scheduler.after(Math.min(leftMs, PAUSE_CHECK_INTERVAL_MS), () => {
-      if (this.#scheduler.monotonicMs() < untilMs && !pause.isSettled()) return this.#pauseUntil(untilMs, pause)
-      this.#pause = null
-      this.#pipeline.resume()
-      this.#pump()
-    })
-    this.#pause = { untilMs, timer }
+  /** `sent` is not called after an error, because an unfinished write may still reference the buffers. */
+  #whenSent(bytes: number, sent: (() => void) | undefined): (error?: Error | null) => void {
+    return (error) => {
+      this.#responseMemory.sent(bytes)
+      if (error !== undefined && error !== null) return
+      sent?.()
+      if (this.#pipeline.isHeld && this.#responseMemory.unsentBytes === 0) this.#onDrain()
+    }
   }
 
   #refuse(reason: string): void {
@@ -381,20 +374,8 @@ export class Connection {
   #end(): void {
     const { kind } = this.#phase
     this.#phase = { kind: 'closed' }
+    this.#pipeline.abandon()
     if (kind === 'disconnected') this.#events.closed()
     else this.#socket.destroySoon()
   }
-}
-
-/** `sent` is not called after an error, because an unfinished write may still reference the buffers. */
-function whenSent(sent: () => void): (error?: Error | null) => void {
-  return (error) => {
-    if (error === undefined || error === null) sent()
-  }
-}
-
-function reasonOf({ reason, lengthBytes }: FramingFailure): string {
-  const foreign = foreignProtocolOf(lengthBytes)
-  if (foreign !== null) return `${foreign} arrived where a Kafka request is expected`
-  return lengthBytes.readInt32BE(0) < 0 ? reason : `${reason}, the limit that socket.request.max.bytes sets`
 }

@@ -1,4 +1,5 @@
 /** Detects other protocols from the first four bytes of a connection, for log messages and the handover to HTTP/2. */
+import type { FramingFailure } from '@kavka/protocol'
 
 export const SNIFF_BYTES = 4
 
@@ -22,4 +23,11 @@ export function foreignProtocolOf(start: Uint8Array): string | null {
   if (isHttp2Preface(start)) return 'an HTTP/2 connection'
   const text = Buffer.from(start.subarray(0, SNIFF_BYTES)).toString('latin1')
   return HTTP_METHODS.has(text) ? 'an HTTP request' : null
+}
+
+/** The reason for closing a connection whose frame length is invalid. */
+export function framingReasonOf({ reason, lengthBytes }: FramingFailure): string {
+  const foreign = foreignProtocolOf(lengthBytes)
+  if (foreign !== null) return `${foreign} arrived where a Kafka request is expected`
+  return lengthBytes.readInt32BE(0) < 0 ? reason : `${reason}, the limit that socket.request.max.bytes sets`
 }

@@ -3,11 +3,11 @@ import type { RejectionLog, Scheduler, SecurityProtocol, TimerHandle } from '@ka
 import type { X509Certificate } from 'node:crypto'
 import type { EndpointSecurity } from '../authentication/endpoint-security.ts'
 import type { LoginEvents } from '../authentication/login.ts'
-import type { Session } from '../authentication/session.ts'
 import { Connection } from './connection.ts'
-import type { ConnectionOptions } from './connection.ts'
+import type { ConnectionOptions } from './connection-ports.ts'
 import type { ConnectionLimits, LimitedListener } from './connection-limits.ts'
 import { endIdle } from './idle-connections.ts'
+import type { MemoryPools } from './memory/memory-pool.ts'
 import { greetNode } from './node-admission.ts'
 import type { NodeAdmission } from './node-admission.ts'
 import { peerOf } from './peer.ts'
@@ -39,6 +39,7 @@ export interface ListenerDeps {
   readonly security: EndpointSecurity
   /** Shared by all listeners of the node. */
   readonly pendingLogins: PendingLogins
+  readonly pools: MemoryPools
   requestOf(frame: Buffer, peer: Peer): PipelinedRequest
   readonly nodes: NodeAdmission
   /** Null if this listener rejects gRPC. */
@@ -207,6 +208,7 @@ export class Listener {
         this.totals.loggedIn[occasion]++
         session!.principal = principal
         connection.frameBytesMax = this.#options.connection.frameBytesMax
+        peer.isAuthenticating = false
         pendingLogin?.leave()
       },
       refused: (reason, occasion) => {
@@ -228,10 +230,12 @@ export class Listener {
     const loginFrameBytesMax = session.login === null ? null : security.loginFrameBytesMax
     const frameBytesMax = loginFrameBytesMax ?? this.#options.connection.frameBytesMax
     const login = { received: (bytes: number) => pendingLogin?.received(bytes), leave: () => pendingLogin?.leave() }
+    const peer = peerOf(socket, this.#options, session, this.#connectionCount++)
+    peer.isAuthenticating = loginFrameBytesMax !== null
     const connection: Connection = this.#connect(
       socket,
       arrival,
-      session,
+      peer,
       { ...this.#options.connection, frameBytesMax },
       login,
     )
@@ -248,17 +252,18 @@ export class Listener {
   #connect(
     socket: ClientSocket,
     arrival: Arrival,
-    session: Session,
+    peer: Peer,
     options: ConnectionOptions,
     login: PendingLogin,
   ): Connection {
     const { address, evict } = arrival
     const { limits } = this.#deps
-    const peer = peerOf(socket, this.#options, session, this.#connectionCount++)
     let begin: (() => void) | null = null
     const connection: Connection = new Connection(options, {
       socket,
+      peer,
       scheduler: this.#deps.scheduler,
+      pools: this.#deps.pools,
       events: {
         clientDetected: (itsTurn) => {
           limits.spoke(evict)

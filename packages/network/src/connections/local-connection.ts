@@ -4,12 +4,14 @@ import type { ConnectionSocket } from '@kavka/client'
 import type { Scheduler } from '@kavka/kernel'
 import type { ClientSocket } from '../sockets/net.ts'
 import { Connection } from './connection.ts'
-import type { ConnectionOptions } from './connection.ts'
+import type { ConnectionOptions } from './connection-ports.ts'
+import type { MemoryPools } from './memory/memory-pool.ts'
 import type { Peer } from './peer.ts'
 import type { PipelinedRequest } from './pipeline.ts'
 
 export interface LocalConnectionDeps {
   readonly scheduler: Scheduler
+  readonly pools: MemoryPools
   requestOf(frame: Buffer, peer: Peer): PipelinedRequest
 }
 
@@ -19,7 +21,9 @@ export function connectLocally(peer: Peer, options: ConnectionOptions, deps: Loc
   const [client, socket] = MemorySocket.pair(scheduler)
   const connection: Connection = new Connection(options, {
     socket,
+    peer,
     scheduler,
+    pools: deps.pools,
     events: {
       clientDetected: (begin) => {
         begin()

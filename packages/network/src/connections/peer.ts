@@ -21,6 +21,10 @@ export interface Peer {
   software: ClientSoftware
   /** Of the latest request. */
   clientId?: string
+  /** True once a request has proven that the peer is another broker, unless that broker acts for an HTTP user. */
+  isBroker?: boolean
+  /** True until SASL authentication has succeeded. */
+  isAuthenticating?: boolean
 }
 
 /** The listener properties that a peer needs. */

@@ -1,5 +1,10 @@
 import { Pipeline } from './pipeline.ts'
-import type { Overlap, RequestOutcome } from './pipeline.ts'
+import type { Overlap, PipelineMemory, RequestOutcome } from './pipeline.ts'
+
+const uncounted: PipelineMemory = {
+  requests: { accept: () => {}, release: () => {} },
+  responses: { add: () => {}, reserve: () => {} },
+}
 
 function reply(text: string): RequestOutcome {
   return { kind: 'reply', buffers: [Buffer.from(text)] }
@@ -19,6 +24,7 @@ class Harness {
         paused: ({ lengthMs }) => this.log.push(`pause ${lengthMs}`),
         progressed: () => {},
       },
+      uncounted,
     )
   }
 
@@ -167,6 +173,7 @@ test('synchronous requests all get responses in order', () => {
   const pipeline = new Pipeline(
     { requestsMax: 100, requestBytesMax: 1_000, replyBytesMax: 100 },
     { reply: ([buffer]) => log.push(String(buffer)), close: () => {}, paused: () => {}, progressed: () => {} },
+    uncounted,
   )
   for (let index = 0; index < 50; index++) {
     pipeline.accept({ overlap: 'alone', sizeBytes: 1, run: () => reply(String(index)), replied: () => {} })

@@ -3,7 +3,12 @@
  * their effects keep that order. Clients therefore see the same order as with Kafka, which handles one request per
  * connection at a time. Sans-IO: the connection supplies requests and writes responses.
  */
-import { assert } from '@kavka/kernel'
+import { assert, unlimitedReplyMemory } from '@kavka/kernel'
+import type { ReplyMemory } from '@kavka/kernel'
+import type { Lane, MemoryKind } from './memory/memory-pool.ts'
+import type { RequestMemory } from './memory/request-memory.ts'
+import { ReplyReservation } from './memory/response-memory.ts'
+import type { ResponseMemory } from './memory/response-memory.ts'
 
 /**
  * A request's concurrency class. A `produce` request appends synchronously when it starts, which preserves the order.
@@ -34,8 +39,10 @@ export interface PipelinedRequest {
   readonly overlap: Overlap
   /** The size of the request's frame, which stays in memory until the request completes. */
   readonly sizeBytes: number
+  /** Set if the response can be large. The request then reserves memory for it in this lane. */
+  readonly replyLane?: Lane | undefined
   /** Starts the request. A returned promise never rejects. */
-  run(): RequestOutcome | Promise<RequestOutcome>
+  run(memory: ReplyMemory): RequestOutcome | Promise<RequestOutcome>
   /** Called after the response, if any, was passed to the socket. */
   replied(): void
 }
@@ -48,6 +55,11 @@ export interface PipelineEvents {
   paused(pause: Pause): void
   /** Called when a request has completed, so there may be room for more requests. */
   progressed(): void
+}
+
+export interface PipelineMemory {
+  readonly requests: Pick<RequestMemory, 'accept' | 'release'>
+  readonly responses: Pick<ResponseMemory, 'add' | 'reserve'>
 }
 
 export interface PipelineOptions {
@@ -72,6 +84,11 @@ interface Slot {
   readonly request: PipelinedRequest
   state: RequestState
   outcome: RequestOutcome | null
+  /** Whether the frame counts toward the node's request memory. */
+  isFrameCounted: boolean
+  /** The size of a response that waits for earlier ones. */
+  queuedBytes: number
+  reservation: ReplyReservation | null
 }
 
 const SILENT: RequestOutcome = { kind: 'silent' }
@@ -79,6 +96,7 @@ const SILENT: RequestOutcome = { kind: 'silent' }
 export class Pipeline {
   readonly #options: PipelineOptions
   readonly #events: PipelineEvents
+  readonly #memory: PipelineMemory
   readonly #slots: Slot[] = []
   #requestBytes = 0
   #runningProduce = 0
@@ -89,10 +107,11 @@ export class Pipeline {
   #paused = false
   #closed = false
 
-  constructor(options: PipelineOptions, events: PipelineEvents) {
+  constructor(options: PipelineOptions, events: PipelineEvents, memory: PipelineMemory) {
     assert(options.requestsMax > 0, 'a pipeline holds at least one request')
     this.#options = options
     this.#events = events
+    this.#memory = memory
   }
 
   get hasRoom(): boolean {
@@ -116,6 +135,16 @@ export class Pipeline {
     return this.#peer === 'gone' ? !this.#slots.some(isWaiting) : this.#slots.length === 0
   }
 
+  get isHeld(): boolean {
+    return this.#held
+  }
+
+  /** Whether the node itself will release the pipeline's memory of this kind, without any action of the peer. */
+  isWorking(kind: MemoryKind): boolean {
+    if (this.#runningProduce > 0) return true
+    return kind === 'response' && this.#slots.every(({ queuedBytes }) => queuedBytes === 0)
+  }
+
   countIn(state: RequestState): number {
     return this.#slots.reduce((count, slot) => (slot.state === state ? count + 1 : count), 0)
   }
@@ -123,7 +152,15 @@ export class Pipeline {
   /** Queues the connection's next request and starts it if ordering allows. */
   accept(request: PipelinedRequest): void {
     assert(this.hasRoom, 'a request is accepted only while there is room')
-    this.#slots.push({ request, state: 'waiting', outcome: null })
+    this.#slots.push({
+      request,
+      state: 'waiting',
+      outcome: null,
+      isFrameCounted: true,
+      queuedBytes: 0,
+      reservation: null,
+    })
+    this.#memory.requests.accept(request.sizeBytes)
     this.#requestBytes += request.sizeBytes
     this.#startEligible()
   }
@@ -136,6 +173,10 @@ export class Pipeline {
   release(): void {
     this.#held = false
     this.#startEligible()
+  }
+
+  pause(): void {
+    this.#paused = true
   }
 
   /** Ends a throttle. */
@@ -163,18 +204,22 @@ export class Pipeline {
 
   /** Starts all waiting requests in order, without waiting for running ones, and ignores their results. */
   startRest(): void {
-    const slots = this.#slots.splice(0)
+    const slots = [...this.#slots]
     this.abandon()
     for (const slot of slots) {
       if (slot.outcome?.kind === 'close') return
-      if (isWaiting(slot) && slot.request.overlap !== 'fetch') void slot.request.run()
+      if (isWaiting(slot) && slot.request.overlap !== 'fetch') void slot.request.run(unlimitedReplyMemory)
     }
   }
 
-  /** Drops waiting requests and ignores the results of running ones. */
+  /**
+   * Drops waiting requests and ignores the results of running ones. The frame of a running produce request stays
+   * counted until the request completes.
+   */
   abandon(): void {
     this.#closed = true
-    this.#slots.length = 0
+    for (const slot of this.#slots.splice(0))
+      if (slot.state !== 'running' || slot.request.overlap !== 'produce') this.#releaseMemory(slot)
   }
 
   #startEligible(): void {
@@ -210,7 +255,11 @@ export class Pipeline {
     slot.state = 'running'
     this.#count(slot.request.overlap, 1)
     const readsForNobody = slot.request.overlap === 'fetch' && this.#peer === 'gone'
-    const outcome = readsForNobody ? SILENT : slot.request.run()
+    // Such a request can wait for requests of other clients, as JoinGroup does. It must not keep them from being read.
+    if (slot.request.overlap === 'alone') this.#releaseMemory(slot)
+    const { replyLane } = slot.request
+    if (replyLane !== undefined) slot.reservation = new ReplyReservation(this.#memory.responses, replyLane)
+    const outcome = readsForNobody ? SILENT : slot.request.run(slot.reservation ?? unlimitedReplyMemory)
     if (outcome instanceof Promise) void outcome.then((settled) => this.#settle(slot, settled))
     else this.#finish(slot, outcome)
   }
@@ -225,7 +274,18 @@ export class Pipeline {
     this.#count(slot.request.overlap, -1)
     slot.state = 'done'
     slot.outcome = this.#peer === 'gone' ? withoutReply(outcome) : outcome
-    if (!this.#closed) this.#replyInOrder()
+    slot.reservation?.end()
+    if (this.#closed) return this.#releaseMemory(slot)
+    if (slot === this.#slots[0]) return this.#replyInOrder()
+    slot.queuedBytes = replyBytesOf(slot.outcome)
+    this.#memory.responses.add(slot.queuedBytes)
+  }
+
+  #releaseMemory(slot: Slot): void {
+    if (slot.isFrameCounted) this.#memory.requests.release(slot.request.sizeBytes)
+    if (slot.queuedBytes > 0) this.#memory.responses.add(-slot.queuedBytes)
+    slot.isFrameCounted = false
+    slot.queuedBytes = 0
   }
 
   #replyInOrder(): void {
@@ -233,6 +293,7 @@ export class Pipeline {
     while (!this.#closed && this.#slots[0]?.state === 'done') {
       const slot = this.#slots.shift()!
       this.#requestBytes -= slot.request.sizeBytes
+      this.#releaseMemory(slot)
       answered = true
       this.#deliver(slot)
     }

@@ -1,3 +1,4 @@
+import type { ReplyMemory } from '@kavka/kernel'
 import type { Login } from '../authentication/login.ts'
 import type { ConnectionEnd } from '../identity/connection-end.ts'
 import type { Principal } from '../identity/principal.ts'
@@ -29,6 +30,8 @@ export interface RequestContext {
   readonly connectionId: string
   /** Absent for requests without a connection. */
   readonly connectionEnd?: ConnectionEnd
+  /** Absent for requests without a connection. */
+  readonly replyMemory?: ReplyMemory
   readonly clientHost: string
   /** As reported in ApiVersions. Absent for requests without a connection. */
   readonly clientSoftware?: ClientSoftware

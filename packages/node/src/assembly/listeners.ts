@@ -8,6 +8,7 @@ import {
   ConnectionEnd,
   ConnectionLimits,
   connectLocally,
+  createMemoryPools,
   AuthThrottle,
   Listener,
   PendingLogins,
@@ -20,6 +21,7 @@ import type {
   NodeSecurity,
   NodeTrust,
   FailedAttempts,
+  MemoryPools,
   Peer,
 } from '@kavka/network'
 import { ApiInvoker, hasBrokerProof, RequestDispatcher } from '@kavka/broker'
@@ -40,6 +42,7 @@ type Services = Parameters<NodeLinks['accept']>[1]
 export interface NodeListeners {
   readonly listeners: readonly Listener[]
   readonly limits: ConnectionLimits
+  readonly pools: MemoryPools
   /** The same APIs for callers without a Kafka connection. */
   readonly apis: ApiInvoker
   /** Opens an in-memory Kafka connection to this broker for an HTTP user. */
@@ -95,6 +98,8 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     answerPeer: (service, payload, signal) => peerServices.get(service)?.(payload, signal) ?? null,
   })
   const pendingLogins = new PendingLogins({ scheduler })
+  const { queuedMaxRequestBytes: requestBytes, kavkaQueuedMaxResponseBytes: responseBytes } = settings.config
+  const pools = createMemoryPools({ requestBytes, responseBytes }, { scheduler, logger })
   const unitMs = settings.config.connectionFailedAuthenticationDelayMs
   const throttleFor = (address: string): AuthThrottle => new AuthThrottle({ address, unitMs }, deps)
   const listeners = settings.layout.listeners.map((layout) => {
@@ -107,6 +112,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
       refusals,
       security: deps.nodeSecurity.of(layout.name),
       pendingLogins,
+      pools,
       requestOf: (frame, peer) => dispatcher.requestOf(frame, peer),
       nodes: {
         greeter: deps.trust.greeterAt(layout),
@@ -120,11 +126,13 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
   return {
     listeners,
     limits,
+    pools,
     peerServices,
     apis: new ApiInvoker(callDeps),
     connectLocally: (caller) =>
       connectLocally(localPeerOf(caller, localCount++), connectionOptions(settings), {
         scheduler,
+        pools,
         requestOf: (frame, peer) => dispatcher.requestOf(frame, peer),
       }),
     settingsChanged: () => limits.reconfigure(connectionLimits(settings, deps.dynamicConfig)),

@@ -73,10 +73,27 @@ export class FetchRead {
   /** Releases the memory of results that will not be sent. */
   discard(): void {
     for (const { memory } of this.results) memory?.giveBack()
+    this.#parameters.memory?.adjust(-this.#sizeBytes)
   }
 
-  /** Reads the remaining partitions. Returns a promise only if a file read is needed. */
+  /** Reads all partitions. Returns a promise only if it must wait for a file read or for memory. */
   run(): Promise<void> | null {
+    const { memory, partitions } = this.#parameters
+    if (memory === undefined) return this.#readRest()
+    const partitionBytes = partitions.reduce((sum, wanted) => sum + limitOf(wanted), 0)
+    const wantedBytes = Math.min(this.#bytesLeft, partitionBytes)
+    const readWithin = (grantedBytes: number): Promise<void> | null => {
+      if (grantedBytes < wantedBytes) this.#bytesLeft = grantedBytes
+      const settle = (): void => memory.adjust(this.#sizeBytes - grantedBytes)
+      const reading = this.#readRest()
+      if (reading === null) settle()
+      return reading?.then(settle) ?? null
+    }
+    const granted = memory.reserve(wantedBytes)
+    return typeof granted === 'number' ? readWithin(granted) : granted.then((bytes) => readWithin(bytes) ?? undefined)
+  }
+
+  #readRest(): Promise<void> | null {
     const { partitions } = this.#parameters
     while (this.results.length < partitions.length) {
       const wanted = partitions[this.results.length]!
@@ -89,7 +106,7 @@ export class FetchRead {
         if (next.partition.leaderEpoch === next.leaderEpoch)
           this.#push(this.#asResult(next.partition, wanted, next.visibleEnd, outcome))
         else giveBack(outcome)
-        return this.run() ?? undefined
+        return this.#readRest() ?? undefined
       })
     }
     return null

@@ -136,6 +136,7 @@ class Fetch {
         // poll in a tight loop.
         waitMsMax: Math.max(0, maxWaitMs),
         partitions: this.#wanted,
+        memory: this.#context.replyMemory,
       })
       .then((results) => this.#answer(this.#stillReadable(results)))
   }

@@ -152,6 +152,7 @@ class ShareFetch {
       bytesMin: minBytes,
       waitMsMax: maxWaitMs,
       bytesMax: Math.min(maxBytes, RESPONSE_BYTES_MAX),
+      memory: this.#context.replyMemory,
       recordsMax: maxRecords,
       rangeRecords: Math.max(1, batchSize),
       unit: shareAcquireMode === RECORD_LIMIT ? 'records' : 'batches',

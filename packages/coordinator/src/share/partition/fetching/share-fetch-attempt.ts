@@ -2,6 +2,7 @@
  * One pass over the partitions of a share fetch. It reads the next deliverable records and acquires them for the
  * member.
  */
+import { unlimitedReplyMemory } from '@kavka/kernel'
 import { ErrorCode, offset } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { LogReadOutcome } from '@kavka/storage'
@@ -32,19 +33,27 @@ export class ShareFetchAttempt {
   readonly #parameters: ShareFetchParameters
   readonly #partitions: SharePartitions
   readonly #events: ShareFetchEvents
-  #bytesLeft: number
+  #bytesLeft = 0
   #recordsLeft: number
 
   constructor(parameters: ShareFetchParameters, partitions: SharePartitions, events: ShareFetchEvents) {
     this.#parameters = parameters
     this.#partitions = partitions
     this.#events = events
-    this.#bytesLeft = parameters.bytesMax
     this.#recordsLeft = parameters.recordsMax
   }
 
   /** Acquires nothing if fewer than `bytesMin` bytes are available. */
   async run(bytesMin: number): Promise<void> {
+    const { memory = unlimitedReplyMemory, bytesMax } = this.#parameters
+    const granted = memory.reserve(Math.max(0, bytesMax))
+    const grantedBytes = typeof granted === 'number' ? granted : await granted
+    this.#bytesLeft = grantedBytes
+    await this.#takeAll(grantedBytes < bytesMax ? Math.min(bytesMin, grantedBytes) : bytesMin)
+    memory.adjust(-this.#bytesLeft)
+  }
+
+  async #takeAll(bytesMin: number): Promise<void> {
     if (bytesMin > 1 && !(await this.#hasBytes(bytesMin))) return
     for (const key of this.#parameters.partitions) {
       if (this.#events.isCanceled() || this.#recordsLeft <= 0 || this.#bytesLeft <= 0) return

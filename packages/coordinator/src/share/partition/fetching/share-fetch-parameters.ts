@@ -1,3 +1,4 @@
+import type { ReplyMemory } from '@kavka/kernel'
 import type { LentMemory } from '@kavka/storage'
 import type { AcquiredRange } from '../core/acquisition.ts'
 import type { SharePartitionKey } from '../../state/share-state-store.ts'
@@ -12,6 +13,8 @@ export interface ShareFetchParameters {
   readonly partitions: readonly SharePartitionKey[]
   readonly bytesMin: number
   readonly bytesMax: number
+  /** Each attempt waits for this memory, and may get less than `bytesMax`. */
+  readonly memory?: ReplyMemory | undefined
   readonly waitMsMax: number
   readonly recordsMax: number
   readonly rangeRecords: number
