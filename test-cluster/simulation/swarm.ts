@@ -45,7 +45,7 @@ export interface SwarmOptions {
     readonly tailCacheBytes: number
   }
   readonly congestionProbability: number
-  /** The size of each node's memory pools for requests and responses. Null uses the defaults, which are never reached. */
+  /** The size of each node's memory pools for requests and responses. Null uses the defaults. */
   readonly memoryPoolBytes: number | null
   readonly producerCount: number
   readonly consumerCount: number

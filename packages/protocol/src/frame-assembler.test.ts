@@ -21,6 +21,14 @@ function framesOf(chunks: readonly Buffer[], frameBytesMax = 1 << 20): (Buffer |
 
 const two = Buffer.concat([framed(Buffer.from('first')), framed(Buffer.from('the second'))])
 
+test('a chunk may arrive before the previous one is consumed', () => {
+  const assembler = new FrameAssembler({ frameBytesMax: 100 })
+  assembler.push(two.subarray(0, 15))
+  expect([assembler.announcedBytes(), assembler.arrivedBytes]).toEqual([5, 11])
+  assembler.push(two.subarray(15))
+  expect([assembler.next(), assembler.next()].map(String)).toEqual(['first', 'the second'])
+})
+
 test('returns the same frames wherever the stream is split', () => {
   for (let cut = 0; cut <= two.length; cut++) {
     const frames = framesOf([Buffer.from(two.subarray(0, cut)), Buffer.from(two.subarray(cut))])

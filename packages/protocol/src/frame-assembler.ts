@@ -58,11 +58,13 @@ export class FrameAssembler {
     return this.#chunk !== null
   }
 
-  /** Adds the next chunk of the stream. Call this only after `next` has returned null. */
+  /**
+   * Adds the next chunk of the stream. This copies the unconsumed bytes unless `next` has returned null. A destroyed
+   * socket ignores `pause` and still delivers the chunks that it has buffered.
+   */
   push(chunk: Buffer): void {
-    assert(this.#chunk === null, 'the previous chunk must be consumed first')
     if (chunk.length === 0) return
-    this.#chunk = chunk
+    this.#chunk = this.#chunk === null ? chunk : Buffer.concat([this.#chunk.subarray(this.#chunkAt), chunk])
     this.#chunkAt = 0
   }
 

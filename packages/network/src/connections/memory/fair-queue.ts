@@ -1,4 +1,4 @@
-/** A queue that serves client addresses in rotation, so that one host with many connections cannot starve the others. */
+/** Serves client addresses in rotation, so that one host with many connections cannot starve the others. */
 export class FairQueue<T> {
   /** The first address is served next. No set is empty. */
   readonly #byAddress = new Map<string, Set<T>>()

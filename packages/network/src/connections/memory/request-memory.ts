@@ -45,8 +45,8 @@ export class RequestMemory {
   }
 
   /**
-   * Whether the connection may continue to read a frame. If not, `memoryGranted` is called later. Nothing is reserved for a
-   * client that only announces a frame.
+   * Whether the connection may continue to read a frame. If not, `memoryGranted` is called later. Announcing a
+   * frame reserves nothing.
    */
   mayRead(frameBytes: number, arrivedBytes: number): boolean {
     if (this.#state !== 'reading') return this.#state === 'ended'
