@@ -5,7 +5,7 @@
  */
 import { assert } from '@kavka/kernel'
 import type { Logger, Scheduler, TimerHandle } from '@kavka/kernel'
-import { FairQueue } from './fair-queue.ts'
+import { FairQueue } from '../fair-queue.ts'
 
 /** A connection may hold this much without asking. Node.js reads as much from a socket at once. */
 const ALLOWANCE_BYTES = 64 * 1024
