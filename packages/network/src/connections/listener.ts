@@ -7,6 +7,7 @@ import { Connection } from './connection.ts'
 import type { ConnectionOptions } from './connection-ports.ts'
 import type { ConnectionLimits, LimitedListener } from './connection-limits.ts'
 import { endIdle } from './idle-connections.ts'
+import type { LoginQueue } from './login-queue.ts'
 import type { MemoryPools } from './memory/memory-pool.ts'
 import { greetNode } from './node-admission.ts'
 import type { NodeAdmission } from './node-admission.ts'
@@ -39,6 +40,7 @@ export interface ListenerDeps {
   readonly security: EndpointSecurity
   /** Shared by all listeners of the node. */
   readonly pendingLogins: PendingLogins
+  readonly loginQueue: LoginQueue
   readonly pools: MemoryPools
   requestOf(frame: Buffer, peer: Peer): PipelinedRequest
   readonly nodes: NodeAdmission
@@ -59,6 +61,7 @@ export class Listener {
   readonly #server: PortServer
   readonly #handshakes: TlsHandshakes
   readonly #connections = new Map<Connection, Peer>()
+  readonly #queuedSockets = new Set<ClientSocket>()
   readonly #grpcSockets = new Set<ClientSocket>()
   #idleTimer: TimerHandle | null = null
   #onEmpty: (() => void) | null = null
@@ -150,6 +153,7 @@ export class Listener {
     this.#idleTimer?.cancel()
     const serverClosed = this.#server.close()
     this.#deps.connectionRate.close()
+    for (const socket of this.#queuedSockets) socket.destroy()
     this.#handshakes.close()
     for (const connection of this.#connections.keys()) connection.drain()
     await this.#emptied(graceMs)
@@ -191,13 +195,30 @@ export class Listener {
       this.#release(arrival)
     }
     this.#deps.connectionRate.enter(socket, address, this.#options, {
-      passed: () =>
-        this.#handshakes.receive(socket, {
-          opened: (opened, certificate) => this.#open(opened, arrival, certificate),
-          failed,
-        }),
+      passed: () => this.#secure(socket, arrival, failed),
       failed,
     })
+  }
+
+  #secure(socket: ClientSocket, arrival: Arrival, failed: (reason: string | null) => void): void {
+    const { security, loginQueue } = this.#deps
+    const start = (hasWaited: boolean): void => {
+      this.#queuedSockets.delete(socket)
+      this.#handshakes.receive(socket, {
+        opened: (opened, certificate) => this.#open(opened, arrival, certificate),
+        failed,
+      })
+      // Otherwise TLS has taken over the socket.
+      if (hasWaited && (security.tls === null || security.isTransitional)) socket.resume()
+    }
+    const isOpen = security.tls === null && security.loginFrameBytesMax === null
+    if (isOpen || this.#options.role === 'controller') return start(false)
+    this.#queuedSockets.add(socket)
+    const left = (): void => {
+      this.#queuedSockets.delete(socket)
+      failed(null)
+    }
+    loginQueue.enter(socket, arrival.address, { start, left })
   }
 
   #open(socket: ClientSocket, arrival: Arrival, certificate: X509Certificate | null): void {
@@ -209,6 +230,7 @@ export class Listener {
         session!.principal = principal
         connection.frameBytesMax = this.#options.connection.frameBytesMax
         peer.isAuthenticating = false
+        if (occasion === 'first') this.#deps.loginQueue.succeeded()
         pendingLogin?.leave()
       },
       refused: (reason, occasion) => {
@@ -232,6 +254,7 @@ export class Listener {
     const login = { received: (bytes: number) => pendingLogin?.received(bytes), leave: () => pendingLogin?.leave() }
     const peer = peerOf(socket, this.#options, session, this.#connectionCount++)
     peer.isAuthenticating = loginFrameBytesMax !== null
+    if (!peer.isAuthenticating && security.tls !== null) this.#deps.loginQueue.succeeded()
     const connection: Connection = this.#connect(
       socket,
       arrival,

@@ -34,6 +34,8 @@ export class PendingLogins {
   readonly #pending = new Map<string, Set<Waiting>>()
   #size = 0
   #bytes = 0
+  /** Called when a connection is no longer pending. */
+  onLeave = (): void => {}
 
   constructor({ scheduler }: { readonly scheduler: Scheduler }) {
     this.#scheduler = scheduler
@@ -103,6 +105,7 @@ export class PendingLogins {
     if (pending.size === 0) this.#pending.delete(network)
     this.#size--
     this.#bytes -= bytes
+    this.onLeave()
     return true
   }
 }

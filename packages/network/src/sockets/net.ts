@@ -115,6 +115,7 @@ export interface ClientSocket {
   readonly bytesWritten: number
   /** The number of bytes that were written but not sent yet. */
   readonly writableLength: number
+  readonly destroyed?: boolean
   allowHalfOpen: boolean
   on(event: 'data', listener: (chunk: Buffer) => void): unknown
   on(event: 'error', listener: (error: Error) => void): unknown

@@ -9,6 +9,7 @@ import { ConnectionLimits } from '../connections/connection-limits.ts'
 import type { BeyondLimit } from '../connections/connection-limits.ts'
 import { Listener } from '../connections/listener.ts'
 import type { ListenerDeps, ListenerOptions } from '../connections/listener.ts'
+import { LoginQueue } from '../connections/login-queue.ts'
 import { createMemoryPools } from '../connections/memory/memory-pool.ts'
 import { PendingLogins } from '../connections/pending-logins.ts'
 import type { PipelinedRequest, RequestOutcome } from '../connections/pipeline.ts'
@@ -72,7 +73,7 @@ export function testListener(options: TestListenerOptions): Listener {
   const connectionRate = new ConnectionRateLimit({ windowsMax: 11, windowMs: 1_000 }, { scheduler, ...unlimited })
   const deps = { net, scheduler, limits, connectionRate, refusals, security, pendingLogins, nodes }
   const pools = createMemoryPools({ requestBytes: -1, responseBytes: -1 }, { scheduler, logger: silentLogger })
-  return new Listener(settings, { ...deps, pools, requestOf, acceptGrpc })
+  return new Listener(settings, { ...deps, loginQueue: new LoginQueue(deps), pools, requestOf, acceptGrpc })
 }
 
 const anyNumber: SecretThrottle = { guess: async (_, { look }) => look() }

@@ -11,6 +11,7 @@ import {
   createMemoryPools,
   AuthThrottle,
   Listener,
+  LoginQueue,
   PendingLogins,
   Session,
 } from '@kavka/network'
@@ -98,6 +99,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     answerPeer: (service, payload, signal) => peerServices.get(service)?.(payload, signal) ?? null,
   })
   const pendingLogins = new PendingLogins({ scheduler })
+  const loginQueue = new LoginQueue({ scheduler, pendingLogins })
   const { queuedMaxRequestBytes: requestBytes, kavkaQueuedMaxResponseBytes: responseBytes } = settings.config
   const pools = createMemoryPools({ requestBytes, responseBytes }, { scheduler, logger })
   const unitMs = settings.config.connectionFailedAuthenticationDelayMs
@@ -112,6 +114,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
       refusals,
       security: deps.nodeSecurity.of(layout.name),
       pendingLogins,
+      loginQueue,
       pools,
       requestOf: (frame, peer) => dispatcher.requestOf(frame, peer),
       nodes: {

@@ -1,0 +1,64 @@
+import { PassThrough } from 'node:stream'
+import { VirtualScheduler } from '@kavka/testkit'
+import type { ClientSocket } from '../sockets/net.ts'
+import { CONCURRENT_LOGINS, FLOOD_CHECK_MS, LoginQueue } from './login-queue.ts'
+import { PENDING_LOGINS_MAX, PendingLogins } from './pending-logins.ts'
+import type { PendingLogin } from './pending-logins.ts'
+
+function testQueue() {
+  const scheduler = new VirtualScheduler()
+  const pendingLogins = new PendingLogins({ scheduler })
+  const queue = new LoginQueue({ scheduler, pendingLogins })
+  const started: { readonly address: string; readonly login: PendingLogin }[] = []
+  const counts = { evicted: 0, left: 0 }
+  function arrive(count: number, address = '10.0.0.1', socket?: PassThrough): void {
+    for (let index = 0; index < count; index++)
+      queue.enter((socket ?? new PassThrough()) as unknown as ClientSocket, address, {
+        start: () => started.push({ address, login: pendingLogins.enter(address, () => counts.evicted++) }),
+        left: () => counts.left++,
+      })
+  }
+  async function authenticateAll(): Promise<void> {
+    for (const { login } of started.splice(0)) {
+      queue.succeeded()
+      login.leave()
+    }
+    await scheduler.advance(1_000)
+  }
+  return { scheduler, started, counts, arrive, authenticateAll }
+}
+
+test('a burst of slow clients waits instead of being evicted, and another host does not wait behind it', async () => {
+  const { started, counts, arrive, authenticateAll } = testQueue()
+  arrive(PENDING_LOGINS_MAX + 200)
+  arrive(1, '10.0.0.2')
+  await authenticateAll()
+  expect(started[1]!.address).toBe('10.0.0.2')
+  let served = CONCURRENT_LOGINS
+  for (; started.length > 0; await authenticateAll()) {
+    expect(started.length).toBeLessThanOrEqual(CONCURRENT_LOGINS)
+    served += started.length
+  }
+  expect([served, counts.evicted]).toEqual([PENDING_LOGINS_MAX + 201, 0])
+})
+
+test('connections that never authenticate delay others only once', async () => {
+  const { scheduler, started, arrive } = testQueue()
+  arrive(2 * CONCURRENT_LOGINS)
+  await scheduler.advance(FLOOD_CHECK_MS + 1)
+  arrive(1)
+  expect(started.length).toBe(2 * CONCURRENT_LOGINS + 1)
+})
+
+test('a waiting connection keeps its first message, but may not send much', async () => {
+  const { started, counts, arrive, authenticateAll } = testQueue()
+  const [patient, noisy] = [new PassThrough(), new PassThrough()]
+  arrive(CONCURRENT_LOGINS)
+  arrive(1, '10.0.0.1', patient)
+  arrive(1, '10.0.0.1', noisy)
+  patient.write('hello')
+  noisy.write(Buffer.alloc(10_000))
+  await new Promise((resolve) => noisy.once('close', resolve))
+  await authenticateAll()
+  expect([started.length, counts.left, String(patient.read())]).toEqual([1, 1, 'hello'])
+})

@@ -1,0 +1,110 @@
+/**
+ * Paces TLS handshakes and SASL authentication when many clients connect at once. Without the queue, new connections
+ * would evict earlier ones that are about to authenticate (see `PendingLogins`), and their work would be wasted.
+ */
+import type { Scheduler, TimerHandle } from '@kavka/kernel'
+import type { ClientSocket } from '../sockets/net.ts'
+import { networkOf } from '../sockets/network-of.ts'
+import { FairQueue } from './fair-queue.ts'
+import type { PendingLogins } from './pending-logins.ts'
+
+/** This also limits the handshake work of one event-loop tick. */
+export const CONCURRENT_LOGINS = 128
+const STARTS_PER_TICK = 4
+const QUEUED_MAX = 10_000
+/** A client sends one small message and then waits for the response. */
+const QUEUED_BYTES_MAX = 8 * 1024
+/** If fewer clients authenticate in one interval, the pending connections are a flood that is not worth waiting for. */
+const SUCCESSES_PER_INTERVAL_MIN = 10
+export const FLOOD_CHECK_MS = 3_000
+
+export interface LoginTurn {
+  /** The socket is paused if it has waited. */
+  start(hasWaited: boolean): void
+  /** The connection closed while it waited. */
+  left(): void
+}
+
+export class LoginQueue {
+  readonly #scheduler: Scheduler
+  readonly #pendingLogins: PendingLogins
+  /** Each function starts a connection, or returns false if that connection has closed. */
+  readonly #queue = new FairQueue<() => boolean>()
+  /** During a flood, connections start without waiting and evict the flood's connections. */
+  #isFlooded = false
+  #isStartScheduled = false
+  #successes = 0
+  #timer: TimerHandle | null = null
+
+  constructor(deps: { readonly scheduler: Scheduler; readonly pendingLogins: PendingLogins }) {
+    this.#scheduler = deps.scheduler
+    this.#pendingLogins = deps.pendingLogins
+    deps.pendingLogins.onLeave = () => this.#scheduleStarts()
+  }
+
+  enter(socket: ClientSocket, address: string, turn: LoginTurn): void {
+    if (this.#pendingLogins.size < CONCURRENT_LOGINS / 2) this.#isFlooded = false
+    if ((this.#queue.size === 0 && this.#hasRoom) || this.#queue.size >= QUEUED_MAX) return turn.start(false)
+    this.#queue.push(networkOf(address), park(socket, turn))
+    if (this.#timer === null) this.#checkLater()
+  }
+
+  /** Call when a client has authenticated. */
+  succeeded(): void {
+    this.#successes++
+  }
+
+  get #hasRoom(): boolean {
+    return this.#isFlooded || this.#pendingLogins.size < CONCURRENT_LOGINS
+  }
+
+  #scheduleStarts(): void {
+    if (this.#isStartScheduled || this.#queue.size === 0 || !this.#hasRoom) return
+    this.#isStartScheduled = true
+    this.#scheduler.soon(() => {
+      let starts = 0
+      while (starts < STARTS_PER_TICK && this.#queue.size > 0 && this.#hasRoom) if (this.#queue.shift()!()) starts++
+      this.#isStartScheduled = false
+      this.#scheduleStarts()
+      if (this.#queue.size > 0) return
+      this.#timer?.cancel()
+      this.#timer = null
+    })
+  }
+
+  #checkLater(): void {
+    this.#successes = 0
+    this.#timer = this.#scheduler.after(FLOOD_CHECK_MS, () => {
+      this.#isFlooded = this.#successes < SUCCESSES_PER_INTERVAL_MIN
+      this.#checkLater()
+      this.#scheduleStarts()
+    })
+  }
+}
+
+/** Keeps reading, to notice a disconnect and to limit what an unauthenticated client can buffer. */
+function park(socket: ClientSocket, turn: LoginTurn): () => boolean {
+  let received: Buffer = Buffer.alloc(0)
+  let isClosed = false
+  const onData = (chunk: Buffer): void => {
+    received = Buffer.concat([received, chunk])
+    if (received.length > QUEUED_BYTES_MAX) socket.destroy()
+  }
+  const onClose = (): void => {
+    isClosed = true
+    received = Buffer.alloc(0)
+    turn.left()
+  }
+  socket.on('error', () => {})
+  socket.on('data', onData)
+  socket.on('close', onClose)
+  return () => {
+    if (isClosed || socket.destroyed === true) return false
+    socket.off('data', onData)
+    socket.off('close', onClose)
+    socket.pause()
+    if (received.length > 0) socket.unshift(received)
+    turn.start(true)
+    return true
+  }
+}
