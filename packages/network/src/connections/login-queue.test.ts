@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream'
 import { VirtualScheduler } from '@kavka/testkit'
 import type { ClientSocket } from '../sockets/net.ts'
-import { CONCURRENT_LOGINS, FLOOD_CHECK_MS, LoginQueue } from './login-queue.ts'
+import { CHECK_INTERVAL_MS, CONCURRENT_LOGINS, LoginQueue } from './login-queue.ts'
 import { PENDING_LOGINS_MAX, PendingLogins } from './pending-logins.ts'
 import type { PendingLogin } from './pending-logins.ts'
 
@@ -23,7 +23,7 @@ function testQueue() {
       queue.succeeded()
       login.leave()
     }
-    await scheduler.advance(1_000)
+    await scheduler.advance(CHECK_INTERVAL_MS / 2)
   }
   return { scheduler, started, counts, arrive, authenticateAll }
 }
@@ -32,9 +32,9 @@ test('a burst of slow clients waits instead of being evicted, and another host d
   const { started, counts, arrive, authenticateAll } = testQueue()
   arrive(PENDING_LOGINS_MAX + 200)
   arrive(1, '10.0.0.2')
+  expect(started.at(-1)!.address).toBe('10.0.0.2')
   await authenticateAll()
-  expect(started[1]!.address).toBe('10.0.0.2')
-  let served = CONCURRENT_LOGINS
+  let served = CONCURRENT_LOGINS + 1
   for (; started.length > 0; await authenticateAll()) {
     expect(started.length).toBeLessThanOrEqual(CONCURRENT_LOGINS)
     served += started.length
@@ -42,12 +42,14 @@ test('a burst of slow clients waits instead of being evicted, and another host d
   expect([served, counts.evicted]).toEqual([PENDING_LOGINS_MAX + 201, 0])
 })
 
-test('connections that never authenticate delay others only once', async () => {
-  const { scheduler, started, arrive } = testQueue()
-  arrive(2 * CONCURRENT_LOGINS)
-  await scheduler.advance(FLOOD_CHECK_MS + 1)
+test('connections that do not authenticate are evicted only after eight intervals, and then delay nobody', async () => {
+  const { scheduler, started, counts, arrive } = testQueue()
+  arrive(PENDING_LOGINS_MAX + 10)
+  await scheduler.advance(8 * CHECK_INTERVAL_MS - 1)
+  expect([started.length, counts.evicted]).toEqual([PENDING_LOGINS_MAX, 0])
+  await scheduler.advance(2)
   arrive(1)
-  expect(started.length).toBe(2 * CONCURRENT_LOGINS + 1)
+  expect([started.length, counts.evicted]).toEqual([PENDING_LOGINS_MAX + 11, 11])
 })
 
 test('a waiting connection keeps its first message, but may not send much', async () => {

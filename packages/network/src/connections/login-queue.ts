@@ -6,17 +6,23 @@ import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import type { ClientSocket } from '../sockets/net.ts'
 import { networkOf } from '../sockets/network-of.ts'
 import { FairQueue } from './fair-queue.ts'
+import { PENDING_LOGINS_MAX } from './pending-logins.ts'
 import type { PendingLogins } from './pending-logins.ts'
 
 /** This also limits the handshake work of one event-loop tick. */
-export const CONCURRENT_LOGINS = 128
+export const CONCURRENT_LOGINS = 125
 const STARTS_PER_TICK = 4
 const QUEUED_MAX = 10_000
 /** A client sends one small message and then waits for the response. */
 const QUEUED_BYTES_MAX = 8 * 1024
-/** If fewer clients authenticate in one interval, the pending connections are a flood that is not worth waiting for. */
+/**
+ * If fewer clients authenticate in one interval, the pending connections are slow or hostile, and more are admitted.
+ * After eight such intervals, they are treated as a flood that is not worth waiting for.
+ */
 const SUCCESSES_PER_INTERVAL_MIN = 10
-export const FLOOD_CHECK_MS = 3_000
+export const CHECK_INTERVAL_MS = 1_000
+/** An address with fewer pending connections than this does not wait for an address that has most of them. */
+const FEW_LOGINS = 4
 
 export interface LoginTurn {
   /** The socket is paused if it has waited. */
@@ -30,8 +36,8 @@ export class LoginQueue {
   readonly #pendingLogins: PendingLogins
   /** Each function starts a connection, or returns false if that connection has closed. */
   readonly #queue = new FairQueue<() => boolean>()
-  /** During a flood, connections start without waiting and evict the flood's connections. */
-  #isFlooded = false
+  /** Infinite during a flood. Connections then start without waiting, and evict the flood's connections. */
+  #concurrentMax = CONCURRENT_LOGINS
   #isStartScheduled = false
   #successes = 0
   #timer: TimerHandle | null = null
@@ -43,8 +49,10 @@ export class LoginQueue {
   }
 
   enter(socket: ClientSocket, address: string, turn: LoginTurn): void {
-    if (this.#pendingLogins.size < CONCURRENT_LOGINS / 2) this.#isFlooded = false
-    if ((this.#queue.size === 0 && this.#hasRoom) || this.#queue.size >= QUEUED_MAX) return turn.start(false)
+    const isEmpty = this.#queue.size === 0
+    if (isEmpty && this.#pendingLogins.size < CONCURRENT_LOGINS / 2) this.#concurrentMax = CONCURRENT_LOGINS
+    if ((isEmpty && this.#hasRoom) || this.#queue.size >= QUEUED_MAX || this.#isCrowdedOut(address))
+      return turn.start(false)
     this.#queue.push(networkOf(address), park(socket, turn))
     if (this.#timer === null) this.#checkLater()
   }
@@ -55,7 +63,12 @@ export class LoginQueue {
   }
 
   get #hasRoom(): boolean {
-    return this.#isFlooded || this.#pendingLogins.size < CONCURRENT_LOGINS
+    return this.#pendingLogins.size < this.#concurrentMax
+  }
+
+  #isCrowdedOut(address: string): boolean {
+    const pending = this.#pendingLogins
+    return pending.countOf(address) < FEW_LOGINS && pending.largestCount > pending.size / 2
   }
 
   #scheduleStarts(): void {
@@ -74,8 +87,9 @@ export class LoginQueue {
 
   #checkLater(): void {
     this.#successes = 0
-    this.#timer = this.#scheduler.after(FLOOD_CHECK_MS, () => {
-      this.#isFlooded = this.#successes < SUCCESSES_PER_INTERVAL_MIN
+    this.#timer = this.#scheduler.after(CHECK_INTERVAL_MS, () => {
+      if (this.#successes < SUCCESSES_PER_INTERVAL_MIN) this.#concurrentMax += CONCURRENT_LOGINS
+      if (this.#concurrentMax > PENDING_LOGINS_MAX) this.#concurrentMax = Infinity
       this.#checkLater()
       this.#scheduleStarts()
     })

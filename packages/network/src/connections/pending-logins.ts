@@ -45,6 +45,15 @@ export class PendingLogins {
     return this.#size
   }
 
+  /** The number of pending connections of the network that has the most. */
+  get largestCount(): number {
+    return this.#largest().size
+  }
+
+  countOf(address: string): number {
+    return this.#pending.get(networkOf(address))?.size ?? 0
+  }
+
   /**
    * `evict` is called on timeout or to make room. The oldest connection goes first, because it is the least likely to
    * authenticate.
