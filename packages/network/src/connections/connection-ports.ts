@@ -1,6 +1,7 @@
 /** The settings and the dependencies of a `Connection`. */
 import type { Scheduler } from '@kavka/kernel'
 import type { ClientSocket } from '../sockets/net.ts'
+import type { ArrivalPacer } from './arrival-pacer.ts'
 import type { MemoryPools } from './memory/memory-pool.ts'
 import type { Peer } from './peer.ts'
 import type { PipelinedRequest } from './pipeline.ts'
@@ -47,5 +48,6 @@ export interface ConnectionDeps {
   readonly peer: Peer
   readonly scheduler: Scheduler
   readonly pools: MemoryPools
+  readonly pacer?: ArrivalPacer
   readonly events: ConnectionEvents
 }

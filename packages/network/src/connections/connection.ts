@@ -5,6 +5,7 @@
  */
 import { FrameAssembler } from '@kavka/protocol'
 import { isGreeting } from '@kavka/security'
+import { PACED_REQUESTS } from './arrival-pacer.ts'
 import type { ConnectionDeps, ConnectionEvents, ConnectionOptions } from './connection-ports.ts'
 import { ConnectionThrottle } from './connection-throttle.ts'
 import { framingReasonOf, isHttp2Preface, SNIFF_BYTES } from './foreign-protocols.ts'
@@ -42,6 +43,7 @@ export class Connection implements RequestMemoryHolder {
   #progressMark = -1
   #progressMs = 0
   #requestsRead = 0
+  readonly #pacer: ConnectionDeps['pacer']
   readonly #throttle: ConnectionThrottle
   readonly #requestMemory: RequestMemory
   readonly #responseMemory: ResponseMemory
@@ -50,6 +52,7 @@ export class Connection implements RequestMemoryHolder {
     this.#options = options
     this.#socket = deps.socket
     this.#events = deps.events
+    this.#pacer = deps.pacer
     this.#throttle = new ConnectionThrottle(deps.scheduler, () => this.#unmute())
     this.#requestMemory = new RequestMemory(deps.pools.requests, deps.peer, this)
     this.#responseMemory = new ResponseMemory(deps.pools.responses, deps.peer, this)
@@ -189,8 +192,13 @@ export class Connection implements RequestMemoryHolder {
     if (this.#phase.kind === 'sniffing') return this.#sniff(chunk)
     if (this.#phase.kind !== 'kafka') return
     this.#requestMemory.received(chunk.length)
+    this.#take(chunk)
+  }
+
+  #take(chunk: Buffer): void {
     this.#assembler.push(chunk)
-    this.#pump()
+    if (this.#requestsRead < PACED_REQUESTS && this.#pacer?.admit(() => this.#pump()) === false) this.#socket.pause()
+    else this.#pump()
   }
 
   readonly #onDrain = (): void => {
@@ -251,8 +259,7 @@ export class Connection implements RequestMemoryHolder {
     const { start } = this.#phase
     this.#phase = { kind: 'kafka' }
     this.#socket.allowHalfOpen = true // the peer may end its side and wait for replies; HTTP/2 has rules of its own
-    this.#assembler.push(start)
-    this.#pump()
+    this.#take(start)
   }
 
   #greet(start: Buffer): void {

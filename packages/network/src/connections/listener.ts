@@ -3,6 +3,7 @@ import type { RejectionLog, Scheduler, SecurityProtocol, TimerHandle } from '@ka
 import type { X509Certificate } from 'node:crypto'
 import type { EndpointSecurity } from '../authentication/endpoint-security.ts'
 import type { LoginEvents } from '../authentication/login.ts'
+import { ArrivalPacer } from './arrival-pacer.ts'
 import { Connection } from './connection.ts'
 import type { ConnectionOptions } from './connection-ports.ts'
 import type { ConnectionLimits, LimitedListener } from './connection-limits.ts'
@@ -59,6 +60,7 @@ export class Listener {
   readonly #options: ListenerOptions
   readonly #deps: ListenerDeps
   readonly #server: PortServer
+  readonly #pacer: ArrivalPacer
   readonly #handshakes: TlsHandshakes
   readonly #connections = new Map<Connection, Peer>()
   readonly #queuedSockets = new Set<ClientSocket>()
@@ -82,6 +84,7 @@ export class Listener {
   constructor(options: ListenerOptions, deps: ListenerDeps) {
     this.#options = options
     this.#deps = deps
+    this.#pacer = new ArrivalPacer(deps.scheduler)
     this.#handshakes = new TlsHandshakes(deps.security, deps)
     this.#server = deps.net.createServer((socket) => this.#accept(socket))
   }
@@ -287,6 +290,7 @@ export class Listener {
       peer,
       scheduler: this.#deps.scheduler,
       pools: this.#deps.pools,
+      pacer: this.#pacer,
       events: {
         clientDetected: (itsTurn) => {
           limits.spoke(evict)
