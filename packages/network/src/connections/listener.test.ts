@@ -91,7 +91,10 @@ test('hundreds of idle clients use little memory and leak nothing', async () => 
   const idle: Socket[] = []
   const dialUntil = async (count: number): Promise<void> => {
     // Connect in batches that fit the listen backlog.
-    while (idle.length < count) idle.push(...(await Promise.all(Array.from({ length: 40 }, dial))))
+    while (idle.length < count) {
+      idle.push(...(await Promise.all(Array.from({ length: 40 }, dial))))
+      scheduler.advanceSync(1_000)
+    }
   }
   await dialUntil(80)
   const before = memoryBytes()

@@ -15,20 +15,26 @@ const CONNECTION_BYTES_MAX = 7_000
 const REQUEST = framed(Buffer.from('hello'))
 
 /** Connects a client that immediately sends a request, as real clients do. */
+const scheduler = new VirtualScheduler()
+
 function come(net: MemoryNet, address: string): MemorySocket {
   const socket = net.connect(address)
   if (socket.isOpen) socket.say(REQUEST)
+  // The first requests of new connections may be deferred to the end of the tick.
+  scheduler.advanceSync(0)
   return socket
 }
 
 function isAnswered(socket: MemorySocket): boolean {
   const before = socket.bytesWritten
   socket.say(REQUEST)
+  // The first requests of new connections may be deferred to the end of the tick.
+  scheduler.advanceSync(0)
   return socket.bytesWritten === before + REQUEST.length
 }
 
 test(`${CLIENTS} clients fit in bounded memory; active ones get responses and idle ones time out`, async () => {
-  const [net, scheduler] = [new MemoryNet(), new VirtualScheduler()]
+  const net = new MemoryNet()
   let nodes = 0
   const listener = testListener({
     net,

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import type { Socket } from 'node:net'
-import { connect } from 'node:tls'
-import type { SecureContextOptions, TLSSocket } from 'node:tls'
+import { connect, createSecureContext } from 'node:tls'
+import type { SecureContext, SecureContextOptions, TLSSocket } from 'node:tls'
 import { certificateProblem, contextOptionsOf, loadTlsMaterial, validityProblemOf } from '@kavka/security'
 import type { TlsSettings } from '@kavka/security'
 import { ClientConfigError } from '../../errors.ts'
@@ -30,6 +30,8 @@ const TLS_FAILURE_CODES =
 export class ClientTls {
   readonly #settings: TlsSettings
   #context: Promise<SecureContextOptions> | null = null
+  /** Shared by all connections, because creating it costs more than a handshake. */
+  #secureContext: SecureContext | null = null
   /** The client certificate, as PEM. */
   #certificate: string | null = null
 
@@ -49,6 +51,7 @@ export class ClientTls {
       this.#settings.sslEndpointIdentificationAlgorithm === '' ? { checkServerIdentity: () => undefined } : {}
     return connect({
       ...context,
+      secureContext: (this.#secureContext ??= createSecureContext(context)),
       ...names,
       socket: socket as Socket,
       host,
