@@ -1,6 +1,7 @@
 // `npm run bench:connections [-- --connections N --secured --memory-mb N --kavka PATH]`: opens all connections to one
 // of three nodes at once. Each connection requests metadata. `--secured` uses TLS and SASL/SCRAM.
 import { join } from 'node:path'
+import { setImmediate as nextTick } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import type { BrokerConnection } from '@kavka/client'
 import { openConnection } from '../client/open-connection.ts'
@@ -11,6 +12,8 @@ import { EstablishedClient, securityFrom } from './established-client.ts'
 import { usageOf } from './process-usage.ts'
 
 const SETUP_TIMEOUT_MS = 60_000
+/** Starting thousands of TLS handshakes in one tick would silence this process for many seconds, like a flood. */
+const TLS_ATTEMPTS_PER_TICK = 100
 const { values } = parseArgs({
   options: {
     ...cappedRunOptions,
@@ -45,7 +48,10 @@ try {
   await run.begin(`${values.connections} connections${values.secured ? ' with TLS and SASL' : ''}`)
   await run.measure('connect', async () => {
     const before = usageOf(cluster.node(1).pid).cpuSeconds
-    await Promise.all(Array.from({ length: Number(values.connections) }, arrive))
+    const arrivals: Promise<void>[] = []
+    while (arrivals.length < Number(values.connections))
+      if (arrivals.push(arrive()) % TLS_ATTEMPTS_PER_TICK === 0 && values.secured) await nextTick()
+    await Promise.all(arrivals)
     const slowestMs = await established.takeSlowestMs()
     const cpuSeconds = (usageOf(cluster.node(1).pid).cpuSeconds - before).toFixed(1)
     return `${failures.length} failed; ${cpuSeconds} CPU s on the node; slowest request of an established client ${slowestMs} ms`
