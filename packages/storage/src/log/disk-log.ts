@@ -25,7 +25,6 @@ import type { LoadedLog } from './recovery/loaded-log.ts'
 import { CleanedLog } from './cleaner/cleaned-log.ts'
 import { LogAppender } from './append/log-appender.ts'
 import { checkpointLog, closeCleanly, isCheckpointDue } from './sync/log-checkpoint.ts'
-import type { CheckpointScope } from './sync/log-checkpoint.ts'
 import { emptyRead, readFiles } from './read/log-file-reads.ts'
 import { abortedBetween } from './read/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp } from './read/timestamp-lookup.ts'
@@ -276,16 +275,11 @@ export class DiskLog implements PartitionLog {
   }
 
   /** Whether a checkpoint would move the recovery point. */
-  isCheckpointDue(scope: CheckpointScope): boolean {
-    return isCheckpointDue(this.#state, scope)
+  get isCheckpointDue(): boolean {
+    return isCheckpointDue(this.#state)
   }
 
-  /** See `LogState`. */
-  get isSyncedByRecord(): boolean {
-    return this.#state.isSyncedByRecord
-  }
-
-  /** The bytes appended since the last checkpoint of the whole log, which a recovery would have to read. */
+  /** The bytes appended since the last checkpoint, which a recovery would have to read. */
   get unsavedBytes(): number {
     return this.#state.unsavedBytes
   }
@@ -298,8 +292,8 @@ export class DiskLog implements PartitionLog {
   /**
    * Asynchronously syncs the state that recovery relies on. `takeRecoveryPoint` then returns the offset that it covers.
    */
-  checkpoint(scope: CheckpointScope = 'synced-records'): Promise<void> {
-    return checkpointLog(this.#state, scope)
+  checkpoint(): Promise<void> {
+    return checkpointLog(this.#state)
   }
 
   /**

@@ -90,7 +90,7 @@ export class LogState {
   checkpointedPoint: number
   /** The recovery point that is in the checkpoint file or is being written to it. */
   recordedPoint: number
-  /** The bytes appended since the last checkpoint of the whole log, which a recovery would have to read. */
+  /** The bytes appended since the last checkpoint, which a recovery would have to read. */
   unsavedBytes = 0
   /** The monotonic time after which a checkpoint can take the next producer snapshot. */
   producersDueMs = 0

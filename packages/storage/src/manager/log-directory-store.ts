@@ -1,5 +1,5 @@
 /** The manager's view of one log directory: its lock, identity, checkpoint files and logs. */
-import { makeDirectoryDurably, success } from '@kavka/kernel'
+import { failure, makeDirectoryDurably, replaceFileDurably, success } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Result } from '@kavka/kernel'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
@@ -8,20 +8,17 @@ import type { PartitionValue } from '../files/checkpoint-text.ts'
 import { hasCleanShutdown, readBrokerEpoch } from '../files/clean-shutdown.ts'
 import { lockDirectory } from '../files/directory-lock.ts'
 import type { LockPorts } from '../files/directory-lock.ts'
+import { uuidText } from '../files/log-directory-names.ts'
+import { formatMetaProperties, META_PROPERTIES_FILE, parseMetaProperties } from '../files/meta-properties.ts'
 import { PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
 import { DepartedNames } from './departed-names.ts'
-import type { LogManagerOptions } from './log-manager-options.ts'
+import type { LogManagerOptions, UnsavedBounds } from './log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
-import type { CheckpointScope } from '../log/sync/log-checkpoint.ts'
 import { LogDirectory } from '../log-directory.ts'
-import { identify } from './directory-identity.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
-import { logsOverBounds } from './logs-over-bounds.ts'
 
 /** Kept low, so that checkpoints do not delay record syncs. */
 const CHECKPOINTS_AT_ONCE = 4
-
-type StoreBounds = Pick<LogManagerOptions, 'unsaved' | 'unsynced'>
 
 export interface StorePorts extends LockPorts {
   readonly fs: FileSystem
@@ -81,9 +78,7 @@ export class LogDirectoryStore {
   /** The values read at startup. */
   readonly highWatermarks: Map<string, Offset>
   readonly #departed = new DepartedNames()
-  #checkpointing: { readonly scope: CheckpointScope; readonly done: Promise<void> } | null = null
-  /** A regular checkpoint joined an extra one, which skips small logs. Their compaction waits for a checkpoint. */
-  #isRegularOwed = false
+  #checkpointing: Promise<void> | null = null
   readonly #recoveryPointFile: PartitionCheckpointFile<Offset>
   readonly #highWatermarkFile: PartitionCheckpointFile<Offset>
   readonly #logStartFile: PartitionCheckpointFile<Offset>
@@ -98,11 +93,11 @@ export class LogDirectoryStore {
   /** Kafka has no such file. */
   readonly #cleanedByAllFile: PartitionCheckpointFile<Offset>
   readonly #unlock: () => void
-  readonly #bounds: StoreBounds
+  readonly #unsaved: UnsavedBounds
 
-  private constructor(directory: LogDirectory, unlock: () => void, bounds: StoreBounds, { fs, logger }: StorePorts) {
+  private constructor(directory: LogDirectory, unlock: () => void, unsaved: UnsavedBounds, { fs, logger }: StorePorts) {
     this.directory = directory
-    this.#bounds = bounds
+    this.#unsaved = unsaved
     this.#unlock = unlock
     const { path } = directory
     this.#recoveryPointFile = new PartitionCheckpointFile(`${path}/recovery-point-offset-checkpoint`, parseOffset, {
@@ -142,7 +137,7 @@ export class LogDirectoryStore {
     // or a power failure could restore the old files.
     if (!hasCleanShutdown(fs, path)) fs.syncDirectory(path)
     const directory = new LogDirectory({ path, directoryId: identified.value }, { logger })
-    return success(new LogDirectoryStore(directory, locked.value, options, ports))
+    return success(new LogDirectoryStore(directory, locked.value, options.unsaved, ports))
   }
 
   get status(): LogDirectoryStatus {
@@ -154,21 +149,29 @@ export class LogDirectoryStore {
     this.#recoveryPointFile.replace(this.#entries((log) => log.recordedPoint))
   }
 
-  /** Advances the recovery points of the logs. A concurrent call joins the running checkpoint. */
-  checkpointRecoveryPoints(logs: Iterable<DiskLog> = this.logs): Promise<void> {
-    this.#isRegularOwed ||= this.#checkpointing?.scope === 'all-records'
-    return this.#checkpointing?.done ?? this.#startCheckpoint('synced-records', logs)
+  /**
+   * Advances the recovery points of logs with at least `unsavedBytesMin` uncheckpointed bytes. A concurrent call joins
+   * the running checkpoint.
+   */
+  checkpointRecoveryPoints(unsavedBytesMin: number, logs: Iterable<DiskLog> = this.logs): Promise<void> {
+    this.#checkpointing ??= this.#checkpointLogs(unsavedBytesMin, logs).finally(() => {
+      this.#checkpointing = null
+    })
+    return this.#checkpointing
   }
 
   /** Takes extra checkpoints under heavy writes, to bound the recovery time. */
   async checkpointWhenMuchIsUnsaved(): Promise<void> {
     if (this.#checkpointing !== null) return
-    if (this.#isRegularOwed) {
-      this.#isRegularOwed = false
-      return this.checkpointRecoveryPoints()
+    let total = 0
+    let most = 0
+    for (const { unsavedBytes } of this.logs) {
+      total += unsavedBytes
+      most = Math.max(most, unsavedBytes)
     }
-    const due = logsOverBounds(this.logs, this.#bounds)
-    if (due.length > 0) await this.#startCheckpoint('all-records', due)
+    const { noticedBytes, bytesMax, logBytesMin } = this.#unsaved
+    const min = total >= bytesMax ? 1 : logBytesMin
+    if (total >= noticedBytes && most >= min) await this.checkpointRecoveryPoints(min)
   }
 
   checkpointHighWatermarks(): Promise<void> {
@@ -205,7 +208,7 @@ export class LogDirectoryStore {
 
   /** Resolves when no recovery point checkpoint is running. */
   async settled(): Promise<void> {
-    await this.#checkpointing?.done.catch(() => {})
+    await this.#checkpointing?.catch(() => {})
   }
 
   /** Synchronously and durably writes all checkpoints at the end of a clean shutdown. */
@@ -275,17 +278,9 @@ export class LogDirectoryStore {
     }
   }
 
-  #startCheckpoint(scope: CheckpointScope, logs: Iterable<DiskLog>): Promise<void> {
-    const done = this.#checkpointLogs(scope, logs).finally(() => {
-      this.#checkpointing = null
-    })
-    this.#checkpointing = { scope, done }
-    return done
-  }
-
-  async #checkpointLogs(scope: CheckpointScope, logs: Iterable<DiskLog>): Promise<void> {
-    const due = [...logs].filter((log) => log.isCheckpointDue(scope))
-    await forEachConcurrently(due, CHECKPOINTS_AT_ONCE, (log) => log.checkpoint(scope))
+  async #checkpointLogs(unsavedBytesMin: number, logs: Iterable<DiskLog>): Promise<void> {
+    const due = [...logs].filter((log) => log.unsavedBytes >= unsavedBytesMin && log.isCheckpointDue)
+    await forEachConcurrently(due, CHECKPOINTS_AT_ONCE, (log) => log.checkpoint())
     if (this.directory.state === 'offline') return
     await this.#topicIdFile.replaceInBackground(this.#topicIds())
     // Read the recovery points before the write starts. A concurrent truncation then sees that it must lower the
@@ -354,6 +349,39 @@ function uncleanableOf(logs: Iterable<DiskLog>): readonly UncleanableLog[] {
     const problem = cleaner.isCompacted ? cleaner.problem : null
     return problem === null ? [] : [{ topicPartition, sizeBytes, problem }]
   })
+}
+
+/** Returns the directory ID, and writes one for a new directory. Rejects a directory of another cluster or node. */
+function identify(path: string, options: LogManagerOptions, { fs, random }: StorePorts): Result<Uuid, string> {
+  const file = `${path}/${META_PROPERTIES_FILE}`
+  const newId = uuidText(random.bytes(16))
+  const { clusterId, nodeId } = options
+  if (!fs.exists(file)) {
+    replaceFileDurably(fs, file, formatMetaProperties({ clusterId, nodeId, directoryId: newId }))
+    return success(newId)
+  }
+  const parsed = parseMetaProperties(fs.readFile(file).toString('utf8'))
+  if (!parsed.ok) return failure(`${file} cannot be used: ${parsed.error}`)
+  const found = parsed.value
+  if (found.clusterId !== clusterId) return failure(clusterIdMismatch(file, found.clusterId, clusterId))
+  if (found.nodeId !== nodeId) return failure(`${file} belongs to node ${found.nodeId}, this node is ${nodeId}`)
+  if (found.directoryId !== null) return success(found.directoryId)
+  replaceFileDurably(fs, file, formatMetaProperties({ clusterId, nodeId, directoryId: newId }))
+  return success(newId)
+}
+
+/**
+ * If the cluster ID is not configured, it is derived from the voter list. After a controller address changes, the
+ * directory therefore appears to belong to another cluster. The same happens if a typo in the list is fixed after a
+ * node's first start.
+ */
+function clusterIdMismatch(file: string, found: string, clusterId: string): string {
+  return (
+    `${file} belongs to cluster ${found}, but this node is in cluster ${clusterId}. Compare controller.quorum.voters and the ` +
+    `cluster.id in meta.properties with those of a working node. If only addresses have changed, set kavka.cluster.id=${found} on every node. To add or remove ` +
+    `controllers, use \`kavka quorum\` instead of editing the list. If, and only if, the other nodes run as cluster ${clusterId} and \`kavka topic list\` shows your topics there, this node was first started ` +
+    'with different voters: move its directory away, keep it, and restart the node. Otherwise restore the former controller.quorum.voters'
+  )
 }
 
 /** A corrupt checkpoint is treated as empty, which only makes recovery check more data. */

@@ -51,10 +51,7 @@ export interface LogManagerOptions {
   readonly tailCacheBytesMax: number
   /** The memory for the indexes of sealed segments, shared by all logs. */
   readonly indexBytesMax: number
-  /** For logs with `flush.messages=1`. */
   readonly unsaved: UnsavedBounds
-  /** For the other logs. Their extra checkpoints must sync records, so the thresholds are higher. */
-  readonly unsynced: UnsavedBounds
   /** Returns the current `log.cleaner.*` settings. */
   readonly cleaner: () => LogCleanerSettings
   /** `num.recovery.threads.per.data.dir`: the number of logs recovered concurrently. */
@@ -91,8 +88,6 @@ export const logManagerDefaults = {
   tailCacheBytesMax: 64 * MEBIBYTE,
   indexBytesMax: 64 * MEBIBYTE,
   unsaved: { noticedBytes: 64 * MEBIBYTE, bytesMax: 512 * MEBIBYTE, logBytesMin: 16 * MEBIBYTE },
-  // The default segment size, which a roll syncs anyway.
-  unsynced: { noticedBytes: 1024 * MEBIBYTE, bytesMax: 4096 * MEBIBYTE, logBytesMin: 4 * MEBIBYTE },
   cleaner: () => cleanerDefaults,
   recoveriesAtOnceMax: 2,
   openFilesMax: 4_096,

@@ -57,7 +57,7 @@ export function startUpkeep(
     every(
       scheduler,
       options.recoveryPointCheckpointIntervalMs,
-      onStores((store) => store.checkpointRecoveryPoints()),
+      onStores((store) => store.checkpointRecoveryPoints(0)),
     ),
     every(
       scheduler,

@@ -48,7 +48,6 @@ export class OneLogStory {
     else if (dice === 15 && random.below(3) === 0) owned.replaceTopic()
     else if (dice === 16) owned.commit()
     else if (dice === 17) await owned.rest()
-    else if (dice === 19 && !owned.log.isSyncedByRecord) void owned.log.checkpoint('all-records')
     else await owned.fixture.scheduler.advance(random.below(dice === 18 ? UNTIL_CHECKPOINT_MS : 12))
     owned.noteDurable()
   }

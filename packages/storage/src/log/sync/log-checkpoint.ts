@@ -7,30 +7,21 @@ const PRODUCERS_AT_ONCE = 5_000
 const REST_MS_PER_PRODUCER = 12
 const BYTES_SINCE_PRODUCERS_MAX = 128 * 1024 * 1024
 
-/**
- * `synced-records` covers the records that the log syncs anyway, which are all records with `flush.messages=1`.
- * `all-records` also syncs the others.
- */
-export type CheckpointScope = 'synced-records' | 'all-records'
-
 /** Whether a checkpoint would move the recovery point. */
-export function isCheckpointDue(log: LogState, scope: CheckpointScope): boolean {
-  return log.unavailable() === null && targetOf(log, scope) > log.checkpointedPoint
+export function isCheckpointDue(log: LogState): boolean {
+  return log.unavailable() === null && targetOf(log) > log.checkpointedPoint
 }
 
 /**
  * Advances `checkpointedPoint` after syncing the batches, index entries and leader epochs below it. The producer
  * snapshot is not synced, because it is verified on load. Syncs do not block the event loop.
  */
-export async function checkpointLog(log: LogState, scope: CheckpointScope): Promise<void> {
-  if (!isCheckpointDue(log, scope)) return
+export async function checkpointLog(log: LogState): Promise<void> {
+  if (!isCheckpointDue(log)) return
   const { generation, ports } = log
-  const target = targetOf(log, scope)
-  // A partial checkpoint takes no producer snapshot, so a recovery would still read these bytes.
-  if (target === log.logEndOffset) {
-    log.bytesSinceProducers += log.unsavedBytes
-    log.unsavedBytes = 0
-  }
+  const target = targetOf(log)
+  log.bytesSinceProducers += log.unsavedBytes
+  log.unsavedBytes = 0
   const written = log.guarded(() => writeDerivedFiles(log, target))
   if (written === null) return
   try {
@@ -39,7 +30,7 @@ export async function checkpointLog(log: LogState, scope: CheckpointScope): Prom
     if (written.some((path) => path.endsWith('.txnindex'))) syncs.push(ports.nameSyncs.sync(log.directory))
     await Promise.all(syncs)
     // A truncation may have rewritten indexes below a synced offset, and the next regular sync can be far off.
-    if (log.isSyncedByRecord || scope === 'all-records' || log.writer.hasDirtyNames) await log.writer.sync()
+    if (log.isSyncedByRecord || log.writer.hasDirtyNames) await log.writer.sync()
     await writeEpochs(log)
   } catch (error) {
     // ENOENT is expected if the log was deleted and its directory renamed. Any other disk error fails the log
@@ -80,8 +71,9 @@ export async function closeCleanly(log: LogState): Promise<boolean> {
   return true
 }
 
-function targetOf(log: LogState, scope: CheckpointScope): number {
-  return log.isSyncedByRecord || scope === 'all-records' ? log.logEndOffset : log.recoveryPoint
+/** With per-record durability a checkpoint covers the whole log. Otherwise it must not force additional syncs. */
+function targetOf(log: LogState): number {
+  return log.isSyncedByRecord ? log.logEndOffset : log.recoveryPoint
 }
 
 /** Returns the written index files. The previous snapshot is kept until the next checkpoint. */
