@@ -241,6 +241,9 @@ export class ChaosRun {
     )
     const money = await transfers.judge()
     log(transfers.describe())
+    const readCacheBytes = await this.#cluster.readCacheBytes?.()
+    if (readCacheBytes !== undefined)
+      log(`${readCacheBytes} bytes served from the read cache since the nodes last started`)
     await workload.view.stop()
     const onDisk = this.#cluster.isManaged ? await this.#stopAndScan(workload, ends) : null
     const history = workload.history.history()

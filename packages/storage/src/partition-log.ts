@@ -56,8 +56,8 @@ export interface PartitionLog {
   appendAsFollower(records: Buffer, leaderEpochMax: LeaderEpoch): FollowerAppendOutcome
 
   /**
-   * Reads synchronously from the tail cache, or else from the file. The data starts with the batch that contains
-   * `startOffset`.
+   * Reads synchronously from the tail cache or the read cache, or else from the file. The data starts with the batch
+   * that contains `startOffset`.
    */
   read(request: LogReadRequest): LogReadOutcome | Promise<LogReadOutcome>
 
@@ -195,6 +195,8 @@ export interface LogReadRequest {
   readonly bytesMax: number
   /** `at-least-one-batch`: the first batch is returned whole even when larger than `bytesMax` (KIP-74). */
   readonly minimum: 'at-least-one-batch' | 'none'
+  /** `files` bypasses the read cache, for a caller that checks the disk. */
+  readonly source?: 'files'
 }
 
 export type LogReadOutcome =

@@ -33,5 +33,7 @@ export interface ChaosCluster {
   readonly isManaged: boolean
   /** Returns unexpected process exits and log lines that indicate bugs. */
   problems(): readonly string[]
+  /** Returns the bytes that the running processes have served from the read cache. Absent in an external cluster. */
+  readCacheBytes?(): Promise<number>
   dispose(): Promise<void>
 }

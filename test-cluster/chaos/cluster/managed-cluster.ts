@@ -97,6 +97,18 @@ export class ManagedCluster implements ChaosCluster {
     ])
   }
 
+  async readCacheBytes(): Promise<number> {
+    let bytes = 0
+    for (const { host, http } of this.#cluster.ports) {
+      const text = await fetch(`http://${host}:${http}/metrics`).then(
+        (response) => response.text(),
+        () => '', // the checks report a node that is down
+      )
+      bytes += Number(/^kavka_log_read_cache_hit_bytes_total\S* (\d+)$/m.exec(text)?.[1] ?? 0)
+    }
+    return bytes
+  }
+
   /** Saves the logs of all nodes after a failed run. */
   saveLogs(file: string): void {
     for (const node of this.nodes)

@@ -16,6 +16,10 @@ export interface ReaderOptions {
 const WAIT_MS_MAX = 200
 const ANYWHERE_EVERY_MS = 150
 const RETRY_MS = 20
+const SEEK_BYTES = 4096
+/** Some seeks repeat a large read, which the broker serves from its read cache. The history keeps every record read. */
+const REPLAY = { share: 1 / 24, reads: 4 }
+const REPLAY_BYTES = 80 * 1024
 
 /** A consumer with a manually assigned partition that records everything it reads. */
 export class Reader implements ClientProcess {
@@ -26,6 +30,7 @@ export class Reader implements ClientProcess {
   #moved: 'continued' | 'seek' = 'seek'
   #end = 0
   #stopped = false
+  #replay: { readonly position: number; readsLeft: number } | null = null
 
   constructor(options: ReaderOptions, context: WorkloadContext) {
     this.#options = options
@@ -76,7 +81,9 @@ export class Reader implements ClientProcess {
 
   async #seekAnywhere(): Promise<void> {
     const { random } = this.#context
-    this.#position = Math.floor(random() * this.#end)
+    if (this.#replay !== null && --this.#replay.readsLeft === 0) this.#replay = null
+    this.#position = this.#replay?.position ?? Math.floor(random() * this.#end)
+    if (random() < REPLAY.share) this.#replay ??= { position: this.#position, readsLeft: REPLAY.reads }
     this.#moved = 'seek'
     await pauseMs(ANYWHERE_EVERY_MS * (0.5 + random()))
   }
@@ -99,7 +106,10 @@ export class Reader implements ClientProcess {
     const answer = await fetchOnce(
       this.#link,
       { topic: view.topic, partition, offset: this.#position, leaderEpoch },
-      { waitMsMax: WAIT_MS_MAX, bytesMax: moves === 'anywhere' ? 4096 : 2 ** 20 },
+      {
+        waitMsMax: WAIT_MS_MAX,
+        bytesMax: moves === 'tail' ? 2 ** 20 : this.#replay === null ? SEEK_BYTES : REPLAY_BYTES,
+      },
     )
     if ('error' in answer) {
       countError(this.#context, `fetch ${answer.error}`)

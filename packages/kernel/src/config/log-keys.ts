@@ -317,6 +317,11 @@ export const logKeys = {
     min: 0,
     doc: 'Memory for the newest batches of all partitions, from which followers and caught-up consumers are served.',
   }),
+  kavkaReadCacheBytes: long('kavka.read.cache.bytes', {
+    default: 64 * 2 ** 20,
+    min: 0,
+    doc: 'Maximum memory for verified reads from segment files, which readers of the same partition share for up to 5 seconds. 0 disables the read cache.',
+  }),
   kavkaOpenFilesMax: int('kavka.open.files.max', {
     default: 10000,
     min: 16,

@@ -88,6 +88,7 @@ export async function openLogs(
       producerIdExpirationCheckIntervalMs: config.producerIdExpirationCheckIntervalMs,
       producersMax: Math.floor((deps.process.heapBytesMax * PRODUCERS_SHARE) / PRODUCER_BYTES),
       tailCacheBytesMax: config.kavkaTailCacheBytes,
+      readCache: { ...logManagerDefaults.readCache, bytesMax: config.kavkaReadCacheBytes },
       openFilesMax: config.kavkaOpenFilesMax,
       cleaner: () => cleanerSettings(dynamicConfig.current),
     },

@@ -1,4 +1,4 @@
-/** Metrics of cordoned log directories (KIP-1066) and of moves between log directories (KIP-113). */
+/** Metrics of cordoned log directories (KIP-1066), of moves between log directories (KIP-113) and of the read cache. */
 import type { Metrics } from '@kavka/kernel'
 import type { LogManager } from '@kavka/storage'
 
@@ -17,5 +17,10 @@ export function registerLogDirectoryMetrics(metrics: Metrics, logs: LogManager):
     name: 'kavka_log_directory_move_bytes_total',
     help: 'Bytes copied for moves between log directories.',
     collect: () => [[logs.moves.copiedBytesTotal]],
+  })
+  metrics.observedCounter({
+    name: 'kavka_log_read_cache_hit_bytes_total',
+    help: 'Bytes that were served from the read cache (kavka.read.cache.bytes).',
+    collect: () => [[logs.readCache.servedBytesTotal]],
   })
 }

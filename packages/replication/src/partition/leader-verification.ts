@@ -76,6 +76,7 @@ export class LeaderVerification {
         endOffsetMax: end,
         bytesMax: CHUNK_BYTES,
         minimum: 'at-least-one-batch',
+        source: 'files',
       })
       if (outcome.kind === 'read') outcome.memory?.giveBack()
       if (!this.#dependencies.isCurrent(epoch)) return 'abandoned'

@@ -25,7 +25,7 @@ import type { LoadedLog } from './recovery/loaded-log.ts'
 import { CleanedLog } from './cleaner/cleaned-log.ts'
 import { LogAppender } from './append/log-appender.ts'
 import { checkpointLog, closeCleanly, isCheckpointDue } from './sync/log-checkpoint.ts'
-import { emptyRead, readFiles } from './read/log-file-reads.ts'
+import { emptyRead, readStored } from './read/log-file-reads.ts'
 import { abortedBetween } from './read/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp } from './read/timestamp-lookup.ts'
 import { deleteOldSegments } from './retention/log-retention.ts'
@@ -171,7 +171,7 @@ export class DiskLog implements PartitionLog {
     if (startOffset < log.logStartOffset || startOffset > log.logEndOffset) return { kind: 'offset-out-of-range' }
     if (startOffset >= log.logEndOffset || startOffset >= request.endOffsetMax) return emptyRead(startOffset)
     const runs = log.tail.from(startOffset)
-    return runs === null ? readFiles(log, request) : readFromTail(runs, request)
+    return runs === null ? readStored(log, request) : readFromTail(runs, request)
   }
 
   assignEpochStart(epoch: LeaderEpoch): void {

@@ -19,6 +19,7 @@ import type { LogWriterPorts } from './sync/log-writer.ts'
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts'
 import type { ProducerState } from './producers/producer-state.ts'
 import type { SegmentSwap } from './cleaner/segment-swap.ts'
+import type { ReadCache } from './read/read-cache.ts'
 import type { ReadMemory } from './read/read-memory.ts'
 import type { ReadAhead } from './recovery/read-ahead.ts'
 import type { Segment, SegmentOptions } from './segment/segment.ts'
@@ -47,6 +48,7 @@ export interface DiskLogPorts extends LogWriterPorts {
   readonly logger: Logger
   readonly tailCache: TailCache
   readonly readMemory: ReadMemory
+  readonly readCache: ReadCache
   readonly readAhead: ReadAhead
   readonly batchWorkers?: BatchWorkers | undefined
   /** Creates a segment object for an existing or new file. */
@@ -124,6 +126,7 @@ export class LogState {
   durableListener: () => void = () => {}
   corruptListener: () => void = () => {}
   #durableNotified: number
+  #replacements = 0
 
   constructor(options: DiskLogOptions, loaded: LoadedLog, ports: DiskLogPorts) {
     this.options = options
@@ -162,6 +165,11 @@ export class LogState {
   get durableEndOffset(): number {
     const end = this.isSyncedByRecord ? this.writer.syncedEndOffset : this.writer.writtenEndOffset
     return Math.min(end, this.logEndOffset)
+  }
+
+  /** Changes with every truncation and compaction. */
+  get contentVersion(): number {
+    return this.generation + this.#replacements
   }
 
   get lastStableOffset(): number {
@@ -215,6 +223,7 @@ export class LogState {
   replaceSegments(replaced: readonly Segment[], cleaned: Segment): void {
     const { segments } = this
     segments.replace(replaced, cleaned)
+    this.#replacements++
     this.tail.evictBelow(segments.all[segments.indexFor(cleaned.baseOffset) + 1]!.baseOffset)
   }
 

@@ -1,5 +1,6 @@
 import type { NodeId } from '@kavka/protocol'
 import type { LogCleanerSettings } from './log-cleaner.ts'
+import type { ReadCacheOptions } from '../log/read/read-cache.ts'
 import type { LogConfig } from '../log-config.ts'
 
 /** Thresholds for the data above the recovery points that trigger a checkpoint ahead of schedule. */
@@ -49,6 +50,7 @@ export interface LogManagerOptions {
   readonly producersMax: number
   /** The size of the tail cache, shared by all logs. */
   readonly tailCacheBytesMax: number
+  readonly readCache: ReadCacheOptions
   /** The memory for the indexes of sealed segments, shared by all logs. */
   readonly indexBytesMax: number
   readonly unsaved: UnsavedBounds
@@ -86,6 +88,7 @@ export const logManagerDefaults = {
   producerIdExpirationCheckIntervalMs: 600_000,
   producersMax: 500_000,
   tailCacheBytesMax: 64 * MEBIBYTE,
+  readCache: { bytesMax: 64 * MEBIBYTE, readBytesMin: 64 * 1024 },
   indexBytesMax: 64 * MEBIBYTE,
   unsaved: { noticedBytes: 64 * MEBIBYTE, bytesMax: 512 * MEBIBYTE, logBytesMin: 16 * MEBIBYTE },
   cleaner: () => cleanerDefaults,

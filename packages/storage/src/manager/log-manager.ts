@@ -25,6 +25,7 @@ import { startUpkeep } from './log-upkeep.ts'
 import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { InlineCleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import type { CleaningRunner } from '../log/cleaner/cleaning-runner.ts'
+import { ReadCache } from '../log/read/read-cache.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import type { SyncQueue } from '../log/sync/sync-queue.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
@@ -75,6 +76,7 @@ export class LogManager {
   readonly #failedListeners: DirectoryFailedListener[] = []
   readonly #bins: ReadonlyMap<LogDirectoryStore, TrashBin>
   readonly trash: LogTrash
+  readonly readCache: ReadCache
   readonly previousBrokerEpoch: number
   /** The moves between log directories. */
   readonly moves: LogMoves
@@ -94,12 +96,14 @@ export class LogManager {
     this.#files = new OpenFiles({ openFilesMax: options.openFilesMax }, { fs: room })
     room.onShortage(() => this.#files.giveBack())
     this.#removals = new DelayedRemovals({ fs: room, scheduler, logger })
+    this.readCache = new ReadCache(options.readCache, { scheduler })
     const ports = createLogPorts(options, stores, {
       fs: room,
       files: this.#files,
       scheduler,
       logger,
       batchWorkers: deps.batchWorkers,
+      readCache: this.readCache,
     })
     this.#syncQueues = Array.from(ports.values(), ({ syncQueue }) => syncQueue)
     this.moves = new LogMoves({
@@ -232,6 +236,7 @@ export class LogManager {
     await forEachConcurrently(this.#logs.all(), CLOSING_MAX, async ({ log, store }) => {
       if (!(await log.close())) unclean.add(store)
     })
+    this.readCache.clear()
     this.#files.closeAll()
     for (const store of this.#stores) {
       if (store.directory.state === 'online') this.#closeStore(store, unclean.has(store) ? null : brokerEpoch)

@@ -10,6 +10,7 @@ import { NameSyncs } from '../log/sync/background-sync.ts'
 import type { BatchWorkers } from '../log/batch-workers/batch-workers.ts'
 import { IndexMemory } from '../log/index/index-memory.ts'
 import type { DiskLogPorts } from '../log/log-state.ts'
+import type { ReadCache } from '../log/read/read-cache.ts'
 import { ReadMemory } from '../log/read/read-memory.ts'
 import { ReadAhead } from '../log/recovery/read-ahead.ts'
 import { Segment } from '../log/segment/segment.ts'
@@ -22,13 +23,15 @@ import { TickEnd } from '../log/sync/tick-end.ts'
 const SYNCS_AT_ONCE = 64
 /** Consumers fetch 1 MiB per partition by default, and a read starts up to one index interval early. */
 const READ_PIECE_BYTES = 1024 * 1024 + 16 * 1024
-const IDLE_READ_PIECES_MAX = 8
+/** Enough for sixteen full responses. The garbage collector frees idle buffers, so an idle node keeps none. */
+const IDLE_READ_PIECES_MAX = 128
 
 export interface SharedPorts {
   readonly fs: FileSystem
   readonly files: OpenFiles
   readonly scheduler: Scheduler
   readonly logger: Logger
+  readonly readCache: ReadCache
   readonly batchWorkers?: BatchWorkers | undefined
 }
 

@@ -101,6 +101,7 @@ export class Story {
         // With some seeds, the interval is long, so that a large amount of synced data is above the recovery point.
         recoveryPointCheckpointIntervalMs: seed % 11 === 9 ? 200 : 15,
         tailCacheBytesMax: seed % 2 === 0 ? 0 : 1_000_000,
+        readCache: { bytesMax: seed % 3 === 0 ? 0 : 1_000_000, readBytesMin: 1 },
         cleaner: () => ({
           isEnabled: true,
           backoffMs: 1_000_000,

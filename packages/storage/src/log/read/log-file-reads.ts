@@ -28,11 +28,24 @@ export function emptyRead(offset: Offset): LogReadOutcome {
   return { kind: 'read', records: NO_RECORDS, sizeBytes: 0, nextOffset: offset }
 }
 
+/** Reads from the read cache if possible. A corrupt log bypasses it, so that all readers get the same errors. */
+export function readStored(log: LogState, request: LogReadRequest): LogReadOutcome | Promise<LogReadOutcome> {
+  if (log.corruption !== null || request.source === 'files') return readFiles(log, request)
+  const { contentVersion, ports } = log
+  return (
+    ports.readCache.read(log, request) ??
+    readFiles(log, request).then((outcome) => {
+      const isCurrent = log.contentVersion === contentVersion && log.unavailable() === null
+      return outcome.kind === 'read' && isCurrent ? ports.readCache.add(log, request, outcome) : outcome
+    })
+  )
+}
+
 /**
  * Reports corruption only if a second read confirms it. Otherwise a transient read error would make the replica discard
  * its whole log. Successful reads are not repeated.
  */
-export async function readFiles(log: LogState, request: LogReadRequest): Promise<LogReadOutcome> {
+async function readFiles(log: LogState, request: LogReadRequest): Promise<LogReadOutcome> {
   let met: CorruptRead | null = null
   for (let attempt = 0; attempt < READ_ATTEMPTS_MAX; attempt++) {
     const { generation } = log

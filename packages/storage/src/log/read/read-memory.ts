@@ -1,7 +1,8 @@
 /**
  * A buffer pool for file reads. A fresh allocation costs more than the read itself, because the kernel must zero the
  * pages and the garbage collector must track them. A buffer that is never released is garbage collected, which is
- * slower but safe.
+ * slower but safe. Idle buffers are held weakly: a node that reuses its buffers rarely runs a full collection, and a
+ * node that has become idle gets the memory back.
  */
 import { assert } from '@kavka/kernel'
 
@@ -22,7 +23,7 @@ const SHARE_OF_PIECE_MIN = 1 / 16
 
 export class ReadMemory {
   readonly #options: ReadMemoryOptions
-  readonly #idle: Buffer[] = []
+  readonly #idle: WeakRef<Buffer>[] = []
 
   constructor(options: ReadMemoryOptions) {
     this.#options = options
@@ -37,12 +38,20 @@ export class ReadMemory {
     if (sizeBytes > pieceBytes || sizeBytes < pieceBytes * SHARE_OF_PIECE_MIN) {
       return new LentPiece(Buffer.allocUnsafeSlow(sizeBytes), null)
     }
-    const piece = this.#idle.pop() ?? Buffer.allocUnsafeSlow(pieceBytes)
+    const piece = this.#takeIdle() ?? Buffer.allocUnsafeSlow(pieceBytes)
     return new LentPiece(piece.subarray(0, sizeBytes), () => this.#takeBack(piece))
   }
 
+  #takeIdle(): Buffer | null {
+    while (this.#idle.length > 0) {
+      const piece = this.#idle.pop()!.deref()
+      if (piece !== undefined) return piece
+    }
+    return null
+  }
+
   #takeBack(piece: Buffer): void {
-    if (this.#idle.length < this.#options.idlePiecesMax) this.#idle.push(piece)
+    if (this.#idle.length < this.#options.idlePiecesMax) this.#idle.push(new WeakRef(piece))
   }
 }
 
@@ -60,5 +69,32 @@ export class LentPiece implements LentMemory {
     assert(this.#isLent, 'the memory of a read must be released only once')
     this.#isLent = false
     this.#takeBack?.()
+  }
+}
+
+/** Memory with several users. It is released when its creator and every share have given it back. */
+export class SharedMemory implements LentMemory {
+  readonly #memory: LentMemory
+  #users = 1
+
+  constructor(memory: LentMemory) {
+    this.#memory = memory
+  }
+
+  share(): LentMemory {
+    assert(this.#users > 0, 'released memory must not be shared')
+    this.#users++
+    let isLent = true
+    return {
+      giveBack: () => {
+        assert(isLent, 'the memory of a read must be released only once')
+        isLent = false
+        this.giveBack()
+      },
+    }
+  }
+
+  giveBack(): void {
+    if (--this.#users === 0) this.#memory.giveBack()
   }
 }

@@ -65,6 +65,7 @@ export class OwnedLog {
         recoveryPointCheckpointIntervalMs: 25,
         highWatermarkCheckpointIntervalMs: 10,
         tailCacheBytesMax: seed % 2 === 0 ? 2_000 : 1_000_000,
+        readCache: { bytesMax: seed % 3 === 0 ? 0 : 200_000, readBytesMin: 1 },
       },
     })
   }
