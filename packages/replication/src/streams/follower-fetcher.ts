@@ -58,7 +58,8 @@ type Connection =
   | { readonly kind: 'open'; readonly stream: FollowerStream }
   | { readonly kind: 'waiting'; readonly timer: TimerHandle }
 
-const POSITIONS_PER_FRAME_MAX = 4096
+/** The leader handles a frame in one event-loop tick, and each position can start an ISR change. */
+const POSITIONS_PER_FRAME_MAX = 1024
 
 export class FollowerFetcher {
   readonly #options: FollowerFetcherOptions
