@@ -6,6 +6,7 @@ import type { NodeId } from '@kavka/protocol'
 import { enforceHeapCap, reachableBytes } from '../heap-cap.ts'
 import { MeteredQuorum, SNAPSHOT_INTERVAL_MS, VOTER_IDS } from './metered-quorum.ts'
 import { Operations } from './operations.ts'
+import { seededTopics } from './seed.ts'
 
 const REPETITIONS = 100
 const { values } = parseArgs({
@@ -50,9 +51,23 @@ async function shrinkOneIsr(index: number): Promise<void> {
 }
 
 async function writeSnapshot(): Promise<void> {
-  await operations.createTopic('last-before-snapshot', 1)
+  await operations.createTopic(`after-offset-${operations.image.offset}`, 1)
   const { offset } = operations.image
   await quorum.until(() => members().every(({ snapshot }) => snapshot !== null && snapshot.offset >= offset))
+}
+
+async function seed(): Promise<void> {
+  const chunks = seededTopics(operations.image, topicCount, partitionCount)
+  for (const { loader } of members()) {
+    const snapshotState = loader.snapshotState.bind(loader)
+    loader.snapshotState = () => [...snapshotState(), ...chunks]
+  }
+  await quorum.sleep(SNAPSHOT_INTERVAL_MS)
+  await writeSnapshot()
+  await quorum.sleep(1_000)
+  await quorum.restartAll()
+  await untilReplayed()
+  assert(operations.image.index.partitionCount > partitionCount, 'the controllers have loaded the seeded partitions')
 }
 
 async function failOver(): Promise<void> {
@@ -66,13 +81,12 @@ await quorum.until(() => quorum.active !== undefined && operations.image.feature
 for (const id of brokerIds) await operations.register(id)
 for (const id of brokerIds) await operations.heartbeat(id)
 const emptyBytes = reachableBytes()
+await seed()
 
 console.log(`${brokerCount} brokers, ${partitionCount} partitions in ${topicCount} topics, replication factor 3`)
 console.log('| operation | CPU of the busiest node, ms | network, disk and timers, ms | longest stall, ms |')
 console.log('|---|---:|---:|---:|')
-const createTopic = (index: number): Promise<void> =>
-  operations.createTopic(`topic-${index}`, Math.floor((partitionCount + index) / topicCount))
-await measure('create each topic', createTopic, topicCount)
+await measure('create a topic with 100 partitions', (index) => operations.createTopic(`medium-${index}`, 100), 10)
 await measure('create a topic with one partition', (index) => operations.createTopic(`small-${index}`, 1), REPETITIONS)
 await measure('shrink one ISR', shrinkOneIsr, REPETITIONS)
 await measure('heartbeat', (index) => operations.heartbeat(brokerIds[index]!), brokerCount)
@@ -93,11 +107,8 @@ await quorum.sleep(1_000)
 const controllerBytes = (reachableBytes() - emptyBytes) / VOTER_IDS.length
 const snapshotBytes = quorum.active!.snapshot!.bytes
 
-// The log of a small cluster is still complete, so its observer needs no snapshot.
 const observer = quorum.start(victim)
-await measure('transfer it to a new broker', () =>
-  quorum.until(() => observer.hasDownloadedSnapshot || observer.loader.image.offset >= 0),
-)
+await measure('transfer it to a new broker', () => quorum.until(() => observer.hasDownloadedSnapshot))
 await measure('load it', untilReplayed)
 assert(observer.loader.image.index.partitionCount === operations.image.index.partitionCount, 'the snapshot is complete')
 await measure('controller failover, until the next change is committed', failOver)

@@ -19,6 +19,7 @@ const SYNC_MS = 1
 export interface Member {
   readonly driver: QuorumDriver
   readonly loader: MetadataLoader
+  readonly store: MemoryKeyValueStore
   readonly controller: QuorumController | null
   /** The CPU time of this node's events. */
   cpuMs: number
@@ -41,8 +42,9 @@ export class MeteredQuorum {
   }
 
   /** A node that is not a voter follows the log as a broker does. */
-  start(nodeId: NodeId): Member {
+  start(nodeId: NodeId, stored?: MemoryKeyValueStore): Member {
     const scheduler = this.#schedulerOf(nodeId)
+    const store = stored ?? new MemoryKeyValueStore({ writeDelayMs: SYNC_MS }, { scheduler })
     const random = seededRandom(nodeId)
     const isController = VOTER_IDS.includes(nodeId)
     const loader = new MetadataLoader({ codec, scheduler, log: silentLogger })
@@ -52,13 +54,21 @@ export class MeteredQuorum {
     const logger: Logger = { ...silentLogger, info, child: () => logger } as unknown as Logger
     const voters = new VoterDirectory(new Map(VOTER_IDS.map((voter) => [voter, null])))
     const driver = new QuorumDriver(
-      { nodeId, clusterId: CLUSTER_ID, voters, isController, snapshotAfterMs: SNAPSHOT_INTERVAL_MS },
+      // Without a retained log, a new node always starts from the snapshot.
+      {
+        nodeId,
+        clusterId: CLUSTER_ID,
+        voters,
+        isController,
+        snapshotAfterMs: SNAPSHOT_INTERVAL_MS,
+        logRetainedBytes: 0,
+      },
       {
         scheduler,
         random,
         logger,
         stateMachine: loader,
-        store: new MemoryKeyValueStore({ writeDelayMs: SYNC_MS }, { scheduler }),
+        store,
         peers: { send: (to, message) => this.#send(to, message) },
         onFatal: (error) => {
           throw error as Error
@@ -66,10 +76,20 @@ export class MeteredQuorum {
       },
     )
     const controller = isController ? this.#controllerOf(nodeId, driver, loader) : null
-    const member: Member = { driver, loader, controller, cpuMs: 0, snapshot: null, hasDownloadedSnapshot: false }
+    const member: Member = { driver, loader, store, controller, cpuMs: 0, snapshot: null, hasDownloadedSnapshot: false }
     this.members.set(nodeId, member)
     void driver.start()
     return member
+  }
+
+  /** Stops all nodes and starts them from their stored snapshots. */
+  async restartAll(): Promise<void> {
+    let isStopped = false
+    for (const { controller } of this.members.values()) controller?.stop()
+    void Promise.all([...this.members.values()].map(({ driver }) => driver.stop())).then(() => (isStopped = true))
+    await this.until(() => isStopped)
+    for (const [nodeId, { store }] of [...this.members]) this.start(nodeId, store)
+    await this.until(() => this.active !== undefined)
   }
 
   /** As after `kill -9`, the other nodes see that the port refuses connections. */

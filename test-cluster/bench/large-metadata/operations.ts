@@ -95,6 +95,6 @@ export class Operations {
   }
 }
 
-function uuidOf(name: string): Uuid {
+export function uuidOf(name: string): Uuid {
   return uuidFromBytes(createHash('sha256').update(name).digest().subarray(0, 16))
 }
