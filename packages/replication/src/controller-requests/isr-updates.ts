@@ -30,8 +30,6 @@ interface PendingProposal {
 }
 
 const ALTER_PARTITION_VERSION = 3
-/** The controller decides a request in one event-loop tick, and every broker applies the result in one tick. */
-const PROPOSALS_PER_REQUEST_MAX = 1_000
 /**
  * Delays a new proposal after a rejection, because the metadata that explains the rejection takes a moment to arrive.
  */
@@ -76,7 +74,6 @@ export class IsrUpdates {
   #take(): readonly PendingProposal[] {
     const asks = [...this.#waiting.values()].filter(isOpen)
     this.#waiting.clear()
-    for (const ask of asks.splice(PROPOSALS_PER_REQUEST_MAX)) this.#waiting.set(ask.partition, ask)
     return asks
   }
 

@@ -58,8 +58,7 @@ type Connection =
   | { readonly kind: 'open'; readonly stream: FollowerStream }
   | { readonly kind: 'waiting'; readonly timer: TimerHandle }
 
-/** The leader handles a frame in one event-loop tick, and each position can start an ISR change. */
-const POSITIONS_PER_FRAME_MAX = 1024
+const POSITIONS_PER_FRAME_MAX = 4096
 
 export class FollowerFetcher {
   readonly #options: FollowerFetcherOptions
