@@ -76,3 +76,22 @@ test('a process that does not respond makes the host not ready', async () => {
     answer: 'broker 1001: the process does not respond',
   })
 })
+
+test('a process that hangs for a minute is restarted, and one that responds is not', async () => {
+  const { scheduler, children, serve } = startHost()
+  serve()
+  const passSeconds = async (seconds: number): Promise<void> => {
+    for (let second = 0; second < seconds; second++) {
+      await scheduler.advance(1_000)
+      const last = children[0]!.received.at(-1)!
+      if (last.kind === 'query') children[0]!.message({ kind: 'answer', id: last.id, answer: '' })
+    }
+  }
+  await passSeconds(69)
+  expect(children).toHaveLength(2)
+  await passSeconds(3)
+  expect(children).toHaveLength(3)
+  // A process that is starting may need longer, for example to recover its logs.
+  await passSeconds(200)
+  expect(children).toHaveLength(3)
+})

@@ -31,7 +31,7 @@ interface Slot {
   servingText: string | null
   restarts: number
   failuresInRow: number
-  /** The next restart, or the deadline of the shutdown. */
+  /** The next restart, the next liveness query, or the deadline of the shutdown. */
   timer: TimerHandle | null
 }
 
@@ -41,8 +41,11 @@ const BACKOFF_MS_MAX = 30_000
 const STABLE_MS = 60_000
 /** Both phases of a shutdown must fit into TimeoutStopSec of the systemd unit. */
 const STOP_MS_MAX = 80_000
-/** Below the timeouts of `kavka healthcheck` and of a default Prometheus scrape. */
-export const QUERY_TIMEOUTS_MS = { readiness: 3_000, metrics: 7_000 } as const
+/** A process is killed after a minute without a response. Counting queries ignores a pause of the whole host. */
+const LIVENESS_INTERVAL_MS = 10_000
+const MISSED_QUERIES_MAX = 6
+/** Readiness and metrics stay below the timeouts of `kavka healthcheck` and of a default Prometheus scrape. */
+export const QUERY_TIMEOUTS_MS = { liveness: LIVENESS_INTERVAL_MS, readiness: 3_000, metrics: 7_000 } as const
 
 export class HostSupervisor {
   readonly #deps: HostSupervisorDependencies
@@ -128,6 +131,7 @@ export class HostSupervisor {
   #serving(slot: Slot, { text, clusterId }: FromChild & { readonly kind: 'serving' }): void {
     const { nodeId } = slot.plan
     if (this.#isStopping) return
+    this.#watch(slot)
     if (slot.servingText !== null) return this.#deps.logger.info({ process: nodeId }, `Broker ${nodeId} serves again`)
     // The HTTP services of the further processes are not meant for clients.
     slot.servingText = slot === this.#slots[0] ? text : `${text.split(/ https?:|\n/)[0]}\n`
@@ -137,6 +141,25 @@ export class HostSupervisor {
     }
     if (this.#slots.every(({ servingText }) => servingText !== null))
       this.#deps.print(this.#slots.map(({ servingText }) => servingText).join(''))
+  }
+
+  /** `/healthz` covers only the first process, so no liveness probe would restart another one that hangs. */
+  #watch(slot: Slot): void {
+    const { running, plan } = slot
+    const query = async (): Promise<void> => {
+      for (let missed = 0; missed < MISSED_QUERIES_MAX; missed++) {
+        const answer = await running!.queries.ask('liveness', QUERY_TIMEOUTS_MS.liveness)
+        if (this.#isStopping || slot.running !== running) return
+        if (answer !== null) return this.#watch(slot)
+      }
+      const seconds = (MISSED_QUERIES_MAX * QUERY_TIMEOUTS_MS.liveness) / 1_000
+      this.#deps.logger.error(
+        { process: plan.nodeId },
+        `Broker ${plan.nodeId} has not responded for ${seconds} s; killing it`,
+      )
+      running!.child.kill()
+    }
+    slot.timer = this.#deps.scheduler.after(LIVENESS_INTERVAL_MS, () => void query())
   }
 
   #exited(slot: Slot, cause: string | null): void {

@@ -55,6 +55,7 @@ function received<Kind extends ToChild['kind']>(kind: Kind): Promise<Extract<ToC
 }
 
 async function answerOf(own: Monitoring | null, subject: Subject): Promise<Answer> {
+  if (subject === 'liveness') return ''
   // A failed scrape appears as `kavka_process_up 0`.
   if (subject === 'metrics') return own === null ? null : own.scrape.text().catch(() => null)
   if (own === null) return 'the process is starting'
