@@ -4,7 +4,7 @@ import { series, stat } from './panels.mjs'
 const here = '{job="$job", instance=~"$instance"}'
 /** Selects the totals: byte and record counters also have one series per topic. */
 const allTopics = '{job="$job", instance=~"$instance", topic=""}'
-const perSecond = (name, labels = here) => `sum by (instance) (rate(${name}${labels}[$__rate_interval]))`
+const perSecond = (name, labels = here) => `sum by (instance, process) (rate(${name}${labels}[$__rate_interval]))`
 const latency = (request) =>
   `kafka_network_requestmetrics_totaltimems{job="$job", instance=~"$instance", request="${request}", quantile="0.99"}`
 
@@ -52,7 +52,7 @@ export const cluster = {
           ],
         ]),
         series('Connections', 'short', [
-          [`sum by (instance) (kafka_server_socket_server_metrics_connection_count${here})`],
+          [`sum by (instance, process) (kafka_server_socket_server_metrics_connection_count${here})`],
         ]),
       ],
     ],
@@ -71,11 +71,11 @@ export const cluster = {
       [
         series('Leader count', 'short', [[`kafka_server_replicamanager_leadercount${here}`]]),
         series('Maximum replica lag (records)', 'short', [
-          [`max by (instance) (kafka_server_replicafetchermanager_maxlag${here})`],
+          [`max by (instance, process) (kafka_server_replicafetchermanager_maxlag${here})`],
         ]),
         series('ISR shrinks and expands', 'cps', [
-          [perSecond('kafka_server_replicamanager_isrshrinks_total'), '{{instance}} shrinks'],
-          [perSecond('kafka_server_replicamanager_isrexpands_total'), '{{instance}} expands'],
+          [perSecond('kafka_server_replicamanager_isrshrinks_total'), '{{instance}} {{process}} shrinks'],
+          [perSecond('kafka_server_replicamanager_isrexpands_total'), '{{instance}} {{process}} expands'],
         ]),
       ],
     ],

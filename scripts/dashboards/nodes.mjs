@@ -19,11 +19,11 @@ export const nodes = {
         series('Heap used', 'bytes', [[of('nodejs_heap_size_used_bytes')]]),
         series('Event loop lag (p99)', 's', [[of('nodejs_eventloop_lag_p99_seconds')]]),
         series('Garbage collection time', 'percentunit', [
-          [`sum by (instance) (${perSecond('nodejs_gc_duration_seconds_sum')})`],
+          [`sum by (instance, process) (${perSecond('nodejs_gc_duration_seconds_sum')})`],
         ]),
         series('Open file descriptors', 'short', [
           [of('process_open_fds')],
-          [of('process_max_fds'), '{{instance}} limit'],
+          [of('process_max_fds'), '{{instance}} {{process}} limit'],
         ]),
       ],
     ],
@@ -31,7 +31,7 @@ export const nodes = {
       'Disk',
       [
         series('Free disk space', 'bytes', [[of('kavka_log_directory_usable_bytes'), '{{instance}} {{directory}}']]),
-        series('Log size', 'bytes', [[`sum by (instance) (${of('kafka_log_log_size')})`]]),
+        series('Log size', 'bytes', [[`sum by (instance, process) (${of('kafka_log_log_size')})`]]),
         series('Disk writes', 'Bps', [[perSecond('kafka_server_kafkaserver_linux_disk_write_bytes')]]),
         series('Disk reads', 'Bps', [[perSecond('kafka_server_kafkaserver_linux_disk_read_bytes')]]),
       ],

@@ -23,7 +23,7 @@ export function stat(title, expression, { badFrom, goodIs } = {}) {
   }
 }
 
-/** A time series panel. Each query is `[expression, legend]`, and the legend defaults to the instance. */
+/** A time series panel. Each query is `[expression, legend]`. The default legend is the instance and its process. */
 export function series(title, unit, queries) {
   return {
     type: 'timeseries',
@@ -31,7 +31,7 @@ export function series(title, unit, queries) {
     width: 8,
     height: 7,
     datasource: source,
-    targets: queries.map(([expr, legendFormat = '{{instance}}'], index) => ({
+    targets: queries.map(([expr, legendFormat = '{{instance}} {{process}}'], index) => ({
       refId: String.fromCharCode(65 + index),
       expr,
       legendFormat,

@@ -299,3 +299,37 @@ tests:
               description: The operation keeps trying, and no other operation can start. `kavka cluster rebalance --status` gives the reason and the remedy.
               runbook: docs/runbook.md#kafkaplacementoperationstalled
       - {alertname: KafkaPlacementOperationStalled, eval_time: 27m, exp_alerts: []}
+
+  - name: a host runs two processes
+    interval: 1m
+    input_series:
+      - series: kavka_process_restarts_total{job="kavka", instance="a:8080", process="1"}
+        values: 0x10 1x30
+      - series: kavka_process_restarts_total{job="kavka", instance="a:8080", process="1001"}
+        values: 0x10 1x5 2x5 3x20
+      - series: kavka_log_directory_total_bytes{job="kavka", instance="a:8080", process="1", directory="/data"}
+        values: 1000x40
+      - series: kavka_log_directory_usable_bytes{job="kavka", instance="a:8080", process="1", directory="/data"}
+        values: 100x40
+      - series: kavka_log_directory_total_bytes{job="kavka", instance="a:8080", process="1001", directory="/data/broker_1001"}
+        values: 1000x40
+      - series: kavka_log_directory_usable_bytes{job="kavka", instance="a:8080", process="1001", directory="/data/broker_1001"}
+        values: 100x40
+    alert_rule_test:
+      - {alertname: KafkaProcessKeepsRestarting, eval_time: 20m, exp_alerts: []}
+      - alertname: KafkaProcessKeepsRestarting
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {job: kavka, instance: "a:8080", process: "1001", severity: warning}
+            exp_annotations:
+              summary: Broker 1001 on a:8080 keeps restarting
+              description: The supervisor (kavka.processes) has restarted this process at least three times in 30 minutes. The node's log gives the cause.
+              runbook: docs/runbook.md#kafkaprocesskeepsrestarting
+      - alertname: KafkaDiskFillsUp
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {job: kavka, instance: "a:8080", directory: /data, severity: warning}
+            exp_annotations:
+              summary: Log directory /data of a:8080 has 10% free space
+              description: A full disk takes its replicas offline. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
+              runbook: docs/runbook.md#kafkadiskfillsup

@@ -31,6 +31,8 @@ const AFTER_ONE_KILL = [
 
 /** These metrics have no series in a healthy cluster, so only their declaration can be checked. */
 const ABSENT_WHILE_HEALTHY = ['kavka_tombstone_removal_blocked_partitions']
+/** Only a node with several processes exports this metric. `host-processes.long.test.ts` checks it. */
+const FROM_SUPERVISOR = 'kavka_process_restarts_total'
 
 /** Tests the dashboards and alerts in `deploy/` with a real Prometheus that scrapes a cluster under load. */
 export const monitoringSuite: CompatSuite = {
@@ -111,7 +113,7 @@ async function checkDeclared(cluster: ProcessCluster, metrics: readonly string[]
 }
 
 async function everyQueryAnswers(prometheus: PrometheusServer, load: WriteLoad): Promise<void> {
-  const series = seriesOfAlerts().filter((name) => !ABSENT_WHILE_HEALTHY.includes(name))
+  const series = seriesOfAlerts().filter((name) => !ABSENT_WHILE_HEALTHY.includes(name) && name !== FROM_SUPERVISOR)
   const queries = [...queriesOfDashboards(), ...series.map((expression) => ({ panel: 'alerts', expression }))]
   for (const { panel, expression } of queries) {
     await eventually(

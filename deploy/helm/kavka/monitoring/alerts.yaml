@@ -36,6 +36,16 @@ groups:
           runbook: docs/runbook.md#kafkanodenotscraped
 
       # The second operand counts 0 when all controllers are down and the metric is absent.
+      # The supervisor restarts a crashed process too quickly for KafkaBrokerDown to fire.
+      - alert: KafkaProcessKeepsRestarting
+        expr: increase(kavka_process_restarts_total[30m]) > 2.5
+        labels:
+          severity: warning
+        annotations:
+          summary: "Broker {{ $labels.process }} on {{ $labels.instance }} keeps restarting"
+          description: The supervisor (kavka.processes) has restarted this process at least three times in 30 minutes. The node's log gives the cause.
+          runbook: docs/runbook.md#kafkaprocesskeepsrestarting
+
       - alert: KafkaNoActiveController
         expr: (sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) or 0 * group by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]))) != 1
         for: 1m
@@ -85,8 +95,9 @@ groups:
           description: Its replicas are offline. The node's log names the directory and the error. Repair or replace the disk, then restart the node.
           runbook: docs/runbook.md#kafkalogdirectoryfailed
 
+      # The processes of a host (kavka.processes) share its disks, so each disk raises one alert.
       - alert: KafkaDiskFillsUp
-        expr: kavka_log_directory_usable_bytes / kavka_log_directory_total_bytes < 0.15
+        expr: min without (process) (label_replace(kavka_log_directory_usable_bytes / kavka_log_directory_total_bytes, "directory", "$1", "directory", "(.*)/broker_[0-9]+")) < 0.15
         for: 10m
         labels:
           severity: warning
@@ -96,7 +107,7 @@ groups:
           runbook: docs/runbook.md#kafkadiskfillsup
 
       - alert: KafkaCertificateExpires
-        expr: kavka_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: min without (process) (kavka_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
         labels:
           severity: warning
         annotations:
