@@ -1,4 +1,4 @@
-import { faultToleranceWarnings } from './fault-tolerance.ts'
+import { faultToleranceWarnings, sharedHostWarnings } from './fault-tolerance.ts'
 
 const THREE = [1, 2, 3]
 
@@ -21,5 +21,15 @@ test('each single point of failure is named', () => {
     expect.stringContaining('has 2 voter(s)'),
     expect.stringContaining(': single. Run `kavka topic alter --all --replicas 3`'),
     expect.stringContaining('acks=all: strict. '),
+  ])
+})
+
+test('two replicas of a partition on one host get a warning', () => {
+  const topics = [
+    { name: 'spread', assignments: [[1001, 2, 3]] },
+    { name: 'shared', assignments: [THREE, [1001, 2, 1]] },
+  ]
+  expect(sharedHostWarnings([[1, 1001], [2], [3]], topics)).toEqual([
+    expect.stringContaining('1 topic(s) have several replicas of a partition on one host: shared.'),
   ])
 })

@@ -26,7 +26,22 @@ export function faultToleranceWarnings({ brokers, voters, topics }: Redundancy):
   ].filter((warning) => warning !== false)
 }
 
-function namesOf(topics: Redundancy['topics']): string {
+/** A controller before 0.3.0 ignores hosts, and brokers can be moved to one host after their replicas were placed. */
+export function sharedHostWarnings(
+  hosts: readonly (readonly number[])[],
+  topics: readonly { readonly name: string; readonly assignments: readonly (readonly number[])[] }[],
+): string[] {
+  const hostOf = new Map(hosts.flatMap((members) => members.map((id) => [id, members[0]!])))
+  const sharesHost = (replicas: readonly number[]): boolean =>
+    new Set(replicas.map((id) => hostOf.get(id) ?? id)).size < replicas.length
+  const exposed = topics.filter(({ assignments }) => assignments.some(sharesHost))
+  if (exposed.length === 0) return []
+  return [
+    `${exposed.length} topic(s) have several replicas of a partition on one host: ${namesOf(exposed)}. Unless they are being reassigned, run \`kavka cluster rebalance\`.`,
+  ]
+}
+
+function namesOf(topics: readonly { readonly name: string }[]): string {
   const names = topics.map(({ name }) => name).toSorted()
   return `${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ', …' : ''}`
 }

@@ -6,7 +6,7 @@ import { ConfigResourceType } from '@kavka/protocol'
 import { brokersByHost } from '../../processes/host-brokers.ts'
 import { placementStatusIfKnown } from '../placement/requests.ts'
 import { titleOf } from '../placement/texts.ts'
-import { faultToleranceWarnings } from './fault-tolerance.ts'
+import { faultToleranceWarnings, sharedHostWarnings } from './fault-tolerance.ts'
 
 const CONFIGS_TIMEOUT_MS = 5_000
 
@@ -37,6 +37,7 @@ async function findWarnings(
   const topics = described.map(({ name, partitions }) => ({
     name: name ?? '',
     replicas: partitions.reduce((least, { replicaNodes }) => Math.min(least, replicaNodes.length), Infinity),
+    assignments: partitions.map(({ replicaNodes }) => replicaNodes),
     minIsr: minIsrs.get(name ?? '') ?? null,
   }))
   const { operation = null, progress = null, modes = [] } = status ?? {}
@@ -45,6 +46,7 @@ async function findWarnings(
   const firsts = brokers.map((id) => hosts.find((members) => members.includes(id))?.[0] ?? id)
   return [
     ...faultToleranceWarnings({ brokers: [...new Set(firsts)], voters, topics }),
+    ...(hosts.length === 0 || operation?.state === 'running' ? [] : sharedHostWarnings(hosts, topics)),
     ...modes.filter(({ mode }) => mode === 'maintenance').map(({ broker }) => `Broker ${broker} is in maintenance.`),
     ...(operation !== null && progress?.stall
       ? [`The ${titleOf(operation)} is stalled: ${progress.stall.message}`]

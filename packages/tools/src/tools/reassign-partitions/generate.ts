@@ -31,6 +31,13 @@ export const generateReassignment: ReassignAction = async ({ client, options, te
   }
   const usable = brokers.map(({ nodeId, rack }) => ({ id: nodeId as number, rack: isByRack ? rack : null }))
   const proposed = balancedAssignment(usable, current, hosts)
+  const shared = hosts
+    .map((members) => members.filter((id) => ids.includes(id)))
+    .find((members) => proposed.some(({ replicas }) => replicas.filter((id) => members.includes(id)).length > 1))
+  if (shared !== undefined)
+    terminal.err(
+      `Warning: brokers ${shared.join(', ')} appear to run on one host. If they do, --execute rejects this proposal. List brokers of more hosts in --broker-list.\n`,
+    )
   terminal.out(
     `Current partition replica assignment\n${formatAssignment(current, (partition, broker) => logDirsOf(partition, broker).current)}\n\n` +
       `Proposed partition reassignment configuration\n${formatAssignment(proposed, () => undefined)}\n`,
