@@ -34,12 +34,12 @@ export class HostProcess {
     return new HostProcess((await freePorts(3)).toSorted((a, b) => a - b))
   }
 
-  launch(processes: 1 | 2): void {
-    this.node.launch({ KAFKA_KAVKA_PROCESSES: String(processes) })
+  launch(processes: 1 | 2, environment: Readonly<Record<string, string>> = {}): void {
+    this.node.launch({ ...environment, KAFKA_KAVKA_PROCESSES: String(processes) })
   }
 
-  async start(processes: 1 | 2): Promise<void> {
-    this.launch(processes)
+  async start(processes: 1 | 2, environment: Readonly<Record<string, string>> = {}): Promise<void> {
+    this.launch(processes, environment)
     await this.node.serving()
   }
 

@@ -1,6 +1,6 @@
 /** Follows one node from one process to two and back (`kavka.processes`). The cases build on each other. */
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually } from '../process/eventually.ts'
 import { HostProcess } from '../process/host-process.ts'
@@ -68,10 +68,18 @@ test('one command drains all processes, and they exit when the supervisor is kil
   await eventually(() => host.brokerPids().length === 0, { what: 'the brokers exit' })
 }, 60_000)
 
-test('the host stays ready while a decommissioned process is still running', async () => {
-  await host.start(2)
+test('draining a disk moves the replicas of all processes', async () => {
+  const [first, second] = [join(host.directory, 'data'), join(host.directory, 'second')]
+  await host.start(2, { KAFKA_LOG_DIRS: `${first},${second}` })
   kavka('broker maintenance 1 off --all-processes')
-  kavka('broker decommission 1001 --yes')
+  const replicasIn = (directory: string): string[] =>
+    ['', 'broker_1001'].flatMap((own) => readdirSync(join(directory, own))).filter((name) => /^after-\d$/.test(name))
+  expect(kavka(`broker drain-disk 1 ${first} --yes`)).toContain('on broker 1, 1001 has no replicas')
+  expect([replicasIn(first).length, replicasIn(second).length]).toEqual([0, 2])
+}, 60_000)
+
+test('the host stays ready while a decommissioned process is still running', async () => {
+  expect(kavka('broker decommission 1001 --yes')).toContain('Do not stop the node: broker 1 on the same host')
   await eventually(() => host.node.log().includes('this broker is decommissioned'), { what: 'it cannot register' })
   expect(await get('/readyz')).toContain('"ready"')
 }, 60_000)

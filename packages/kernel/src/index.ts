@@ -35,6 +35,8 @@ export {
   LONG_MAX,
   PROCESS_ID_STEP,
   PROCESSES_MAX,
+  isLogDirectoryIn,
+  processDirectoryName,
   addressText,
   SEGMENT_BYTES_MIN,
   brokerConfigKeys,

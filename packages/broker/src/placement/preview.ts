@@ -10,7 +10,7 @@ import {
   runningOperation,
   settingsForReplicationFactor,
 } from '@kavka/controller'
-import { withoutTrailingSlash } from '@kavka/kernel'
+import { isLogDirectoryIn, withoutTrailingSlash } from '@kavka/kernel'
 import type { BrokerShare, NodeId, PlacementPlanReport, QueryOf } from '@kavka/protocol'
 import { brokerIdsOf, rolesOf } from './broker-roles.ts'
 import type { PlacementDependencies } from './dependencies.ts'
@@ -90,7 +90,9 @@ function withCordon(survey: Survey, brokers: readonly number[], path: string): S
   return new Map(
     [...survey].map(([id, directories]) => [
       id,
-      directories.map((one) => (brokers.includes(id) && one.path === path ? { ...one, isCordoned: true } : one)),
+      directories.map((one) =>
+        brokers.includes(id) && isLogDirectoryIn(path, id, one.path) ? { ...one, isCordoned: true } : one,
+      ),
     ]),
   )
 }

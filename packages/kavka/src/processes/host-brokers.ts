@@ -23,3 +23,9 @@ export async function withAllProcesses(client: KafkaClient, ids: readonly number
   })
   return [...new Set(all)]
 }
+
+/** Returns the other processes of the brokers' hosts. */
+export async function otherProcesses(client: KafkaClient, ids: readonly number[]): Promise<number[]> {
+  const hosts = (await brokersByHost(client)).filter((members) => members.some((id) => ids.includes(id)))
+  return hosts.flat().filter((id) => !ids.includes(id))
+}

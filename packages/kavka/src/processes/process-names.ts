@@ -1,7 +1,7 @@
 /** The IDs and directories of the processes of one host. With one process, nothing else here is loaded. */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { PROCESS_ID_STEP } from '@kavka/kernel'
+import { PROCESS_ID_STEP, processDirectoryName } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 
 /** Marks a `kavka server` process that receives its settings from the supervisor. */
@@ -17,12 +17,9 @@ export function processId(firstId: number, index: number): number {
   return firstId + index * PROCESS_ID_STEP
 }
 
-/**
- * The directory is nested, so it is on the same volume and writable under the same systemd unit. Its name has no dash,
- * so it cannot be taken for a partition.
- */
+/** The directory is nested, so it is on the same volume and writable under the same systemd unit. */
 export function processDirectory(directory: string, nodeId: number): string {
-  return join(directory, `broker_${nodeId}`)
+  return join(directory, processDirectoryName(nodeId))
 }
 
 /** The log directories that further processes have created in earlier runs. */

@@ -6,6 +6,18 @@ export const PROCESSES_MAX = 64
 /** The distance between the broker IDs of one host. */
 export const PROCESS_ID_STEP = 1_000
 
+/** The subdirectory that a further process uses in each log directory. It has no dash, so it is no partition. */
+export function processDirectoryName(nodeId: number): string {
+  return `broker_${nodeId}`
+}
+
+/** Tells whether a broker's log directory is `path` itself, or the broker's subdirectory of it. */
+export function isLogDirectoryIn(path: string, nodeId: number, logDirectory: string): boolean {
+  return ['', `/${processDirectoryName(nodeId)}`, `\\${processDirectoryName(nodeId)}`].some(
+    (end) => logDirectory === path + end,
+  )
+}
+
 /** Settings for several brokers on one host. */
 export const processKeys = {
   kavkaProcesses: key<number | 'auto'>(
@@ -38,5 +50,5 @@ function parseProcesses(text: string): Result<number | 'auto', string> {
   const word = text.trim().toLowerCase()
   if (word === 'auto') return success('auto')
   const count = /^\d+$/.test(word) ? Number(word) : 0
-  return count >= 1 && count <= PROCESSES_MAX ? success(count) : failure('is not a valid number of processes')
+  return count >= 1 && count <= PROCESSES_MAX ? success(count) : failure('Not a valid number of processes')
 }

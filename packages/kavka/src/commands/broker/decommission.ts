@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { placementIntent } from '@kavka/protocol'
-import { withAllProcesses } from '../../processes/host-brokers.ts'
+import { otherProcesses, withAllProcesses } from '../../processes/host-brokers.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
@@ -40,9 +40,7 @@ export function addDecommissionCommands(broker: Command): void {
         return runOperation(client, options, {
           intent: placementIntent({ type: 'decommission', brokers, mayLoseRacks, keepsController }),
           unchangedText,
-          completedText: keepsController
-            ? `If node ${ids.join(', ')} is a controller, restart it with process.roles=controller.`
-            : `Node ${ids.join(', ')} can be stopped now.`,
+          completedText: nextStepText(ids, await otherProcesses(client, ids), keepsController),
         })
       })
     })
@@ -60,4 +58,13 @@ export function addDecommissionCommands(broker: Command): void {
       }
     })
   })
+}
+
+/** The processes of a host stop together, so `others` would go down with a stopped node. */
+function nextStepText(ids: readonly number[], others: readonly number[], keepsController: boolean): string {
+  if (others.length > 0)
+    return `Do not stop the node: broker ${others.join(', ')} on the same host is still in use. To remove the whole host, run \`kavka broker decommission ${others.join(' ')}\`. To remove its last processes, lower kavka.processes and restart the node.`
+  return keepsController
+    ? `If node ${ids.join(', ')} is a controller, restart it with process.roles=controller.`
+    : `Node ${ids.join(', ')} can be stopped now.`
 }

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { activeController } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { reportIn, reportRequest } from '@kavka/protocol'
-import { withAllProcesses } from '../../processes/host-brokers.ts'
+import { otherProcesses, withAllProcesses } from '../../processes/host-brokers.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
@@ -35,9 +35,14 @@ export function addMaintenanceCommand(broker: Command): void {
         await setMaintenance(client, ids, { isOn, isForced })
         const counts = await Promise.all(ids.map((one) => countLeaderships(client, one, isOn)))
         const leaders = counts.reduce((sum, count) => sum + count)
+        const others = isOn ? await otherProcesses(client, ids) : []
+        const note =
+          others.length === 0
+            ? ''
+            : `Broker ${others.join(', ')} runs on the same host. Before you stop the node, repeat the command with --all-processes.\n`
         return {
           json: { broker: id, maintenance: isOn, leaders, ...(options.allProcesses === true && { brokers: ids }) },
-          text: ids.map((one, index) => stateText(one, isOn, counts[index]!)).join(''),
+          text: ids.map((one, index) => stateText(one, isOn, counts[index]!)).join('') + note,
         }
       })
     })
