@@ -5,7 +5,10 @@
 
 export type Subject = 'liveness' | 'metrics' | 'readiness'
 
-/** Metrics are Prometheus text. Readiness is one reason per line, and empty if ready. Any text proves liveness. Null if there is no answer. */
+/**
+ * Metrics are Prometheus text. Readiness is one reason per line, and empty if ready. Any text proves liveness.
+ * Null if there is no answer.
+ */
 export type Answer = string | null
 
 /** The first process queries the supervisor about the host, and the supervisor queries each process about itself. */
