@@ -35,7 +35,6 @@ groups:
           description: The process is down, or its metrics port (kavka.http.port) is unreachable.
           runbook: docs/runbook.md#kafkanodenotscraped
 
-      # The second operand counts 0 when all controllers are down and the metric is absent.
       # The supervisor restarts a crashed process too quickly for KafkaBrokerDown to fire.
       - alert: KafkaProcessKeepsRestarting
         expr: increase(kavka_process_restarts_total[30m]) > 2.5
@@ -46,6 +45,7 @@ groups:
           description: The supervisor (kavka.processes) has restarted this process at least three times in 30 minutes. The node's log gives the cause.
           runbook: docs/runbook.md#kafkaprocesskeepsrestarting
 
+      # The second operand counts 0 when all controllers are down and the metric is absent.
       - alert: KafkaNoActiveController
         expr: (sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) or 0 * group by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]))) != 1
         for: 1m

@@ -42,7 +42,7 @@ test('a burst of slow clients waits instead of being evicted, and another host d
   expect([served, counts.evicted]).toEqual([PENDING_LOGINS_MAX + 201, 0])
 })
 
-test('connections that do not authenticate are evicted only after eight intervals, and then delay nobody', async () => {
+test('connections that do not authenticate are evicted only after eight intervals, and then delay no other client', async () => {
   const { scheduler, started, counts, arrive } = testQueue()
   arrive(PENDING_LOGINS_MAX + 10)
   await scheduler.advance(8 * CHECK_INTERVAL_MS - 1)

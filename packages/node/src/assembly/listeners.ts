@@ -70,7 +70,7 @@ export interface NodeListenersDependencies extends PartDependencies, Pick<World,
 }
 
 export function createListeners(settings: NodeSettings, deps: NodeListenersDependencies): NodeListeners {
-  const { scheduler, loggers, meters, net, links } = deps
+  const { scheduler, loggers, net, links } = deps
   const logger = loggers.get('kafka.network.SocketServer')
   const limits = new ConnectionLimits(connectionLimits(settings, deps.dynamicConfig), {
     lookUp: (host) => net.lookUp(host),
@@ -78,20 +78,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     descriptorsMax: deps.process.descriptorsMax,
   })
   const refusals = new RejectionLog({ logger, clock: scheduler })
-  const callDeps = {
-    tableOf: (role: 'broker' | 'controller') => deps.tableOf(role),
-    meters,
-    quotas: deps.quotas,
-    scheduler,
-    logger: loggers.get('kafka.request.logger'),
-    trace: {
-      settings: () => deps.dynamicConfig.current,
-      topicIdOf: (name: string) => deps.image().topics.byName.get(name)?.id,
-      logger: loggers.get('kafka.request.logger').child({}, { level: 'debug' }),
-    },
-    clients: deps.clients,
-    audit: deps.audit,
-  }
+  const callDeps = callDependencies(deps)
   const peerServices: NodeListeners['peerServices'] = new Map()
   const dispatcher = new RequestDispatcher({
     ...callDeps,
@@ -140,6 +127,18 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
       }),
     settingsChanged: () => limits.reconfigure(connectionLimits(settings, deps.dynamicConfig)),
   }
+}
+
+/** What every API call needs, with or without a Kafka connection. */
+function callDependencies(deps: NodeListenersDependencies): ConstructorParameters<typeof ApiInvoker>[0] {
+  const { meters, quotas, scheduler, clients, audit } = deps
+  const logger = deps.loggers.get('kafka.request.logger')
+  const trace = {
+    settings: () => deps.dynamicConfig.current,
+    topicIdOf: (name: string) => deps.image().topics.byName.get(name)?.id,
+    logger: logger.child({}, { level: 'debug' }),
+  }
+  return { tableOf: (role) => deps.tableOf(role), meters, quotas, scheduler, logger, trace, clients, audit }
 }
 
 /** How the dispatcher recognizes other brokers. */
