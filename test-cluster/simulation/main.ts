@@ -104,7 +104,7 @@ async function runFresh(): Promise<number> {
 }
 
 async function seedsThatTake(trouble: Trouble): Promise<(seed: number) => boolean> {
-  const { swarmOf } = await import('./simulate.ts')
+  const { swarmOf } = await import('./swarm-of-seed.ts')
   const { hasChosen } = await import('./swarm.ts')
   return (seed) => hasChosen(swarmOf(seed), trouble)
 }

@@ -17,10 +17,8 @@ import { planFaults } from './faults/fault-plan.ts'
 import type { PlannedFault } from './faults/fault-plan.ts'
 import { judgeCleanedLogs } from './invariants/storage/cleaned-logs.ts'
 import { judgeDirectories, judgeIndexes } from './invariants/storage/files-of-topics.ts'
-import { mutants } from './mutants/mutants.ts'
-import { regressionSeeds } from './regression-seeds.ts'
 import { ShareConsumers } from './share-groups/share-consumers.ts'
-import { chooseSwarm } from './swarm.ts'
+import { swarmOf } from './swarm-of-seed.ts'
 import type { SwarmOptions } from './swarm.ts'
 import type { ProbeName } from './world/probes.ts'
 import type { PredicateName } from './invariants/predicates.ts'
@@ -68,29 +66,6 @@ const FAULTS_FROM_MS = 3_000
 export async function simulate(options: RunOptions): Promise<RunResult> {
   const run = new Run(options)
   return await run.toTheEnd()
-}
-
-/** Returns the options that a seed chooses. */
-export function swarmOf(seed: number): SwarmOptions {
-  const world = new World({ seed })
-  const staysIntense = regressionSeeds.some((known) => known.seed === seed && known.staysIntense === true)
-  const mayChangeVoters = regressionSeeds.every((known) => known.seed !== seed || known.changesVoters === true)
-  // Few mutants are pinned to a multiple of eight.
-  const compresses = seed % 8 === 0 && regressionSeeds.every((known) => known.seed !== seed)
-  // Pings would change the course of the seeds that regressions and other mutants are pinned to.
-  const pinned = [
-    ...regressionSeeds,
-    ...mutants.filter(({ takes, world: small }) => takes !== 'silent-host' && small === undefined),
-  ]
-  const mayDetectSilence = pinned.every((known) => known.seed !== seed)
-  const mayLimitMemory = [...regressionSeeds, ...mutants].every((known) => known.seed !== seed)
-  return chooseSwarm((purpose) => world.random(purpose), {
-    mayBeCalm: !staysIntense,
-    mayChangeVoters,
-    compresses,
-    mayDetectSilence,
-    mayLimitMemory,
-  })
 }
 
 class Run {

@@ -3,7 +3,8 @@
  * given fault and violates the given invariant. `-` matches any value. `swarm` is a JSON object with options for all
  * seeds.
  */
-import { simulate, swarmOf } from '../simulate.ts'
+import { simulate } from '../simulate.ts'
+import { swarmOf } from '../swarm-of-seed.ts'
 import { hasChosen } from '../swarm.ts'
 import type { SwarmOptions, Trouble } from '../swarm.ts'
 

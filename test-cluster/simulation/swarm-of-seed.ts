@@ -1,0 +1,28 @@
+import { mutants } from './mutants/mutants.ts'
+import { regressionSeeds } from './regression-seeds.ts'
+import { chooseSwarm } from './swarm.ts'
+import type { SwarmOptions } from './swarm.ts'
+import { World } from './world/world.ts'
+
+/** Returns the options that a seed chooses. */
+export function swarmOf(seed: number): SwarmOptions {
+  const world = new World({ seed })
+  const staysIntense = regressionSeeds.some((known) => known.seed === seed && known.staysIntense === true)
+  const mayChangeVoters = regressionSeeds.every((known) => known.seed !== seed || known.changesVoters === true)
+  // Few mutants are pinned to a multiple of eight.
+  const compresses = seed % 8 === 0 && regressionSeeds.every((known) => known.seed !== seed)
+  // Pings would change the course of the seeds that regressions and other mutants are pinned to.
+  const pinned = [
+    ...regressionSeeds,
+    ...mutants.filter(({ takes, world: small }) => takes !== 'silent-host' && small === undefined),
+  ]
+  const mayDetectSilence = pinned.every((known) => known.seed !== seed)
+  const mayLimitMemory = [...regressionSeeds, ...mutants].every((known) => known.seed !== seed)
+  return chooseSwarm((purpose) => world.random(purpose), {
+    mayBeCalm: !staysIntense,
+    mayChangeVoters,
+    compresses,
+    mayDetectSilence,
+    mayLimitMemory,
+  })
+}
