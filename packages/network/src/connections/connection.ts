@@ -148,11 +148,14 @@ export class Connection implements RequestMemoryHolder {
   }
 
   /**
-   * A throttled client may finish the frame that it has reserved memory for, because other clients need that memory.
-   * The request still counts toward its quota.
+   * A throttled client may finish the requests that it holds memory for, because other clients need that memory. The
+   * requests still count toward its quota.
    */
   memoryWanted(kind: MemoryKind): void {
-    if (kind === 'request' && this.#throttle.isActive && this.#requestMemory.hasReservation) this.#unmute()
+    if (kind === 'response') return this.#responseMemory.flushed(this.#socket.flushedBytes?.() ?? 0)
+    if (!this.#throttle.isActive) return
+    if (this.#requestMemory.hasReservation) this.#unmute()
+    else this.#pipeline.startDespitePause()
   }
 
   dependsOnPeer(kind: MemoryKind): boolean {

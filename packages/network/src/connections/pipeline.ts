@@ -51,7 +51,7 @@ export interface PipelineEvents {
   reply(buffers: readonly Buffer[], sent: (() => void) | undefined): void
   /** Close the connection after flushing the responses so far. */
   close(reason: string): void
-  /** Called when the peer is throttled. No request starts until `resume` is called. */
+  /** Called when the peer is throttled. No request is accepted until `resume` is called. */
   paused(pause: Pause): void
   /** Called when a request has completed, so there may be room for more requests. */
   progressed(): void
@@ -179,6 +179,11 @@ export class Pipeline {
     this.#paused = true
   }
 
+  /** Starts requests that were accepted before the throttle began. There is still no room for new ones. */
+  startDespitePause(): void {
+    this.#startEligible(true)
+  }
+
   /** Ends a throttle. */
   resume(): void {
     this.#paused = false
@@ -222,8 +227,8 @@ export class Pipeline {
       if (slot.state !== 'running' || slot.request.overlap !== 'produce') this.#releaseMemory(slot)
   }
 
-  #startEligible(): void {
-    if (this.#held || this.#paused || this.#closed) return
+  #startEligible(ignoresPause = false): void {
+    if (this.#isStopped(ignoresPause)) return
     for (let index = 0; index < this.#slots.length; index++) {
       const slot = this.#slots[index]!
       if (slot.outcome?.kind === 'close') return // nothing may start after a pending close
@@ -233,9 +238,13 @@ export class Pipeline {
         return
       }
       this.#start(slot)
-      if (this.#closed || this.#held || this.#paused) return
+      if (this.#isStopped(ignoresPause)) return
       if (this.#slots[index] !== slot) index = -1 // it completed synchronously, which shifted the queue
     }
+  }
+
+  #isStopped(ignoresPause: boolean): boolean {
+    return this.#closed || this.#held || (this.#paused && !ignoresPause)
   }
 
   #mayStart(overlap: Overlap): boolean {

@@ -5,6 +5,7 @@ import type { Server, Socket } from 'node:net'
 import { assert } from '@kavka/kernel'
 import { fetchText } from './fetch-text.ts'
 import { descriptorsMax } from './descriptor-limit.ts'
+import { flushedBytesOf } from './flushed-bytes.ts'
 import type { BindAddress, ClientSocket, Net, PortServer } from './net.ts'
 import { HttpConnections } from './http-connections.ts'
 import { REQUEST_TIMEOUT_MS, serveExchange } from './http-exchange.ts'
@@ -110,5 +111,5 @@ function gathering(socket: Socket): ClientSocket {
     socket.cork()
     process.nextTick(release)
   }
-  return Object.assign(socket, { gather })
+  return Object.assign(socket, { gather, flushedBytes: () => flushedBytesOf(socket) })
 }

@@ -115,6 +115,8 @@ export interface ClientSocket {
   readonly bytesWritten: number
   /** The number of bytes that were written but not sent yet. */
   readonly writableLength: number
+  /** The bytes that the kernel has accepted, including those of an unfinished write. */
+  flushedBytes?(): number
   readonly destroyed?: boolean
   allowHalfOpen: boolean
   on(event: 'data', listener: (chunk: Buffer) => void): unknown

@@ -8,6 +8,7 @@ import type { SecureContext, Server, TLSSocket } from 'node:tls'
 import type { Socket } from 'node:net'
 import { assert } from '@kavka/kernel'
 import { certificateProblem } from '@kavka/security'
+import { flushedBytesOf } from './flushed-bytes.ts'
 import type { ClientSocket, TlsOptions, TlsOutcome, TlsTermination } from './net.ts'
 
 export function terminateTls(options: TlsOptions): TlsTermination {
@@ -85,7 +86,8 @@ function allowPartialTrustChain(server: Server): void {
 function asClientSocket(socket: TLSSocket): ClientSocket {
   // Node leaves the socket open, but unusable, after it receives invalid TLS data.
   socket.once('error', () => socket.destroy())
-  return Object.assign(socket, { gather: () => {} })
+  const accepted = acceptedSocketOf(socket)
+  return Object.assign(socket, { gather: () => {}, flushedBytes: () => flushedBytesOf(accepted) })
 }
 
 /** Node reports the handshake result on a TLSSocket that wraps the accepted socket. */

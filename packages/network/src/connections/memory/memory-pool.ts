@@ -12,6 +12,8 @@ const ALLOWANCE_BYTES = 64 * 1024
 const ALLOWANCES_PER_LIMIT_MIN = 16
 const CHECK_INTERVAL_MS = 500
 export const STALL_MS_MAX = 5_000
+/** A client that transfers less than this within the stall timeout makes no progress. */
+export const PROGRESS_BYTES = 256 * 1024
 const LOG_INTERVAL_MS = 60_000
 
 /**

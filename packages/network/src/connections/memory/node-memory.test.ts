@@ -27,6 +27,11 @@ class ManualSocket extends EventEmitter implements ClientSocket {
   readonly #input: Buffer[] = []
   readonly #writes: (() => void)[] = []
   remoteAddress = '10.0.0.1'
+  partlySentBytes = 0
+
+  flushedBytes(): number {
+    return this.partlySentBytes
+  }
 
   receive(bytes: Buffer): void {
     this.#input.push(bytes)
@@ -209,6 +214,45 @@ test('a throttled client finishes its reserved frame when others wait, and stays
   throttled.started[1]!.finish(SILENT)
   await scheduler.advance(EVICTION_MS)
   expect([throttled.started.length, throttled.socket.isClosed, other.started.length]).toEqual([2, false, 1])
+})
+
+test('the queued requests of a throttled client run when others wait, and it stays throttled', async () => {
+  const { scheduler, connect } = testNode()
+  const overlaps = ['produce', 'alone', 'produce', 'produce'] as const
+  let count = 0
+  const throttled = connect({
+    get overlap() {
+      return overlaps[count++]!
+    },
+  })
+  throttled.send(10).send(10).send(LIMIT)
+  throttled.started[0]!.finish({ kind: 'silent', pause: { lengthMs: 60_000, isSettled: () => false } })
+  await scheduler.advance(1)
+  throttled.send(10)
+  const other = connect().send(LIMIT)
+  for (const index of [1, 2]) {
+    await scheduler.advance(1_000)
+    throttled.started[index]?.finish(SILENT)
+  }
+  await scheduler.advance(EVICTION_MS)
+  expect([throttled.started.length, throttled.socket.isClosed, other.started.length]).toEqual([3, false, 1])
+})
+
+test.each([
+  { bytesPerSecond: 300_000, isClosed: false },
+  { bytesPerSecond: 100_000, isClosed: true },
+])('a client reads 4 MB at $bytesPerSecond B/s while others wait: closed is $isClosed', async (reader) => {
+  const { scheduler, connect } = testNode()
+  const { socket, started } = connect(FETCH).send(10)
+  void started[0]!.memory.reserve(1)
+  started[0]!.finish(replyOf(4e6))
+  await scheduler.advance(1)
+  expect(connect(FETCH).send(10).started[0]!.memory.reserve(1)).toBeInstanceOf(Promise)
+  for (let second = 0; second < 13; second++) {
+    socket.partlySentBytes += reader.bytesPerSecond
+    await scheduler.advance(1_000)
+  }
+  expect(socket.isClosed).toBe(reader.isClosed)
 })
 
 test('a disconnect releases everything except the frame of a running produce request', async () => {

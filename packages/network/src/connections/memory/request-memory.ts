@@ -2,15 +2,13 @@
  * A connection's share of the memory for requests. A frame is reserved as a whole before it is read. Partly read frames
  * therefore never wait for each other.
  */
-import { MemoryAccount } from './memory-pool.ts'
+import { MemoryAccount, PROGRESS_BYTES } from './memory-pool.ts'
 import type { Lane, MemoryHolder, MemoryPool } from './memory-pool.ts'
 import type { Peer } from '../peer.ts'
 import { isExempt } from './exempt-peers.ts'
 
 /** A frame that takes more than this share of the pool is a bulk reservation. By default, that is 4 MiB. */
 const BULK_FRAME_SHARE = 1 / 32
-/** A client that sends less than this within the stall timeout makes no progress. */
-const PROGRESS_BYTES = 256 * 1024
 
 export interface RequestMemoryHolder extends MemoryHolder {
   /** The connection may continue to read its frame. */

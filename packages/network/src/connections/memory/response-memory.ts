@@ -5,7 +5,7 @@
 import type { ReplyMemory } from '@kavka/kernel'
 import type { Peer } from '../peer.ts'
 import { isExempt } from './exempt-peers.ts'
-import { MemoryAccount } from './memory-pool.ts'
+import { MemoryAccount, PROGRESS_BYTES } from './memory-pool.ts'
 import type { Lane, MemoryHolder, MemoryPool } from './memory-pool.ts'
 
 /**
@@ -14,12 +14,15 @@ import type { Lane, MemoryHolder, MemoryPool } from './memory-pool.ts'
  */
 const SHARE_OF_AVAILABLE = 1 / 8
 const ALLOWANCES_PER_GRANT_MIN = 4
+/** A slow reader must finish within about 20 s, before the fetches that wait for its memory time out. */
+const PROGRESS_SHARE_OF_UNSENT = 1 / 4
 
 export class ResponseMemory {
   readonly #pool: MemoryPool
   readonly #account: MemoryAccount
   readonly #peer: Peer
   #unsentBytes = 0
+  #flushedBytesAtProgress = 0
   #isClosed = false
 
   constructor(pool: MemoryPool, peer: Peer, holder: MemoryHolder) {
@@ -45,6 +48,14 @@ export class ResponseMemory {
 
   sent(bytes: number): void {
     this.written(-bytes)
+    this.#account.progressed()
+  }
+
+  /** Counts a partly sent response as progress. `flushedBytes` is the socket's total. */
+  flushed(flushedBytes: number): void {
+    const requiredBytes = Math.max(PROGRESS_BYTES, this.#unsentBytes * PROGRESS_SHARE_OF_UNSENT)
+    if (flushedBytes - this.#flushedBytesAtProgress < requiredBytes) return
+    this.#flushedBytesAtProgress = flushedBytes
     this.#account.progressed()
   }
 
