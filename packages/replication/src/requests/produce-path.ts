@@ -3,6 +3,7 @@ import type { Scheduler } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { AppendEntry, AppendRequest, AppendResult, CurrentLeader } from '../api.ts'
 import { Purgatory } from '../core/purgatory.ts'
+import { HeldWrites } from './held-writes.ts'
 import { findLed, hasOtherTopicId } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
 import type { Partition } from '../partition/partition.ts'
@@ -33,6 +34,7 @@ export class ProducePath {
   readonly #directory: PartitionDirectory
   readonly #scheduler: Scheduler
   readonly #mayBeFencedEarly: () => boolean
+  readonly #held: HeldWrites
 
   constructor(dependencies: {
     readonly directory: PartitionDirectory
@@ -46,6 +48,7 @@ export class ProducePath {
     this.#directory = dependencies.directory
     this.#scheduler = dependencies.scheduler
     this.#mayBeFencedEarly = dependencies.mayBeFencedEarly ?? (() => false)
+    this.#held = new HeldWrites({ scheduler: this.#scheduler, mustHold: this.#mayBeFencedEarly })
   }
 
   append(request: AppendRequest): Promise<readonly AppendResult[]> {
@@ -83,6 +86,7 @@ export class ProducePath {
 
   stop(): void {
     this.#timer.stop()
+    this.#held.stop()
   }
 
   /**
@@ -112,9 +116,7 @@ export class ProducePath {
     if (request.acks === -1 && state.isUnderMinIsr) {
       return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, messageOf(ErrorCode.NOT_ENOUGH_REPLICAS), null)
     }
-    // A leader that has been replaced will truncate what only it has stored. Under min ISR, nothing would be committed.
-    const needsIsr = request.acks === 1 && !state.isUnderMinIsr && this.#mayBeFencedEarly()
-    return this.#write(needsIsr ? { ...request, acks: -1 } : request, entry, partition, index, pending)
+    return this.#write(request, entry, partition, index, pending)
   }
 
   #write(
@@ -149,7 +151,11 @@ export class ProducePath {
 
   #wait(acks: -1 | 0 | 1, partition: Partition, endOffset: number, index: number, pending: PendingRequest): void {
     if (acks === 0) return
-    if (acks === 1) {
+    // A leader that has been replaced will truncate what only it has stored. Under min ISR, nothing would be committed.
+    if (acks === 1 && this.#mayBeFencedEarly() && partition.leaderState?.isUnderMinIsr === false) {
+      if (partition.highWatermark >= endOffset) return
+      this.#held.add(partition, pending.waitFor(index, endOffset))
+    } else if (acks === 1) {
       if (partition.log.durableEndOffset >= endOffset) return
       partition.waiters.durable.add(pending.waitFor(index, endOffset))
     } else if (partition.highWatermark < endOffset) {
