@@ -45,6 +45,14 @@ export const acceptedDifferences: readonly AcceptedDifference[] = [
     why: 'A larger backlog avoids one-second TCP retransmits during connection bursts.',
   },
   {
+    api: 'DescribeConfigs',
+    caseName: 'the broker',
+    field: '*/queued.max.request.bytes/*',
+    kafka: '"-1"',
+    kavka: '"134217728"',
+    why: 'Without a limit, many clients with large requests can exhaust the memory of a node.',
+  },
+  {
     api: 'Metadata',
     caseName: 'a missing topic that is created*',
     field: 'topics/new/*',
