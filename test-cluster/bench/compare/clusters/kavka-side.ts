@@ -4,9 +4,13 @@ import { buildOf, LATEST_RELEASE } from '../../../process/released-build.ts'
 import type { ComparedCluster } from './compared-cluster.ts'
 import type { SideOptions } from './kafka-side.ts'
 
+/** The comparison deletes gigabytes of topics and waits until their files are gone. */
+const WITHOUT_TRASH = { 'kavka.topic.trash.retention.ms': '0' }
+
 /** Kavka as `npm start` would start it: the built command. */
 export async function kavka(options: SideOptions): Promise<ComparedCluster> {
-  return asCompared('kavka', await ProcessCluster.create(options))
+  const properties = { ...options.properties, ...WITHOUT_TRASH }
+  return asCompared('kavka', await ProcessCluster.create({ ...options, properties }))
 }
 
 /** The baseline for finding regressions. */
