@@ -1,6 +1,7 @@
 /**
- * Writes with acks=1 that wait for the ISR because this broker may have been fenced early. Once new writes need only the
- * local sync again, so do these. Otherwise a stalled follower would block their connections until the request timeout.
+ * Writes with acks=1 that wait for the ISR because this broker may have been fenced early. Once new writes need only
+ * the local sync again, so do these. Otherwise a stalled follower would block their connections until the request
+ * timeout.
  */
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
