@@ -11,15 +11,21 @@ const COLUMNS = 24
 /** Dashboard variables and the queries that populate them. */
 const variables = {
   job: { label: 'Cluster', query: 'label_values(kafka_server_kafkaserver_brokerstate, job)' },
+  // Outside Kubernetes the variable is empty, which matches the series without that label.
+  namespace: { label: 'Namespace', query: 'label_values(kafka_server_kafkaserver_brokerstate{job="$job"}, namespace)' },
   instance: {
     label: 'Node',
-    query: 'label_values(kafka_server_kafkaserver_brokerstate{job="$job"}, instance)',
+    query: 'label_values(kafka_server_kafkaserver_brokerstate{job="$job", namespace="$namespace"}, instance)',
     several: true,
   },
-  topic: { label: 'Topic', query: 'label_values(kafka_topic_partitions{job="$job"}, topic)', several: true },
+  topic: {
+    label: 'Topic',
+    query: 'label_values(kafka_topic_partitions{job="$job", namespace="$namespace"}, topic)',
+    several: true,
+  },
   group: {
     label: 'Group',
-    query: 'label_values(kafka_consumergroup_members{job="$job"}, consumergroup)',
+    query: 'label_values(kafka_consumergroup_members{job="$job", namespace="$namespace"}, consumergroup)',
     several: true,
   },
 }

@@ -1,36 +1,51 @@
 // The cluster dashboard: health, throughput, latency and replication.
 import { series, stat } from './panels.mjs'
 
-const here = '{job="$job", instance=~"$instance"}'
+const here = '{job="$job", namespace="$namespace", instance=~"$instance"}'
 /** Selects the totals: byte and record counters also have one series per topic. */
-const allTopics = '{job="$job", instance=~"$instance", topic=""}'
+const allTopics = '{job="$job", namespace="$namespace", instance=~"$instance", topic=""}'
 const perSecond = (name, labels = here) => `sum by (instance, process) (rate(${name}${labels}[$__rate_interval]))`
 const latency = (request) =>
-  `kafka_network_requestmetrics_totaltimems{job="$job", instance=~"$instance", request="${request}", quantile="0.99"}`
+  `kafka_network_requestmetrics_totaltimems{job="$job", namespace="$namespace", instance=~"$instance", request="${request}", quantile="0.99"}`
 
 export const cluster = {
   file: 'cluster',
   title: 'Kavka: cluster',
   description: 'Cluster health, throughput, request latency and replication.',
-  variables: ['job', 'instance'],
+  variables: ['job', 'namespace', 'instance'],
   rows: [
     [
       'Health',
       [
-        stat('Active brokers', 'max(kafka_controller_kafkacontroller_activebrokercount{job="$job"})'),
-        stat('Fenced brokers', 'max(kafka_controller_kafkacontroller_fencedbrokercount{job="$job"})', { badFrom: 1 }),
-        stat('Active controllers', 'sum(kafka_controller_kafkacontroller_activecontrollercount{job="$job"})', {
-          goodIs: 1,
-        }),
-        stat('Offline partitions', 'max(kafka_controller_kafkacontroller_offlinepartitionscount{job="$job"})', {
-          badFrom: 1,
-        }),
-        stat('Under min ISR partitions', 'sum(kafka_server_replicamanager_underminisrpartitioncount{job="$job"})', {
-          badFrom: 1,
-        }),
-        stat('Under-replicated partitions', 'sum(kafka_server_replicamanager_underreplicatedpartitions{job="$job"})', {
-          badFrom: 1,
-        }),
+        stat(
+          'Active brokers',
+          'max(kafka_controller_kafkacontroller_activebrokercount{job="$job", namespace="$namespace"})',
+        ),
+        stat(
+          'Fenced brokers',
+          'max(kafka_controller_kafkacontroller_fencedbrokercount{job="$job", namespace="$namespace"})',
+          { badFrom: 1 },
+        ),
+        stat(
+          'Active controllers',
+          'sum(kafka_controller_kafkacontroller_activecontrollercount{job="$job", namespace="$namespace"})',
+          { goodIs: 1 },
+        ),
+        stat(
+          'Offline partitions',
+          'max(kafka_controller_kafkacontroller_offlinepartitionscount{job="$job", namespace="$namespace"})',
+          { badFrom: 1 },
+        ),
+        stat(
+          'Under min ISR partitions',
+          'sum(kafka_server_replicamanager_underminisrpartitioncount{job="$job", namespace="$namespace"})',
+          { badFrom: 1 },
+        ),
+        stat(
+          'Under-replicated partitions',
+          'sum(kafka_server_replicamanager_underreplicatedpartitions{job="$job", namespace="$namespace"})',
+          { badFrom: 1 },
+        ),
       ],
     ],
     [
@@ -41,13 +56,13 @@ export const cluster = {
         series('Records in', 'cps', [[perSecond('kafka_server_brokertopicmetrics_messagesin_total', allTopics)]]),
         series('Request rate', 'reqps', [
           [
-            'sum by (request) (rate(kafka_network_requestmetrics_requests_total{job="$job", instance=~"$instance"}[$__rate_interval]))',
+            'sum by (request) (rate(kafka_network_requestmetrics_requests_total{job="$job", namespace="$namespace", instance=~"$instance"}[$__rate_interval]))',
             '{{request}}',
           ],
         ]),
         series('Error rate by error code', 'cps', [
           [
-            'sum by (error) (rate(kafka_network_requestmetrics_errors_total{job="$job", instance=~"$instance", error!="NONE"}[$__rate_interval]))',
+            'sum by (error) (rate(kafka_network_requestmetrics_errors_total{job="$job", namespace="$namespace", instance=~"$instance", error!="NONE"}[$__rate_interval]))',
             '{{error}}',
           ],
         ]),
@@ -62,7 +77,9 @@ export const cluster = {
         series('Produce', 'ms', [[latency('Produce')]]),
         series('Consumer fetch (including wait time)', 'ms', [[latency('FetchConsumer')]]),
         series('Log flush (fsync)', 'ms', [
-          [`kafka_log_logflushstats_logflushrateandtimems{job="$job", instance=~"$instance", quantile="0.99"}`],
+          [
+            `kafka_log_logflushstats_logflushrateandtimems{job="$job", namespace="$namespace", instance=~"$instance", quantile="0.99"}`,
+          ],
         ]),
       ],
     ],

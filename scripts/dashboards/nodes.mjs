@@ -1,7 +1,7 @@
 // The nodes dashboard: resource use and controller quorum state.
 import { series } from './panels.mjs'
 
-const here = '{job="$job", instance=~"$instance"}'
+const here = '{job="$job", namespace="$namespace", instance=~"$instance"}'
 const of = (name) => `${name}${here}`
 const perSecond = (name) => `rate(${of(name)}[$__rate_interval])`
 
@@ -9,7 +9,7 @@ export const nodes = {
   file: 'nodes',
   title: 'Kavka: nodes',
   description: 'CPU, memory, disk use and controller quorum state of each node.',
-  variables: ['job', 'instance'],
+  variables: ['job', 'namespace', 'instance'],
   rows: [
     [
       'Process',

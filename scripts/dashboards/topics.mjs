@@ -1,15 +1,15 @@
 // The topics dashboard: consumer lag, and the largest and busiest topics.
 import { series } from './panels.mjs'
 
-const groups = '{job="$job", consumergroup=~"$group", topic=~"$topic"}'
+const groups = '{job="$job", namespace="$namespace", consumergroup=~"$group", topic=~"$topic"}'
 const topicRate = (name) =>
-  `topk(20, sum by (topic) (rate(${name}{job="$job", topic=~"$topic", topic!=""}[$__rate_interval])))`
+  `topk(20, sum by (topic) (rate(${name}{job="$job", namespace="$namespace", topic=~"$topic", topic!=""}[$__rate_interval])))`
 
 export const topics = {
   file: 'topics',
   title: 'Kavka: topics and groups',
   description: 'Consumer lag, and the largest and busiest topics.',
-  variables: ['job', 'topic', 'group'],
+  variables: ['job', 'namespace', 'topic', 'group'],
   rows: [
     [
       'Consumer groups',
@@ -25,7 +25,7 @@ export const topics = {
         ]),
         series('Members', 'short', [
           [
-            'sum by (consumergroup) (kafka_consumergroup_members{job="$job", consumergroup=~"$group"})',
+            'sum by (consumergroup) (kafka_consumergroup_members{job="$job", namespace="$namespace", consumergroup=~"$group"})',
             '{{consumergroup}}',
           ],
         ]),
@@ -37,17 +37,20 @@ export const topics = {
         series('Bytes in', 'Bps', [[topicRate('kafka_server_brokertopicmetrics_bytesin_total'), '{{topic}}']]),
         series('Bytes out', 'Bps', [[topicRate('kafka_server_brokertopicmetrics_bytesout_total'), '{{topic}}']]),
         series('Log size (all replicas)', 'bytes', [
-          ['topk(20, sum by (topic) (kafka_log_log_size{job="$job", topic=~"$topic"}))', '{{topic}}'],
+          [
+            'topk(20, sum by (topic) (kafka_log_log_size{job="$job", namespace="$namespace", topic=~"$topic"}))',
+            '{{topic}}',
+          ],
         ]),
         series('Retained records', 'short', [
           [
-            'topk(20, sum by (topic) (kafka_topic_partition_current_offset{job="$job", topic=~"$topic"} - kafka_topic_partition_oldest_offset{job="$job", topic=~"$topic"}))',
+            'topk(20, sum by (topic) (kafka_topic_partition_current_offset{job="$job", namespace="$namespace", topic=~"$topic"} - kafka_topic_partition_oldest_offset{job="$job", namespace="$namespace", topic=~"$topic"}))',
             '{{topic}}',
           ],
         ]),
         series('Under-replicated partitions', 'short', [
           [
-            'sum by (topic) (kafka_topic_partition_under_replicated_partition{job="$job", topic=~"$topic"})',
+            'sum by (topic) (kafka_topic_partition_under_replicated_partition{job="$job", namespace="$namespace", topic=~"$topic"})',
             '{{topic}}',
           ],
         ]),

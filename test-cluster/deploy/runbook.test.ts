@@ -21,3 +21,8 @@ test('every alert links to its runbook entry, which states the same severity', (
   expect(alerts.length).toBeGreaterThan(0)
   expect(new Set(alerts)).toEqual(new Set(entries))
 })
+
+test('every aggregation and match by job also keeps the namespace', () => {
+  const groupings = read('deploy/helm/kavka/monitoring/alerts.yaml').match(/\b(?:by|on) \([^)]*\bjob\b[^)]*\)/g)!
+  expect(groupings.filter((labels) => !labels.includes('namespace'))).toEqual([])
+})

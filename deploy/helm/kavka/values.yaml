@@ -109,8 +109,8 @@ networkPolicy:
 podDisruptionBudget:
   maxUnavailable: 1
 
-# Time for a controlled shutdown.
-terminationGracePeriodSeconds: 120
+# Time for a controlled shutdown. With several `processes`, a pod stops in two steps of at most 80 s each.
+terminationGracePeriodSeconds: 180
 
 clusterDomain: cluster.local
 nameOverride: ""

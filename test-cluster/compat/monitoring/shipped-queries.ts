@@ -8,6 +8,7 @@ const monitoring = fileURLToPath(new URL('../../../deploy/helm/kavka/monitoring/
 const VARIABLES: ReadonlyArray<readonly [string, string]> = [
   ['$__rate_interval', '1m'],
   ['$job', 'kavka'],
+  ['$namespace', ''],
   ['$instance', '.*'],
   ['$topic', '.*'],
   ['$group', '.*'],

@@ -1,32 +1,33 @@
-# Prometheus alert rules. The label `job` identifies a cluster. The annotation `runbook` is a path in the Kavka checkout
-# or npm package. `npm run compat -- monitoring` tests the rules against a real cluster.
+# Prometheus alert rules. The labels `namespace` (on Kubernetes) and `job` identify a cluster, so every aggregation and
+# match must keep both. The annotation `runbook` is a path in the Kavka checkout or npm package.
+# `npm run compat -- monitoring` tests the rules against a real cluster.
 groups:
   - name: kavka
     rules:
       # A stopped cluster exports nothing, so this rule recognizes its job in three other ways: it had brokers within
       # the last day, it has the default name, or it is already alerting and still has targets.
       - alert: KafkaClusterDown
-        expr: (group by (job) (last_over_time(kafka_server_kafkaserver_brokerstate[1d])) or group by (job) (up{job="kavka"}) or (group by (job) (ALERTS{alertname="KafkaClusterDown"}) and on (job) up)) unless on (job) kafka_server_kafkaserver_brokerstate
+        expr: (group by (namespace, job) (last_over_time(kafka_server_kafkaserver_brokerstate[1d])) or group by (namespace, job) (up{job="kavka"}) or (group by (namespace, job) (ALERTS{alertname="KafkaClusterDown"}) and on (namespace, job) up)) unless on (namespace, job) kafka_server_kafkaserver_brokerstate
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "Prometheus cannot scrape any broker of {{ $labels.job }}"
+          summary: "Prometheus cannot scrape any broker of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }}"
           description: The whole cluster is down, or its metrics ports (kavka.http.port) are unreachable. The other alerts cannot fire without metrics.
           runbook: docs/runbook.md#kafkaclusterdown
 
       - alert: KafkaBrokerDown
-        expr: max by (job) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
+        expr: max by (namespace, job) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} of the brokers of {{ $labels.job }} are down"
+          summary: "{{ $value }} of the brokers of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are down"
           description: The controller has fenced these brokers. Restart them, or remove a decommissioned broker with `kafka-cluster unregister`.
           runbook: docs/runbook.md#kafkabrokerdown
 
       - alert: KafkaNodeNotScraped
-        expr: up == 0 and on (job) (group by (job) (kafka_server_kafkaserver_brokerstate))
+        expr: up == 0 and on (namespace, job) (group by (namespace, job) (kafka_server_kafkaserver_brokerstate))
         for: 1m
         labels:
           severity: warning
@@ -47,42 +48,42 @@ groups:
 
       # The second operand counts 0 when all controllers are down and the metric is absent.
       - alert: KafkaNoActiveController
-        expr: (sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) or 0 * group by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]))) != 1
+        expr: (sum by (namespace, job) (kafka_controller_kafkacontroller_activecontrollercount) or 0 * group by (namespace, job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d]))) != 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} has {{ $value }} active controllers"
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has {{ $value }} active controllers"
           description: Leader elections and topic creation need one active controller. A majority of controller.quorum.voters must run and reach each other.
           runbook: docs/runbook.md#kafkanoactivecontroller
 
       - alert: KafkaPartitionsWithoutLeader
-        expr: max by (job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        expr: max by (namespace, job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} partitions of {{ $labels.job }} are offline"
+          summary: "{{ $value }} partitions of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are offline"
           description: No eligible leader is running, so these partitions cannot be read or written. `kafka-topics --describe --unavailable-partitions` names them.
           runbook: docs/runbook.md#kafkapartitionswithoutleader
 
       - alert: KafkaWritesRefused
-        expr: sum by (job) (kafka_server_replicamanager_underminisrpartitioncount) > 0
+        expr: sum by (namespace, job) (kafka_server_replicamanager_underminisrpartitioncount) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} partitions of {{ $labels.job }} are under min ISR and reject writes with acks=all"
+          summary: "{{ $value }} partitions of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are under min ISR and reject writes with acks=all"
           description: Fewer replicas are in sync than min.insync.replicas. `kafka-topics --describe --under-min-isr-partitions` names them.
           runbook: docs/runbook.md#kafkawritesrefused
 
       - alert: KafkaReplicaMissing
-        expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
+        expr: sum by (namespace, job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} partitions of {{ $labels.job }} are under-replicated"
+          summary: "{{ $value }} partitions of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are under-replicated"
           description: A broker is down, or cannot keep up. `kafka-topics --describe --under-replicated-partitions` names them.
           runbook: docs/runbook.md#kafkareplicamissing
 
@@ -116,11 +117,11 @@ groups:
           runbook: docs/runbook.md#kafkacertificateexpires
 
       - alert: KafkaUncleanElection
-        expr: sum by (job) (increase(kavka_risky_leader_elections_total[10m])) > 0
+        expr: sum by (namespace, job) (increase(kavka_risky_leader_elections_total[10m])) > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} elected a leader that may lack acknowledged records"
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} elected a leader that may lack acknowledged records"
           description: An unclean leader election can lose data. Possible causes are unclean.leader.election.enable=true, `kafka-leader-election --election-type UNCLEAN`, or an unclean shutdown of the last replica with flush.messages above 1.
           runbook: docs/runbook.md#kafkauncleanelection
 
@@ -144,7 +145,7 @@ groups:
           runbook: docs/runbook.md#kafkarecordssetaside
 
       - alert: KafkaGroupFallsBehind
-        expr: sum by (job, consumergroup, topic) (kafka_consumergroup_lag) > 1000 and sum by (job, consumergroup, topic) (deriv(kafka_consumergroup_lag[15m])) > 0
+        expr: sum by (namespace, job, consumergroup, topic) (kafka_consumergroup_lag) > 1000 and sum by (namespace, job, consumergroup, topic) (deriv(kafka_consumergroup_lag[15m])) > 0
         for: 15m
         labels:
           severity: warning
@@ -154,7 +155,7 @@ groups:
           runbook: docs/runbook.md#kafkagroupfallsbehind
 
       - alert: KafkaNodeOverloaded
-        expr: nodejs_eventloop_lag_p99_seconds > 0.5 and on (job, instance) kafka_server_kafkaserver_brokerstate
+        expr: nodejs_eventloop_lag_p99_seconds > 0.5 and on (namespace, job, instance) kafka_server_kafkaserver_brokerstate
         for: 5m
         labels:
           severity: warning
@@ -174,21 +175,21 @@ groups:
           runbook: docs/runbook.md#kafkadeadletterqueueblocked
 
       - alert: KafkaTombstoneRemovalBlocked
-        expr: sum by (job, replica) (kavka_tombstone_removal_blocked_partitions) > 0
+        expr: sum by (namespace, job, replica) (kavka_tombstone_removal_blocked_partitions) > 0
         for: 60m
         labels:
           severity: warning
         annotations:
-          summary: "Broker {{ $labels.replica }} of {{ $labels.job }} blocks tombstone removal in {{ $value }} partitions"
+          summary: "Broker {{ $labels.replica }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} blocks tombstone removal in {{ $value }} partitions"
           description: These logs keep expired tombstones and transaction markers until that broker has compacted past them. Start or upgrade the broker, check its log cleaner, or reassign its replicas.
           runbook: docs/runbook.md#kafkatombstoneremovalblocked
 
       - alert: KafkaPlacementOperationStalled
-        expr: max by (job) (kavka_placement_stalled) > 0
+        expr: max by (namespace, job) (kavka_placement_stalled) > 0
         for: 20m
         labels:
           severity: warning
         annotations:
-          summary: "A rebalance, decommission or other placement operation of {{ $labels.job }} is stalled"
+          summary: "A rebalance, decommission or other placement operation of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is stalled"
           description: The operation keeps trying, and no other operation can start. `kavka cluster rebalance --status` gives the reason and the remedy.
           runbook: docs/runbook.md#kafkaplacementoperationstalled

@@ -7,7 +7,7 @@ metadata:
     {{- include "kavka.labels" . | nindent 4 }}
     {{- with .Values.metrics.serviceMonitor.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
-  # Sets the label `job` to the release name. Dashboards and alerts use it to identify the cluster.
+  # Sets the label `job` to the release name. Dashboards and alerts identify the cluster by `namespace` and `job`.
   jobLabel: app.kubernetes.io/instance
   selector:
     matchLabels:
@@ -16,6 +16,9 @@ spec:
   endpoints:
     - port: http
       interval: {{ .Values.metrics.serviceMonitor.interval }}
+      # The default `instance` is the pod's IP address, which changes with every restart.
+      relabelings:
+        - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
 {{- end }}
 {{- if .Values.metrics.alerts.enabled }}
 ---

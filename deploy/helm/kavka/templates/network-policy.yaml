@@ -15,6 +15,12 @@ spec:
         - {port: kafka{{ .suffix }}}
         {{- end }}
         - {port: http}
+        {{- if (.Values.schemaRegistry | default dict).enabled }}
+        - {port: schema-registry}
+        {{- end }}
+        {{- if (.Values.restProxy | default dict).enabled }}
+        - {port: rest-proxy}
+        {{- end }}
         {{- if .Values.external.enabled }}
         {{- range $brokers }}
         - {port: external{{ .suffix }}}

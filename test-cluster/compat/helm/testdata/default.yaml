@@ -27,6 +27,7 @@ spec:
             matchLabels:
               app.kubernetes.io/name: kavka
               app.kubernetes.io/instance: shop
+
 ---
 # Source: kavka/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -45,6 +46,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: kavka
       app.kubernetes.io/instance: shop
+
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
@@ -191,6 +193,8 @@ data:
           .end()
       })
     }
+    
+
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
@@ -477,6 +481,7 @@ subjects:
   - kind: ServiceAccount
     name: shop-kavka
     namespace: streams
+
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -556,6 +561,7 @@ spec:
     app.kubernetes.io/instance: shop
   ports:
     - {name: kafka, port: 9092, targetPort: kafka}
+
 ---
 # Source: kavka/templates/statefulset.yaml
 apiVersion: apps/v1
@@ -594,7 +600,7 @@ spec:
       automountServiceAccountToken: false
       # A Service named kafka would inject variables that look like Kafka settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: 180
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -714,6 +720,7 @@ spec:
         resources:
           requests:
             storage: 100Gi
+
 ---
 # Source: kavka/templates/scaling.yaml
 # Records that the cluster exists. It is not a hook, because `helm install` would wait for it.
@@ -1131,6 +1138,7 @@ spec:
       env:
         - name: SERVER
           value: shop-kavka:9092
+
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: batch/v1

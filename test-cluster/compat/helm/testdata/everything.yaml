@@ -21,6 +21,8 @@ spec:
         - {port: kafka}
         - {port: kafka-1}
         - {port: http}
+        - {port: schema-registry}
+        - {port: rest-proxy}
         - {port: external}
         - {port: external-1}
     - ports:
@@ -30,6 +32,7 @@ spec:
             matchLabels:
               app.kubernetes.io/name: kavka
               app.kubernetes.io/instance: shop
+
 ---
 # Source: kavka/templates/disruption-budget.yaml
 apiVersion: policy/v1
@@ -48,6 +51,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: kavka
       app.kubernetes.io/instance: shop
+
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
@@ -212,6 +216,8 @@ data:
           .end()
       })
     }
+    
+
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
@@ -498,6 +504,7 @@ subjects:
   - kind: ServiceAccount
     name: shop-kavka
     namespace: streams
+
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -554,6 +561,7 @@ spec:
   sessionAffinity: ClientIP
   ports:
     - {name: console, port: 8080, targetPort: http}
+
 ---
 # Source: kavka/templates/rest-proxy.yaml
 apiVersion: v1
@@ -572,6 +580,7 @@ spec:
     app.kubernetes.io/instance: shop
   ports:
     - {name: rest-proxy, port: 8082, targetPort: rest-proxy}
+
 ---
 # Source: kavka/templates/schema-registry.yaml
 apiVersion: v1
@@ -590,6 +599,7 @@ spec:
     app.kubernetes.io/instance: shop
   ports:
     - {name: schema-registry, port: 8081, targetPort: schema-registry}
+
 ---
 # Source: kavka/templates/services.yaml
 # Gives each node a DNS name even before it is ready, because the nodes must find each other to become ready.
@@ -789,6 +799,7 @@ spec:
       port: 9104
       targetPort: external-1
       nodePort: 30015
+
 ---
 # Source: kavka/templates/statefulset.yaml
 apiVersion: apps/v1
@@ -829,7 +840,7 @@ spec:
       automountServiceAccountToken: false
       # A Service named kafka would inject variables that look like Kafka settings.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 120
+      terminationGracePeriodSeconds: 180
       priorityClassName: high
       imagePullSecrets:
         - name: registry
@@ -984,6 +995,7 @@ spec:
         resources:
           requests:
             storage: 500Gi
+
 ---
 # Source: kavka/templates/scaling.yaml
 # Records that the cluster exists. It is not a hook, because `helm install` would wait for it.
@@ -1058,6 +1070,7 @@ spec:
             name: shop-kavka-record
         - name: tmp
           emptyDir: {}
+
 ---
 # Source: kavka/templates/monitoring.yaml
 apiVersion: monitoring.coreos.com/v1
@@ -1072,7 +1085,7 @@ metadata:
     helm.sh/chart: kavka-0.3.0
     release: prometheus
 spec:
-  # Sets the label `job` to the release name. Dashboards and alerts use it to identify the cluster.
+  # Sets the label `job` to the release name. Dashboards and alerts identify the cluster by `namespace` and `job`.
   jobLabel: app.kubernetes.io/instance
   selector:
     matchLabels:
@@ -1082,6 +1095,9 @@ spec:
   endpoints:
     - port: http
       interval: 15s
+      # The default `instance` is the pod's IP address, which changes with every restart.
+      relabelings:
+        - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: v1
@@ -1454,6 +1470,7 @@ spec:
       env:
         - name: SERVER
           value: shop-kavka:9092
+
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: batch/v1
