@@ -2,7 +2,7 @@ import { ErrorCode, nodeId } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { FetchPartition } from './api.ts'
 import { encodeBatch } from './testing/simulation/model-batch.ts'
-import { TOPIC, TOPIC_ID } from './testing/simulation/model-controller.ts'
+import { changesBetween, TOPIC, TOPIC_ID } from './testing/simulation/model-controller.ts'
 import { codeOf, fetchOf, MANUAL, produce, start, valuesOf, wanted, watch } from './testing/test-requests.ts'
 
 describe('produce', () => {
@@ -234,6 +234,20 @@ describe('fetch', () => {
     expect(await leader.fetch(fetchOf({ rack: 'rack-1' }))).toMatchObject([{ preferredReadReplica: null }])
     expect(await leader.fetch(fetchOf({ rack: 'rack-2', followerReads: 'refused' }))).toMatchObject([
       { preferredReadReplica: null },
+    ])
+  })
+
+  test('a follower in maintenance is not selected, and sends its consumers back to the leader', async () => {
+    const { scheduler, cluster, leader, follower } = await start({ brokers: 2, replicaSelector: 'rack-aware' })
+    void leader.append(produce({}, 5))
+    await scheduler.advance(50)
+    const { image } = cluster.controller
+    const modes = new Map([[2, { mode: 'maintenance' as const, logDirs: [] }]])
+    const changed = { ...image, placement: { ...image.placement, modes } }
+    for (const manager of [leader, follower!]) manager.publish(changed, changesBetween(image, changed), image)
+    expect(valuesOf((await leader.fetch(fetchOf({ rack: 'rack-2' })))[0]!)).toEqual([5])
+    expect(await follower!.fetch(fetchOf({ rack: 'rack-2' }))).toMatchObject([
+      { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, currentLeader: { leaderId: 1 } },
     ])
   })
 })

@@ -135,6 +135,7 @@ export class ReplicaManagerShell implements ReplicaManager {
       {
         directory,
         scheduler,
+        isInMaintenance: () => this.#brokers.isInMaintenance(options.nodeId),
         preferredReadReplica: (partition, rack, at) => this.#preferredReplica(partition, rack, at),
       },
     )
@@ -352,6 +353,7 @@ export class ReplicaManagerShell implements ReplicaManager {
     for (const follower of state?.followers() ?? []) {
       const hasOffset = follower.durableEnd >= fetchOffset && follower.logStart <= fetchOffset
       if (!hasOffset || !this.#brokers.isAlive(follower.id) || !partition.isr.includes(follower.id)) continue
+      if (this.#brokers.isInMaintenance(follower.id)) continue
       const { id, durableEnd: logEndOffset, caughtUpMs } = follower
       yield { id, rack: this.#brokers.rackOf(id), logEndOffset, caughtUpMs }
     }

@@ -14,17 +14,18 @@ function viewOf(properties: Readonly<Record<string, string>> = {}): ConfigView {
   return { nodeId: nodeId(1), config: loaded.value.config, explicitConfig, image: () => emptyImage }
 }
 
-test.each(['leader.replication.throttled.rate', 'unclean.leader.election.interval.ms'])(
-  '%s is listed only when it is set',
-  (key) => {
-    const listed = (view: ConfigView): string[] =>
-      describeBrokerConfig('1', view)
-        .filter(isListed)
-        .map(({ name }) => name)
-    expect(listed(viewOf())).not.toContain(key)
-    expect(listed(viewOf({ [key]: '1000' }))).toContain(key)
-  },
-)
+test.each([
+  'leader.replication.throttled.rate',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
+  'unclean.leader.election.interval.ms',
+])('%s is listed only when it is set', (key) => {
+  const listed = (view: ConfigView): string[] =>
+    describeBrokerConfig('1', view)
+      .filter(isListed)
+      .map(({ name }) => name)
+  expect(listed(viewOf())).not.toContain(key)
+  expect(listed(viewOf({ [key]: '1000' }))).toContain(key)
+})
 
 test('a key store can be changed at run time only with a listener prefix', () => {
   const set = (name: string) =>

@@ -78,6 +78,7 @@ function textOf(row: AnyConfigKey | undefined, text: string): string | null {
 const LISTED_WHEN_SET: ReadonlySet<string> = new Set([
   'follower.replication.throttled.rate',
   'leader.replication.throttled.rate',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
   'group.consumer.regex.refresh.interval.ms',
   'group.share.initialize.retry.interval.ms',
   'producer.id.expiration.check.interval.ms',

@@ -1,4 +1,5 @@
 /** Tests `cordoned.log.dirs` (KIP-1066) on a broker with two log directories. */
+import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { CreateTopicsResponse, DescribeLogDirsResponse, IncrementalAlterConfigsResponse } from '@kavka/protocol'
@@ -57,12 +58,23 @@ test('new replicas avoid a cordoned directory', async () => {
   ])
 })
 
+test('a directory that is requested before the topic exists is used for its replica', async () => {
+  await cordon('')
+  const dirs = [{ path: second, topics: [{ name: 'early', partitions: [0] }] }]
+  expect(await client.ask(ApiKey.AlterReplicaLogDirs, 2, { dirs })).toMatchObject({
+    results: [{ partitions: [{ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }] }],
+  })
+  await create('early', { numPartitions: 1 })
+  while (![first, second].some((path) => existsSync(`${path}/early-0`))) await sleep(5)
+  expect(existsSync(`${second}/early-0`)).toBe(true)
+})
+
 test('an unknown directory, and * among other entries, are rejected', async () => {
   expect((await cordon('/nowhere')).errorMessage).toContain('/nowhere is not one of log.dirs')
   expect((await cordon(`*,${first}`)).errorMessage).toContain('* must be the only entry')
 })
 
-test('a broker whose directories are all cordoned gets no replicas, even after a restart', async () => {
+test('a broker whose directories are all cordoned gets only manually assigned replicas, even after a restart', async () => {
   await cordon(`${first},${second}`)
   await untilCreationReturns(ErrorCode.INVALID_REPLICATION_FACTOR)
   await client.close()
@@ -70,7 +82,7 @@ test('a broker whose directories are all cordoned gets no replicas, even after a
   client = await KafkaTestClient.connect((await cluster.start(1)).port)
   expect((await create('payments')).errorMessage).toContain('Broker(s) 1 have all their log directories cordoned')
   const manual = { numPartitions: -1, replicationFactor: -1, assignments: [{ partitionIndex: 0, brokerIds: [1] }] }
-  expect((await create('payments', manual)).errorCode).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
+  expect((await create('manual', manual)).errorCode).toBe(ErrorCode.NONE)
   await cordon('')
   await untilCreationReturns(ErrorCode.NONE)
   await cordon('*')

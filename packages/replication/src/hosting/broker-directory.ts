@@ -1,6 +1,6 @@
 /** Looks up brokers in this broker's metadata image. */
 import type { MetadataImage } from '@kavka/controller'
-import { emptyImage, hasOnlineDirectory } from '@kavka/controller'
+import { emptyImage, hasOnlineDirectory, modeOf } from '@kavka/controller'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { LeaderAddress } from '../ports.ts'
 
@@ -42,6 +42,10 @@ export class BrokerDirectory {
 
   isAlive(id: NodeId): boolean {
     return this.#image.brokers.get(id)?.fenced === false
+  }
+
+  isInMaintenance(id: NodeId): boolean {
+    return modeOf(this.#image, id) === 'maintenance'
   }
 
   brokerEpochOf(id: NodeId): number {

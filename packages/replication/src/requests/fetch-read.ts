@@ -16,6 +16,8 @@ export interface FetchReadDependencies {
    * (KIP-392).
    */
   readonly preferredReadReplica: (partition: Partition, rack: string, fetchOffset: number) => NodeId | null
+  /** A follower in maintenance sends its consumers back to the leader, because it is about to be stopped. */
+  readonly isInMaintenance: () => boolean
 }
 
 const NO_RECORDS: readonly Buffer[] = []
@@ -193,7 +195,10 @@ export class FetchRead {
     if (hasOtherTopicId(partition, wanted.topicId)) return settled(failure(ErrorCode.INCONSISTENT_TOPIC_ID, null))
     const fenced = checkLeaderEpoch(partition, wanted.currentLeaderEpoch)
     if (fenced !== null) return settled(failure(fenced.errorCode, fenced.currentLeader))
-    if (partition.role !== 'leader' && this.#parameters.followerReads === 'refused') {
+    if (
+      partition.role !== 'leader' &&
+      (this.#parameters.followerReads === 'refused' || this.#dependencies.isInMaintenance())
+    ) {
       return settled(failure(ErrorCode.NOT_LEADER_OR_FOLLOWER, partition.currentLeader))
     }
     return this.#checkPosition(partition, wanted)

@@ -37,7 +37,7 @@ function world() {
   const directory = { find: () => partition, leaderOf: () => ({ leaderId: nodeId(1), leaderEpoch: 3 as never }) }
   const path = new FetchPath(
     { bytesMax: 1_000_000, parkedMax: 100 },
-    { directory, preferredReadReplica: () => null, scheduler },
+    { directory, preferredReadReplica: () => null, isInMaintenance: () => false, scheduler },
   )
   const topicPartition = { topic: 't', partition: 0 }
   const wanted = {

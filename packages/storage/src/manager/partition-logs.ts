@@ -158,7 +158,7 @@ export class PartitionLogs {
   }
 
   /**
-   * Falls back to a cordoned directory, because the controller may have assigned the replica just before the cordon.
+   * Falls back to a cordoned directory, because a manual assignment may name a broker that has no other.
    */
   #chosen(name: string, online: readonly LogDirectoryStore[]): LogDirectoryStore {
     const open = online.filter(({ directory }) => !this.#options.isCordoned(directory.path))

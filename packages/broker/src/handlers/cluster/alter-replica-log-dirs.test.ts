@@ -37,7 +37,8 @@ const directories = [
 async function ask(path: string, partition: number, isAllowed = true): Promise<number> {
   const authorizer = isAllowed ? null : { authorize: () => false, authorizeAny: () => false }
   const image = () => ({ topics: { byName: new Map([['orders', { partitions: [0, 1, 2, 3, 4] }]]) } })
-  const move = async () => (path === '/full' ? failure('no space') : success(partition === 3 ? 'no-log' : 'accepted'))
+  const move = async () =>
+    path === '/full' ? failure('no space') : success(partition === 3 || partition === 9 ? 'no-log' : 'accepted')
   const services = {
     image,
     logger: silentLogger,

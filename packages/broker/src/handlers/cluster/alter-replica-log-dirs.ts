@@ -1,11 +1,12 @@
 /**
  * AlterReplicaLogDirs 1–2 (KIP-113): starts moving replicas between the log directories of this broker. Naming the
  * replica's current directory cancels a move. A replica that has not been created yet returns REPLICA_NOT_AVAILABLE,
- * which `kafka-reassign-partitions` retries, and is then created in the named directory. The response has no message
- * field, so the reason for a KAFKA_STORAGE_ERROR is logged.
+ * which `kafka-reassign-partitions` retries, or UNKNOWN_TOPIC_OR_PARTITION if its partition does not exist either. In
+ * both cases, it is later created in the named directory. The response has no message field, so the reason for a
+ * KAFKA_STORAGE_ERROR is logged.
  */
 import { withoutTrailingSlash } from '@kavka/kernel'
-import { ApiKey, ErrorCode, topicPartitionName } from '@kavka/protocol'
+import { ApiKey, ErrorCode, isTopicName, topicPartitionName } from '@kavka/protocol'
 import type {
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
@@ -95,11 +96,13 @@ async function start(
 ): Promise<number> {
   if (target === undefined) return ErrorCode.LOG_DIR_NOT_FOUND
   if (target.state === 'offline' || holder?.state === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR
-  if (services.image().topics.byName.get(replica.topic)?.partitions[replica.partition] === undefined)
-    return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  const isKnown = services.image().topics.byName.get(replica.topic)?.partitions[replica.partition] !== undefined
+  // A log that the metadata does not know belongs to a deleted topic.
+  if (!isKnown && (holder !== undefined || !isTopicName(replica.topic))) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   if (target.isCordoned && target !== holder) return ErrorCode.INVALID_REPLICA_ASSIGNMENT
   const started = await services.logDirectories.move(replica, path)
-  if (started.ok) return started.value === 'accepted' ? ErrorCode.NONE : ErrorCode.REPLICA_NOT_AVAILABLE
+  if (started.ok && started.value === 'accepted') return ErrorCode.NONE
+  if (started.ok) return isKnown ? ErrorCode.REPLICA_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   const partition = topicPartitionName(replica)
   services.logger.warn(
     { event: 'replica-move-failed', partition, to: path },

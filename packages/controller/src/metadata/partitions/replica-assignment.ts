@@ -70,8 +70,8 @@ export function assignedManually(
 }
 
 /**
- * Returns an error message if the replica list is invalid, otherwise null. A cordoned broker may keep an `existing`
- * replica.
+ * Returns an error message if the replica list is invalid, otherwise null. As in Kafka, a cordon restricts only
+ * automatic placement. A broker that is being decommissioned may keep an `existing` replica.
  */
 export function problemOfReplicas(
   image: MetadataImage,
@@ -88,11 +88,7 @@ export function problemOfReplicas(
   const leaving = replicas.find((id) => !existing.includes(id) && modeOf(image, id) === 'decommissioning')
   if (leaving !== undefined)
     return `The manual partition assignment includes broker ${leaving}, but it is being decommissioned.`
-  const sharing = problemOfHosts(image, replicas, existing)
-  if (sharing !== null) return sharing
-  const cordoned = replicas.find((id) => !existing.includes(id) && isBrokerCordoned(image, id as NodeId))
-  if (cordoned === undefined) return null
-  return `The manual partition assignment includes broker ${cordoned}, but all its log directories are cordoned (cordoned.log.dirs).`
+  return problemOfHosts(image, replicas, existing)
 }
 
 /** Existing replicas may keep sharing a host, so that such a partition can still be reordered or moved in steps. */

@@ -19,6 +19,8 @@ import { removeAuxiliaryFile } from '../../files/auxiliary-files.ts'
 import type { DeletionGate } from '../../log/deletion/deletion-gate.ts'
 
 const RUNNING_MAX = 2
+/** A replica for which a directory was requested may never be created, so the oldest requests are forgotten. */
+const PREFERRED_MAX = 50_000
 
 export interface LogMovesDependencies {
   readonly stores: readonly LogDirectoryStore[]
@@ -106,7 +108,9 @@ export class LogMoves {
     if (target?.directory.state !== 'online') return failure(`log directory ${path} is offline`)
     const held = this.#dependencies.find(topicPartition)
     if (held === undefined) {
+      this.#preferred.delete(name)
       this.#preferred.set(name, target)
+      if (this.#preferred.size > PREFERRED_MAX) this.#preferred.delete(this.#preferred.keys().next().value!)
       return success('no-log')
     }
     if (this.#moves.get(name)?.target === target) return success('accepted')
