@@ -111,7 +111,19 @@ export type { OpenTransaction } from './admin/abort-marker.ts'
 export { describeProducers } from './admin/describe-producers.ts'
 export type { ProducerState } from './admin/describe-producers.ts'
 export { describeTransaction, findTransaction, listTransactions, terminateTransaction } from './admin/transactions.ts'
-export { requestTrash } from './admin/trash.ts'
+export { abortHangingTransaction, findHangingTransactions } from './admin/hanging-transactions.ts'
+export { listTrash, purgeTopic, requestTrash, restoreTopic, trashDisabledReason } from './admin/trash.ts'
+export type { RestoreOutcome } from './admin/trash.ts'
+export { brokersByHost, brokersOnDisk, otherProcesses, withAllProcesses } from './admin/host-brokers.ts'
+export { setMaintenance } from './admin/maintenance.ts'
+export {
+  cordonLogDir,
+  placementPlan,
+  placementStatus,
+  placementStatusIfKnown,
+  sendPlacementCommand,
+  setContinuousRebalancing,
+} from './admin/placement-requests.ts'
 export { planBrokerMoves, planned } from './placement/broker-plan.ts'
 export type { BrokerPlan, PlannedMove } from './placement/broker-plan.ts'
 export { planDiskMoves } from './placement/disk-plan.ts'

@@ -2,6 +2,7 @@
 import { ErrorCode, TRASH_API_VERSION, trashContent, trashRequest } from '@kavka/protocol'
 import type { TrashListing, TrashRequest, TrashRestored, Uuid } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
+import { throwUnlessNone } from '../errors.ts'
 
 export interface TrashResponse {
   /** UNSUPPORTED_VERSION if the cluster has no trash. */
@@ -12,6 +13,28 @@ export interface TrashResponse {
   /** Only for a `restore` request whose restore has completed. Version 0.3.0 does not return it. */
   readonly restoredTopicId?: Uuid
 }
+
+export interface RestoreRequest {
+  readonly topicId: Uuid
+  readonly name: string
+  readonly allowDataLoss: boolean
+  /** The restore continues in the cluster after this time. */
+  readonly waitMs: number
+  /** Called while transactions that were open at the deletion delay the restore. */
+  readonly onOpenTransactions?: () => void
+}
+
+export type RestoreOutcome =
+  /** `loss` is the reason why records may be missing. */
+  | { readonly status: 'restored'; readonly topicId: Uuid; readonly loss: string | null }
+  | { readonly status: 'restoring'; readonly loss: string | null }
+  | { readonly status: 'failed'; readonly problem: string }
+  /** Another request has purged the topic, restored it under another name, or deleted it again. */
+  | { readonly status: 'superseded' }
+
+const POLL_INTERVAL_MS = 200
+/** The metadata of the contacted broker can lag behind the controller's. */
+const METADATA_ATTEMPTS_MAX = 25
 
 const UNSUPPORTED: TrashResponse = {
   errorCode: ErrorCode.UNSUPPORTED_VERSION,
@@ -33,4 +56,71 @@ export async function requestTrash(client: KafkaClient, request: TrashRequest): 
   const { errorCode, errorMessage } = first
   if (body !== null && 'restoredTopicId' in body) return { errorCode, errorMessage, listing: null, ...body }
   return { errorCode, errorMessage, listing: body }
+}
+
+/** Returns why deleted topics do not enter the trash, or null if they do. */
+export function trashDisabledReason({ retentionMs, outdatedNodeId }: TrashListing): string | null {
+  if (outdatedNodeId !== null)
+    return `The trash is disabled because node ${outdatedNodeId} runs a version before 0.3.0. Upgrade all nodes`
+  if (retentionMs > 0) return null
+  return 'The trash is disabled. Enable it with `kavka config set broker all kavka.topic.trash.retention.ms=1d`'
+}
+
+export async function listTrash(client: KafkaClient): Promise<TrashListing> {
+  const { errorCode, errorMessage, listing } = await requestTrash(client, { kind: 'list' })
+  throwUnlessNone(errorCode, errorMessage)
+  return listing!
+}
+
+/** A topic that is not in the trash counts as purged, because the brokers are already erasing it. */
+export async function purgeTopic(
+  client: KafkaClient,
+  topicId: Uuid,
+): Promise<Pick<TrashResponse, 'errorCode' | 'errorMessage'>> {
+  const { errorCode, errorMessage } = await requestTrash(client, { kind: 'purge', topicId })
+  const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_ID || errorCode === ErrorCode.UNSUPPORTED_VERSION
+  return { errorCode: isGone ? ErrorCode.NONE : errorCode, errorMessage }
+}
+
+/** Rejects with a BrokerError such as TOPIC_ALREADY_EXISTS if the restore cannot start. */
+export async function restoreTopic(client: KafkaClient, request: RestoreRequest): Promise<RestoreOutcome> {
+  const deadlineMs = client.scheduler.monotonicMs() + request.waitMs
+  // The first attempt is always strict, so that the outcome says whether records may be missing.
+  const strict = await attemptRestore(client, { ...request, allowDataLoss: false }, deadlineMs)
+  const loss = strict.status === 'failed' ? strict.problem : null
+  const last = loss !== null && request.allowDataLoss ? await attemptRestore(client, request, deadlineMs) : strict
+  if (last.status === 'failed') return last
+  if (last.status === 'restoring') return { status: 'restoring', loss }
+  const topicId = await restoredTopicId(client, request)
+  return topicId === null ? { status: 'superseded' } : { status: 'restored', topicId, loss }
+}
+
+async function attemptRestore(
+  client: KafkaClient,
+  { topicId, name, allowDataLoss, onOpenTransactions }: RestoreRequest,
+  deadlineMs: number,
+): Promise<{ status: 'ended' } | { status: 'restoring' } | { status: 'failed'; problem: string }> {
+  const { errorCode, errorMessage } = await requestTrash(client, { kind: 'restore', topicId, name, allowDataLoss })
+  throwUnlessNone(errorCode, errorMessage)
+  for (; ; await client.pause(POLL_INTERVAL_MS)) {
+    const state = (await listTrash(client)).topics.find((topic) => topic.topicId === topicId)
+    if (state === undefined) return { status: 'ended' }
+    if (state.restore === null) return { status: 'failed', problem: state.problem ?? 'It was deleted again.' }
+    if (state.restore.openTransactions > 0) onOpenTransactions?.()
+    if (client.scheduler.monotonicMs() >= deadlineMs) return { status: 'restoring' }
+  }
+}
+
+/** Returns the ID of the restored topic, after waiting briefly until the contacted broker knows the topic. */
+async function restoredTopicId(client: KafkaClient, { topicId, name }: RestoreRequest): Promise<Uuid | null> {
+  const response = await requestTrash(client, { kind: 'restore', topicId, name, allowDataLoss: false })
+  if (response.errorCode === ErrorCode.UNKNOWN_TOPIC_ID) return null
+  throwUnlessNone(response.errorCode, response.errorMessage)
+  const id = response.restoredTopicId ?? topicId
+  for (let attempt = 0; attempt < METADATA_ATTEMPTS_MAX; attempt++) {
+    await client.refresh([name])
+    if (client.cluster.topic(name)?.topicId === id) break
+    await client.pause(POLL_INTERVAL_MS)
+  }
+  return id
 }

@@ -1,12 +1,11 @@
 import type { Command } from 'commander'
+import { otherProcesses, placementStatus, sendPlacementCommand, withAllProcesses } from '@kavka/client'
 import { placementIntent } from '@kavka/protocol'
-import { otherProcesses, withAllProcesses } from '../../processes/host-brokers.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { operationCommand, runOperation } from '../placement/operation-command.ts'
 import type { OperationOptions } from '../placement/operation-command.ts'
-import { placementStatus, sendPlacementCommand } from '../placement/requests.ts'
 import { brokerId } from './broker-id.ts'
 
 interface DecommissionOptions extends OperationOptions {

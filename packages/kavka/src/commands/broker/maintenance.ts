@@ -1,14 +1,11 @@
 import { Argument } from 'commander'
 import type { Command } from 'commander'
-import { activeController } from '@kavka/client'
+import { otherProcesses, setMaintenance, withAllProcesses } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { reportIn, reportRequest } from '@kavka/protocol'
-import { otherProcesses, withAllProcesses } from '../../processes/host-brokers.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { UsageError } from '../../usage-error.ts'
-import { placementStatus, sendPlacementCommand } from '../placement/requests.ts'
 import { brokerId } from './broker-id.ts'
 
 interface MaintenanceOptions extends ClientOptions {
@@ -48,27 +45,6 @@ export function addMaintenanceCommand(broker: Command): void {
     })
 }
 
-/** If one broker cannot enter maintenance, the others return to their previous state. */
-async function setMaintenance(
-  client: KafkaClient,
-  ids: readonly number[],
-  { isOn, isForced }: { readonly isOn: boolean; readonly isForced: boolean },
-): Promise<void> {
-  const before = isOn && ids.length > 1 ? (await placementStatus(client)).modes : []
-  const entered: number[] = []
-  try {
-    for (const broker of ids) {
-      if (isOn && !isForced) await checkQuorum(client, broker)
-      await sendPlacementCommand(client, { kind: 'maintenance', broker, isOn, isForced })
-      if (isOn && !before.some((one) => one.broker === broker)) entered.push(broker)
-    }
-  } catch (error) {
-    for (const broker of entered)
-      await sendPlacementCommand(client, { kind: 'maintenance', broker, isOn: false, isForced })
-    throw error
-  }
-}
-
 function stateText(id: number, isOn: boolean, leaders: number): string {
   if (!isOn) return `Broker ${id} is in service and leads ${leaders} partition(s).\n`
   const led =
@@ -89,17 +65,4 @@ async function countLeaderships(client: KafkaClient, id: number, isOn: boolean):
   }
   const { topics } = await client.toController('Metadata', { topics: null, allowAutoTopicCreation: false })
   return topics.flatMap(({ partitions }) => partitions).filter(({ leaderId }) => leaderId === id).length
-}
-
-/** Other brokers in maintenance count as stopped. */
-async function checkQuorum(client: KafkaClient, id: number): Promise<void> {
-  const [controller, { modes }] = await Promise.all([activeController(client), placementStatus(client)])
-  const inMaintenance = modes.filter(({ mode }) => mode === 'maintenance').map(({ broker }) => broker)
-  if (controller.kind !== 'active' || !controller.voters.includes(id) || inMaintenance.includes(id)) return
-  const stopped = new Set([id, ...inMaintenance, ...controller.votersDown])
-  const running = controller.voters.filter((voter) => !stopped.has(voter))
-  if (running.length * 2 > controller.voters.length) return
-  throw new UsageError(
-    `kavka: without node ${id}, only ${running.length} of ${controller.voters.length} controllers would be in service, which is no majority. Start the others or end their maintenance, or use --force`,
-  )
 }

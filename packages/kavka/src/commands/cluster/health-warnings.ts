@@ -1,10 +1,8 @@
 /** The findings of `kavka cluster health` that do not affect its exit code. */
-import { ClientError } from '@kavka/client'
+import { brokersByHost, ClientError, placementStatusIfKnown } from '@kavka/client'
 import type { ActiveController, KafkaClient } from '@kavka/client'
 import { PROCESS_ID_STEP } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
-import { brokersByHost } from '../../processes/host-brokers.ts'
-import { placementStatusIfKnown } from '../placement/requests.ts'
 import { titleOf } from '../placement/texts.ts'
 import { faultToleranceWarnings, sharedHostWarnings } from './fault-tolerance.ts'
 

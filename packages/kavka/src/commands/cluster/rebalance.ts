@@ -1,15 +1,14 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
+import { placementStatus, sendPlacementCommand, setContinuousRebalancing } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ConfigResourceType, placementIntent } from '@kavka/protocol'
-import { throwIfAnyFailed } from '../../session/failures.ts'
+import { placementIntent } from '@kavka/protocol'
 import { runAndPrint } from '../../session/session.ts'
 import type { CommandResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { conclude, follow } from '../placement/follow.ts'
 import { operationCommand, rateParser, runOperation } from '../placement/operation-command.ts'
 import type { OperationOptions } from '../placement/operation-command.ts'
-import { placementStatus, sendPlacementCommand } from '../placement/requests.ts'
 import { statusText } from '../placement/texts.ts'
 
 interface RebalanceOptions extends OperationOptions {
@@ -67,7 +66,7 @@ async function rebalance(client: KafkaClient, options: RebalanceOptions): Promis
     return status(client)
   }
   if (options.continuous !== undefined) {
-    await setContinuous(client, options.continuous === 'on')
+    await setContinuousRebalancing(client, options.continuous === 'on')
     return status(client)
   }
   const intent = placementIntent({ type: 'rebalance' })
@@ -84,17 +83,4 @@ async function wait(client: KafkaClient, { timeout = Infinity }: RebalanceOption
   if (operation === null) return status(client)
   const text = conclude(await follow(client, operation.id, timeout))
   return { json: await placementStatus(client), text }
-}
-
-async function setContinuous(client: KafkaClient, isOn: boolean): Promise<void> {
-  // Apache Kafka would store the unknown setting and ignore it.
-  await placementStatus(client)
-  const configs = [{ name: 'kavka.rebalance.continuous.enable', configOperation: 0, value: String(isOn) }]
-  const { responses } = await client.toController('IncrementalAlterConfigs', {
-    resources: [{ resourceType: ConfigResourceType.BROKER, resourceName: '', configs }],
-  })
-  throwIfAnyFailed(
-    responses.map((one) => ({ ...one, about: 'the cluster' })),
-    'changed',
-  )
 }

@@ -1,5 +1,6 @@
 /** The common course of the commands that move replicas: plan, confirm, start, wait. */
 import type { Command } from 'commander'
+import { placementPlan, placementStatus, sendPlacementCommand } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { visibleText } from '@kavka/kernel'
 import type { PlacementIntent, PlacementPlanReport, PlacementStatusReport } from '@kavka/protocol'
@@ -12,7 +13,6 @@ import type { CommandResult } from '../../session/session.ts'
 import { parseSize, parseTimeout } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
 import { conclude, follow } from './follow.ts'
-import { placementPlan, placementStatus, sendPlacementCommand } from './requests.ts'
 import { isEmptyPlan, planText } from './texts.ts'
 
 export interface OperationOptions extends ClientOptions, ConfirmOptions {

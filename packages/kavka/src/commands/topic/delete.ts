@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { purgeTopic } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
@@ -8,7 +9,6 @@ import type { ClientOptions } from '../../session/client-options.ts'
 import { throwIfAnyFailed } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { existingTopics, unchangedTopics } from './existing-topics.ts'
-import { purgeTopic } from './trashed-topics.ts'
 
 export function addDeleteTopicCommand(topic: Command): void {
   clientCommand(topic, 'delete <topics...>', 'delete topics; they stay in the trash if it is enabled')
@@ -28,7 +28,9 @@ export function addDeleteTopicCommand(topic: Command): void {
           responses.some((one) => one.name === name && one.errorCode === ErrorCode.NONE),
         )
         const purges = isPurged
-          ? await Promise.all(deleted.map((one) => purgeTopic(client, one.name, one.topicId)))
+          ? await Promise.all(
+              deleted.map(async (one) => ({ about: one.name, ...(await purgeTopic(client, one.topicId)) })),
+            )
           : []
         throwIfAnyFailed(
           purges

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { listTrash, purgeTopic } from '@kavka/client'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { objectTable } from '../../output/table.ts'
@@ -6,7 +7,7 @@ import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { throwIfAnyFailed } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { listTrash, purgeTopic, trashedTopicsNamed } from './trashed-topics.ts'
+import { trashedTopicsNamed } from './trashed-topics.ts'
 
 export function addPurgeTopicCommand(topic: Command): void {
   clientCommand(topic, 'purge <topics...>', 'erase deleted topics from the trash; live topics are not affected')
@@ -20,7 +21,8 @@ export function addPurgeTopicCommand(topic: Command): void {
           `Erase ${topics.length} deleted topic(s) named ${[...new Set(names)].join(', ')} from the trash? This cannot be undone.`,
           options,
         )
-        throwIfAnyFailed(await Promise.all(topics.map((one) => purgeTopic(client, one.name, one.topicId))), 'purged')
+        const purges = topics.map(async (one) => ({ about: one.name, ...(await purgeTopic(client, one.topicId)) }))
+        throwIfAnyFailed(await Promise.all(purges), 'purged')
         const rows = topics.map(({ name, topicId }) => ({ topic: name, id: topicId, status: 'purged' }))
         return { json: rows, text: objectTable(['TOPIC', 'ID', 'STATUS'], rows) }
       }),

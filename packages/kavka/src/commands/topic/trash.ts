@@ -1,11 +1,12 @@
 import type { Command } from 'commander'
+import { listTrash, trashDisabledReason } from '@kavka/client'
 import type { TrashedTopicSummary } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
-import { disabledReason, formatTime, listTrash } from './trashed-topics.ts'
+import { formatTime } from './trashed-topics.ts'
 
 export function addTrashCommand(topic: Command): void {
   watchableCommand(topic, 'trash', 'list deleted topics that can be restored').action((options: ClientOptions) =>
@@ -20,7 +21,7 @@ export function addTrashCommand(topic: Command): void {
         expiresAtMs: one.expiresAtMs,
         status: statusOf(one),
       }))
-      if (rows.length === 0) return { json: rows, text: `${disabledReason(listing) ?? 'The trash is empty'}.\n` }
+      if (rows.length === 0) return { json: rows, text: `${trashDisabledReason(listing) ?? 'The trash is empty'}.\n` }
       const cells = rows.map((row) => [
         row.topic,
         row.id,

@@ -1,34 +1,16 @@
-/** Finds and purges topics in the trash. */
-import { requestTrash } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
-import type { TrashedTopicSummary, TrashListing, Uuid } from '@kavka/protocol'
-import { throwIfFailed } from '../../session/failures.ts'
-import type { Outcome } from '../../session/failures.ts'
+/** Finds topics in the trash. */
+import { trashDisabledReason } from '@kavka/client'
+import type { TrashedTopicSummary, TrashListing } from '@kavka/protocol'
 import { formatSize } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
 
 const TOPICS_NAMED_MAX = 5
 
-/** Returns why deleted topics do not enter the trash, or null if they do. */
-export function disabledReason({ retentionMs, outdatedNodeId }: TrashListing): string | null {
-  if (outdatedNodeId !== null)
-    return `The trash is disabled because node ${outdatedNodeId} runs a version before 0.3.0. Upgrade all nodes`
-  if (retentionMs > 0) return null
-  return 'The trash is disabled. Enable it with `kavka config set broker all kavka.topic.trash.retention.ms=1d`'
-}
-
-export async function listTrash(client: KafkaClient): Promise<TrashListing> {
-  const { errorCode, errorMessage, listing } = await requestTrash(client, { kind: 'list' })
-  throwIfFailed(errorCode, errorMessage, 'the trash')
-  return listing!
-}
-
 /** Returns the deleted topics with this name, and with this ID if one is given. Throws if there are none. */
 export function trashedTopicsNamed(listing: TrashListing, name: string, id?: string): readonly TrashedTopicSummary[] {
   const found = listing.topics.filter((topic) => topic.name === name && (id === undefined || topic.topicId === id))
   if (found.length > 0) return found
-  const advice = disabledReason(listing) ?? '`kavka topic trash` lists the deleted topics'
+  const advice = trashDisabledReason(listing) ?? '`kavka topic trash` lists the deleted topics'
   throw new UsageError(`kavka: topic ${name}${id === undefined ? '' : ` with ID ${id}`} is not in the trash. ${advice}`)
 }
 
@@ -43,13 +25,6 @@ export function onlyTopic(found: readonly TrashedTopicSummary[]): TrashedTopicSu
   throw new UsageError(
     `kavka: the trash has ${found.length} topics named ${found[0]!.name}; select one:\n${choices.join('\n')}`,
   )
-}
-
-/** A topic that is not in the trash counts as purged, because the brokers are already erasing it. */
-export async function purgeTopic(client: KafkaClient, name: string, topicId: Uuid): Promise<Outcome> {
-  const { errorCode, errorMessage } = await requestTrash(client, { kind: 'purge', topicId })
-  const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_ID || errorCode === ErrorCode.UNSUPPORTED_VERSION
-  return { about: name, errorCode: isGone ? ErrorCode.NONE : errorCode, errorMessage }
 }
 
 export function formatTime(timeMs: number): string {

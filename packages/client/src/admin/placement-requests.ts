@@ -1,7 +1,13 @@
 /** The requests behind rebalances and the other placement operations. */
-import { BrokerError } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { ErrorCode, placementResultIn, placementTags, reportIn, reportRequest } from '@kavka/protocol'
+import { isLogDirectoryIn } from '@kavka/kernel'
+import {
+  ConfigResourceType,
+  ErrorCode,
+  placementResultIn,
+  placementTags,
+  reportIn,
+  reportRequest,
+} from '@kavka/protocol'
 import type {
   PlacementCommand,
   PlacementPlanReport,
@@ -10,10 +16,10 @@ import type {
   QueryOf,
   ReportOf,
 } from '@kavka/protocol'
-import { UsageError } from '../../usage-error.ts'
+import type { KafkaClient } from '../cluster/kafka-client.ts'
+import { BrokerError, throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
 
-const UNSUPPORTED =
-  'kavka: this cluster does not support placement operations; every node must run Kavka 0.3.0 or later'
+const UNSUPPORTED = 'this cluster does not support placement operations; every node must run Kavka 0.3.0 or later'
 const STATUS_TIMEOUT_MS = 10_000
 const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_REQUEST,
@@ -52,10 +58,36 @@ export async function sendPlacementCommand(client: KafkaClient, command: Placeme
     const isForAll = command.kind === 'start' && command.intent.type === 'replication-factor' && !command.intent.topics
     throw denied(isForAll ? 'Alter and AlterConfigs' : 'Alter')
   }
-  if (response.errorCode !== ErrorCode.NONE) throw new UsageError(`kavka: ${response.errorMessage}`)
+  throwUnlessNone(response.errorCode, response.errorMessage)
   const result = placementResultIn(response)
-  if (result === null) throw new UsageError(UNSUPPORTED)
+  if (result === null) throw new UnsupportedVersionError(UNSUPPORTED)
   return result
+}
+
+export async function setContinuousRebalancing(client: KafkaClient, isOn: boolean): Promise<void> {
+  // Apache Kafka would store the unknown setting and ignore it.
+  await placementStatus(client)
+  const request = settingChange('', 'kavka.rebalance.continuous.enable', String(isOn))
+  const { responses } = await client.toController('IncrementalAlterConfigs', request)
+  for (const { errorCode, errorMessage } of responses) throwUnlessNone(errorCode, errorMessage)
+}
+
+/** Keeps the directories that are already cordoned, also by the broker's properties file. */
+export async function cordonLogDir(client: KafkaClient, id: number, path: string): Promise<void> {
+  const { results } = await client.toBroker(id, 'DescribeLogDirs', { topics: [] })
+  const cordoned = results.filter(({ isCordoned }) => isCordoned).map(({ logDir }) => logDir)
+  const own = results.find(({ logDir }) => isLogDirectoryIn(path, id, logDir))
+  if (own === undefined || own.isCordoned) return
+  const request = settingChange(String(id), 'cordoned.log.dirs', [...cordoned, own.logDir].join(','))
+  const { responses } = await client.toBroker(id, 'IncrementalAlterConfigs', request)
+  for (const { errorCode, errorMessage } of responses)
+    if (errorCode !== ErrorCode.NONE)
+      throw new BrokerError(errorCode, `broker ${id}: ${new BrokerError(errorCode, errorMessage).message}`)
+}
+
+function settingChange(resourceName: string, name: string, value: string) {
+  const configs = [{ name, configOperation: 0, value }]
+  return { resources: [{ resourceType: ConfigResourceType.BROKER, resourceName, configs }] }
 }
 
 async function report<Kind extends 'placement-status' | 'placement-plan'>(
@@ -71,10 +103,11 @@ async function report<Kind extends 'placement-status' | 'placement-plan'>(
       throw isDenied ? denied(kind === 'placement-plan' ? 'Alter' : 'Describe') : error
     })
   const content = reportIn(kind, response)
-  if (content === null) throw new UsageError(UNSUPPORTED)
+  if (content === null) throw new UnsupportedVersionError(UNSUPPORTED)
   return content
 }
 
-function denied(operations: string): UsageError {
-  return new UsageError(`kavka: Cluster authorization failed: this command needs ${operations} on the cluster`)
+function denied(operations: string): BrokerError {
+  const message = `Cluster authorization failed: this command needs ${operations} on the cluster`
+  return new BrokerError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message)
 }

@@ -1,7 +1,9 @@
 /** Recognizes the processes of a host in a client's view of the cluster. */
-import { groupedByHost } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { UsageError } from '../usage-error.ts'
+import { processDirectoryName } from '@kavka/kernel'
+import { ErrorCode } from '@kavka/protocol'
+import type { KafkaClient } from '../cluster/kafka-client.ts'
+import { BrokerError } from '../errors.ts'
+import { groupedByHost } from '../placement/process-hosts.ts'
 
 const FENCED_SINCE = 2
 
@@ -18,7 +20,11 @@ export async function withAllProcesses(client: KafkaClient, ids: readonly number
   const hosts = await brokersByHost(client)
   const all = ids.flatMap((id) => {
     const host = hosts.find((members) => members.includes(id))
-    if (host === undefined) throw new UsageError(`kavka: broker ${id} is not registered, so its host is unknown`)
+    if (host === undefined)
+      throw new BrokerError(
+        ErrorCode.BROKER_ID_NOT_REGISTERED,
+        `broker ${id} is not registered, so its host is unknown`,
+      )
     return host
   })
   return [...new Set(all)]
@@ -28,4 +34,10 @@ export async function withAllProcesses(client: KafkaClient, ids: readonly number
 export async function otherProcesses(client: KafkaClient, ids: readonly number[]): Promise<number[]> {
   const hosts = (await brokersByHost(client)).filter((members) => members.some((id) => ids.includes(id)))
   return hosts.flat().filter((id) => !ids.includes(id))
+}
+
+/** The further processes of a host keep their replicas in subdirectories, so they are on the same disk. */
+export async function brokersOnDisk(client: KafkaClient, id: number, path: string): Promise<number[]> {
+  const further = path.endsWith(processDirectoryName(id)) ? [] : await otherProcesses(client, [id])
+  return [id, ...further.filter((other) => other > id)]
 }
