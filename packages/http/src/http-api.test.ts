@@ -143,7 +143,7 @@ async function serve(options: Partial<HttpApiOptions> = {}): Promise<void> {
 
 afterEach(async () => {
   await server.close()
-  api.close()
+  await api.close()
 })
 
 interface Call {
@@ -230,6 +230,21 @@ describe('requests', () => {
     ['another site', '403 ORIGIN_NOT_ALLOWED', '/session', { headers: { 'sec-fetch-site': 'cross-site' } }],
   ])('%s: %s', async (_name, expected, path, call) => {
     expect(await outcome(path, call)).toBe(expected)
+  })
+
+  test('HEAD is GET without a body, and needs no CSRF token', async () => {
+    const { cookie } = await logIn()
+    for (const path of ['/groups/g', '/events/open', '/export'])
+      expect(await outcome(path, { method: 'HEAD', user: null, headers: { cookie } })).toBe('200')
+    expect(await outcome('/events/denied', { method: 'HEAD' })).toBe('403')
+    expect((await open('/api/v1/bug', { method: 'PUT' })).headers.allow).toBe('GET, HEAD')
+  })
+
+  test('paths in responses have the prefix of a reverse proxy, and the cookie is valid below any prefix', async () => {
+    const headers = { 'x-forwarded-prefix': '/kafka' }
+    expect(await textOf(await open('/api/v1/openapi.json', { headers }))).toContain('"url":"/kafka/api/v1"')
+    expect(await textOf(await open('/api/v1/nothing', { headers }))).toContain('see /kafka/api/v1/openapi.json')
+    expect(String((await open('/api/v1/session', { method: 'DELETE' })).headers['set-cookie'])).not.toContain('Path')
   })
 
   test('a body that does not arrive times out', async () => {

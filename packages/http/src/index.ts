@@ -13,6 +13,7 @@ export type { HttpService, ServiceContext, ServiceRoute } from './services/http-
 export { ServiceApi } from './services/service-api.ts'
 export type { ServiceApiDeps } from './services/service-api.ts'
 export type { HttpAnswer, HttpRequest, Principal } from '@kavka/network'
+export { publicUrlOf } from '@kavka/network'
 export type { PeerCallOptions, Peers } from './kafka/peers.ts'
 export { PrincipalClients } from './kafka/principal-clients.ts'
 export { tooManyRequests } from './http-error.ts'

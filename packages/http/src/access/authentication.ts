@@ -128,13 +128,14 @@ export class Authentication {
     assert(sessions !== null, 'only an API with sessions sets cookies')
     // The `Origin` header reveals HTTPS even when TLS is terminated at a reverse proxy.
     const secure = sessions.hasTls || request.header('origin')?.startsWith('https:') === true
-    const attributes = { path: '/api', httpOnly: true, sameSite: 'Strict', secure, ...lifetime } as const
+    // Without `Path`, the cookie applies to the directory of the login URL, which includes a proxy's path prefix.
+    const attributes = { httpOnly: true, sameSite: 'Strict', secure, ...lifetime } as const
     return serialize(sessions.cookieName, value, attributes)
   }
 }
 
 export function checkCsrfToken(request: HttpRequest, { csrfToken }: Caller): void {
-  if (csrfToken === null || request.method === 'GET') return
+  if (csrfToken === null || request.method === 'GET' || request.method === 'HEAD') return
   if (hash('sha256', request.header('x-csrf-token') ?? '') === hash('sha256', csrfToken)) return
   throw new HttpError(403, 'CSRF_TOKEN_INVALID', 'Send the csrfToken of GET /api/v1/session in the X-CSRF-Token header')
 }

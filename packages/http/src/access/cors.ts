@@ -16,7 +16,7 @@ export function corsHeadersOf(request: Pick<HttpRequest, 'header'>, origins: rea
 export function preflightAnswer(cors: Headers): HttpAnswer {
   const headers = {
     ...cors,
-    'access-control-allow-methods': 'GET, POST, PUT, DELETE',
+    'access-control-allow-methods': 'GET, HEAD, POST, PUT, DELETE',
     'access-control-allow-headers': 'accept, authorization, content-type, last-event-id',
     'access-control-max-age': '600',
   }

@@ -1,11 +1,12 @@
 /** The routes of the login page, which need no authentication. */
 import type { Scheduler } from '@kavka/kernel'
 import { principalNamesOf } from '@kavka/network'
-import type { HttpRequest } from '@kavka/network'
+import type { HttpAnswer, HttpRequest } from '@kavka/network'
 import * as z from 'zod'
 import { HttpError } from '../http-error.ts'
-import { readJson, validated } from '../routes/request-input.ts'
+import { declaredJson, readBytes, validated } from '../routes/request-input.ts'
 import type { RouteDeclaration } from '../routes/route.ts'
+import { jsonAnswer } from '../serving/streams.ts'
 import { checkCsrfToken } from './authentication.ts'
 import type { Authentication, Caller } from './authentication.ts'
 
@@ -28,50 +29,51 @@ export interface SessionRoute extends RouteDeclaration {
   readonly kind: 'json'
   readonly isPublic: true
   readonly response: z.ZodType
-  respond(request: HttpRequest): Promise<{ readonly info: SessionInfo; readonly cookie?: string }>
+  respond(request: HttpRequest, authentication: Authentication): Promise<HttpAnswer>
 }
 
 const LOGIN_LIMIT = { bytesMax: 16 * 1024, name: 'the limit for a login' }
 
-export function sessionRoutes(
-  { readOnly }: { readonly readOnly: boolean },
-  { authentication, scheduler }: { readonly authentication: Authentication; readonly scheduler: Scheduler },
-): readonly SessionRoute[] {
+export function sessionRoutes(readOnly: boolean, scheduler: Scheduler): readonly SessionRoute[] {
   const shared = { kind: 'json', path: '/session', isPublic: true, writes: false, response: sessionInfoSchema } as const
-  const infoOf = (caller: Caller | null): SessionInfo => ({
-    principal: caller === null ? null : principalNamesOf(caller.principal).principal,
-    method: caller?.method ?? null,
-    methods: authentication.methods,
-    csrfToken: caller?.csrfToken ?? null,
-    readOnly,
-  })
+  const describe = ({ methods }: Authentication, caller: Caller | null, cookie?: string): HttpAnswer => {
+    const info: SessionInfo = {
+      principal: caller === null ? null : principalNamesOf(caller.principal).principal,
+      method: caller?.method ?? null,
+      methods,
+      csrfToken: caller?.csrfToken ?? null,
+      readOnly,
+    }
+    return jsonAnswer(200, info, cookie === undefined ? {} : { 'set-cookie': cookie })
+  }
   return [
     {
       ...shared,
       method: 'GET',
       summary: 'Describe the caller and the accepted authentication methods',
-      respond: async (request) => ({ info: infoOf(await authentication.callerOf(request).catch(nullIfRejected)) }),
+      respond: async (request, authentication) =>
+        describe(authentication, await authentication.callerOf(request).catch(nullIfRejected)),
     },
     {
       ...shared,
       method: 'POST',
       summary: 'Log in and receive a session cookie',
       body: credentialsSchema,
-      respond: async (request) => {
-        const credentials = validated(credentialsSchema, await readJson(request, LOGIN_LIMIT, scheduler), 'body')
-        const { caller, cookie } = await authentication.logIn(request, credentials)
-        return { info: infoOf(caller), cookie }
+      respond: async (request, authentication) => {
+        const body = declaredJson(request, await readBytes(request, LOGIN_LIMIT, scheduler))
+        const { caller, cookie } = await authentication.logIn(request, validated(credentialsSchema, body, 'body'))
+        return describe(authentication, caller, cookie)
       },
     },
     {
       ...shared,
       method: 'DELETE',
       summary: 'Log out',
-      respond: (request) => {
+      respond: (request, authentication) => {
         const session = authentication.sessionOf(request)
         if (session !== null) checkCsrfToken(request, session)
         const cookie = authentication.logOut(request)
-        return Promise.resolve({ info: infoOf(authentication.implicitCallerOf(request)), cookie })
+        return Promise.resolve(describe(authentication, authentication.implicitCallerOf(request), cookie))
       },
     },
   ]

@@ -1,7 +1,7 @@
 /** Generates the OpenAPI 3.1 document from route declarations. */
 import * as z from 'zod'
 import { errorBodySchema } from '../http-error.ts'
-import { API_ROOT, isWrite } from './route.ts'
+import { isWrite } from './route.ts'
 import type { RouteDeclaration } from './route.ts'
 
 /** A route without its handler. */
@@ -14,6 +14,7 @@ export type DescribedRoute = RouteDeclaration & { readonly isPublic?: boolean } 
 const EVENTS_DESCRIPTION =
   'Server-sent events. The schema describes the data of each message. The stream closes with an `end` event, or with a `failure` event whose data is an error.'
 
+/** The caller adds `servers`, which depends on the request. */
 export function openApiDocument(routes: readonly DescribedRoute[], version: string): Record<string, unknown> {
   const paths: Record<string, Record<string, object>> = {}
   for (const route of routes) {
@@ -23,7 +24,6 @@ export function openApiDocument(routes: readonly DescribedRoute[], version: stri
   return {
     openapi: '3.1.0',
     info: { title: 'Kavka HTTP API', version },
-    servers: [{ url: API_ROOT }],
     security: [{ password: [] }, { token: [] }, { certificate: [] }],
     paths,
     components: {

@@ -28,10 +28,9 @@ export function validated<Value>(schema: z.ZodType<Value>, value: unknown, part:
 
 const queryProperties = new WeakMap<z.ZodType, Readonly<Record<string, unknown>>>()
 
-export function queryOf(schema: z.ZodType, search: string): unknown {
+export function queryOf(schema: z.ZodType, parameters: URLSearchParams): unknown {
   const properties = queryProperties.get(schema) ?? schemaOf(schema, 'input').properties ?? {}
   queryProperties.set(schema, properties)
-  const parameters = new URLSearchParams(search)
   const entries = Array.from(new Set(parameters.keys()), (key) => {
     const values = parameters.getAll(key)
     const isArray = (properties[key] as { readonly type?: string } | undefined)?.type === 'array'
@@ -41,8 +40,7 @@ export function queryOf(schema: z.ZodType, search: string): unknown {
 }
 
 /** Undefined for an empty body. */
-export async function readJson(request: HttpRequest, limit: BodyLimit, scheduler: Scheduler): Promise<unknown> {
-  const bytes = await readBytes(request, limit, scheduler)
+export function declaredJson(request: HttpRequest, bytes: Buffer): unknown {
   if (bytes.length === 0) return undefined
   // Another site can send form data and plain text without a CORS preflight, but not JSON.
   if (!/^application\/json\s*(;|$)/i.test(request.header('content-type') ?? ''))

@@ -24,6 +24,8 @@ export interface RouteContext<Params = unknown, Query = unknown, Body = unknown>
   readonly principal: Principal
   /** The client's IP address. */
   readonly clientHost: string
+  /** The path that a reverse proxy removed from the request, or ''. Every path in a response starts with it. */
+  readonly pathPrefix: string
   /** Aborts when the response is complete, the client disconnects, or the client's credentials are no longer valid. */
   readonly signal: AbortSignal
 }

@@ -1,5 +1,6 @@
-/** An API that keeps another product's paths, media types and error bodies, such as the schema registry. */
+/** An API with its own paths, media types and error bodies: the console, the schema registry or the REST Proxy. */
 import type { HttpAnswer, HttpRequest, Principal } from '@kavka/network'
+import type { SessionRoute } from '../access/session-routes.ts'
 import type { HttpError } from '../http-error.ts'
 import type { KafkaAccess, Method } from '../routes/route.ts'
 
@@ -37,11 +38,11 @@ export interface ServiceRoute {
 
 export interface HttpService {
   /** On a shared port, the service receives every path that starts with the first segment of one of its routes. */
-  readonly routes: readonly ServiceRoute[]
+  readonly routes: readonly (ServiceRoute | SessionRoute)[]
   /** Formats every failure, including those of authentication and limits. The error's headers are added afterwards. */
   errorAnswer(error: HttpError, request: HttpRequest): HttpAnswer
   /** Replies to `Peers.call` of another broker, and must not reject. `signal` aborts if the caller gives up. */
   readonly answerPeer?: (payload: Buffer, signal: AbortSignal) => Promise<Buffer>
   /** Called when the node stops, while it can still reach the other nodes. */
-  close(): void | Promise<void>
+  close?(): void | Promise<void>
 }

@@ -1,7 +1,7 @@
-/** Serves an `HttpService`: site checks, authentication, read-only mode and limits, and then the route. */
+/** The request pipeline of every `HttpService`: site checks, authentication, read-only mode, limits, the route. */
 import type { HttpAnswer, HttpRequest } from '@kavka/network'
-import { Authentication } from '../access/authentication.ts'
-import type { AuthenticationDeps, Caller } from '../access/authentication.ts'
+import { Authentication, checkCsrfToken } from '../access/authentication.ts'
+import type { AuthenticationDeps, Caller, SessionOptions } from '../access/authentication.ts'
 import { corsHeadersOf, preflightAnswer } from '../access/cors.ts'
 import { checkHost, checkOrigin, isFromBrowser } from '../access/site-check.ts'
 import type { SiteOptions } from '../access/site-check.ts'
@@ -26,26 +26,46 @@ export interface ServiceApiOptions extends SiteOptions {
   readonly streamsMax: number
   /** The origins whose pages may call the service. */
   readonly corsOrigins: readonly string[]
+  /** Precedes the path of every route. */
+  readonly root?: string
+  /** Present for a service with a web app, whose users log in. */
+  readonly sessions?: SessionOptions
 }
 
 export interface ServiceApiDeps extends AuthenticationDeps, PrincipalClientsDeps, AdmissionDeps {
   readonly scheduler: AdmissionDeps['scheduler']
 }
 
-/** One application often sends all its requests as one user. */
-const REQUESTS_PER_USER_MAX = 1_024
-const SECURITY_HEADERS = {
-  'content-security-policy': "default-src 'none'; frame-ancestors 'none'",
-  'cross-origin-resource-policy': 'same-origin',
-  'x-content-type-options': 'nosniff',
+const SECURITY_HEADERS = { 'cross-origin-resource-policy': 'same-origin', 'x-content-type-options': 'nosniff' }
+const FOR_APPLICATIONS = {
+  // One application often sends all its requests as one user.
+  requestsPerUserMax: 1_024,
+  // DNS rebinding needs a browser. Other clients may use any name, such as that of a load balancer.
+  checksHost: isFromBrowser,
+  // Some HTTP libraries send a password only after a Basic challenge.
+  challenge: { 'www-authenticate': 'Basic realm="kavka"' },
+  headers: { ...SECURITY_HEADERS, 'content-security-policy': "default-src 'none'; frame-ancestors 'none'" },
+}
+const FOR_WEB_APP = {
+  requestsPerUserMax: 64,
+  checksHost: () => true,
+  challenge: {},
+  headers: {
+    ...SECURITY_HEADERS,
+    'content-security-policy':
+      "default-src 'self'; img-src 'self' data:; object-src 'none'; base-uri 'self'; form-action 'self'; frame-ancestors 'none'",
+    'cross-origin-opener-policy': 'same-origin',
+    'referrer-policy': 'same-origin',
+  },
 }
 
 export class ServiceApi {
   readonly #service: HttpService
   readonly #options: ServiceApiOptions
   readonly #deps: ServiceApiDeps
+  readonly #policy: typeof FOR_APPLICATIONS | typeof FOR_WEB_APP
   readonly #authentication: Authentication
-  readonly #table: RouteTable<ServiceRoute>
+  readonly #table: RouteTable<HttpService['routes'][number]>
   readonly #firstSegments: ReadonlySet<string>
   readonly #clients: PrincipalClients
   readonly #admission: Admission
@@ -54,12 +74,13 @@ export class ServiceApi {
     this.#service = service
     this.#options = options
     this.#deps = deps
-    this.#authentication = new Authentication({ isAnonymous: options.isAnonymous, sessions: null }, deps)
-    this.#table = new RouteTable(service.routes, { root: '', hint: '' })
+    const { requestsPerUserMax } = (this.#policy = options.sessions === undefined ? FOR_APPLICATIONS : FOR_WEB_APP)
+    this.#authentication = new Authentication({ ...options, sessions: options.sessions ?? null }, deps)
+    this.#table = new RouteTable(service.routes, options.root ?? '')
     this.#firstSegments = new Set(service.routes.map(({ path }) => firstSegmentOf(path)).filter((one) => one !== ''))
     this.#clients = new PrincipalClients(deps, options.settingsPrefix.replaceAll('.', '-'))
     const streamsSetting = `${options.settingsPrefix}.max.streams`
-    this.#admission = new Admission({ ...options, streamsSetting, requestsPerUserMax: REQUESTS_PER_USER_MAX }, deps)
+    this.#admission = new Admission({ ...options, streamsSetting, requestsPerUserMax }, deps)
   }
 
   /** Whether the path belongs to this service on a port that it shares. */
@@ -67,28 +88,35 @@ export class ServiceApi {
     return this.#firstSegments.has(firstSegmentOf(path))
   }
 
-  async answer(request: HttpRequest): Promise<HttpAnswer> {
+  /** `page` is a public file of the web app. It is served instead of a route, and other sites may link to it. */
+  async answer(request: HttpRequest, page?: HttpAnswer): Promise<HttpAnswer> {
     const cors = corsHeadersOf(request, this.#options.corsOrigins)
+    const secured = (answer: HttpAnswer): HttpAnswer => ({
+      ...answer,
+      headers: { ...this.#policy.headers, ...cors, ...answer.headers },
+    })
     let name = 'unmatched'
     let answer: HttpAnswer
     try {
-      // DNS rebinding needs a browser. Other clients may use any name, such as that of a load balancer.
-      if (isFromBrowser(request)) checkHost(request, this.#options)
+      if (this.#policy.checksHost(request)) checkHost(request, this.#options)
+      if (page !== undefined) return secured(page)
       if (cors === null) checkOrigin(request, this.#options)
       else if (request.method === 'OPTIONS') return preflightAnswer(cors)
       const path = request.url.split('?', 1)[0]!.replace(/(?<=.)\/$/, '')
       const { route, params } = this.#table.match(request.method, path)
       name = `${route.method} ${route.path}`
-      answer = await this.#run(route, params, request)
+      answer = await ('isPublic' in route
+        ? route.respond(request, this.#authentication)
+        : this.#run(route, params, request))
     } catch (error) {
       answer = this.#failure(this.#admission.errorOf(error, request), request)
     }
     this.#deps.apiMetrics.count(name, answer.status)
-    return { ...answer, headers: { ...SECURITY_HEADERS, ...cors, ...answer.headers } }
+    return secured(answer)
   }
 
   async close(): Promise<void> {
-    await this.#service.close()
+    await this.#service.close?.()
     this.#clients.close()
   }
 
@@ -96,12 +124,10 @@ export class ServiceApi {
     const { title, settingsPrefix, readOnly, requestBytesMax } = this.#options
     const query = new URLSearchParams(request.url.replace(/^[^?]*/, ''))
     const caller = await this.#callerOf(request, route.acceptsQueryToken === true ? query.get('access_token') : null)
-    if (readOnly && isWrite(route))
-      throw new HttpError(
-        403,
-        'READ_ONLY',
-        `The ${title} is in read-only mode (${settingsPrefix}.read.only or kavka.console.read.only)`,
-      )
+    if (readOnly && isWrite(route)) {
+      const settings = [...new Set([`${settingsPrefix}.read.only`, 'kavka.console.read.only'])].join(' or ')
+      throw new HttpError(403, 'READ_ONLY', `The ${title} is in read-only mode (${settings})`)
+    }
     const isStream = typeof route.isStream === 'function' ? route.isStream(request) : route.isStream === true
     const signal = this.#admission.admit(request, caller, isStream)
     const limit = { bytesMax: requestBytesMax, name: `${settingsPrefix}.max.request.bytes` }
@@ -130,14 +156,13 @@ export class ServiceApi {
       token === null ? request : { ...request, authorization: `Bearer ${token}` },
     )
     if (caller === null) throw unauthenticated(`Authentication is required (${authentication.methods.join(' or ')})`)
+    checkCsrfToken(request, caller)
     return caller
   }
 
   #failure(error: HttpError, request: HttpRequest): HttpAnswer {
     const answer = this.#service.errorAnswer(error, request)
-    // Some HTTP libraries send a password only after a Basic challenge.
-    const asksForPassword = error.status === 401 && this.#deps.users.acceptsPasswords
-    const challenge = asksForPassword ? { 'www-authenticate': 'Basic realm="kavka"' } : {}
+    const challenge = error.status === 401 && this.#deps.users.acceptsPasswords ? this.#policy.challenge : {}
     return { ...answer, headers: { ...error.headers, ...challenge, ...answer.headers } }
   }
 }

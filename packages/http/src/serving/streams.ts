@@ -3,6 +3,7 @@
  * request ends.
  */
 import type { Scheduler } from '@kavka/kernel'
+import type { HttpAnswer } from '@kavka/network'
 import type { HttpError } from '../http-error.ts'
 
 export interface StreamDeps {
@@ -66,8 +67,12 @@ export async function chunkStream<Chunk>(
   })()
 }
 
+export function jsonAnswer(status: number, value: unknown, headers: HttpAnswer['headers'] = {}): HttpAnswer {
+  return { status, type: 'application/json; charset=utf-8', body: `${jsonText(value ?? null)}\n`, headers }
+}
+
 /** A bigint becomes a string, which keeps it exact. */
-export function jsonText(value: unknown): string {
+function jsonText(value: unknown): string {
   try {
     return JSON.stringify(value)
   } catch {

@@ -50,7 +50,9 @@ export async function serveExchange(
   const { status, type, body } = answered
   const head = { 'content-type': type, 'cache-control': 'no-store' }
   if (typeof body !== 'string' && !Buffer.isBuffer(body)) {
-    response.writeHead(status, { ...head, ...answered.headers }).flushHeaders()
+    response.writeHead(status, { ...head, ...answered.headers })
+    if (method === 'HEAD') return void response.end()
+    response.flushHeaders()
     return stream(body, response, signal)
   }
   const encoded = await answerFor(headers['accept-encoding'], body)

@@ -7,17 +7,10 @@ import { fetchText } from './fetch-text.ts'
 import { descriptorsMax } from './descriptor-limit.ts'
 import { flushedBytesOf } from './flushed-bytes.ts'
 import type { BindAddress, ClientSocket, Net, PortServer } from './net.ts'
-import { HttpConnections } from './http-connections.ts'
-import { REQUEST_TIMEOUT_MS, serveExchange } from './http-exchange.ts'
+import { createHttpServer } from './http-server.ts'
 import { terminateTls } from './tls-termination.ts'
 import { askForPort, offerPort } from './yielded-port.ts'
 
-const HEADERS_BYTES_MAX = 16 * 1024
-/**
- * A connection is closed after it has transferred no bytes for this long, for example because the client has stopped
- * reading.
- */
-const STALL_TIMEOUT_MS = 120_000
 /** The HTTP server's connection limit, and its share of the file descriptors. */
 const HTTP_CONNECTIONS_MAX = 250
 const HTTP_SHARE = 1 / 32
@@ -31,28 +24,10 @@ export const machineNet: Net = {
       () => {},
     ),
   createHttpServer: (answer, tls = null, purpose = 'node') => {
-    /** Importing `node:http` reads all of its exports, some of which load undici and waste about 2 MB of memory. */
-    const http = process.getBuiltinModule('node:http')
-    const limits = { maxHeaderSize: HEADERS_BYTES_MAX, headersTimeout: REQUEST_TIMEOUT_MS, requestTimeout: 0 }
-    const server = http.createServer(limits, (request, response) => {
-      const socket = acceptedSockets.get(request.socket) ?? request.socket
-      void serveExchange(request, response, { answer, reserve: (traffic) => connections.reserve(socket, traffic) })
-    })
-    server.timeout = STALL_TIMEOUT_MS
-    /** The TCP socket under each TLS socket. */
-    const acceptedSockets = new WeakMap<object, Socket>()
-    const secure = (accepted: Socket): void =>
-      tls?.secure(gathering(accepted), {
-        secured: (socket) => {
-          acceptedSockets.set(socket, accepted)
-          server.emit('connection', socket as unknown as Socket)
-        },
-        failed: () => {},
-      })
-    const bound = tls === null ? server : createServer({ noDelay: true }, secure)
-    const connections = new HttpConnections(bound, {
-      countMax: purpose === 'node' ? httpConnectionsMax() : serviceConnectionsMax(),
-    })
+    const { bound, connections } = createHttpServer(
+      { connectionsMax: purpose === 'node' ? httpConnectionsMax() : serviceConnectionsMax() },
+      { answer, tls: tls && { secure: (socket, outcome) => tls.secure(gathering(socket), outcome) } },
+    )
     return portServerOf(bound, () => connections.cut())
   },
   connect: ({ host, port }) => gathering(connect({ host, port, noDelay: true })),

@@ -1,6 +1,7 @@
 /** The HTTP server for metrics, liveness and readiness checks. */
 import type { HttpApi, ServiceApi } from '@kavka/http'
 import type { Logger } from '@kavka/kernel'
+import { pathPrefixOf } from '@kavka/network'
 import type { HttpAnswer, HttpLogins, HttpRequest, Net, PortServer, TlsTermination } from '@kavka/network'
 import type { Readiness } from '@kavka/broker'
 
@@ -123,7 +124,7 @@ export class AdminHttp {
     this.#isClosed = true
     this.#offer?.close()
     if (!this.#isOff) await this.#server.close()
-    this.#console?.close()
+    await this.#console?.close()
   }
 
   async #answer(request: HttpRequest): Promise<HttpAnswer> {
@@ -132,7 +133,8 @@ export class AdminHttp {
     const lacksCertificate = request.certificate === null && this.#deps.requiresCertificate()
     const ofApi = lacksCertificate || MONITORING_PATHS.includes(path) ? null : await this.#apiAnswer(request, path)
     if (ofApi !== null) return ofApi
-    if (method !== 'GET' && method !== 'HEAD') return json(405, { error: 'only GET and HEAD are served' })
+    if (method !== 'GET' && method !== 'HEAD')
+      return { ...json(405, { error: 'only GET and HEAD are served' }), headers: { allow: 'GET, HEAD' } }
     // Container health probes have no credentials, and these responses reveal no cluster data.
     if (path === '/healthz') return json(200, { status: 'alive' })
     if (path === '/readyz') return this.#ready()
@@ -142,7 +144,7 @@ export class AdminHttp {
     request.reserve('monitoring')
     if (path === '/metrics')
       return { status: 200, type: this.#deps.metrics.contentType, body: await this.#deps.metrics.text() }
-    if (path === '/') return json(200, this.#index())
+    if (path === '/') return json(200, this.#index(pathPrefixOf(request)))
     return json(404, { error: 'not found' })
   }
 
@@ -161,9 +163,9 @@ export class AdminHttp {
     })
   }
 
-  #index(): object {
+  #index(prefix: string): object {
     const { version, nodeId, clusterId } = this.#options
-    return { product: 'kavka', version, nodeId, clusterId, paths: MONITORING_PATHS }
+    return { product: 'kavka', version, nodeId, clusterId, paths: MONITORING_PATHS.map((path) => prefix + path) }
   }
 
   #broken(error: unknown): HttpAnswer {
