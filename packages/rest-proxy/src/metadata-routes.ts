@@ -1,11 +1,12 @@
 /** The routes that describe the cluster, its topics and their partitions. */
 import { offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient, PartitionView, TopicView } from '@kavka/client'
+import { publicUrlOf } from '@kavka/http'
 import type { ServiceContext, ServiceRoute } from '@kavka/http'
 import { ErrorCode, REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
 import { checkCluster, findPartition, findTopic } from './requests/find-topic.ts'
 import type { ProxyOptions } from './requests/proxy-node.ts'
-import { baseUrlOf, JSON_TYPE, jsonAnswer, V2_TYPE } from './requests/request-fields.ts'
+import { JSON_TYPE, jsonAnswer, V2_TYPE } from './requests/request-fields.ts'
 
 const TOPIC_RESOURCE = 2
 
@@ -21,7 +22,7 @@ export function metadataRoutes({ clusterId, hasTls }: ProxyOptions): readonly Se
   const clusterOf = (context: ServiceContext): object => ({
     kind: 'KafkaCluster',
     metadata: {
-      self: `${baseUrlOf(context, hasTls)}/v3/clusters/${clusterId}`,
+      self: `${publicUrlOf(context.request, hasTls)}/v3/clusters/${clusterId}`,
       resource_name: `crn:///kafka=${clusterId}`,
     },
     cluster_id: clusterId,
@@ -49,7 +50,7 @@ export function metadataRoutes({ clusterId, hasTls }: ProxyOptions): readonly Se
     }),
     get('/v3/clusters', (context) => ({
       kind: 'KafkaClusterList',
-      metadata: { self: `${baseUrlOf(context, hasTls)}/v3/clusters`, next: null },
+      metadata: { self: `${publicUrlOf(context.request, hasTls)}/v3/clusters`, next: null },
       data: [clusterOf(context)],
     })),
     get('/v3/clusters/:cluster', (context) => {

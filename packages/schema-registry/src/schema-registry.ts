@@ -61,6 +61,8 @@ export interface CallerRegistry {
   /** The caller must be allowed to read a subject that has the schema. `subject` selects the context. */
   schemaById(id: number, subject?: string): Promise<RegistryResult<ParsedSchema>>
   schemaByGuid(guid: string): Promise<RegistryResult<ParsedSchema>>
+  /** Finds the version of the subject, live or soft-deleted, that has this ID. */
+  versionWithId(subject: string, id: number): Promise<RegistryResult<SubjectVersion>>
   /** Finds the version of the subject that has this schema. */
   lookUp(subject: string, input: SchemaInput): Promise<RegistryResult<SubjectVersion>>
   /** Returns the existing version if the subject already has this schema. */

@@ -43,8 +43,11 @@ export class Producer {
   #isEnding = false
   #closed = false
 
-  /** Does not connect until the first record. Throws ClientConfigError for invalid properties. */
-  constructor(properties: ClientProperties, deps: ClientDeps = {}) {
+  /**
+   * Does not connect until the first record. Throws ClientConfigError for invalid properties.
+   * `stickyBytes` is the size after which records without a key move to another partition (default: `batch.size`).
+   */
+  constructor(properties: ClientProperties, deps: ClientDeps = {}, stickyBytes?: number) {
     this.config = loadKeys(producerKeys, properties)
     const { transactionalId, transactionTimeoutMs: timeoutMs } = this.config
     const isIdempotent = this.config.enableIdempotence && (this.config.acks === 'all' || this.config.acks === '-1')
@@ -53,7 +56,7 @@ export class Producer {
     this.client = new KafkaClient(properties, deps)
     this.#transactions = transactionalId === null ? null : new Transactions(this.client, { transactionalId, timeoutMs })
     this.#partitioner = new Partitioner(
-      { ignoresKeys: this.config.partitionerIgnoreKeys, stickyBytes: this.config.batchSize },
+      { ignoresKeys: this.config.partitionerIgnoreKeys, stickyBytes: stickyBytes ?? this.config.batchSize },
       deps.random ?? systemRandom,
     )
     this.#topics = new TopicFinder(this.client, this.config.maxBlockMs)

@@ -1,10 +1,10 @@
 /** Connects the REST Proxy to this node. Its code is loaded only if it is enabled. */
 import { contextOfNode } from '@kavka/broker'
-import { authorizerOf, hostCount, permissionsOf } from '@kavka/controller'
-import { failure, success } from '@kavka/kernel'
+import { authorizerOf, hostCount, permissionsOf, resourceKey } from '@kavka/controller'
+import { failure, schemaRulesOf, success } from '@kavka/kernel'
 import type { BrokerConfig } from '@kavka/kernel'
 import { principalNamesOf } from '@kavka/network'
-import { ApiKey, ErrorCode, errorName } from '@kavka/protocol'
+import { ApiKey, ConfigResourceType, ErrorCode, errorName } from '@kavka/protocol'
 import type { CreateTopicsResponse } from '@kavka/protocol'
 import type { ProxyNode } from '@kavka/rest-proxy'
 import type { NodeSettings } from './node-settings.ts'
@@ -57,6 +57,8 @@ function proxyNodeOf(settings: NodeSettings, deps: ServiceDependencies): ProxyNo
     links: deps.brokerLinks,
     registry: deps.schemaRegistry.current,
     liveBrokers: () => liveBrokersOf(deps),
+    schemaRulesOf: (topic) =>
+      schemaRulesOf(deps.image().configs.get(resourceKey(ConfigResourceType.TOPIC, topic)) ?? new Map()),
     createTopic: (name, configs) => createTopic(name, configs, settings, deps),
     may: permissionCheck(settings, deps),
   }

@@ -10,6 +10,8 @@ import { RecordRenderer } from '../formats/record-renderer.ts'
 import { Mutex } from '../requests/mutex.ts'
 import { authorize } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
+import { fetchUntilEnds, knownEnds } from '../requests/read-positions.ts'
+import type { PartitionOffset } from '../requests/read-positions.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 import { GroupReader } from './group-reader.ts'
 import type { ReaderOptions } from './group-reader.ts'
@@ -185,6 +187,7 @@ export class ConsumerInstance {
       throw new RestError(RestCode.WRONG_FORMAT, `The consumer instance has the format ${format}; accept ${type}`)
     if (reader.source === null)
       throw new RestError(RestCode.ILLEGAL_STATE, 'The consumer instance has no subscription and no assignment')
+    if (poll.isProbe === true) return { type, body: '[]' }
     const renderer = new RecordRenderer(format, client, this.#deps)
     reader.confirm()
     await Promise.all([reader.autoCommit(), this.#deps.save(reader.progress)])
@@ -210,12 +213,19 @@ export class ConsumerInstance {
   async #fetch(timeoutMs: number, bytesMax: number, isEnded: () => boolean): Promise<void> {
     const reader = this.#reader
     const { clients, scheduler } = this.#deps
-    const deadlineMs = this.#nowMs + Math.max(timeoutMs, this.#isFresh ? FIRST_POLL_MS : 0)
-    while (reader.fetched.length === 0 && !isEnded()) {
+    const isThrottled = (): boolean => clients.throttleMs(this.#options.client, 'fetch') > 0
+    const isOver = (): boolean => reader.fetched.length > 0 || isEnded()
+    const startedMs = this.#nowMs
+    const deadlineMs = startedMs + Math.max(timeoutMs, this.#isFresh ? FIRST_POLL_MS : 0)
+    while (!isOver()) {
       const stepMs = Math.max(0, Math.min(deadlineMs - this.#nowMs, STEP_MS))
-      if (clients.throttleMs(this.#options.client, 'fetch') === 0) await reader.fetch(stepMs)
-      else await Promise.all([reader.maintain(), sleep(scheduler, stepMs)])
+      await (isThrottled() ? Promise.all([reader.maintain(), sleep(scheduler, stepMs)]) : reader.fetch(stepMs))
       if (this.#nowMs >= deadlineMs) break
+    }
+    if (!isOver() && !isThrottled()) {
+      const fetch = (stepMs: number): Promise<boolean> => reader.fetch(stepMs).then(() => isOver() || isThrottled())
+      const ends = await this.#ends().catch(() => [])
+      await fetchUntilEnds({ fetch, position: (one) => reader.position(one) }, { ends, startedMs }, scheduler)
     }
     const bytes = reader.fetched.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
     if (this.#isFresh && reader.fetched.length > 0 && bytes < bytesMax) {
@@ -223,6 +233,13 @@ export class ConsumerInstance {
       await reader.fetch(0)
     }
     this.#isFresh &&= !reader.isReady
+  }
+
+  /** On the consumer's own connections, the lookup would wait behind its fetches. */
+  async #ends(): Promise<readonly PartitionOffset[]> {
+    const done = new AbortController()
+    const { kafka } = this.#deps.clients.accessFor(this.#options.client, done.signal)
+    return knownEnds(kafka, this.#reader.assignment, this.#options.settings).finally(() => done.abort())
   }
 
   /** Waits for the assignment and the positions. Resolves with false if they take too long. */

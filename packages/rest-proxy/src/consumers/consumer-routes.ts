@@ -1,7 +1,10 @@
 /** The routes below `/consumers`. They validate a request and pass it to the router. */
 import { randomUUID } from 'node:crypto'
+import { Readable } from 'node:stream'
 import { groupBy, OffsetTime } from '@kavka/client'
+import { publicUrlOf } from '@kavka/http'
 import type { ServiceContext, ServiceRoute } from '@kavka/http'
+import type { TopicPartition } from '@kavka/protocol'
 import * as z from 'zod'
 import { formatName, formatsIn, schemaTypeOf } from '../formats/format.ts'
 import { RESPONSE_BYTES_MAX } from '../formats/record-renderer.ts'
@@ -10,13 +13,15 @@ import { findPartition, findTopic } from '../requests/find-topic.ts'
 import { authorize, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import {
-  baseUrlOf,
   bodyOf,
   checked,
   groupName,
   jsonAnswer,
   NO_CONTENT,
-  numberText,
+  integer,
+  limit,
+  quotable,
+  time,
   partitionNumber,
   queryOf,
   topicName,
@@ -24,6 +29,7 @@ import {
   WAIT_MS_MAX,
 } from '../requests/request-fields.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
+import { offsetsAtTimes } from '../requests/read-positions.ts'
 import type { Operation } from './instance-calls.ts'
 import type { InstanceRouter } from './instance-router.ts'
 import { topicMatcher } from './topic-pattern.ts'
@@ -31,9 +37,7 @@ import { topicMatcher } from './topic-pattern.ts'
 const INSTANCE = '/consumers/:group/instances/:instance'
 const TOPICS_MAX = 1_000
 
-/** Confluent documents these settings as strings, and clients send both forms. */
-const flag = z.union([z.boolean(), z.enum(['true', 'false']).transform((text) => text === 'true')])
-const count = z.union([z.int().min(-1), numberText])
+const flag = quotable(z.boolean())
 const OLD_RESET_NAMES = { smallest: 'earliest', largest: 'latest' } as const
 
 const createSchema = z.object({
@@ -48,8 +52,8 @@ const createSchema = z.object({
   'auto.commit.enable': flag.nullish(),
   'enable.auto.commit': flag.nullish(),
   'isolation.level': z.enum(['read_committed', 'read_uncommitted']).nullish(),
-  'fetch.min.bytes': count.nullish(),
-  'consumer.request.timeout.ms': count.nullish(),
+  'fetch.min.bytes': limit,
+  'consumer.request.timeout.ms': limit,
 })
 const subscriptionSchema = z.object({
   topics: z.array(topicName).max(TOPICS_MAX).nullish(),
@@ -57,12 +61,17 @@ const subscriptionSchema = z.object({
 })
 const partitionSchema = z.object({ topic: topicName, partition: partitionNumber })
 const partitionsSchema = z.object({ partitions: z.array(partitionSchema) })
-const offsetSchema = partitionSchema.extend({ offset: z.int().min(0) })
+const seekSchema = z
+  .object({
+    offsets: z.array(partitionSchema.extend({ offset: integer(0) })).nullish(),
+    timestamps: z.array(partitionSchema.extend({ timestamp: time })).nullish(),
+  })
+  .refine(({ offsets, timestamps }) => (offsets ?? timestamps) != null, 'expected offsets or timestamps')
 // Unknown fields are rejected, because a misspelled `offsets` would commit everything.
 const commitSchema = z.strictObject({
-  offsets: z.array(partitionSchema.extend({ offset: z.int().min(-1), metadata: z.string().nullish() })).nullish(),
+  offsets: z.array(partitionSchema.extend({ offset: integer(-1), metadata: z.string().nullish() })).nullish(),
 })
-const pollSchema = z.object({ timeout: numberText.optional(), max_bytes: numberText.optional() })
+const pollSchema = z.object({ timeout: limit, max_bytes: limit })
 
 export function consumerRoutes(deps: ProxyDeps, router: InstanceRouter): readonly ServiceRoute[] {
   const route = (
@@ -79,12 +88,15 @@ export function consumerRoutes(deps: ProxyDeps, router: InstanceRouter): readonl
         context.params['instance']!,
         await operationOf(context),
       )
+      // The length of a poll's response is unknown without polling.
+      if (path === '/records' && context.request.method === 'HEAD')
+        return { status: 200, type, body: Readable.from([]) }
       if (body !== '') return { status: 200, type, body }
       return path === '/offsets' ? jsonAnswer([]) : NO_CONTENT
     },
   })
-  const seekTo = (time: number) => async (context: ServiceContext) =>
-    ({ name: 'seek-to-time', time, ...(await bodyOf(context, partitionsSchema)) }) as const
+  const seekTo = (end: number) => async (context: ServiceContext) =>
+    ({ name: 'seek-to-time', time: end, ...(await bodyOf(context, partitionsSchema)) }) as const
   return [
     {
       method: 'POST',
@@ -97,10 +109,7 @@ export function consumerRoutes(deps: ProxyDeps, router: InstanceRouter): readonl
     route('DELETE', '/subscription', () => ({ name: 'read-from', source: null })),
     route('POST', '/assignments', (context) => assignment(context, deps)),
     route('GET', '/assignments', () => ({ name: 'assignments' })),
-    route('POST', '/positions', async (context) => ({
-      name: 'seek',
-      ...(await bodyOf(context, z.object({ offsets: z.array(offsetSchema) }))),
-    })),
+    route('POST', '/positions', (context) => seek(context, deps)),
     route('POST', '/positions/beginning', seekTo(OffsetTime.EARLIEST)),
     route('POST', '/positions/end', seekTo(OffsetTime.LATEST)),
     route('GET', '/offsets', async (context) => ({ name: 'committed', ...(await bodyOf(context, partitionsSchema)) })),
@@ -113,7 +122,8 @@ export function consumerRoutes(deps: ProxyDeps, router: InstanceRouter): readonl
     route('GET', '/records', (context) => {
       const { timeout, max_bytes: bytesMax = RESPONSE_BYTES_MAX } = queryOf(context, pollSchema)
       const timeoutMs = timeout === undefined ? null : Math.min(timeout, WAIT_MS_MAX)
-      return { name: 'poll', timeoutMs, bytesMax, formats: formatsIn(context.request.header('accept')) }
+      const formats = formatsIn(context.request.header('accept'))
+      return { name: 'poll', timeoutMs, bytesMax, formats, isProbe: context.request.method === 'HEAD' }
     }),
   ]
 }
@@ -122,21 +132,20 @@ async function create(context: ServiceContext, deps: ProxyDeps, router: Instance
   const group = checked(groupName, context.params['group'], 'group')
   const body = await bodyOf(context, createSchema)
   const reset = body['auto.offset.reset'] ?? 'latest'
-  const clamped = (value: number, max: number): number => Math.min(Math.max(value, 0), max)
   const settings = {
     format: body.format ?? 'binary',
     autoOffsetReset: reset === 'smallest' || reset === 'largest' ? OLD_RESET_NAMES[reset] : reset,
     autoCommit: body['auto.commit.enable'] ?? body['enable.auto.commit'] ?? true,
     isolationLevel: body['isolation.level'] ?? 'read_committed',
-    fetchMinBytes: Math.max(1, clamped(body['fetch.min.bytes'] ?? 1, 512 * 1024)),
-    timeoutMs: clamped(body['consumer.request.timeout.ms'] ?? 1_000, WAIT_MS_MAX),
+    fetchMinBytes: Math.max(1, Math.min(body['fetch.min.bytes'] ?? 1, 512 * 1024)),
+    timeoutMs: Math.min(body['consumer.request.timeout.ms'] ?? 1_000, WAIT_MS_MAX),
   }
   if (schemaTypeOf(settings.format) !== null) registryFor(deps, clientOf(context))
   const memberName = `rest-consumer-${randomUUID()}`
   const name = body.name ?? memberName
   await router.send(context, name, { name: 'create', settings, memberName })
   const path = `/consumers/${encodeURIComponent(group)}/instances/${encodeURIComponent(name)}`
-  return { instance_id: name, base_uri: `${baseUrlOf(context, deps.options.hasTls)}${path}` }
+  return { instance_id: name, base_uri: `${publicUrlOf(context.request, deps.options.hasTls)}${path}` }
 }
 
 async function subscription(context: ServiceContext, deps: ProxyDeps): Promise<Operation> {
@@ -154,10 +163,29 @@ async function subscription(context: ServiceContext, deps: ProxyDeps): Promise<O
 
 async function assignment(context: ServiceContext, deps: ProxyDeps): Promise<Operation> {
   const { partitions } = await bodyOf(context, partitionsSchema)
+  await checkReadable(partitions, context, deps)
+  return { name: 'read-from', source: partitions.length === 0 ? null : { partitions } }
+}
+
+/** Times are resolved here, so the instance may run on a node of an earlier release. A time overrides an offset. */
+async function seek(context: ServiceContext, deps: ProxyDeps): Promise<Operation> {
+  const { offsets, timestamps } = await bodyOf(context, seekSchema)
+  const queries = new Map(
+    (timestamps ?? []).map((one) => [`${one.topic}-${one.partition}`, { ...one, time: one.timestamp }]),
+  )
+  await checkReadable(timestamps ?? [], context, deps)
+  const found = await offsetsAtTimes(context.kafka, [...queries.values()], { isolationLevel: 'read_uncommitted' })
+  return { name: 'seek', offsets: [...(offsets ?? []), ...found] }
+}
+
+async function checkReadable(
+  partitions: readonly TopicPartition[],
+  context: ServiceContext,
+  deps: ProxyDeps,
+): Promise<void> {
   for (const [name, ofTopic] of groupBy(partitions, ({ topic }) => topic)) {
     authorize(deps, clientOf(context), 'Read', 'Topic', name)
     const topic = await findTopic(context.kafka, name)
     for (const { partition } of ofTopic) findPartition(topic, partition)
   }
-  return { name: 'read-from', source: partitions.length === 0 ? null : { partitions } }
 }

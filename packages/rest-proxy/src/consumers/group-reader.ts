@@ -96,6 +96,11 @@ export class GroupReader {
     return { source: this.source, generation, positions: this.#confirmed(positions), topicIds: [...this.#topicIds] }
   }
 
+  /** The offset after the fetched records. */
+  position(partition: TopicPartition): number | null {
+    return this.#consumer.position(partition)
+  }
+
   /** Takes part in rebalances and looks up positions, without waiting for either. */
   async maintain(): Promise<void> {
     await this.#consumer.maintain()

@@ -11,6 +11,8 @@ export interface Poll {
   readonly bytesMax: number
   /** The formats that the `Accept` header names. Empty if any format is accepted. */
   readonly formats: readonly Format[]
+  /** Set for HEAD, which gets the status of a poll but neither confirms nor receives records. */
+  readonly isProbe?: boolean
 }
 
 export type InstanceOperation =

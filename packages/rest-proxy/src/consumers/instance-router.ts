@@ -96,7 +96,9 @@ export class InstanceRouter {
     const { ticket } = reply
     if (ticket === undefined) return reply
     const report = (): void => {
-      const call: DeliveryCall = { kind: 'delivery', ticket, isDelivered: request.isAnswered() }
+      // An earlier release returns records for HEAD too.
+      const isDelivered = request.isAnswered() && request.method !== 'HEAD'
+      const call: DeliveryCall = { kind: 'delivery', ticket, isDelivered }
       if (target === this.#deps.options.nodeId) this.#host.settle(call)
       else callPeer(this.#deps, target, call, { timeoutMs: 5_000 }).catch(() => {})
     }

@@ -11,7 +11,8 @@ import { FETCH_PROPERTIES } from '../requests/fetch-properties.ts'
 import { findPartition, findTopic } from '../requests/find-topic.ts'
 import { authorize, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
-import { numberText, queryOf } from '../requests/request-fields.ts'
+import { offsetsAtTimes } from '../requests/read-positions.ts'
+import { numberText, queryOf, time } from '../requests/request-fields.ts'
 import { errorBodyOf, isTransient, RestCode, RestError } from '../requests/rest-error.ts'
 import { eventIdOf, offsetsIn } from './event-id.ts'
 
@@ -27,11 +28,7 @@ const querySchema = z.object({
   format: formatName.default('json'),
   from: z
     .union(
-      [
-        z.enum(['earliest', 'latest']),
-        numberText,
-        z.iso.datetime({ offset: true }).transform(Date.parse).pipe(z.int().min(0)),
-      ],
+      [z.enum(['earliest', 'latest']), time],
       'expected earliest, latest, an ISO 8601 time or milliseconds since the epoch',
     )
     .default('latest'),
@@ -149,11 +146,13 @@ class TopicEvents {
 
   async #startsOf(partitions: Consumer['assignment']): Promise<readonly number[]> {
     const { from, 'isolation.level': isolationLevel } = this.#query
-    const at = (time: number): Promise<readonly number[]> =>
-      offsetsAt(this.#consumer.client, partitions, time, { isolationLevel })
-    if (from === 'earliest') return at(OffsetTime.EARLIEST)
-    const ends = await at(OffsetTime.LATEST)
-    return from === 'latest' ? ends : (await at(from)).map((offset, index) => (offset < 0 ? ends[index]! : offset))
+    const { client } = this.#consumer
+    if (typeof from === 'string')
+      return offsetsAt(client, partitions, from === 'latest' ? OffsetTime.LATEST : OffsetTime.EARLIEST, {
+        isolationLevel,
+      })
+    const queries = partitions.map((partition) => ({ ...partition, time: from }))
+    return (await offsetsAtTimes(client, queries, { isolationLevel })).map(({ offset }) => offset)
   }
 
   async *#render(records: readonly ConsumerRecord[], renderer: RecordRenderer): AsyncIterable<string> {

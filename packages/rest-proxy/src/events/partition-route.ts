@@ -1,5 +1,6 @@
 /** `GET /topics/T/partitions/P/records`: reads from an offset, without a group or an instance. */
 import { Consumer, offsetsAt, OffsetTime } from '@kavka/client'
+import type { ConsumerRecord } from '@kavka/client'
 import type { ServiceRoute } from '@kavka/http'
 import * as z from 'zod'
 import { formatName, formatsIn, mediaTypeOf } from '../formats/format.ts'
@@ -8,7 +9,8 @@ import { FETCH_PROPERTIES } from '../requests/fetch-properties.ts'
 import { findPartition, findTopic } from '../requests/find-topic.ts'
 import { authorize, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
-import { numberText, queryOf, WAIT_MS_MAX } from '../requests/request-fields.ts'
+import { fetchUntilEnds } from '../requests/read-positions.ts'
+import { limit, numberText, queryOf, WAIT_MS_MAX } from '../requests/request-fields.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 
 /** Leaves time for the first fetch. */
@@ -16,8 +18,8 @@ const WAIT_MS_MIN = 500
 
 const querySchema = z.object({
   offset: numberText,
-  timeout: numberText.default(1_000),
-  max_bytes: numberText.default(RESPONSE_BYTES_MAX),
+  timeout: limit,
+  max_bytes: limit,
   format: formatName.optional(),
   'isolation.level': z.enum(['read_committed', 'read_uncommitted']).default('read_committed'),
 })
@@ -43,17 +45,23 @@ export function partitionRoute(deps: ProxyDeps): ServiceRoute {
           `Offset ${query.offset} is after the end offset ${end} (OFFSET_OUT_OF_RANGE)`,
         )
       signal.throwIfAborted()
-      const properties = {
-        ...FETCH_PROPERTIES,
-        'auto.offset.reset': 'earliest',
-        'isolation.level': query['isolation.level'],
-      }
+      const isolationLevel = query['isolation.level']
+      const properties = { ...FETCH_PROPERTIES, 'auto.offset.reset': 'earliest', 'isolation.level': isolationLevel }
       const consumer = new Consumer(...deps.clients.argumentsFor(client, 'fetch', properties))
       signal.addEventListener('abort', () => consumer.abort())
       consumer.assign([partition])
       consumer.seek(partition, query.offset)
-      const records = await consumer.poll(Math.min(Math.max(query.timeout, WAIT_MS_MIN), WAIT_MS_MAX))
-      const texts = await renderer.renderFirst(records, query.max_bytes)
+      let records: readonly ConsumerRecord[] = []
+      const fetch = async (timeoutMs: number): Promise<boolean> => (records = await consumer.poll(timeoutMs)).length > 0
+      const startedMs = deps.scheduler.monotonicMs()
+      const hasRecords = await fetch(Math.min(Math.max(query.timeout ?? 1_000, WAIT_MS_MIN), WAIT_MS_MAX))
+      if (!hasRecords && query.offset < end!) {
+        const [offset] = await offsetsAt(kafka, [partition], OffsetTime.LATEST, { isolationLevel })
+        // The position is null while an offset before the log start offset is being reset.
+        const read = { fetch, position: () => consumer.position(partition) ?? query.offset }
+        await fetchUntilEnds(read, { ends: [{ ...partition, offset: offset! }], startedMs }, deps.scheduler)
+      }
+      const texts = await renderer.renderFirst(records, query.max_bytes ?? RESPONSE_BYTES_MAX)
       deps.counts.delivered.partition += texts.length
       return { status: 200, type: mediaTypeOf(format), body: `[${texts.join(',')}]` }
     },

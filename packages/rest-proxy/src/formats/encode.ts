@@ -24,7 +24,7 @@ export function encode(json: string | undefined, encoding: Encoding, field: stri
   if (typeof encoding === 'string') {
     if (!json.startsWith('"')) throw conversionError(field, `expected a ${encoding === 'text' ? '' : 'base64 '}string`)
     const text = JSON.parse(json) as string
-    return encoding === 'text' ? Buffer.from(text) : fromBase64(text, field)
+    return encoding === 'text' ? Buffer.from(wellFormed(text, field)) : fromBase64(text, field)
   }
   const payload = encoding.schema.encode(json)
   if (!payload.ok) throw conversionError(field, `does not match schema ${encoding.id}: ${payload.error}`)
@@ -33,9 +33,15 @@ export function encode(json: string | undefined, encoding: Encoding, field: stri
 
 export function encodeHeaders(headers: z.infer<typeof headersSchema>, field: string): readonly RecordHeader[] {
   return (headers ?? []).map(({ key, name, value }, index) => ({
-    key: (name ?? key)!,
+    key: wellFormed((name ?? key)!, `${field}.${index}.name`),
     value: value == null ? null : fromBase64(value, `${field}.${index}.value`),
   }))
+}
+
+/** UTF-8 cannot encode half of a surrogate pair, so it would be stored as a replacement character. */
+function wellFormed(text: string, field: string): string {
+  if (/\p{Cs}/u.test(text)) throw conversionError(field, 'the string has an unpaired UTF-16 surrogate')
+  return text
 }
 
 /** `Buffer.from` skips invalid characters, which would silently store other bytes. */

@@ -1,16 +1,16 @@
 /** Finds and registers schemas as the request's principal, with the REST Proxy's errors. */
 import type { HttpClient } from '@kavka/http'
 import type { CallerRegistry, RegistryResult, SchemaInput, SubjectVersion } from '@kavka/schema-registry'
-import type { Schema } from '@kavka/schemas'
+import { subjectName } from '@kavka/schemas'
+import type { RecordPart, Schema, SubjectNameStrategy } from '@kavka/schemas'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 
 export interface WriterSchema {
   readonly id: number
   readonly schema: Schema
-  /** Absent if the client selected the schema by its ID. */
-  readonly subject?: string
-  readonly version?: number
+  readonly subject: string
+  readonly version: number
 }
 
 /** Throws a 501 error if the registry is disabled. */
@@ -36,6 +36,31 @@ export async function registerSchema(
   if (deps.options.registersSchemas) return writerSchemaOf(await registry.register(subject, input))
   const message = `Subject ${subject} does not have this schema, and the schema registry is in read-only mode`
   throw new RestError(RestCode.FORBIDDEN, message)
+}
+
+export interface IdSelection {
+  readonly id: number
+  readonly topic: string
+  readonly part: RecordPart
+  readonly subject?: string | null | undefined
+  /** Default: the strategy of the topic's schema validation, or else the topic name strategy. */
+  readonly strategy?: SubjectNameStrategy | undefined
+}
+
+/** An ID of another subject is rejected, because its schema has not passed this subject's compatibility check. */
+export async function schemaWithId(
+  deps: Pick<ProxyDeps, 'registry' | 'schemaRulesOf'>,
+  client: HttpClient,
+  { id, topic, part, ...given }: IdSelection,
+): Promise<WriterSchema> {
+  const registry = registryFor(deps, client)
+  const strategy = given.strategy ?? deps.schemaRulesOf(topic)?.[part]?.strategy ?? 'TopicNameStrategy'
+  const subject =
+    given.subject ??
+    subjectName(strategy, topic, part, null) ??
+    subjectName(strategy, topic, part, valueOf(await registry.schemaById(id)).schema.recordName())
+  if (subject !== null) return writerSchemaOf(await registry.versionWithId(subject, id))
+  throw new RestError(RestCode.INVALID_SCHEMA, `Schema ${id} has no record name, which ${strategy} requires`)
 }
 
 export function writerSchemaOf(found: RegistryResult<SubjectVersion>): WriterSchema {

@@ -12,6 +12,8 @@ import {
   bodyOf,
   checked,
   groupName,
+  integer,
+  limit,
   JSON_TYPE,
   jsonAnswer,
   topicName,
@@ -46,8 +48,8 @@ const TYPES = {
 const takeSchema = z.strictObject({
   topics: z.array(topicName).min(1).max(100),
   format: formatName.default('json'),
-  max_records: z.int().min(1).max(JOBS_MAX).default(1),
-  timeout: z.int().min(0).default(1_000),
+  max_records: integer(1, JOBS_MAX).default(1),
+  timeout: limit,
 })
 const receiptsSchema = z
   .array(z.string().refine((text) => parseReceipt(text) !== null, 'expected a receipt'))
@@ -117,7 +119,7 @@ export class Jobs {
     authorize(this.#deps, client, 'Read', 'Group', group)
     for (const topic of topics) authorize(this.#deps, client, 'Read', 'Topic', topic)
     const renderer = new RecordRenderer(body.format, client, this.#deps)
-    const wanted = { recordsMax: body.max_records, timeoutMs: Math.min(body.timeout, WAIT_MS_MAX), signal }
+    const wanted = { recordsMax: body.max_records, timeoutMs: Math.min(body.timeout ?? 1_000, WAIT_MS_MAX), signal }
     const { session, jobs } = await this.#queueFor({ client, group, topics }).take(wanted)
     let isRendered = false
     const settle = (): void => {

@@ -1,4 +1,6 @@
 const [QUOTE, BACKSLASH, OPEN_OBJECT, CLOSE_OBJECT, SPACE] = Buffer.from('"\\{} ')
+/** Each of several concatenated files can start with one. */
+const BYTE_ORDER_MARK = Buffer.from('\uFEFF')
 
 /** Splits a stream of concatenated JSON objects, which may arrive in chunks of any size. It does not validate them. */
 export class ObjectSplitter {
@@ -28,7 +30,7 @@ export class ObjectSplitter {
       const byte = chunk[index]!
       if (this.#depth === 0) {
         if (byte === OPEN_OBJECT) [start, this.#depth] = [index, 1]
-        else if (byte > SPACE!) this.fault = 'not-an-object'
+        else if (byte > SPACE! && !BYTE_ORDER_MARK.includes(byte)) this.fault = 'not-an-object'
       } else if (this.#isEscaped) this.#isEscaped = false
       else if (byte === QUOTE) this.#isInString = !this.#isInString
       else if (this.#isInString) this.#isEscaped = byte === BACKSLASH

@@ -7,11 +7,19 @@ import type { Encoding } from '../formats/encode.ts'
 import { FORMATS, formatsIn, mediaTypeOf, schemaTypeOf } from '../formats/format.ts'
 import type { Format } from '../formats/format.ts'
 import { membersOf, partsOf } from '../formats/json-text.ts'
-import { registerSchema, registryFor, valueOf } from '../formats/schema-access.ts'
+import { registerSchema, schemaWithId } from '../formats/schema-access.ts'
 import { findPartition, findTopic } from '../requests/find-topic.ts'
 import { authorize, clientOf } from '../requests/proxy-node.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
-import { checked, jsonAnswer, parseBody, partitionNumber, V2_TYPE } from '../requests/request-fields.ts'
+import {
+  checked,
+  integer,
+  jsonAnswer,
+  parseBody,
+  partitionNumber,
+  schemaId,
+  V2_TYPE,
+} from '../requests/request-fields.ts'
 import { errorBodyOf, isTransient, RestCode, RestError } from '../requests/rest-error.ts'
 import type { LentProducer, ProducerPool } from './producer-pool.ts'
 
@@ -24,16 +32,16 @@ const recordSchema = z.strictObject({
   key: z.unknown().optional(),
   value: z.unknown().optional(),
   partition: partitionNumber.nullish(),
-  timestamp: z.int().min(0).nullish(),
+  timestamp: integer(0).nullish(),
   headers: headersSchema,
 })
 
 const bodySchema = z.object({
   records: z.array(z.unknown()).min(1).max(RECORDS_PER_REQUEST_MAX),
   key_schema: z.string().nullish(),
-  key_schema_id: z.int().nullish(),
+  key_schema_id: schemaId.nullish(),
   value_schema: z.string().nullish(),
-  value_schema_id: z.int().nullish(),
+  value_schema_id: schemaId.nullish(),
 })
 
 export function produceV2Routes(deps: ProxyDeps, pool: ProducerPool): readonly ServiceRoute[] {
@@ -92,13 +100,13 @@ async function encodingFor(
   if (format === 'binary' || format === 'json' || format === 'text') return format
   const schemaType = schemaTypeOf(format)!
   const [id, schema] = [body[`${part}_schema_id`], body[`${part}_schema`]]
-  const subject = `${context.params['topic']}-${part}`
+  const topic = context.params['topic']!
   if (id != null) {
-    const found = valueOf(await registryFor(deps, clientOf(context)).schemaById(id, subject))
+    const found = await schemaWithId(deps, clientOf(context), { id, topic, part })
     if (found.schema.type === schemaType) return found
     throw new RestError(RestCode.INVALID_SCHEMA, `Schema ${id} has the type ${found.schema.type}, not ${schemaType}`)
   }
-  if (schema != null) return registerSchema(deps, clientOf(context), subject, { schemaType, schema })
+  if (schema != null) return registerSchema(deps, clientOf(context), `${topic}-${part}`, { schemaType, schema })
   if (!isUsed) return 'binary'
   throw new RestError(
     part === 'key' ? RestCode.KEY_SCHEMA_MISSING : RestCode.VALUE_SCHEMA_MISSING,

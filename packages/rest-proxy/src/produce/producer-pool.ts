@@ -28,6 +28,8 @@ interface IdleProducer {
 }
 
 export const DELIVERY_TIMEOUT_MS = 20_000
+/** Records without a key change partitions as often as with the Java producer's default `batch.size`. */
+const STICKY_BYTES = 16 * 1024
 const IDLE_MS = 60_000
 const IDLE_PRODUCERS_MAX = 128
 
@@ -102,6 +104,7 @@ export class ProducerPool {
         // The topic's max.message.bytes decides.
         'max.request.size': String(Math.min(2 * this.#deps.options.requestBytesMax, 2 ** 31 - 1)),
       }),
+      STICKY_BYTES,
     )
   }
 

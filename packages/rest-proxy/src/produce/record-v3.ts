@@ -2,27 +2,28 @@
 import type { ProducerRecord, TopicView } from '@kavka/client'
 import type { HttpClient } from '@kavka/http'
 import { parseSchema, parseSubjectNameStrategy, subjectName } from '@kavka/schemas'
-import type { RecordPart, Schema, SchemaType } from '@kavka/schemas'
+import type { RecordPart, Schema, SchemaType, SubjectNameStrategy } from '@kavka/schemas'
 import * as z from 'zod'
 import { encode, encodeHeaders, headersSchema } from '../formats/encode.ts'
 import type { Encoding } from '../formats/encode.ts'
 import { membersOf } from '../formats/json-text.ts'
-import { registerSchema, registryFor, valueOf, writerSchemaOf } from '../formats/schema-access.ts'
+import { registerSchema, registryFor, schemaWithId, writerSchemaOf } from '../formats/schema-access.ts'
 import type { WriterSchema } from '../formats/schema-access.ts'
 import { findPartition } from '../requests/find-topic.ts'
 import type { ProxyDeps } from '../requests/proxy-node.ts'
-import { checked, parseBody, partitionNumber } from '../requests/request-fields.ts'
+import { checked, integer, parseBody, partitionNumber, schemaId, time } from '../requests/request-fields.ts'
 import { RestCode, RestError } from '../requests/rest-error.ts'
 
 const PLAIN_TYPES = { BINARY: 'binary', JSON: 'json', STRING: 'text' } as const
+const SUBJECT_NOT_FOUND = 40401
 const SCHEMA_TYPES = { AVRO: 'AVRO', PROTOBUF: 'PROTOBUF', JSONSCHEMA: 'JSON' } as const
 
 const partSchema = z.strictObject({
   type: z.enum(['BINARY', 'JSON', 'STRING', 'AVRO', 'PROTOBUF', 'JSONSCHEMA']).nullish(),
   subject: z.string().nullish(),
   subject_name_strategy: z.string().nullish(),
-  schema_id: z.int().nullish(),
-  schema_version: z.int().min(1).nullish(),
+  schema_id: schemaId.nullish(),
+  schema_version: integer(1).nullish(),
   schema: z.string().nullish(),
   data: z.unknown().optional(),
 })
@@ -33,10 +34,7 @@ const recordSchema = z.strictObject({
   headers: headersSchema,
   key: partSchema.nullish(),
   value: partSchema.nullish(),
-  timestamp: z
-    .union([z.iso.datetime({ offset: true }).transform(Date.parse), z.int()])
-    .pipe(z.int().min(0).max(8.64e15))
-    .nullish(),
+  timestamp: time.nullish(),
 })
 
 type Selection = Omit<z.infer<typeof partSchema>, 'data'>
@@ -87,7 +85,7 @@ export class RecordReaderV3 {
 
   async #encodingOf({ type, ...selection }: Selection, part: RecordPart): Promise<Encoding> {
     const selectsSchema = Object.values(selection).some((field) => field != null)
-    if (type == null && !selectsSchema) return 'json'
+    if (type == null && !selectsSchema) return this.#defaultEncodingOf(part)
     if (type === 'BINARY' || type === 'JSON' || type === 'STRING') {
       if (selectsSchema) throw invalid(`${part}: the type ${type} takes no schema or subject`)
       return PLAIN_TYPES[type]
@@ -98,12 +96,22 @@ export class RecordReaderV3 {
     throw new RestError(RestCode.INVALID_SCHEMA, `Schema ${found.id} has the type ${found.schema.type}, not ${type}`)
   }
 
+  /** The latest schema of the topic's subject, as in Confluent's REST Proxy. A topic without one receives JSON. */
+  async #defaultEncodingOf(part: RecordPart): Promise<Encoding> {
+    const latest = await this.#deps.registry?.as(this.#client).version(`${this.#topic.name}-${part}`, 'latest')
+    if (latest === undefined || (!latest.ok && latest.error.code === SUBJECT_NOT_FOUND)) return 'json'
+    return writerSchemaOf(latest)
+  }
+
   async #schemaOf(selection: Selection, schemaType: SchemaType | null, part: RecordPart): Promise<WriterSchema> {
     const { schema_id: id, schema_version: version, schema } = selection
     if ([id, version, schema].filter((field) => field != null).length > 1)
       throw invalid(`${part}: set only one of schema_id, schema_version and schema`)
     const registry = registryFor(this.#deps, this.#client)
-    if (id != null) return valueOf(await registry.schemaById(id, selection.subject ?? undefined))
+    if (id != null) {
+      const named = { subject: selection.subject, strategy: strategyOf(selection, part) }
+      return schemaWithId(this.#deps, this.#client, { id, topic: this.#topic.name, part, ...named })
+    }
     if (schema == null)
       return writerSchemaOf(await registry.version(this.#subjectOf(selection, part, null), version ?? 'latest'))
     if (schemaType === null) throw invalid(`${part}: schema requires type`)
@@ -113,15 +121,21 @@ export class RecordReaderV3 {
     return registerSchema(this.#deps, this.#client, subject, { schemaType, schema })
   }
 
-  #subjectOf({ subject, subject_name_strategy: name }: Selection, part: RecordPart, schema: Schema | null): string {
-    if (subject != null) return subject
-    const strategy = parseSubjectNameStrategy(name ?? 'TOPIC_NAME')
-    if (strategy === null)
-      throw invalid(`${part}.subject_name_strategy: expected TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME`)
+  #subjectOf(selection: Selection, part: RecordPart, schema: Schema | null): string {
+    if (selection.subject != null) return selection.subject
+    const strategy = strategyOf(selection, part) ?? 'TopicNameStrategy'
     const derived = subjectName(strategy, this.#topic.name, part, schema?.recordName() ?? null)
-    if (derived === null) throw invalid(`${part}: ${name} requires a schema with a record name; set subject instead`)
-    return derived
+    if (derived !== null) return derived
+    throw invalid(
+      `${part}: ${selection.subject_name_strategy} requires a schema with a record name; set subject instead`,
+    )
   }
+}
+
+function strategyOf({ subject_name_strategy: name }: Selection, part: RecordPart): SubjectNameStrategy | undefined {
+  const strategy = name == null ? undefined : parseSubjectNameStrategy(name)
+  if (strategy !== null) return strategy
+  throw invalid(`${part}.subject_name_strategy: expected TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME`)
 }
 
 function describe(encoding: Encoding): object {

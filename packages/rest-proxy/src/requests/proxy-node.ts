@@ -1,7 +1,7 @@
 /** What the REST Proxy needs from its node. */
 import type { ClientDeps } from '@kavka/client'
 import type { BrokerLinks, HttpClient, Peers, PrincipalClients, ServiceContext } from '@kavka/http'
-import type { Logger, Metrics, Scheduler } from '@kavka/kernel'
+import type { Logger, Metrics, Scheduler, SchemaRules } from '@kavka/kernel'
 import type { SchemaRegistry } from '@kavka/schema-registry'
 import type { ProxyMetrics } from './proxy-metrics.ts'
 import { RestCode, RestError } from './rest-error.ts'
@@ -32,6 +32,8 @@ export interface ProxyNode {
   readonly registry: SchemaRegistry | null
   /** The brokers that are not fenced. */
   liveBrokers(): readonly number[]
+  /** Null if the topic does not validate schemas. */
+  schemaRulesOf(topic: string): SchemaRules | null
   /** Creates a topic with one partition on behalf of the node. The error is a message. Null if the topic exists now. */
   createTopic(name: string, configs: Readonly<Record<string, string>>): Promise<string | null>
   /** Checks the ACLs, and writes a denial to the audit log. */

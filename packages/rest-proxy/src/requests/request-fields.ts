@@ -11,10 +11,29 @@ export const NO_CONTENT: HttpAnswer = { status: 204, type: V2_TYPE, body: '' }
 export const WAIT_MS_MAX = 30_000
 
 export const topicName = z.string().regex(/^[\w.-]{1,249}$/, 'expected a topic name')
-export const partitionNumber = z
-  .int()
-  .min(0)
-  .max(2 ** 31 - 1)
+/** Like Confluent's REST Proxy, accepts numbers and booleans in quotes, as shell templates and PHP send them. */
+export function quotable<Value>(schema: z.ZodType<Value>): z.ZodType<Value> {
+  return z.preprocess((value) => {
+    const text = typeof value === 'string' ? value.trim().toLowerCase() : ''
+    return /^[+-]?\d+$/.test(text) ? Number(text) : text === 'true' || text === 'false' ? text === 'true' : value
+  }, schema)
+}
+
+export const integer = (min: number, max = Number.MAX_SAFE_INTEGER): z.ZodType<number> =>
+  quotable(z.int().min(min).max(max))
+export const partitionNumber = integer(0, 2 ** 31 - 1)
+export const schemaId = integer(0, 2 ** 31 - 1)
+/** A time or size limit. It is undefined for -1 and other negative values, which select the default. */
+export const limit = quotable(z.number().refine(Number.isInteger, 'expected a whole number'))
+  .nullish()
+  .transform((value) => (value == null || value < 0 ? undefined : value))
+/** Yields milliseconds since the epoch. */
+export const time = z
+  .union(
+    [z.iso.datetime({ offset: true }).transform(Date.parse), quotable(z.int())],
+    'expected an ISO 8601 time with a time zone, or milliseconds since the epoch',
+  )
+  .pipe(z.int().min(0).max(8.64e15))
 export const numberText = z
   .string()
   .regex(/^\d{1,15}$/, 'expected a whole number')
@@ -32,10 +51,10 @@ export function utf8Of(bytes: Uint8Array): string | null {
   }
 }
 
-/** `text` is for values that must stay exact. */
+/** `text` is for values that must stay exact. A byte order mark is ignored. */
 export function parseBody(bytes: Buffer): { readonly text: string; readonly value: unknown } {
-  const text = utf8Of(bytes)
-  if (text === null) throw new RestError(RestCode.BAD_REQUEST, 'The body is not valid UTF-8')
+  const text = utf8Of(bytes)?.replace(/^\uFEFF/, '')
+  if (text === undefined) throw new RestError(RestCode.BAD_REQUEST, 'The body is not valid UTF-8')
   try {
     return { text, value: JSON.parse(text) }
   } catch (error) {
@@ -63,11 +82,4 @@ export function queryOf<Value>({ query }: ServiceContext, schema: z.ZodType<Valu
 
 export function jsonAnswer(value: unknown, type = V2_TYPE, status = 200): HttpAnswer {
   return { status, type, body: JSON.stringify(value) }
-}
-
-/** The URL at which the client reached this API, which may be that of a load balancer. */
-export function baseUrlOf({ request }: ServiceContext, hasTls: boolean): string {
-  const first = (name: string): string | undefined => request.header(name)?.split(',', 1)[0]?.trim()
-  const scheme = hasTls || first('x-forwarded-proto') === 'https' ? 'https' : 'http'
-  return `${scheme}://${first('x-forwarded-host') ?? first('host') ?? 'localhost'}`
 }

@@ -38,6 +38,7 @@ export function callerRegistryOf(session: CallerSession): CallerRegistry {
       ),
     schemaById: async (id, subject = '') => schemaOf(await session.usersOf(id, qualified(subject))),
     schemaByGuid: async (guid) => schemaOf(await session.usersOf(guid)),
+    versionWithId: async (name, id) => versionOf(await session.versionWithId(qualified(name), id)),
     lookUp: async (name, input) => versionOf(await session.lookUp(submissionOf(name, input), false)),
     register: async (name, input) => {
       const registered = await session.register(submissionOf(name, input))

@@ -9,7 +9,7 @@ import { register, withContract } from '../decisions/registration.ts'
 import type { SchemaStore } from '../log/schema-store.ts'
 import type { CallerPermissions, Operation } from '../registry-node.ts'
 import type { RegistryCaller, RegistryResult } from '../schema-registry.ts'
-import { schemaNotFound, versionNotFound } from '../state/errors.ts'
+import { rejected, schemaNotFound, versionNotFound } from '../state/errors.ts'
 import { findVersion, usersOfId } from '../state/queries.ts'
 import type { Contents, VersionNumber } from '../state/queries.ts'
 import type { StoredVersion } from '../state/registry-state.ts'
@@ -69,6 +69,19 @@ export class CallerSession {
       const readable = all.filter((user) => this.access.mayRead(user.subject))
       return readable.length > 0 ? success(readable) : this.access.denied(`Describe on a subject of schema ${idOrGuid}`)
     })
+  }
+
+  versionWithId(name: string, id: number): Promise<RegistryResult<StoredVersion>> {
+    return this.store.readKnown((contents) =>
+      this.#onSubject(contents, name, ({ state }, subject) => {
+        const found = usersOfId(state, id, subject).findLast(
+          (user) => splitSubject(user.subject).name === splitSubject(subject).name && !state.isShadowed(user),
+        )
+        return found
+          ? success(found)
+          : rejected('SCHEMA_NOT_FOUND', `Schema ${id} is not registered under subject ${subject}`)
+      }),
+    )
   }
 
   lookUp(submission: Submission, includesDeleted: boolean): Promise<RegistryResult<StoredVersion>> {
