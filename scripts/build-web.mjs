@@ -1,6 +1,7 @@
 // Builds the web console into static files with Vite, unless they are newer than their sources.
-import { readdirSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync, statSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { noticesOf, noticesText } from './notices/notices.mjs'
 import { root } from './toolchain.mjs'
 
 const web = join(root, 'packages/console/web')
@@ -17,7 +18,7 @@ export async function buildWeb() {
   // Vite takes the mode of React from the environment, which is "test" under some runners.
   process.env.NODE_ENV = 'production'
   const { build } = await import('vite')
-  await build({
+  const { output } = await build({
     root: web,
     configFile: false,
     logLevel: 'error',
@@ -26,9 +27,12 @@ export async function buildWeb() {
       emptyOutDir: true,
       // The first versions with light-dark(), on which the themes are built.
       target: ['chrome123', 'firefox120', 'safari17.5'],
-      license: { fileName: 'licenses.txt' },
+      // An inlined font or image would be missing from the notices.
+      assetsInlineLimit: (file) => (file.includes('node_modules') || !file.endsWith('.svg') ? false : undefined),
       reportCompressedSize: false,
     },
   })
+  const bundled = output.flatMap((file) => file.moduleIds ?? file.originalFileNames.map((name) => resolve(web, name)))
+  writeFileSync(join(outDir, 'licenses.txt'), noticesText(noticesOf(bundled.filter((id) => !id.startsWith('\0')))))
   return true
 }

@@ -1,11 +1,12 @@
 // Bundles the output of `tsc -b` with esbuild. Each bundle is one file that contains all its JavaScript, including
 // what it imports lazily, so a running process never reads code from a package that has been upgraded on disk.
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import newestBuild from '../packages/kavka/bin/newest-build.cjs'
 import { buildWeb } from './build-web.mjs'
+import { noticesOf, noticesText } from './notices/notices.mjs'
 
 const { bundleFile, isBundleNewest } = newestBuild
 const packages = fileURLToPath(new URL('../packages/', import.meta.url))
@@ -39,9 +40,12 @@ if ((await buildWeb()) || !Object.keys(BUNDLES).every(isBundleNewest)) {
   mkdirSync(directory, { recursive: true })
   for (const name of ['index', 'testing']) writeTypes(name)
   cpSync(join(packages, 'console/dist/web'), join(directory, 'console'), { recursive: true })
-  await Promise.all(Object.entries(BUNDLES).map(([name, entry]) => bundle(name, entry)))
+  const notices = await Promise.all(Object.entries(BUNDLES).map(([name, entry]) => bundle(name, entry)))
+  const ofWeb = readFileSync(join(directory, 'console/licenses.txt'), 'utf8')
+  writeFileSync(join(directory, 'THIRD-PARTY-NOTICES.txt'), noticesText([...notices, ofWeb]))
 }
 
+/** Resolves with the bundle's third-party notices. */
 async function bundle(name, entry) {
   const { metafile } = await build({
     entryPoints: [join(packages, entry)],
@@ -64,7 +68,9 @@ async function bundle(name, entry) {
   })
   if (name === 'commands' && Object.keys(metafile.inputs).some((path) => path.includes('packages/node/')))
     throw new Error('a command imports @kavka/node; export it from program.ts and add it to nodeInItsOwnBundle')
-  writeLicenses(name, metafile.inputs)
+  const notices = noticesText(noticesOf(Object.keys(metafile.inputs)))
+  writeFileSync(bundleFile(name).replace('.cjs', '.licenses.txt'), notices)
+  return notices
 }
 
 /** The published declarations are single files, because the workspace packages are not published. */
@@ -75,17 +81,4 @@ function writeTypes(name) {
       `packages/kavka/src/${name}.ts: its declarations are published as a single file and must not import other files`,
     )
   writeFileSync(join(dirname(bundleFile('kavka')), `${name}.d.cts`), text)
-}
-
-/** A bundle ships with the licences of the libraries that it contains. */
-function writeLicenses(name, inputs) {
-  const homes = new Set(
-    Object.keys(inputs).flatMap((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
-  )
-  const texts = [...homes].sort().map((home) => {
-    const { name, version, license } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8'))
-    const file = readdirSync(home).find((one) => /^licen[cs]e/i.test(one))
-    return `${name} ${version} (${license})\n\n${file === undefined ? '' : readFileSync(join(home, file), 'utf8').trim()}\n`
-  })
-  writeFileSync(bundleFile(name).replace('.cjs', '.licenses.txt'), texts.join(`\n${'-'.repeat(80)}\n\n`))
 }
