@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs'
-import { decodeText, describeConfigError, parseProperties, withProvidedValues } from '@kavka/kernel'
+import { describeConfigError, parseProperties, readTextFile, withProvidedValues } from '@kavka/kernel'
 import { ClientConfigError } from '../errors.ts'
 import type { ClientProperties } from './load-config.ts'
 
@@ -12,7 +11,7 @@ export function readPropertiesFile(path: string): ClientProperties {
 
 function propertiesIn(path: string): ReadonlyMap<string, string> {
   try {
-    return parseProperties(decodeText(readFileSync(path)))
+    return parseProperties(readTextFile(path))
   } catch (error) {
     throw new ClientConfigError(`${path} cannot be read: ${(error as Error).message}`, { cause: error })
   }

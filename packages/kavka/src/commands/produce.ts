@@ -4,7 +4,7 @@ import { Option } from 'commander'
 import type { Command } from 'commander'
 import { ClientError, Producer } from '@kavka/client'
 import type { KafkaClient, ProducerRecord, RecordMetadata } from '@kavka/client'
-import { linesOf } from '@kavka/kernel'
+import { linesOf, recordTextOf, TextEncodingError } from '@kavka/kernel'
 import type { EncodeOptions } from '../registry/record-codecs.ts'
 import { appended, clientCommand, wholeNumber } from '../session/client-options.ts'
 import { clientPropertiesOf } from '../session/client-properties.ts'
@@ -24,9 +24,6 @@ interface ProduceOptions extends EncodeOptions, InputOptions {
   readonly create?: true
   readonly raw?: true
 }
-
-const UTF8_BOM = Buffer.from('\uFEFF')
-const UTF16_BOM = Buffer.from('\uFEFF', 'utf16le')
 
 /** The offsets written, by partition. */
 type Written = Map<number, { first: number; last: number; records: number }>
@@ -136,7 +133,7 @@ function contentOf(path: string): Promise<Buffer> {
 async function inputsOf(
   values: readonly string[],
   options: ProduceOptions,
-): Promise<Iterable<Buffer> | AsyncIterable<Buffer>> {
+): Promise<Iterable<Buffer> | AsyncIterable<Buffer | InvalidInput>> {
   if (values.length > 0) return values.map((value) => Buffer.from(value))
   if (options.tombstone === true && options.key !== undefined) return [Buffer.from(options.key)]
   return options.raw === true ? [await buffer(process.stdin)] : linesOfInput()
@@ -160,21 +157,14 @@ function producerOf(properties: ConstructorParameters<typeof Producer>[0]): Prod
   }
 }
 
-/**
- * Yields raw bytes, because lines need not be text. A byte order mark (BOM) belongs to the file, not to its first
- * record.
- */
-async function* linesOfInput(): AsyncIterable<Buffer> {
+/** Yields raw bytes, because lines need not be text. */
+async function* linesOfInput(): AsyncIterable<Buffer | InvalidInput> {
   if (process.stdin.isTTY) process.stderr.write('Enter one record per line. Press Ctrl-D to finish.\n')
-  let isFirst = true
-  for await (const line of linesOf(process.stdin)) {
-    if (isFirst && UTF16_BOM.equals(line.subarray(0, UTF16_BOM.length))) {
-      process.stderr.write(
-        'kavka: the input looks like UTF-16 and is not converted; save text as UTF-8, or use --raw for binary data\n',
-      )
-    }
-    yield isFirst && UTF8_BOM.equals(line.subarray(0, UTF8_BOM.length)) ? line.subarray(UTF8_BOM.length) : line
-    isFirst = false
+  try {
+    yield* linesOf(recordTextOf(process.stdin, 'the input'))
+  } catch (error) {
+    if (!(error instanceof TextEncodingError)) throw error
+    yield new InvalidInput(error.message)
   }
 }
 
@@ -190,7 +180,7 @@ interface Outcome {
 async function writeAll(
   producer: Producer,
   recordOf: (line: Buffer) => Parsed,
-  lines: Iterable<Buffer> | AsyncIterable<Buffer>,
+  lines: Iterable<Buffer> | AsyncIterable<Buffer | InvalidInput>,
 ): Promise<Outcome> {
   const written: Written = new Map()
   const failures: { readonly record: number; readonly error: Error }[] = []
@@ -198,7 +188,7 @@ async function writeAll(
   for await (const line of lines) {
     if (!producer.hasRoom) await producer.room()
     if (failures.length > 0) break
-    const parsed = recordOf(line)
+    const parsed = line instanceof InvalidInput ? line : recordOf(line)
     if (parsed === null) continue
     const record = ++records
     if (parsed instanceof InvalidInput) {

@@ -78,7 +78,7 @@ function textFields({ key, keySeparator, tombstone }: InputOptions): (line: Buff
 }
 
 function jsonFields(line: Buffer): Fields | null {
-  if (!isUtf8(line)) throw new InvalidInput('the line is not valid UTF-8')
+  if (!isUtf8(line)) throw new InvalidInput('the line is not valid UTF-8; save the input as UTF-8')
   const text = line.toString()
   if (text.trim() === '') return null
   const json = parseJson(text)
@@ -111,18 +111,24 @@ function isObject(json: unknown): json is Readonly<Record<string, unknown>> {
 
 function headerOf(json: unknown): RecordHeader {
   if (!isObject(json) || typeof json['key'] !== 'string') throw new InvalidInput('a header must have a string "key"')
-  return { key: json['key'], value: bytesOf(json['value'], 'a header value') }
+  return { key: wellFormed(json['key'], 'a header key'), value: bytesOf(json['value'], 'a header value') }
 }
 
 function bytesOf(json: unknown, what: string): Buffer | null {
   if (json === null) return null
-  if (typeof json === 'string') return Buffer.from(json)
+  if (typeof json === 'string') return Buffer.from(wellFormed(json, what))
   if (!isObject(json) || typeof json['base64'] !== 'string')
     throw new InvalidInput(`${what} must be a string, null or {"base64":"…"}`)
   // Buffer.from skips invalid characters.
   const bytes = Buffer.from(json['base64'], 'base64')
   if (bytes.toString('base64') !== json['base64']) throw new InvalidInput(`${what} is not valid padded base64`)
   return bytes
+}
+
+/** UTF-8 cannot encode half of a surrogate pair, so it would be stored as a replacement character. */
+function wellFormed(text: string, what: string): string {
+  if (/\p{Cs}/u.test(text)) throw new InvalidInput(`${what} has an unpaired UTF-16 surrogate`)
+  return text
 }
 
 function wholeNumberOf(json: unknown, what: string): number {

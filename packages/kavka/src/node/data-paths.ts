@@ -1,7 +1,7 @@
 /** The result of checking a node's data directories. */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { mistakeInPath, parseProperties, QUORUM_FILE } from '@kavka/kernel'
+import { mistakeInPath, parseProperties, QUORUM_FILE, readTextFile } from '@kavka/kernel'
 import type { BrokerConfig, ConfigError, NodeLayout } from '@kavka/kernel'
 
 export interface CheckedDataPaths {
@@ -52,7 +52,7 @@ export function clusterIdOnDisk(
 
 function metaPropertiesIn(directory: string): ReadonlyMap<string, string> {
   try {
-    return parseProperties(readFileSync(join(directory, 'meta.properties'), 'utf8'))
+    return parseProperties(readTextFile(join(directory, 'meta.properties')))
   } catch {
     // An unreadable directory is reported later, when the node opens it during startup.
     return new Map()

@@ -2,8 +2,9 @@
  * The configuration and data paths of Kafka's container images, so that users only need to change the image name.
  * `KAVKA_IMAGE` is set only in Kavka's own image.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { readTextFile } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
 
 export const SECRETS = '/etc/kafka/secrets'
@@ -79,7 +80,7 @@ export function bitnamiConfigFile(name: string, environment: Environment, root: 
 
 function passwordIn(path: string): string {
   try {
-    return readFileSync(path, 'utf8').trim()
+    return readTextFile(path).trim()
   } catch (error) {
     throw new UsageError(`kavka: cannot read password file ${path}: ${(error as Error).message}`)
   }

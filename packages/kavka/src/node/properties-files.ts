@@ -1,6 +1,5 @@
 /** Reads properties files in any encoding and detects mistakes that Java silently accepts. */
-import { readFileSync } from 'node:fs'
-import { decodeText, parseProperties, swallowedLinesOf } from '@kavka/kernel'
+import { parseProperties, readTextFile, swallowedLinesOf } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
 
 /**
@@ -14,7 +13,7 @@ export function readSettingsFile(path: string): ReadonlyMap<string, string> {
 }
 
 export function readPropertiesFile(path: string): ReadonlyMap<string, string> {
-  const text = decodeText(bytesOf(path))
+  const text = textOf(path)
   const [mistake] = swallowedLinesOf(text)
   if (mistake !== undefined) {
     const { line, key, swallowed } = mistake
@@ -25,9 +24,9 @@ export function readPropertiesFile(path: string): ReadonlyMap<string, string> {
   return parseProperties(text)
 }
 
-function bytesOf(path: string): Uint8Array {
+function textOf(path: string): string {
   try {
-    return readFileSync(path)
+    return readTextFile(path)
   } catch (error) {
     throw new UsageError(`kavka: cannot read ${path}: ${(error as Error).message}`)
   }

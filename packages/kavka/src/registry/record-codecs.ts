@@ -83,7 +83,7 @@ function partEncoder(part: RecordPart, id: number, schema: Schema, messageIndexe
     const bytes = Buffer.from(json)
     const payload = isUtf8(bytes)
       ? schema.encode(bytes.toString(), { messageIndexes })
-      : failure('it is not UTF-8 text')
+      : failure('it is not UTF-8 text; save the input as UTF-8')
     if (!payload.ok) return failure(`the ${part} does not match schema ${id}: ${payload.error}`)
     // Readers prefer the header, so one that was copied from another record would override the prefix.
     const headers = (record.headers ?? []).filter(({ key }) => key !== SCHEMA_ID_HEADERS[part])

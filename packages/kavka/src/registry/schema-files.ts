@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
+import { encodingOf, TextEncodingError } from '@kavka/kernel'
 import { parseSchema, type Schema, type SchemaType } from '@kavka/schemas'
 import { UsageError } from '../usage-error.ts'
 import { contextPrefix, referencedSubject, type RegisteredSchemas } from './registered-schemas.ts'
@@ -60,6 +61,17 @@ function read(file: string): Buffer {
   }
 }
 
+function bodyIn(bytes: Buffer, file: string, type: SchemaType | undefined): ReturnType<typeof schemaIn> {
+  try {
+    const body = schemaIn(bytes, file, type)
+    if (encodingOf(bytes) === 'Windows-1252')
+      process.stderr.write(`kavka: ${file} is not valid UTF-8, so it is read as Windows-1252\n`)
+    return body
+  } catch (error) {
+    throw error instanceof TextEncodingError ? new UsageError(`kavka: ${error.message}`) : error
+  }
+}
+
 function isFile(file: string): boolean {
   try {
     return statSync(file).isFile()
@@ -99,7 +111,7 @@ class Loader {
       throw new InvalidSchemaFile(`kavka: schemas in a registry cannot import each other: ${cycle}`)
     }
     this.#loading.push(resolve(file))
-    const body = schemaIn(bytes, file, type)
+    const body = bodyIn(bytes, file, type)
     const imports: SchemaFile['imports'][number][] = [...(body.references ?? [])]
     for (const name of neededNames(body.schemaType, body.schema)) {
       const found = imports.some((each) => each.name === name)

@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { isIP, SocketAddress } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { systemScheduler } from '@kavka/kernel'
+import { readTextFile, systemScheduler } from '@kavka/kernel'
 import { loadAuthority, nodeUri } from '@kavka/security'
 import type { CertificateAuthority, KeyEntry, KeyGenerator } from '@kavka/security'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
@@ -26,7 +26,7 @@ export async function authorityIn(directory: string, newKey?: KeyGenerator): Pro
   const [certificate, key] = [join(directory, AUTHORITY_FILE), join(directory, AUTHORITY_KEY_FILE)]
   const Authority = await loadAuthority()
   if (existsSync(certificate) && existsSync(key))
-    return new Authority({ chain: [readFileSync(certificate, 'utf8')], key: readFileSync(key, 'utf8') }, newKey)
+    return new Authority({ chain: [readTextFile(certificate)], key: readTextFile(key) }, newKey)
   if (existsSync(certificate)) {
     throw new UsageError(
       `kavka: the private key of the CA ${certificate} is missing. Restore ${AUTHORITY_KEY_FILE} to the same directory. If it is lost, delete ` +
@@ -61,7 +61,7 @@ export function certificateOf(
 /** Returns the host names and IP addresses in a certificate file, or none if the file does not exist. */
 export function namesIn(file: string): readonly string[] {
   if (!existsSync(file)) return []
-  const { subjectAltName = '' } = new X509Certificate(readFileSync(file))
+  const { subjectAltName = '' } = new X509Certificate(readTextFile(file))
   return Array.from(subjectAltName.matchAll(/(DNS|IP Address):([^,\s]+)/g), ([, kind, name]) =>
     kind === 'DNS' || isIP(name!) === 4 ? name! : shortest(name!),
   )

@@ -3,10 +3,9 @@
  * everything else.
  */
 import { randomBytes } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { addressText } from '@kavka/client'
-import { decodeText, isLoopbackHost, makeDirectory } from '@kavka/kernel'
+import { isLoopbackHost, makeDirectory, readTextFile } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import { parseLoginModules } from '@kavka/security'
 import type { KeyGenerator } from '@kavka/security'
@@ -75,7 +74,7 @@ export async function secureDirectory(
     writeSecret(
       file,
       withSecuredLines(
-        decodeText(readFileSync(file)),
+        readTextFile(file),
         new Map([...lines, ...consoleLines(settings, consoleChoice), ['kavka.http.port', String(httpPorts[index])]]),
         remarks,
       ),
@@ -125,7 +124,7 @@ function isSecured({ settings }: ClusterMember): boolean {
 function hasAccessControl(member: ClusterMember): boolean {
   return (
     isSecured(member) &&
-    (member.settings.config.authorizerClassName !== '' || decodeText(readFileSync(member.file)).includes(ACLS_TO_COME))
+    (member.settings.config.authorizerClassName !== '' || readTextFile(member.file).includes(ACLS_TO_COME))
   )
 }
 

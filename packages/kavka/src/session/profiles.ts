@@ -2,10 +2,10 @@
  * Connection profiles: named broker addresses and client properties, stored in `profiles.json` in the user's
  * configuration directory.
  */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { renameSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { makeDirectory } from '@kavka/kernel'
+import { makeDirectory, readTextFile } from '@kavka/kernel'
 import { UsageError } from '../usage-error.ts'
 
 export interface Profile {
@@ -29,7 +29,7 @@ export function profilesFile(environment: Readonly<Record<string, string | undef
 export function readProfiles(file = profilesFile()): Profiles {
   let text: string
   try {
-    text = readFileSync(file, 'utf8')
+    text = readTextFile(file)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return NONE
     throw new UsageError(`kavka: cannot read the profiles: ${(error as Error).message}`)

@@ -3,13 +3,12 @@
  * `config.providers` (KIP-297, 421, 635, 887). Kafka's built-in providers are recognized by name; no class is loaded.
  * Use this only for local files written by the operator, never for values set by clients (CVE-2024-31141).
  */
-import { readFileSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { failure, success } from '../result.ts'
 import type { Result } from '../result.ts'
 import type { ConfigError } from './config-error.ts'
 import { parseProperties } from './properties-file.ts'
-import { decodeText } from './text-encoding.ts'
+import { readTextFile } from './text-encoding.ts'
 
 /** Returns the value, or throws if it cannot be resolved. */
 type LookUp = (path: string, key: string) => string
@@ -82,7 +81,7 @@ function textOf(path: string, parameters: Parameters): string {
   const isAllowed =
     allowed?.some((directory) => resolve(path) === directory || resolve(path).startsWith(directory + sep)) ?? true
   if (!isAllowed) throw new Error(`allowed.paths does not include ${path}`)
-  return decodeText(readFileSync(path))
+  return readTextFile(path)
 }
 
 function found(value: string | undefined, problem: string): string {

@@ -33,7 +33,8 @@ export { isLogDirectoryIn, PROCESS_ID_STEP, processDirectoryName, PROCESSES_MAX 
 export { parseProperties } from './properties-file.ts'
 export { swallowedLinesOf } from './swallowed-lines.ts'
 export type { SwallowedLine } from './swallowed-lines.ts'
-export { decodeText } from './text-encoding.ts'
+export { recordTextIn, recordTextOf } from './record-text.ts'
+export { decodeText, encodingOf, lineUnlikeWindows1252, readTextFile, TextEncodingError } from './text-encoding.ts'
 export { mistakeInPath } from './value-mistakes.ts'
 export {
   brokerSynonymsOf,

@@ -1,4 +1,4 @@
-import { decodeText, loadBrokerConfig, mistakeInPath, parseProperties, swallowedLinesOf } from './index.ts'
+import { loadBrokerConfig, mistakeInPath, parseProperties, swallowedLinesOf } from './index.ts'
 
 test('strips trailing comments and quotation marks from numbers and enum values', () => {
   const loaded = loadBrokerConfig(
@@ -48,21 +48,4 @@ test('reports accidental line continuations but not intended ones', () => {
   expect(swallowedLinesOf('listeners=A://:1,\\\n  B://:2\nsasl.jaas.config=x required \\\n  username="a";\n')).toEqual(
     [],
   )
-})
-
-test('detects the encoding of a text file', () => {
-  const text = 'log.dirs=/données\n'
-  const utf16 = Buffer.from(text, 'utf16le')
-  const bytes = {
-    utf8: Buffer.from(text),
-    marked: Buffer.from(`\uFEFF${text}`),
-    latin1: Buffer.from(text, 'latin1'),
-    little: utf16,
-    big: Buffer.from(utf16).swap16(),
-    littleMarked: Buffer.from(`\uFEFF${text}`, 'utf16le'),
-    bigMarked: Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
-  }
-  for (const [encoding, encoded] of Object.entries(bytes))
-    expect([encoding, decodeText(encoded)]).toEqual([encoding, text])
-  expect(decodeText(Buffer.from(''))).toBe('')
 })

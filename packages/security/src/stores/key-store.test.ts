@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { testCaCertificate } from '@kavka/testkit'
 import { readKeyStore } from './key-store.ts'
 
 const file = (name: string): Buffer => readFileSync(join(__dirname, 'testdata', name))
@@ -23,6 +24,14 @@ test('reads files written by keytool', async () => {
   expect(await read(file('trust.jks'), null)).toEqual({ keys: [], trusted: ['CN=kafka1'] })
   expect(await read(file('key.p12'), 'storepass')).toEqual({ keys: [['CN=kafka2']], trusted: ['CN=kafka2'] })
   expect(await read(file('trust.p12'), 'trustpass')).toEqual({ keys: [], trusted: ['CN=kafka1'] })
+})
+
+test('reads PEM as Windows saves it', async () => {
+  const text = `\uFEFF${testCaCertificate.replaceAll('\n', '\r\n')}`
+  const expected = await read(Buffer.from(testCaCertificate), null)
+  expect(expected).toMatchObject({ trusted: [expect.any(String)] })
+  for (const encoding of ['utf8', 'utf16le'] as const)
+    expect(await read(Buffer.from(text, encoding), null)).toEqual(expected)
 })
 
 test('reports a wrong password', async () => {

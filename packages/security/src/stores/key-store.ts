@@ -1,5 +1,5 @@
 /** Reads a PEM, PKCS12 or JKS file. The format is detected from the content, because file names are unreliable. */
-import { failure } from '@kavka/kernel'
+import { decodeText, failure, TextEncodingError } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { isJavaStore, readJavaStore } from './java-store.ts'
 import { readPemStore } from './pem-store.ts'
@@ -36,7 +36,16 @@ export async function readKeyStore(content: Buffer, access: StoreAccess): Promis
   if (isJavaStore(content)) return readJavaStore(content, access)
   if (content.toString('hex', 0, 4) === JCEKS_MAGIC)
     return failure('is JCEKS, which is not supported: convert it to PKCS12 with keytool -importkeystore')
-  if (content[0] !== SEQUENCE) return readPemStore(content.toString('utf8'), access)
+  if (content[0] !== SEQUENCE) return readPemFile(content, access)
   const { readPkcs12Store } = await import('./pkcs12-store.ts')
   return readPkcs12Store(content, access)
+}
+
+function readPemFile(content: Buffer, access: StoreAccess): Result<KeyStore, string> {
+  try {
+    return readPemStore(decodeText(content, 'the file'), access)
+  } catch (error) {
+    if (!(error instanceof TextEncodingError)) throw error
+    return failure(`is not in PEM, PKCS12 or JKS format: ${error.message}`)
+  }
 }

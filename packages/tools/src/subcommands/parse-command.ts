@@ -1,6 +1,5 @@
-import { assert } from '@kavka/kernel'
+import { assert, readTextFile, TextEncodingError } from '@kavka/kernel'
 import { Exit } from '../tool.ts'
-import { readTextFile } from '../text/read-text-file.ts'
 import { argumentTypes, flatten, helpArgument, valueNameOf } from './command-table.ts'
 import type { Argument, ArgumentGroup, CommandTable } from './command-table.ts'
 
@@ -94,7 +93,8 @@ function expandFiles(args: readonly string[], prefix: string): string[] {
           .split(/\r?\n/),
         prefix,
       )
-    } catch {
+    } catch (error) {
+      if (error instanceof TextEncodingError) throw new CommandError(error.message, undefined)
       throw new CommandError(`Could not read arguments from file '${word.slice(prefix.length)}'`, undefined)
     }
   })

@@ -1,6 +1,6 @@
 /** Obtains OAuth tokens from an externally refreshed file or from a token endpoint. */
-import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { readTextFile } from '@kavka/kernel'
 import { parseLoginModules } from '@kavka/security'
 import type { ClientConfig } from '../../config/client-keys.ts'
 import { ClientConfigError } from '../../errors.ts'
@@ -14,7 +14,7 @@ export function tokenSourceOf(config: ClientConfig): () => Promise<string> {
     throw new ClientConfigError(
       'sasl.oauthbearer.token.endpoint.url is not set: use the URL of the token endpoint, or file:///… for a token file',
     )
-  if (url.startsWith('file:')) return () => Promise.resolve(readFileSync(fileURLToPath(url), 'utf8').trim())
+  if (url.startsWith('file:')) return () => Promise.resolve(readTextFile(fileURLToPath(url)).trim())
   const modules = parseLoginModules(config.saslJaasConfig ?? '')
   const options = modules.ok ? modules.value[0]!.options : new Map<string, string>()
   const id = config.saslOauthbearerClientCredentialsClientId ?? options.get('clientId')

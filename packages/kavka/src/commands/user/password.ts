@@ -7,12 +7,15 @@ import { decodeText } from '@kavka/kernel'
 import { UsageError } from '../../usage-error.ts'
 
 export async function readPassword(file: string | undefined): Promise<string> {
-  if (file === undefined)
-    return passwordIn(process.stdin.isTTY ? await prompt() : decodeText(await buffer(process.stdin)))
-  const bytes = await readFile(file).catch((error: Error) => {
-    throw new UsageError(`kavka: cannot read --password-file ${file}: ${error.message}`)
-  })
-  return passwordIn(decodeText(bytes))
+  if (file === undefined && process.stdin.isTTY) return passwordIn(await prompt())
+  const text = await (file === undefined ? buffer(process.stdin) : readFile(file))
+    .then((bytes) => decodeText(bytes, 'the password'))
+    .catch((error: Error) => {
+      throw new UsageError(
+        `kavka: cannot read ${file === undefined ? 'standard input' : `--password-file ${file}`}: ${error.message}`,
+      )
+    })
+  return passwordIn(text)
 }
 
 /** A final line break is not part of the password. */

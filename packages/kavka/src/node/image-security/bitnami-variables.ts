@@ -1,6 +1,5 @@
 /** The variables that the start script of Bitnami's image reads. These variables are not Kafka settings. */
-import { readFileSync } from 'node:fs'
-import { propertyNameOfVariable } from '@kavka/kernel'
+import { propertyNameOfVariable, readTextFile } from '@kavka/kernel'
 import { UsageError } from '../../usage-error.ts'
 import { bitnamiConfigFile } from '../image-paths.ts'
 
@@ -48,7 +47,7 @@ export class BitnamiVariables {
   /** Reads a file. `origin` is the variable that refers to it, for the error message. */
   read(path: string, origin: string): string {
     try {
-      return readFileSync(path, 'utf8')
+      return readTextFile(path)
     } catch (error) {
       throw new UsageError(`kavka: cannot read ${path} (${origin}): ${(error as Error).message}`)
     }

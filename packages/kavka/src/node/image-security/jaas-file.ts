@@ -1,7 +1,6 @@
 /** Converts a static JAAS file into `sasl.jaas.config` settings. `-Djava.security.auth.login.config` names the file. */
-import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { decodeText, listenerKeyName } from '@kavka/kernel'
+import { listenerKeyName, readTextFile } from '@kavka/kernel'
 import { formatLoginModule, parseJaasFile } from '@kavka/security'
 import type { LoginModule } from '@kavka/security'
 import { UsageError } from '../../usage-error.ts'
@@ -31,7 +30,7 @@ export function withJaasFile(
   if (location === null || secured.length === 0) return { properties: given, warnings: [] }
   let text: string
   try {
-    text = decodeText(readFileSync(location.startsWith('file:') ? fileURLToPath(location) : location))
+    text = readTextFile(location.startsWith('file:') ? fileURLToPath(location) : location)
   } catch (error) {
     const problem = `cannot read the JAAS file ${location} (java.security.auth.login.config): ${(error as Error).message}`
     // Kafka does not open the file when the settings define the users.

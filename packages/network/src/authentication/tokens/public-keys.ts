@@ -1,5 +1,6 @@
 /** Caches the public keys (JWKS) that verify tokens, loaded from a file or from the issuer. */
 import { fileURLToPath } from 'node:url'
+import { decodeText } from '@kavka/kernel'
 import type { Clock, FileSystem } from '@kavka/kernel'
 import type { JSONWebKeySet } from 'jose'
 import type { Net } from '../../sockets/net.ts'
@@ -68,7 +69,7 @@ export class PublicKeys {
 
   async #read(): Promise<string> {
     const { url, loginOptions } = this.#options
-    if (url.startsWith('file:')) return this.#deps.fs.readFile(fileURLToPath(url)).toString('utf8')
+    if (url.startsWith('file:')) return decodeText(this.#deps.fs.readFile(fileURLToPath(url)), url)
     const { fetchText } = this.#deps.net
     if (fetchText === undefined) throw new Error('this network does not support HTTP requests')
     if (!url.startsWith('https:')) return fetchText(url)

@@ -1,8 +1,7 @@
-import { parseProperties } from '@kavka/kernel'
+import { parseProperties, readTextFile } from '@kavka/kernel'
 import { javaStringHash } from '@kavka/protocol'
 import { existsSync } from 'node:fs'
 import { inHashOrder } from '../../text/java-hash-order.ts'
-import { readTextFile } from '../../text/read-text-file.ts'
 import { refuse } from './check-options.ts'
 import type { ConfigsOptions } from './entities.ts'
 

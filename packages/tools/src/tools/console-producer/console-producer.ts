@@ -5,7 +5,7 @@ import { log, warningsTo } from '../../log-line.ts'
 import { bootstrapProblem } from '../../options/bootstrap-server.ts'
 import { readOptions, requireOptions } from '../../options/option-checks.ts'
 import { keyValues } from '../../options/properties.ts'
-import { linesOf } from '@kavka/kernel'
+import { linesOf, recordTextOf } from '@kavka/kernel'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { LineReader } from './line-reader.ts'
@@ -83,7 +83,7 @@ async function writeLines(
   terminal.onInterrupt((exitCode) => interrupted(exitCode))
   const writing = (async () => {
     prompt(terminal)
-    for await (const line of linesOf(terminal.input)) {
+    for await (const line of linesOf(recordTextOf(terminal.input, 'The input'))) {
       const record = reader.read(line)
       if (isSync) await producer.send(record)
       else producer.deliver(record, (error) => error !== null && log(terminal, 'ERROR', failureText(record, error)))

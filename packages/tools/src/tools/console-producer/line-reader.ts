@@ -2,6 +2,7 @@
  * Converts a line to a record, with the properties of Kafka's LineMessageReader. Works on bytes, so binary data is
  * preserved.
  */
+import { isUtf8 } from 'node:buffer'
 import type { ProducerRecord } from '@kavka/client'
 
 type Header = NonNullable<ProducerRecord['headers']>[number]
@@ -84,6 +85,10 @@ export class LineReader {
     return pairs.map((text) => {
       const pair = Buffer.from(text, 'latin1')
       const at = pair.indexOf(this.#headersKeySeparator)
+      if (!isUtf8(at < 0 ? pair : pair.subarray(0, at)))
+        throw new LineError(
+          `A header key on line number ${this.#lineNumber} is not valid UTF-8; save the input as UTF-8`,
+        )
       if (at < 0) {
         if (this.#isOn('ignore.error')) return { key: pair.toString(), value: null }
         throw new LineError(

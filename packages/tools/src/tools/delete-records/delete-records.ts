@@ -1,11 +1,11 @@
 import { deleteRecords } from '@kavka/client'
 import type { RecordsToDelete } from '@kavka/client'
+import { readTextFile } from '@kavka/kernel'
 import { clientProperties, useClient } from '../../connection/use-client.ts'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
 import { readOptions, requireOptions } from '../../options/option-checks.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
-import { readTextFile } from '../../text/read-text-file.ts'
 import { parseOffsetsFile } from './offsets-file.ts'
 import { deleteRecordsOptions } from './options.ts'
 

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
+import { readTextFile } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { listedPartitions } from '../../text/listed-partitions.ts'
 import { parseJson } from '../../text/parse-json.ts'
 import { repeatedIn } from '../../text/repeated.ts'
 import { Exit } from '../../tool.ts'
-import { readTextFile } from '../../text/read-text-file.ts'
 
 /** Reads a file of the form `{"partitions":[{"topic":"a","partition":0}]}`. */
 export function readPartitionsFile(path: string): readonly TopicPartition[] {

@@ -1,11 +1,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { KafkaClient } from '@kavka/client'
-import { parseListener, parseProperties } from '@kavka/kernel'
+import { parseListener, parseProperties, readTextFile } from '@kavka/kernel'
 import { parseJavaUuid } from '../../text/uuid.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
-import { readTextFile } from '../../text/read-text-file.ts'
 
 const HINT = 'Is this a valid controller configuration file?'
 

@@ -1,7 +1,8 @@
 /** The record payloads of `kafka-producer-perf-test`. */
-import { readFileSync } from 'node:fs'
+import { isUtf8 } from 'node:buffer'
+import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { seededRandom } from '@kavka/kernel'
+import { recordTextIn, seededRandom } from '@kavka/kernel'
 import type { ParsedCommand } from '../../subcommands/parse-command.ts'
 import type { Terminal } from '../../tool.ts'
 
@@ -29,15 +30,12 @@ export function payloadsOf(command: ParsedCommand, terminal: Terminal): Payloads
 
 function readPayloads(file: string, delimiter: string, terminal: Terminal): readonly Buffer[] {
   terminal.out(`Reading payloads from: ${resolve(file)}\n`)
-  let text = ''
-  try {
-    text = readFileSync(file, 'utf8')
-  } catch {
-    /* reported below */
-  }
-  if (text === '') throw new Error('File does not exist or empty file provided.')
-  const parts = text.split(new RegExp(delimiter === '\\n' ? '\n' : delimiter))
+  const bytes = existsSync(file) ? recordTextIn(readFileSync(file), file) : Buffer.alloc(0)
+  if (bytes.length === 0) throw new Error('File does not exist or empty file provided.')
+  // Latin-1 maps each byte to one character, so payloads that are not UTF-8 keep their bytes.
+  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1'
+  const parts = bytes.toString(encoding).split(new RegExp(delimiter === '\\n' ? '\r?\n' : delimiter))
   if (parts.at(-1) === '') parts.pop()
   terminal.out(`Number of records read: ${parts.length}\n`)
-  return parts.map((part) => Buffer.from(part))
+  return parts.map((part) => Buffer.from(part, encoding))
 }

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
+import { readTextFile } from '@kavka/kernel'
 import { UserInputError } from '../../errors/user-input-error.ts'
 import { isId, listedPartitions } from '../../text/listed-partitions.ts'
 import type { ListedPartition } from '../../text/listed-partitions.ts'
 import { parseJson } from '../../text/parse-json.ts'
 import { repeatedIn } from '../../text/repeated.ts'
-import { readTextFile } from '../../text/read-text-file.ts'
 import { partitionName } from './partition.ts'
 import type { PartitionReplicas } from './partition.ts'
 

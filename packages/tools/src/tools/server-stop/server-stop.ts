@@ -1,8 +1,7 @@
 import { resolve } from 'node:path'
-import { parseProperties } from '@kavka/kernel'
+import { parseProperties, readTextFile } from '@kavka/kernel'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
-import { readTextFile } from '../../text/read-text-file.ts'
 import { findServers } from './running-servers.ts'
 import type { RunningServer } from './running-servers.ts'
 

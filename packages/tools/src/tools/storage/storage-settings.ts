@@ -1,6 +1,11 @@
-import { describeConfigError, parseProperties, withProvidedValues } from '@kavka/kernel'
+import {
+  describeConfigError,
+  parseProperties,
+  readTextFile,
+  TextEncodingError,
+  withProvidedValues,
+} from '@kavka/kernel'
 import { Exit } from '../../tool.ts'
-import { readTextFile } from '../../text/read-text-file.ts'
 
 /** The storage settings from a node's properties file. */
 export interface StorageSettings {
@@ -38,7 +43,7 @@ export function readStorageSettings(file: string): StorageSettings {
 function readText(file: string): string {
   try {
     return readTextFile(file)
-  } catch {
-    throw new Exit(1, `${file}\n`)
+  } catch (error) {
+    throw new Exit(1, `${error instanceof TextEncodingError ? error.message : file}\n`)
   }
 }
