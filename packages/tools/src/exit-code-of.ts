@@ -1,4 +1,5 @@
 import { ClientError } from '@kavka/client'
+import { TextEncodingError } from '@kavka/kernel'
 import { messageOf } from './errors/java-exception.ts'
 import { UserInputError } from './errors/user-input-error.ts'
 import { Exit } from './tool.ts'
@@ -13,7 +14,7 @@ export async function exitCodeOf(tool: Tool, args: readonly string[], terminal: 
       terminal[error.stream](error.message)
       return error.code
     }
-    if (error instanceof UserInputError || error instanceof ClientError) {
+    if (error instanceof UserInputError || error instanceof ClientError || error instanceof TextEncodingError) {
       terminal.err(`${messageOf(error)}\n`)
       return 1
     }
