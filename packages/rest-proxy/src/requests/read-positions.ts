@@ -63,7 +63,7 @@ export async function knownEnds(
 export async function fetchUntilEnds(
   read: PendingRead,
   { ends, startedMs }: { readonly ends: readonly PartitionOffset[]; readonly startedMs: number },
-  scheduler: Scheduler,
+  scheduler: Pick<Scheduler, 'monotonicMs'>,
 ): Promise<void> {
   const deadlineMs = Math.max(startedMs + WAIT_MS_MAX, scheduler.monotonicMs() + OVERTIME_MS_MIN)
   for (;;) {
