@@ -124,6 +124,8 @@ export {
   sendPlacementCommand,
   setContinuousRebalancing,
 } from './admin/placement-requests.ts'
+export { deleteUser, describeUser, listUsers, setUserPassword } from './admin/users.ts'
+export type { ScramUser } from './admin/users.ts'
 export { planBrokerMoves, planned } from './placement/broker-plan.ts'
 export type { BrokerPlan, PlannedMove } from './placement/broker-plan.ts'
 export { planDiskMoves } from './placement/disk-plan.ts'

@@ -52,7 +52,7 @@ const ARBITRARY = new Map<string, readonly (string | number)[]>([
 ])
 
 /** Kavka's own tagged fields. The decoder supplies 0 for an absent one, but Kafka's recorded responses lack it. */
-const OWN_TAGGED_FIELDS = new Set(['reclaimableBytes'])
+const OWN_TAGGED_FIELDS = new Set(['reclaimableBytes', 'staticCredentials'])
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
@@ -70,13 +70,17 @@ export function comparable(value: unknown, side: Side, field = ''): Comparable {
   if (typeof value === 'object') {
     return Object.fromEntries(
       Object.entries(value)
-        .filter(([name, inner]) => !OWN_TAGGED_FIELDS.has(name) || inner !== 0)
+        .filter(([name, inner]) => !OWN_TAGGED_FIELDS.has(name) || !isDefault(inner))
         .map(([name, inner]): [string, Comparable] => [name, comparable(inner, side, name)]),
     )
   }
   if (typeof value === 'bigint') return String(value)
   if (typeof value === 'boolean') return value
   return scalar(value as string | number, side, field)
+}
+
+function isDefault(value: unknown): boolean {
+  return value === 0 || (Array.isArray(value) && value.length === 0)
 }
 
 function scalar(value: string | number, side: Side, field: string): string | number {

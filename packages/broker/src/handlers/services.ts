@@ -13,7 +13,7 @@ import type {
   TransactionAdmission,
   TransactionCoordinator,
 } from '@kavka/coordinator'
-import type { HostLookup } from '@kavka/network'
+import type { HostLookup, StaticCredential } from '@kavka/network'
 import type { ControllerGateway } from '../controller-gateway/controller-gateway.ts'
 import type { EndOffsets } from '../broker-links/end-offsets.ts'
 import type { LoggerLevels } from '../configs/logger-levels.ts'
@@ -54,6 +54,8 @@ export interface NodeServices {
   /** The controllers. */
   readonly voters: VoterDirectory<NodeAddress>
   readonly lookUp: HostLookup
+  /** The passwords that this node's JAAS settings define for a user. */
+  staticCredentialsOf(user: string): readonly StaticCredential[]
   /** Only on a broker listener. */
   readonly reports?: ReportService
 }

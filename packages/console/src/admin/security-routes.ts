@@ -1,20 +1,12 @@
 /** SCRAM users, ACLs and client quotas. */
-import { pbkdf2, randomBytes } from 'node:crypto'
-import { promisify } from 'node:util'
-import { BrokerError } from '@kavka/client'
-import type { KafkaClient, RequestBody } from '@kavka/client'
+import { BrokerError, deleteUser, describeUser, listUsers, setUserPassword } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
 import { HttpError, route } from '@kavka/http'
 import { ErrorCode } from '@kavka/protocol'
 import * as contract from '../contracts/security.ts'
 import type { Acl, AclList, QuotaChange } from '../contracts/security.ts'
 import { checked } from './checked.ts'
 import { READ_TIMEOUT, WRITE_TIMEOUT } from './partitions.ts'
-
-const ITERATIONS = 4_096
-const MECHANISMS = {
-  'SCRAM-SHA-256': { code: 1, hash: 'sha256', bytes: 32 },
-  'SCRAM-SHA-512': { code: 2, hash: 'sha512', bytes: 64 },
-} as const
 
 /** The contract lists the values of each ACL field in the order of their protocol codes. */
 const { shape } = contract.createAcl.body
@@ -26,10 +18,6 @@ const ANY = 1
 
 function codes<Name>(names: readonly Name[], first: number) {
   return { codeOf: (name: Name) => names.indexOf(name) + first, nameOf: (code: number) => names[code - first]! }
-}
-
-async function alterCredentials(kafka: KafkaClient, request: RequestBody<'AlterUserScramCredentials'>) {
-  return checked((await kafka.toAnyBroker('AlterUserScramCredentials', request, WRITE_TIMEOUT)).results)
 }
 
 async function listAcls(kafka: KafkaClient): Promise<AclList> {
@@ -70,38 +58,21 @@ function encoded(acl: Acl) {
 export const securityRoutes = [
   route({
     ...contract.listUsers,
-    handle: async ({ kafka }) => {
-      const { results } = await kafka.toAnyBroker('DescribeUserScramCredentials', { users: null }, READ_TIMEOUT)
-      const users = results.map(({ user, credentialInfos }) => ({
-        name: user,
-        credentials: credentialInfos.map(({ mechanism, iterations }) => ({
-          mechanism:
-            mechanism === MECHANISMS['SCRAM-SHA-256'].code ? ('SCRAM-SHA-256' as const) : ('SCRAM-SHA-512' as const),
-          iterations,
-        })),
-      }))
-      return { users }
-    },
+    handle: async ({ kafka }) => ({
+      users: (await listUsers(kafka)).map(({ user, credentials }) => ({ name: user, credentials: [...credentials] })),
+    }),
   }),
   route({
     ...contract.setUser,
-    handle: async ({ kafka, params, body }) => {
-      const { code, hash, bytes } = MECHANISMS[body.mechanism]
-      const salt = randomBytes(32)
-      const saltedPassword = await promisify(pbkdf2)(body.password, salt, ITERATIONS, bytes, hash)
-      return alterCredentials(kafka, {
-        upsertions: [{ name: params.user, mechanism: code, iterations: ITERATIONS, salt, saltedPassword }],
-      })
+    handle: async ({ kafka, params, body: { mechanism, password } }) => {
+      await setUserPassword(kafka, await describeUser(kafka, params.user), { password, mechanisms: [mechanism] })
+      return { ok: true } as const
     },
   }),
   route({
     ...contract.deleteUser,
-    handle: async ({ kafka, params: { user: name } }) => {
-      const { results } = await kafka.toAnyBroker('DescribeUserScramCredentials', { users: [{ name }] }, READ_TIMEOUT)
-      checked(results)
-      // One request may alter a user only once.
-      for (const { mechanism } of results[0]!.credentialInfos)
-        await alterCredentials(kafka, { deletions: [{ name, mechanism }] })
+    handle: async ({ kafka, params }) => {
+      await deleteUser(kafka, params.user)
       return { ok: true } as const
     },
   }),

@@ -49,7 +49,7 @@ export const listUsers = { method: 'GET', path: '/users', summary: 'List SCRAM u
 export const setUser = {
   method: 'PUT',
   path: '/users/:user',
-  summary: 'Create a SCRAM user or change its password',
+  summary: 'Create a SCRAM user, or change its password for all of its mechanisms',
   params,
   body: newCredential,
   response: done,

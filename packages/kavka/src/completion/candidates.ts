@@ -1,7 +1,6 @@
 import type { Command } from 'commander'
-import { listGroups, listTransactions } from '@kavka/client'
+import { listGroups, listTransactions, listUsers } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { listUsers } from '../session/scram-credentials.ts'
 import { withClient } from '../session/session.ts'
 
 /** Lists the existing resources, by argument name. */

@@ -10,8 +10,8 @@ const SALT_KEY_BYTES = 32
 type ConfigOf = (listener: string, mechanism: string | null) => BrokerConfig
 
 export interface ClusterSecrets {
-  /** Accepted on every listener. */
-  readonly general: string
+  /** The secrets that are accepted on broker listeners, in the order in which this node tries them. */
+  readonly ofBrokers: readonly [string, ...string[]]
   /** The secrets that are accepted on controller listeners, in the order in which this node tries them. */
   readonly ofControllers: readonly [string, ...string[]]
   /**
@@ -22,16 +22,30 @@ export interface ClusterSecrets {
 
 /**
  * Returns `kavka.cluster.secret`, or else the SASL passwords of the inter-broker and controller listeners. A dedicated
- * controller knows only the password of the controller listener. Returns null if there is no secret.
+ * controller knows only the password of the controller listener. The alternate secret is the last choice. Returns null
+ * if there is no secret.
  */
 export function clusterSecretsOf(layout: NodeLayout, configOf: ConfigOf): Result<ClusterSecrets | null, string> {
-  const secret = configOf(layout.interBrokerListener, null).kavkaClusterSecret
-  if (secret === null) return success(saslPasswordsOf(layout, configOf))
-  if (secret.length >= LENGTH_MIN)
-    return success({ general: secret, ofControllers: [secret], isOptionalAtControllers: false })
-  return failure(
-    `kavka.cluster.secret has less than ${LENGTH_MIN} characters and could be guessed. Generate one with \`openssl rand -base64 24\``,
+  const { kavkaClusterSecret: secret, kavkaClusterAlternateSecret: alternate } = configOf(
+    layout.interBrokerListener,
+    null,
   )
+  const short = Object.entries({ 'kavka.cluster.secret': secret, 'kavka.cluster.alternate.secret': alternate }).find(
+    ([, value]) => value !== null && value.length < LENGTH_MIN,
+  )
+  if (short !== undefined) {
+    return failure(
+      `${short[0]} has less than ${LENGTH_MIN} characters and could be guessed. Generate one with \`openssl rand -base64 24\``,
+    )
+  }
+  const secrets: ClusterSecrets | null =
+    secret === null
+      ? saslPasswordsOf(layout, configOf)
+      : { ofBrokers: [secret], ofControllers: [secret], isOptionalAtControllers: false }
+  if (alternate === null) return success(secrets)
+  if (secrets === null) return failure('kavka.cluster.alternate.secret has no effect without kavka.cluster.secret')
+  const { ofBrokers, ofControllers } = secrets
+  return success({ ...secrets, ofBrokers: [...ofBrokers, alternate], ofControllers: [...ofControllers, alternate] })
 }
 
 function saslPasswordsOf(layout: NodeLayout, configOf: ConfigOf): ClusterSecrets | null {
@@ -57,10 +71,10 @@ function saslPasswordsOf(layout: NodeLayout, configOf: ConfigOf): ClusterSecrets
   if (general === undefined) return null
   const isOptionalAtControllers = !isController && !controllerProtocol.startsWith('SASL')
   if (ofController === undefined || ofController === general)
-    return { general, ofControllers: [general], isOptionalAtControllers }
+    return { ofBrokers: [general], ofControllers: [general], isOptionalAtControllers }
   // Combined nodes of earlier releases accept only the general secret.
   return {
-    general,
+    ofBrokers: [general],
     ofControllers: isController ? [general, ofController] : [ofController, general],
     isOptionalAtControllers,
   }

@@ -67,7 +67,7 @@ export class NodeTrust {
    * uses plaintext.
    */
   readonly #behind = new Set<string>()
-  /** For each controller address, the index of the secret to try next. */
+  /** For each node address, the index of the secret to try next. */
   readonly #secretIndexes = new Map<string, number>()
   #controllerFailure: string | null = null
 
@@ -168,7 +168,7 @@ export class NodeTrust {
       if (isController && error !== undefined)
         this.#controllerFailure = `the handshake with controller ${key} failed: ${error.message}`
     }
-    return { tls, greet: isController ? this.#greetController(key) : this.#greetBroker(), failed }
+    return { tls, greet: this.#greet(key, isController), failed }
   }
 
   /** Returns the security settings for Kafka requests to another broker. */
@@ -178,22 +178,17 @@ export class NodeTrust {
     return { tls: (tls as DialedTls | null)?.client ?? null, login: null, greet: greeting, failed }
   }
 
-  #greetBroker(): NodeSecurity['greet'] {
-    const secrets = this.#secrets
-    return secrets === null
-      ? null
-      : (socket) => greet(socket, { nodeId: this.#options.nodeId, secret: secrets.general })
-  }
-
-  #greetController(key: string): NodeSecurity['greet'] {
+  #greet(key: string, isController: boolean): NodeSecurity['greet'] {
     if (this.#secrets === null) return null
-    const { ofControllers, isOptionalAtControllers: isOptional } = this.#secrets
+    const secrets = isController ? this.#secrets.ofControllers : this.#secrets.ofBrokers
+    const isOptional = isController && this.#secrets.isOptionalAtControllers
     return async (socket) => {
-      const index = this.#secretIndexes.get(key) ?? 0
+      // A broker and a controller can share an address although their lists differ in length.
+      const index = (this.#secretIndexes.get(key) ?? 0) % secrets.length
       try {
-        await greet(socket, { nodeId: this.#options.nodeId, secret: ofControllers[index]!, isOptional })
+        await greet(socket, { nodeId: this.#options.nodeId, secret: secrets[index]!, isOptional })
       } catch (error) {
-        if (error instanceof GreetingError) this.#secretIndexes.set(key, (index + 1) % ofControllers.length)
+        if (error instanceof GreetingError) this.#secretIndexes.set(key, index + 1)
         throw error
       }
     }
@@ -237,9 +232,9 @@ export class NodeTrust {
   }
 }
 
-function greetersOf({ general, ofControllers }: ClusterSecrets): Record<ListenerLayout['role'], NodeGreeter> {
-  const broker = new NodeGreeter(general)
-  return { broker, controller: ofControllers.length === 1 ? broker : new NodeGreeter(...ofControllers) }
+function greetersOf({ ofBrokers, ofControllers }: ClusterSecrets): Record<ListenerLayout['role'], NodeGreeter> {
+  const broker = new NodeGreeter(...ofBrokers)
+  return { broker, controller: ofControllers.length === ofBrokers.length ? broker : new NodeGreeter(...ofControllers) }
 }
 
 async function readTls(

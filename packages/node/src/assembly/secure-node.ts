@@ -6,7 +6,7 @@ import type { VoterDirectory } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { NodeAddress } from '@kavka/transport'
 import { HTTP_ENDPOINT, NodeSecurity, NodeTrust, FailedAttempts, principalNamesOf } from '@kavka/network'
-import type { NodeTrustDeps, TokenLogins } from '@kavka/network'
+import type { NodeTrustDeps, StaticCredentialsDeps, TokenLogins } from '@kavka/network'
 import type { DynamicConfig } from '@kavka/broker'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
@@ -70,6 +70,14 @@ function clusterActionCheckOf(
 
 const MECHANISM_NUMBERS = { 'SCRAM-SHA-256': SCRAM_SHA_256, 'SCRAM-SHA-512': SCRAM_SHA_512 } as const
 
+/** Returns the sources of this node's SASL credentials: its settings and the metadata. */
+export function credentialSourcesOf(dynamicConfig: DynamicConfig): StaticCredentialsDeps {
+  return {
+    configOf: (listener, mechanism) => dynamicConfig.ofListener(listener, mechanism),
+    stored: (user, mechanism) => dynamicConfig.image.scram.get(user)?.get(MECHANISM_NUMBERS[mechanism]) ?? null,
+  }
+}
+
 /** The error is a message for the operator. */
 export async function secureNode(
   { config, layout }: NodeSettings,
@@ -77,8 +85,7 @@ export async function secureNode(
 ): Promise<Result<SecuredNode, string>> {
   const { dynamicConfig, loggers } = deps
   const logger = loggers.get('kavka.Security')
-  const configOf = (listener: string, mechanism: string | null): typeof config =>
-    dynamicConfig.ofListener(listener, mechanism)
+  const { configOf, stored } = credentialSourcesOf(dynamicConfig)
   const options = { nodeId: brandedNodeId(config.nodeId), layout, voters: deps.voters, superUsers: config.superUsers }
   const trust = await NodeTrust.open(options, {
     fs: deps.fs,
@@ -96,7 +103,7 @@ export async function secureNode(
     tokens: tokenLoginsOf(config, deps),
     saltKey: trust.value.saltKey,
     guesses,
-    stored: (user, mechanism) => dynamicConfig.image.scram.get(user)?.get(MECHANISM_NUMBERS[mechanism]) ?? null,
+    stored,
   })
   if (!nodeSecurity.ok) return failure(nodeSecurity.error)
   for (const warning of trust.value.warnings) logger.warn(warning)

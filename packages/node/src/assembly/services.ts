@@ -3,6 +3,7 @@ import { dirname } from 'node:path'
 import { authorizerOf, supportedFeatures } from '@kavka/controller'
 import type { AuditTrail, MetadataImage, VoterDirectory } from '@kavka/controller'
 import type { Metrics } from '@kavka/kernel'
+import { staticCredentialsOf } from '@kavka/network'
 import type { NodeAddress } from '@kavka/transport'
 import { nodeId as brandedNodeId, topicPartitionName } from '@kavka/protocol'
 import {
@@ -36,6 +37,7 @@ import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
+import { credentialSourcesOf } from './secure-node.ts'
 import type { SchemaRegistrySlot } from './service-declaration.ts'
 
 interface ServicesDependencies extends PartDependencies, Pick<World, 'random' | 'net' | 'fs' | 'calendar'> {
@@ -149,6 +151,7 @@ function nodeServices(
     apiTable,
     voters,
     lookUp: (host) => net.lookUp(host),
+    staticCredentialsOf: (user) => staticCredentialsOf(user, settings.layout, credentialSourcesOf(dynamicConfig)),
   }
 }
 

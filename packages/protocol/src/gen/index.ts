@@ -723,6 +723,7 @@ export type {
   DescribeUserScramCredentialsResponse,
   DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult,
   DescribeUserScramCredentialsResponseCredentialInfo,
+  DescribeUserScramCredentialsResponseStaticCredential,
   ExpireDelegationTokenRequest,
   ExpireDelegationTokenResponse,
   RenewDelegationTokenRequest,

@@ -22,7 +22,7 @@
 //   schema/security/sasl-authenticate-response.kschema
 //   schema/security/sasl-handshake-request.kschema
 //   schema/security/sasl-handshake-response.kschema
-import { NO_BYTES, defineCodec } from '../wire/generated-code.ts'
+import { NO_BYTES, NO_UNKNOWN_TAGS, defineCodec } from '../wire/generated-code.ts'
 import type { Encodable, MessageCodec, Reader, UnknownTag, Writer } from '../wire/generated-code.ts'
 
 export interface AlterUserScramCredentialsRequest {
@@ -1651,6 +1651,7 @@ export const describeDelegationTokenResponseCodec: MessageCodec<DescribeDelegati
 
 export interface DescribeUserScramCredentialsRequest {
   readonly users: readonly DescribeUserScramCredentialsRequestUserName[] | null
+  readonly includeStaticCredentials: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1668,17 +1669,31 @@ export const describeUserScramCredentialsRequestCodec: MessageCodec<DescribeUser
     function defaultDescribeUserScramCredentialsRequest(): DescribeUserScramCredentialsRequest {
       return {
         users: [],
+        includeStaticCredentials: false,
       }
     }
 
     function readDescribeUserScramCredentialsRequest(r: Reader, v: number): DescribeUserScramCredentialsRequest {
       let n = 0
       const users: readonly DescribeUserScramCredentialsRequestUserName[] | null = ((n = r.compactNullableArrayCount(2)) < 0 ? null : readDescribeUserScramCredentialsRequestUserNameList(r, v, n))
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { users, unknownTags }
+      let includeStaticCredentials: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 10000:
+            includeStaticCredentials = r.bool()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { users }
+      if (unknownTags !== undefined) {
+        return { users, includeStaticCredentials, unknownTags }
+      }
+      return { users, includeStaticCredentials }
     }
 
     function writeDescribeUserScramCredentialsRequest(w: Writer, x: Encodable<DescribeUserScramCredentialsRequest>, v: number): void {
@@ -1688,7 +1703,19 @@ export const describeUserScramCredentialsRequestCodec: MessageCodec<DescribeUser
         w.unsignedVarint(users.length + 1)
         writeDescribeUserScramCredentialsRequestUserNameList(w, users, v)
       }
-      w.unknownTagsOnly(x.unknownTags)
+      const includeStaticCredentials = x.includeStaticCredentials ?? false
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (includeStaticCredentials) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 10000)
+      if (includeStaticCredentials) {
+        const start = w.beginTag(10000)
+        w.bool(includeStaticCredentials)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readDescribeUserScramCredentialsRequestUserName(r: Reader, _v: number): DescribeUserScramCredentialsRequestUserName {
@@ -1725,6 +1752,7 @@ export interface DescribeUserScramCredentialsResponse {
   readonly errorCode: number
   readonly errorMessage: string | null
   readonly results: readonly DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult[]
+  readonly staticCredentials: readonly DescribeUserScramCredentialsResponseStaticCredential[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1742,6 +1770,14 @@ export interface DescribeUserScramCredentialsResponseCredentialInfo {
   readonly unknownTags?: readonly UnknownTag[]
 }
 
+export interface DescribeUserScramCredentialsResponseStaticCredential {
+  readonly user: string
+  readonly mechanism: string
+  readonly setting: string
+  readonly matchesStored: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
 export const describeUserScramCredentialsResponseCodec: MessageCodec<DescribeUserScramCredentialsResponse> = defineCodec({
   name: 'DescribeUserScramCredentialsResponse',
   apiKey: 50,
@@ -1754,6 +1790,7 @@ export const describeUserScramCredentialsResponseCodec: MessageCodec<DescribeUse
         errorCode: 0,
         errorMessage: '',
         results: [],
+        staticCredentials: [],
       }
     }
 
@@ -1762,11 +1799,24 @@ export const describeUserScramCredentialsResponseCodec: MessageCodec<DescribeUse
       const errorCode: number = r.int16()
       const errorMessage: string | null = r.compactNullableString()
       const results: readonly DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult[] = readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResultList(r, v, r.compactArrayCount(6))
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { throttleTimeMs, errorCode, errorMessage, results, unknownTags }
+      let staticCredentials: readonly DescribeUserScramCredentialsResponseStaticCredential[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 10000:
+            staticCredentials = readDescribeUserScramCredentialsResponseStaticCredentialList(r, v, r.compactArrayCount(5))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { throttleTimeMs, errorCode, errorMessage, results }
+      if (unknownTags !== undefined) {
+        return { throttleTimeMs, errorCode, errorMessage, results, staticCredentials, unknownTags }
+      }
+      return { throttleTimeMs, errorCode, errorMessage, results, staticCredentials }
     }
 
     function writeDescribeUserScramCredentialsResponse(w: Writer, x: Encodable<DescribeUserScramCredentialsResponse>, v: number): void {
@@ -1779,7 +1829,20 @@ export const describeUserScramCredentialsResponseCodec: MessageCodec<DescribeUse
       const results = x.results ?? []
       w.unsignedVarint(results.length + 1)
       writeDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResultList(w, results, v)
-      w.unknownTagsOnly(x.unknownTags)
+      const staticCredentials = x.staticCredentials ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (staticCredentials.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 10000)
+      if (staticCredentials.length !== 0) {
+        const start = w.beginTag(10000)
+        w.unsignedVarint(staticCredentials.length + 1)
+        writeDescribeUserScramCredentialsResponseStaticCredentialList(w, staticCredentials, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(r: Reader, v: number): DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult {
@@ -1843,6 +1906,40 @@ export const describeUserScramCredentialsResponseCodec: MessageCodec<DescribeUse
 
     function writeDescribeUserScramCredentialsResponseCredentialInfoList(w: Writer, list: readonly Encodable<DescribeUserScramCredentialsResponseCredentialInfo>[], v: number): void {
       for (const item of list) writeDescribeUserScramCredentialsResponseCredentialInfo(w, item, v)
+    }
+
+    function readDescribeUserScramCredentialsResponseStaticCredential(r: Reader, _v: number): DescribeUserScramCredentialsResponseStaticCredential {
+      const user: string = r.compactString()
+      const mechanism: string = r.compactString()
+      const setting: string = r.compactString()
+      const matchesStored: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { user, mechanism, setting, matchesStored, unknownTags }
+      }
+      return { user, mechanism, setting, matchesStored }
+    }
+
+    function readDescribeUserScramCredentialsResponseStaticCredentialList(r: Reader, v: number, count: number): DescribeUserScramCredentialsResponseStaticCredential[] {
+      const list: DescribeUserScramCredentialsResponseStaticCredential[] = []
+      for (let i = 0; i < count; i++) list.push(readDescribeUserScramCredentialsResponseStaticCredential(r, v))
+      return list
+    }
+
+    function writeDescribeUserScramCredentialsResponseStaticCredential(w: Writer, x: Encodable<DescribeUserScramCredentialsResponseStaticCredential>, _v: number): void {
+      const user = x.user ?? ''
+      w.compactString(user)
+      const mechanism = x.mechanism ?? ''
+      w.compactString(mechanism)
+      const setting = x.setting ?? ''
+      w.compactString(setting)
+      const matchesStored = x.matchesStored ?? false
+      w.bool(matchesStored)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeDescribeUserScramCredentialsResponseStaticCredentialList(w: Writer, list: readonly Encodable<DescribeUserScramCredentialsResponseStaticCredential>[], v: number): void {
+      for (const item of list) writeDescribeUserScramCredentialsResponseStaticCredential(w, item, v)
     }
 
     return { read: readDescribeUserScramCredentialsResponse, write: writeDescribeUserScramCredentialsResponse, defaults: defaultDescribeUserScramCredentialsResponse }

@@ -16,6 +16,8 @@ export const describeUserScramCredentialsHandler: Handler = {
     refused: (errorCode) => ({ errorCode, errorMessage: errorMessage(errorCode) }),
   },
   handle(request, _, services) {
-    return { kind: 'response', body: describeScramCredentials(services.image(), request) }
+    const names = new Set(request.includeStaticCredentials ? request.users?.map(({ name }) => name) : [])
+    const staticCredentials = [...names].flatMap((name) => services.staticCredentialsOf(name))
+    return { kind: 'response', body: { ...describeScramCredentials(services.image(), request), staticCredentials } }
   },
 }

@@ -13,7 +13,7 @@ type Result = Encodable<DescribeUserScramCredentialsResponse['results'][number]>
 /** An empty user list describes all users. */
 export function describeScramCredentials(
   { scram }: MetadataImage,
-  { users }: DescribeUserScramCredentialsRequest,
+  { users }: Pick<DescribeUserScramCredentialsRequest, 'users'>,
 ): Encodable<DescribeUserScramCredentialsResponse> {
   const named = (users ?? []).map(({ name }) => name)
   const repeated = repeatedAmong(named)

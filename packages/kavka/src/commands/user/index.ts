@@ -1,7 +1,8 @@
 import type { Command } from 'commander'
 import { SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
 import type { ScramMechanism } from '@kavka/security'
-import type { KafkaClient } from '@kavka/client'
+import { deleteUser, describeUser, listUsers, setUserPassword } from '@kavka/client'
+import type { KafkaClient, ScramUser } from '@kavka/client'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { objectTable, table } from '../../output/table.ts'
@@ -10,8 +11,6 @@ import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import type { CommandResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
-import { deleteCredential, listUsers, setCredential } from '../../session/scram-credentials.ts'
-import type { Credential, User } from '../../session/scram-credentials.ts'
 import { readPassword } from './password.ts'
 
 interface PasswordOptions extends ClientOptions {
@@ -43,24 +42,23 @@ export function addUserCommands(program: Command): void {
       runAndPrint(options, async (client) => {
         if ((await listUsers(client)).some((one) => one.user === name))
           throw new UsageError(`kavka: user ${name} already exists; \`kavka user set-password\` changes its password`)
-        return setPassword(client, { user: name, credentials: [] }, { mechanism: ['SCRAM-SHA-512'], ...options })
+        return setPassword(client, await describeUser(client, name), { mechanism: ['SCRAM-SHA-512'], ...options })
       }),
     )
   passwordCommand(user, 'set-password <user>', "change a user's password for all of its mechanisms")
     .option('-m, --mechanism <name>', 'also add a credential for this mechanism', appendedMechanism)
     .action((name: string, options: PasswordOptions) =>
-      runAndPrint(options, async (client) => setPassword(client, userNamed(await listUsers(client), name), options)),
+      runAndPrint(options, async (client) => setPassword(client, await existingUser(client, name), options)),
     )
   clientCommand(user, 'delete <users...>', 'delete the SCRAM credentials of users; their ACLs and quotas remain')
     .option('-y, --yes', 'skip the confirmation prompt')
     .action((names: readonly string[], options: ClientOptions & ConfirmOptions) =>
       runAndPrint(options, async (client) => {
-        const all = await listUsers(client)
-        const users = Array.from(new Set(names), (name) => userNamed(all, name))
+        const users = [...new Set(names)]
+        for (const name of users) await existingUser(client, name)
         await confirm(`Delete the credentials of ${names.join(', ')}?`, options)
-        for (const { user: name, credentials } of users)
-          for (const { mechanism } of credentials) await deleteCredential(client, name, mechanism)
-        const rows = users.map(({ user: name }) => ({ user: name, status: 'deleted' }))
+        for (const name of users) await deleteUser(client, name)
+        const rows = users.map((name) => ({ user: name, status: 'deleted' }))
         return { json: rows, text: objectTable(['USER', 'STATUS'], rows) }
       }),
     )
@@ -83,27 +81,20 @@ function appendedMechanism(text: string, before: readonly ScramMechanism[] = [])
   return [...before, mechanism]
 }
 
-function userNamed(users: readonly User[], name: string): User {
-  const found = users.find(({ user }) => user === name)
-  if (found === undefined)
+async function existingUser(client: KafkaClient, name: string): Promise<ScramUser> {
+  const user = await describeUser(client, name)
+  if (user.credentials.length === 0)
     throw new UsageError(`kavka: user ${name} has no SCRAM credentials; \`kavka user list\` shows the users`)
-  return found
+  return user
 }
 
-/** Replaces every existing credential, so that the old password stops working for all mechanisms. */
-async function setPassword(client: KafkaClient, before: User, options: PasswordOptions): Promise<CommandResult> {
+async function setPassword(client: KafkaClient, before: ScramUser, options: PasswordOptions): Promise<CommandResult> {
   const password = await readPassword(options.passwordFile)
-  const credentials = SCRAM_MECHANISMS.flatMap((mechanism): Credential[] => {
-    const existing = before.credentials.find((one) => one.mechanism === mechanism)
-    if (existing === undefined && options.mechanism?.includes(mechanism) !== true) return []
-    return [{ mechanism, iterations: options.iterations ?? existing?.iterations ?? SCRAM_ITERATIONS_MIN }]
-  })
-  for (const credential of credentials) await setCredential(client, before.user, credential, password)
-  const after = { user: before.user, credentials }
+  const after = await setUserPassword(client, before, { ...options, password, mechanisms: options.mechanism ?? [] })
   return { json: after, text: textOf([after]) }
 }
 
-function textOf(users: readonly User[]): string {
+function textOf(users: readonly ScramUser[]): string {
   return table(
     ['USER', 'MECHANISM', 'ITERATIONS'],
     users.flatMap(({ user, credentials }) =>

@@ -74,13 +74,22 @@ function plainOf(settings: ListenerSettings): Made {
 function scramOf(name: ScramMechanism, settings: ListenerSettings, deps: MechanismDeps): Made {
   const module = moduleFor(name, 'ScramLoginModule', settings)
   if (!module.ok) return module
-  const user = module.value?.options.get('username')
-  const password = module.value?.options.get('password')
-  const own: readonly (readonly [string, string])[] =
-    user === undefined || password === undefined ? [] : [[user, password]]
-  return success(
-    scramMechanism(name, deps, { passwords: new Map([...own, ...passwordsIn(module.value)]), saltKey: deps.saltKey }),
-  )
+  return success(scramMechanism(name, deps, { passwords: scramPasswordsIn(module.value), saltKey: deps.saltKey }))
+}
+
+/** Returns the passwords that the JAAS config defines for a mechanism, by user. */
+export function staticPasswordsOf(mechanism: string, settings: ListenerSettings): ReadonlyMap<string, string> {
+  const module = moduleFor(mechanism, isScram(mechanism) ? 'ScramLoginModule' : 'PlainLoginModule', settings)
+  if (module.ok && isScram(mechanism)) return scramPasswordsIn(module.value)
+  return module.ok && mechanism === 'PLAIN' ? passwordsIn(module.value) : new Map()
+}
+
+/** The module's own `username` and `password` define a user too. */
+function scramPasswordsIn(module: LoginModule | null): ReadonlyMap<string, string> {
+  const user = module?.options.get('username')
+  const password = module?.options.get('password')
+  const own = user === undefined || password === undefined ? [] : [[user, password] as const]
+  return new Map([...own, ...passwordsIn(module)])
 }
 
 /** Requires the issuer's keys, without which tokens cannot be verified. */

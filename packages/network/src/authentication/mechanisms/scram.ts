@@ -6,6 +6,7 @@ import {
   isPasswordOf,
   saltOf,
   SCRAM_ITERATIONS_MIN,
+  SCRAM_MECHANISMS,
   ScramServer,
 } from '@kavka/security'
 import type { ScramCredential, ScramMechanism } from '@kavka/security'
@@ -23,10 +24,26 @@ export type TokenLogins = (
 ) => { readonly password: string; readonly owner: string; readonly expiresMs: number } | null
 
 export interface ScramUsers {
-  /** Passwords from the JAAS config. Credentials in the metadata take precedence, because they can be changed. */
+  /** Passwords from the JAAS config. One is valid until its user gets another password in the metadata. */
   readonly passwords: ReadonlyMap<string, string>
   /** Must be equal on all nodes, or the salts would reveal which users are in the metadata. */
   readonly saltKey: Buffer
+}
+
+/** Each comparison derives a key, which takes milliseconds. Only passwords from the settings are compared. */
+const comparisons = new WeakMap<ScramCredential, Map<string, boolean>>()
+
+/** Whether all stored credentials of the user, for any mechanism, have this password. */
+export function matchesStored(user: string, password: string, stored: StoredCredentials): boolean {
+  return SCRAM_MECHANISMS.every((mechanism) => {
+    const credential = stored(user, mechanism)
+    if (credential === null) return true
+    const known = comparisons.get(credential) ?? new Map<string, boolean>()
+    comparisons.set(credential, known)
+    if (!known.has(password))
+      known.set(password, credentialOf(mechanism, password, credential).storedKey.equals(credential.storedKey))
+    return known.get(password)!
+  })
 }
 
 export function scramMechanism(
@@ -51,10 +68,15 @@ export function scramMechanism(
     ofTokens.set(password, made)
     return made
   }
+  const credentialOfUser = (user: string): ScramCredential | undefined => {
+    const password = passwords.get(user)
+    const isStaticValid = password !== undefined && matchesStored(user, password, stored)
+    return stored(user, mechanism) ?? (isStaticValid ? inSettings.get(user) : undefined)
+  }
   const credentialFor = (name: string, kind: 'user' | 'token'): ScramCredential => {
     const token = kind === 'token' ? tokens(name) : null
     if (token !== null) return credentialOfToken(name, token.password)
-    const known = kind === 'user' ? (stored(name, mechanism) ?? inSettings.get(name)) : undefined
+    const known = kind === 'user' ? credentialOfUser(name) : undefined
     return known ?? dummyCredentialOf(mechanism, name, saltKey)
   }
   return {
@@ -67,7 +89,7 @@ export function scramMechanism(
     },
     passwords: {
       matches: (user, password) => isPasswordOf(mechanism, password, credentialFor(user, 'user')),
-      fingerprintOf: (user) => (stored(user, mechanism) ?? inSettings.get(user))?.storedKey.toString('base64') ?? null,
+      fingerprintOf: (user) => credentialOfUser(user)?.storedKey.toString('base64') ?? null,
     },
   }
 

@@ -1,0 +1,140 @@
+/** SCRAM users. A password change or a deletion covers all mechanisms, and fails if the former password stays valid. */
+import { randomBytes } from 'node:crypto'
+import { ErrorCode } from '@kavka/protocol'
+import { saltedPassword, SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
+import type { ScramMechanism } from '@kavka/security'
+import { groupBy } from '../cluster/group-by.ts'
+import type { KafkaClient } from '../cluster/kafka-client.ts'
+import type { RequestBody } from '../connection/api.ts'
+import { BrokerError, throwUnlessNone } from '../errors.ts'
+
+export interface ScramUser {
+  readonly user: string
+  readonly credentials: readonly { readonly mechanism: ScramMechanism; readonly iterations: number }[]
+}
+
+export interface PasswordChange {
+  readonly password: string
+  /** The user gets credentials for these mechanisms, in addition to those that it has. */
+  readonly mechanisms?: readonly ScramMechanism[]
+  readonly iterations?: number
+}
+
+/** A password in the JAAS settings of a broker. */
+interface StaticCredential {
+  readonly nodeId: number
+  readonly mechanism: string
+  readonly setting: string
+  readonly matchesStored: boolean
+}
+
+const SALT_BYTES = 32
+/** A broker that has just failed stays in the metadata for some seconds. */
+const BROKER_TIMEOUT = { timeoutMs: 3_000 }
+
+/** Returns the users with stored credentials, in name order. */
+export async function listUsers(client: KafkaClient): Promise<readonly ScramUser[]> {
+  const { results } = await client.toAnyBroker('DescribeUserScramCredentials', { users: null })
+  return results
+    .map(({ user, credentialInfos }) => ({
+      user,
+      credentials: credentialInfos.map(({ mechanism, iterations }) => ({
+        mechanism: SCRAM_MECHANISMS[mechanism - 1]!,
+        iterations,
+      })),
+    }))
+    .toSorted((a, b) => (a.user < b.user ? -1 : 1))
+}
+
+/** Returns the stored and the static SCRAM credentials of a user. The list is empty for an unknown user. */
+export async function describeUser(client: KafkaClient, user: string): Promise<ScramUser> {
+  const stored = await storedCredentials(client, user)
+  const inSettings = await staticCredentials(client, user)
+  const credentials = SCRAM_MECHANISMS.flatMap((mechanism) => {
+    const isStatic = inSettings.some((one) => one.mechanism === mechanism)
+    const fallback = isStatic ? [{ mechanism, iterations: SCRAM_ITERATIONS_MIN }] : []
+    return stored.find((one) => one.mechanism === mechanism) ?? fallback
+  })
+  return { user, credentials }
+}
+
+/** Sets the password for all mechanisms of the user. Only salted passwords are sent. */
+export async function setUserPassword(
+  client: KafkaClient,
+  { user, credentials: before }: ScramUser,
+  { password, mechanisms = [], iterations }: PasswordChange,
+): Promise<ScramUser> {
+  const credentials = SCRAM_MECHANISMS.flatMap((mechanism) => {
+    const existing = before.find((one) => one.mechanism === mechanism)
+    if (existing === undefined && !mechanisms.includes(mechanism)) return []
+    return [{ mechanism, iterations: iterations ?? existing?.iterations ?? SCRAM_ITERATIONS_MIN }]
+  })
+  // SCRAM-SHA-512 is the default. It goes first, so that the new password works if the change is interrupted.
+  for (const credential of credentials.toReversed()) {
+    const derivation = { salt: randomBytes(SALT_BYTES), iterations: credential.iterations }
+    const salted = await saltedPassword(credential.mechanism, password, derivation)
+    const mechanism = codeOf(credential.mechanism)
+    await alter(client, { upsertions: [{ name: user, mechanism, ...derivation, saltedPassword: salted }] })
+  }
+  const remaining = before.length === 0 ? [] : await staticCredentials(client, user)
+  throwIfAny(
+    remaining.filter(({ mechanism, matchesStored }) => !matchesStored && !mechanism.startsWith('SCRAM')),
+    `The SCRAM password of user ${user} was changed, but another password is still valid`,
+  )
+  return { user, credentials }
+}
+
+/** Deletes the stored credentials of a user. Changes nothing if the user also has a static password. */
+export async function deleteUser(client: KafkaClient, user: string): Promise<void> {
+  throwIfAny(await staticCredentials(client, user), `User ${user} was not deleted, because a password would stay valid`)
+  const stored = await storedCredentials(client, user)
+  if (stored.length === 0) throw new BrokerError(ErrorCode.RESOURCE_NOT_FOUND, `User ${user} has no SCRAM credentials`)
+  for (const { mechanism } of stored) await alter(client, { deletions: [{ name: user, mechanism: codeOf(mechanism) }] })
+}
+
+async function storedCredentials(client: KafkaClient, user: string): Promise<ScramUser['credentials']> {
+  return (await listUsers(client)).find((one) => one.user === user)?.credentials ?? []
+}
+
+/** Asks every broker that responds, because each has settings of its own. */
+async function staticCredentials(client: KafkaClient, name: string): Promise<readonly StaticCredential[]> {
+  const { brokers } = await client.refresh()
+  const request = { users: [{ name }], includeStaticCredentials: true }
+  const outcomes = await Promise.allSettled(
+    brokers.map(async ({ nodeId }) => {
+      const response = await client.toBroker(nodeId, 'DescribeUserScramCredentials', request, BROKER_TIMEOUT)
+      return response.staticCredentials.map((credential) => ({ ...credential, nodeId }))
+    }),
+  )
+  const [first] = outcomes
+  if (first?.status === 'rejected' && outcomes.every(({ status }) => status === 'rejected')) throw first.reason
+  return outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []))
+}
+
+function throwIfAny(credentials: readonly StaticCredential[], summary: string): void {
+  if (credentials.length === 0) return
+  const places = Array.from(
+    groupBy(credentials, ({ setting }) => setting),
+    ([setting, all]) => {
+      const nodes = [...new Set(all.map(({ nodeId }) => nodeId))].toSorted((a, b) => a - b)
+      return `${setting} of ${nodes.length === 1 ? 'node' : 'nodes'} ${nodes.join(', ')}`
+    },
+  )
+  const advice = credentials.some(({ mechanism }) => mechanism === 'node')
+    ? 'The nodes authenticate each other with that password: give them a kavka.cluster.secret (docs/credentials.md)'
+    : 'Change or remove the user there, and do a rolling restart'
+  throw new BrokerError(
+    ErrorCode.POLICY_VIOLATION,
+    `${summary}: it is defined in ${places.join(' and in ')}. ${advice}`,
+  )
+}
+
+/** One request can alter only one credential of a user. */
+async function alter(client: KafkaClient, request: RequestBody<'AlterUserScramCredentials'>): Promise<void> {
+  const { results } = await client.toController('AlterUserScramCredentials', request)
+  for (const { errorCode, errorMessage } of results) throwUnlessNone(errorCode, errorMessage)
+}
+
+function codeOf(mechanism: ScramMechanism): number {
+  return SCRAM_MECHANISMS.indexOf(mechanism) + 1
+}
