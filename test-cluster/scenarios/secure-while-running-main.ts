@@ -1,11 +1,15 @@
-// `npm run scenario:secure`: secures a running cluster node by node under load.
+// `npm run scenario:secure`: secures a running cluster, grows a secured node and rotates credentials, under load.
+import { rotateWhileRunning } from './rotate-while-running.ts'
 import { secureWhileRunning } from './secure-while-running.ts'
 
-const report = await secureWhileRunning((line) => console.log(line))
-console.log(JSON.stringify(report))
-const wrong = report.verdicts.reduce(
+const log = (line: string): void => console.log(line)
+const secured = await secureWhileRunning(log)
+console.log(JSON.stringify(secured))
+const rotated = await rotateWhileRunning(log)
+console.log(JSON.stringify(rotated))
+const wrong = [...secured.verdicts, rotated.verdict].reduce(
   (sum, { lost, duplicated, reordered }) => sum + lost + duplicated + reordered,
-  report.refused,
+  secured.refused + rotated.accepted.length,
 )
 // Exit explicitly, because open connections would keep this process alive.
-process.exit(wrong === 0 && !report.isOpen ? 0 : 1)
+process.exit(wrong === 0 && !secured.isOpen ? 0 : 1)

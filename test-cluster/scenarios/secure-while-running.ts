@@ -1,10 +1,9 @@
 import { join } from 'node:path'
 import { loadClientConfig, readPropertiesFile, securityOf } from '@kavka/client'
 import type { ConnectionSecurity } from '@kavka/client'
-import { eventually } from '../process/eventually.ts'
 import { ProcessCluster } from '../process/process-cluster.ts'
 import { secureCluster } from '../process/secure-cluster.ts'
-import { allInSync } from './in-sync.ts'
+import { restartEach } from './restart-each.ts'
 import type { Verdict } from './verdict.ts'
 import { WriteLoad } from './write-load.ts'
 
@@ -52,33 +51,6 @@ export async function secureWhileRunning(log: (line: string) => void = () => {})
 
 function securityIn({ directory }: ProcessCluster): ConnectionSecurity {
   return securityOf(loadClientConfig(readPropertiesFile(join(directory, 'security', 'admin.properties'))))
-}
-
-async function restartEach(
-  cluster: ProcessCluster,
-  load: WriteLoad,
-  topic: string,
-  log: (line: string) => void,
-): Promise<void> {
-  for (const node of cluster.nodes) {
-    await allInSync(load, topic)
-    const startedMs = performance.now()
-    await node.signal('SIGTERM')
-    node.launch()
-    await node.serving()
-    const servingMs = performance.now()
-    await eventually(
-      () => {
-        load.assertAlive()
-        return load.allWroteSince(servingMs)
-      },
-      { what: `writes continue after node ${node.nodeId} was restarted` },
-    )
-    log(
-      `node ${node.nodeId} restarted: longest gap ${load.longestGapMs(startedMs, performance.now()).toFixed(0)} ms, ${load.acknowledgedCount()} batches acknowledged`,
-    )
-  }
-  await allInSync(load, topic)
 }
 
 async function verdictOf(load: WriteLoad): Promise<Verdict> {

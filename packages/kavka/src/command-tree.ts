@@ -30,6 +30,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
   },
   'Control access:': {
     user: async () => (await import('./commands/user/index.ts')).addUserCommands,
+    rotate: async () => (await import('./commands/rotate.ts')).addRotateCommands,
     acl: async () => (await import('./commands/acl/index.ts')).addAclCommands,
     quota: async () => (await import('./commands/quota/index.ts')).addQuotaCommands,
   },

@@ -15,7 +15,10 @@ export function addSecureCommand(program: Command): void {
     .command('secure')
     .argument('<directory>', 'directory with one .properties file per node')
     .option('--host <name>', 'additional host name or IP address for the node certificates; may be repeated', appended)
-    .option('--installed-at <directory>', 'path of the directory on the node hosts (default: its current path)')
+    .option(
+      '--installed-at <directory>',
+      'path of the directory on the node hosts (default: as in the previous run, or else its current path)',
+    )
     .option('--acls', 'enable ACL authorization, with the administrator as a super user')
     .option('--console', 'serve the web console over HTTPS; the metrics and health checks then use HTTPS too')
     .option(

@@ -28,8 +28,7 @@ kafkajs:
   })
 
 The password of ${name} is in ${file}. To create more users:
-  kafka-configs --bootstrap-server ${brokers.split(',')[0]} --command-config ${file} \\
-    --alter --entity-type users --entity-name alice --add-config '${MECHANISM}=[password=…]'
+  ${commandName()} user create alice --command-config ${file}
 `
 }
 

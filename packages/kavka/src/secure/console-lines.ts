@@ -1,11 +1,17 @@
 import { isLoopbackHost } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 
+const CONSOLE = 'kavka.console.enable'
+const TLS = 'kavka.http.tls'
+
 export interface ConsoleChoice {
   /** `--console` */
   readonly isRequested: boolean
-  /** The cluster is already secured. Renewing its certificates must not expose anything new. */
-  readonly isRenewal: boolean
+  /**
+   * The secured nodes whose choices apply: the node itself, or all others if the node is new. A later run must not
+   * expose anything that these nodes do not expose.
+   */
+  readonly models: readonly NodeSettings[]
 }
 
 /**
@@ -15,14 +21,14 @@ export interface ConsoleChoice {
  */
 export function consoleLines(
   { config, layout, explicit }: NodeSettings,
-  { isRequested, isRenewal }: ConsoleChoice,
+  { isRequested, models }: ConsoleChoice,
 ): ReadonlyMap<string, string> {
-  if (!layout.isBroker || layout.http.port < 0) return new Map()
-  const isSafe = config.kavkaHttpTls || isLoopbackHost(layout.http.host)
-  const isDefault = isSafe && !isRenewal && !explicit.has('kavka.console.enable')
-  if (!isRequested && !config.kavkaConsoleEnable && !isDefault) return new Map()
-  return new Map([
-    ['kavka.console.enable', 'true'],
-    ...(isRequested || config.kavkaHttpTls ? [['kavka.http.tls', 'true'] as const] : []),
-  ])
+  if (layout.http.port < 0) return new Map()
+  const isInherited = (key: string, isOn: (one: NodeSettings['config']) => boolean): boolean =>
+    isOn(config) || (!explicit.has(key) && models.some((model) => isOn(model.config)))
+  const hasTls = (isRequested && layout.isBroker) || isInherited(TLS, (one) => one.kavkaHttpTls)
+  const isSafe = hasTls || isLoopbackHost(layout.http.host)
+  const isDefault = models.length === 0 ? !explicit.has(CONSOLE) : isInherited(CONSOLE, (one) => one.kavkaConsoleEnable)
+  const hasConsole = layout.isBroker && (isRequested || config.kavkaConsoleEnable || (isSafe && isDefault))
+  return new Map([...(hasConsole ? [CONSOLE] : []), ...(hasTls ? [TLS] : [])].map((key) => [key, 'true']))
 }

@@ -2,6 +2,7 @@
  * Edits a properties file without deleting anything: replaced settings are commented out.
  * The markers are stored in users' files and matched literally, so their text must not change.
  */
+import { assert, parseProperties } from '@kavka/kernel'
 
 const BEGIN = '# --- From here to the end mark written by `kavka secure`, which writes it anew when it runs again.'
 const END = '# --- end mark of `kavka secure`'
@@ -16,19 +17,62 @@ export function withSecuredLines(
   lines: ReadonlyMap<string, string>,
   remarks: readonly string[] = [],
 ): string {
-  const before = withoutSecuredLines(text)
-  const kept = logicalLines(before).flatMap((physical) => {
-    const key = KEY.exec(physical[0]!)?.[1]
-    return key !== undefined && lines.has(key) ? physical.map((line) => `# ${line}`) : physical
-  })
-  const written = Array.from(lines, ([key, value]) => `${key}=${value.replaceAll('\\', '\\\\')}`)
-  return `${kept.join('\n').trimEnd()}\n\n${[BEGIN, ...remarks, ...written, END].join('\n')}\n`
+  const kept = commentedOut(withoutSecuredLines(text), (key) => lines.has(key))
+  return `${kept.trimEnd()}\n\n${[BEGIN, ...remarks, ...linesOf(lines), END].join('\n')}\n`
 }
 
-function withoutSecuredLines(text: string): string {
+/** Changes settings inside the marked block. Null removes a setting. */
+export function withSecuredValues(text: string, values: ReadonlyMap<string, string | null>): string {
+  const { before, block, after } = partsOf(text)
+  assert(block !== '', 'the file has a block of `kavka secure`')
+  const kept = logicalLines(block.slice(0, block.indexOf(END)).trimEnd()).filter(
+    (physical) => !values.has(keyOf(physical)),
+  )
+  const outside = (part: string): string => commentedOut(part, (key) => values.has(key))
+  return `${outside(before)}${[...kept.flat(), ...linesOf(values), END].join('\n')}\n${outside(after)}`
+}
+
+/** Changes settings outside the marked block. Null removes a setting. A setting with the right value stays as it is. */
+export function withSettings(text: string, values: ReadonlyMap<string, string | null>): string {
+  const current = parseProperties(text)
+  const changes = new Map([...values].filter(([key, value]) => (current.get(key) ?? null) !== value))
+  if (changes.size === 0) return text
+  const { before, block, after } = partsOf(text)
+  const outside = (part: string): string => commentedOut(part, (key) => changes.has(key))
+  const rest = block === '' ? '' : `\n${block}${outside(after)}`
+  return `${outside(before).trimEnd()}\n\n${linesOf(changes).join('\n')}\n${rest}`
+}
+
+export function hasSecuredLines(text: string): boolean {
+  return partsOf(text).block !== ''
+}
+
+export function withoutSecuredLines(text: string): string {
+  const { before, after } = partsOf(text)
+  return before + after
+}
+
+function partsOf(text: string): Readonly<Record<'before' | 'block' | 'after', string>> {
   const start = text.indexOf(BEGIN)
   const end = text.indexOf(END, start)
-  return start < 0 || end < 0 ? text : text.slice(0, start) + text.slice(end + END.length + 1)
+  if (start < 0 || end < 0) return { before: text, block: '', after: '' }
+  const next = end + END.length + 1
+  return { before: text.slice(0, start), block: text.slice(start, next), after: text.slice(next) }
+}
+
+function linesOf(values: ReadonlyMap<string, string | null>): readonly string[] {
+  return [...values].flatMap(([key, value]) => (value === null ? [] : `${key}=${value.replaceAll('\\', '\\\\')}`))
+}
+
+function commentedOut(text: string, isReplaced: (key: string) => boolean): string {
+  return logicalLines(text)
+    .flatMap((physical) => (isReplaced(keyOf(physical)) ? physical.map((line) => `# ${line}`) : physical))
+    .join('\n')
+}
+
+/** Returns an empty string for a comment or an empty line. */
+function keyOf(physical: readonly string[]): string {
+  return KEY.exec(physical[0]!)?.[1] ?? ''
 }
 
 /** Groups physical lines into logical lines. A trailing backslash continues a line. */

@@ -1,4 +1,5 @@
-/** Permissions and atomic writes for files that contain secrets. */
+/** Generates secrets, and writes the files that contain them atomically and with restricted permissions. */
+import { randomBytes } from 'node:crypto'
 import {
   chownSync,
   closeSync,
@@ -19,10 +20,22 @@ export interface Access {
   readonly mode: number
 }
 
+const SECRET_BYTES = 24
+const PERMISSION_BITS = 0o777
 const OWNER_ALONE = 0o600
 const GROUP_TOO = 0o640
 const READABLE_BY_GROUP = 0o040
 const READABLE_BY_ALL = 0o004
+
+export function newSecret(): string {
+  return randomBytes(SECRET_BYTES).toString('base64url')
+}
+
+/** Returns the current access to a file, so that a replacement can keep it. */
+export function accessOf(path: string): Access {
+  const { uid, gid, mode } = statSync(path)
+  return { uid, gid, mode: mode & PERMISSION_BITS }
+}
 
 /** Grants access only to the owner of `path`. */
 export function ownerOf(path: string): Access {

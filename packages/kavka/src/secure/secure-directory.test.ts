@@ -83,6 +83,27 @@ test('a renewed certificate keeps all names of the previous one', async () => {
   expect(names().split(', ').toSorted()).toEqual(before.split(', ').toSorted())
 })
 
+test('a new node gets the earlier choices: HTTPS, the console, the host names and the installation path', async () => {
+  await secure({ hasConsole: true, hosts: ['lb.example.com'], installedAt: '/etc/kavka' })
+  addNode(2)
+  await secure()
+  expect(['kavka.http.tls', 'kavka.console.enable', 'ssl.keystore.location'].map((key) => settingOf(2, key))).toEqual([
+    'true',
+    'true',
+    '/etc/kavka/security/node-2.pem',
+  ])
+  expect(new X509Certificate(readFileSync(join(directory, 'security/node-2.pem'))).subjectAltName).toContain(
+    'DNS:lb.example.com',
+  )
+})
+
+test('a later run keeps the password in admin.properties', async () => {
+  await secure()
+  const file = join(directory, 'security/admin.properties')
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/password="[^"]*"/, 'password="changed"'))
+  expect(await secure()).toMatchObject({ administrator: { password: 'changed' } })
+})
+
 describe('the console', () => {
   const file = (): string => join(directory, 'node-1.properties')
   const consoleSettings = (): string[] => readFileSync(file(), 'utf8').match(/^kavka\.(console|http\.tls).*/gm) ?? []

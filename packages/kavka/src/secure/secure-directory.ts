@@ -2,22 +2,22 @@
  * Secures the cluster whose properties files are in a directory. A second run renews the certificates and keeps
  * everything else.
  */
-import { randomBytes } from 'node:crypto'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { addressText } from '@kavka/client'
 import { isLoopbackHost, makeDirectory, readTextFile } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
-import { parseLoginModules } from '@kavka/security'
 import type { KeyGenerator } from '@kavka/security'
 import { readClusterDirectory } from '../cluster/cluster-directory.ts'
 import type { ClusterMember } from '../cluster/cluster-directory.ts'
 import { settingsOf } from '../node/node-settings.ts'
 import { readSettingsFile } from '../node/properties-files.ts'
-import { AUTHORITY_FILE, authorityIn, certificateOf, namesIn, ownHostName } from './certificates.ts'
+import { AUTHORITY_FILE, authorityIn, certificateFileOf, ownHostName, renewCertificate } from './certificates.ts'
 import { consoleLines } from './console-lines.ts'
+import { administratorIn, isSecured, remarksOf, userIn, withEarlierChoices } from './earlier-choices.ts'
 import { httpPortsOf } from './http-ports.ts'
 import { withSecuredLines } from './properties-text.ts'
-import { accessOfNode, ownerOf, writeSecret } from './secret-files.ts'
+import { accessOfNode, newSecret, ownerOf, writeSecret } from './secret-files.ts'
+import { ADMINISTRATOR_FILE, SECURITY_DIRECTORY, securityDirectoryIn } from './secured-directory.ts'
 import { clientLines, securedLines } from './secured-lines.ts'
 import type { Secrets, SecureOptions, User } from './secured-lines.ts'
 
@@ -34,63 +34,50 @@ export interface SecuredCluster {
   readonly consoleUrl: string | null
 }
 
-const SECURITY_DIRECTORY = 'security'
 const ADMINISTRATOR = 'admin'
-const SECRET_BYTES = 24
-/** Stored in users' files and matched literally, so the text must not change. */
-const ACLS_TO_COME = '# Access control lists hold from when `kavka secure` runs without --transition.'
 
 export async function secureDirectory(
   directory: string,
-  { hosts, installedAt, phase, hasAcls, hasConsole = false }: SecureOptions,
+  given: SecureOptions,
   newKey?: KeyGenerator,
 ): Promise<SecuredCluster> {
   const members = readClusterDirectory(directory)
-  const here = join(resolve(directory), SECURITY_DIRECTORY)
-  const there = installedAt === null ? here : join(installedAt, SECURITY_DIRECTORY)
+  const here = securityDirectoryIn(directory)
+  const options = withEarlierChoices(given, members, here)
+  const there = options.installedAt === null ? here : join(options.installedAt, SECURITY_DIRECTORY)
   makeDirectory(here, 0o755)
   const authority = await authorityIn(here, newKey)
-  const known = members.find(isSecured)
-  const secrets = secretsOf(known)
-  const areAclsWanted = hasAcls || members.some((member) => hasAccessControl(member))
-  const remarks = phase === 'transition' && areAclsWanted ? [ACLS_TO_COME] : []
+  const secured = members.filter(isSecured).map(({ settings }) => settings)
+  const secrets = secretsOf(secured[0])
   const httpPorts = httpPortsOf(members.map(({ settings }) => settings))
-  const consoleChoice = { isRequested: hasConsole, isRenewal: known !== undefined }
   const written: NodeSettings[] = []
   for (const [index, member] of members.entries()) {
     const { file, settings } = member
-    const name = `node-${settings.config.nodeId}.pem`
-    const { key, chain } = await certificateOf(settings, authority, [
-      ...hosts,
-      ownHostName(),
-      ...namesIn(join(here, name)),
+    await renewCertificate(member, authority, { security: here, hosts: [...options.hosts, ownHostName()] })
+    // A node added to a secured cluster inherits the security settings of the others.
+    const models = isSecured(member) ? [settings] : secured
+    const { config } = models[0] ?? settings
+    const files = { node: certificateFileOf(settings, there), authority: join(there, AUTHORITY_FILE) }
+    const lines = new Map([
+      ...securedLines({ layout: settings.layout, config }, secrets, files, options),
+      ...consoleLines(settings, { isRequested: options.hasConsole === true, models }),
+      ['kavka.http.port', String(httpPorts[index])],
     ])
     const access = accessOfNode(file, settings.layout.dataDirectories)
-    writeSecret(join(here, name), [key, ...chain].join(''), access)
-    // A node added to a secured cluster inherits the security settings of the others.
-    const { config } = isSecured(member) ? settings : (known?.settings ?? settings)
-    const files = { node: join(there, name), authority: join(there, AUTHORITY_FILE) }
-    const lines = securedLines({ layout: settings.layout, config }, secrets, files, { phase, hasAcls: areAclsWanted })
-    writeSecret(
-      file,
-      withSecuredLines(
-        readTextFile(file),
-        new Map([...lines, ...consoleLines(settings, consoleChoice), ['kavka.http.port', String(httpPorts[index])]]),
-        remarks,
-      ),
-      access,
-    )
+    writeSecret(file, withSecuredLines(readTextFile(member.file), lines, remarksOf(options)), access)
     // Validate the result now instead of at the next start.
     written.push(settingsOf(readSettingsFile(file), file))
   }
   const brokers = brokersOf(members)
-  const clientFile = join(here, `${ADMINISTRATOR}.properties`)
+  const clientFile = join(here, ADMINISTRATOR_FILE)
   const authorityFile = join(here, AUTHORITY_FILE)
+  // After `kavka user set-password`, only the client file can have the current password.
+  const administrator = (secured.length > 0 ? administratorIn(here) : null) ?? secrets.administrator
   writeSecret(
     clientFile,
     withSecuredLines(
       '# For `--command-config`: the first administrator.\n',
-      clientLines(brokers, authorityFile, secrets.administrator),
+      clientLines(brokers, authorityFile, administrator),
     ),
     ownerOf(members[0]!.file),
   )
@@ -102,7 +89,7 @@ export async function secureDirectory(
     brokers,
     authorityFile,
     clientFile,
-    administrator: secrets.administrator,
+    administrator,
     hasOpenMetrics,
     consoleUrl: consoleUrlOf(written),
   }
@@ -116,31 +103,13 @@ function consoleUrlOf(nodes: readonly NodeSettings[]): string | null {
   return `${node.config.kavkaHttpTls ? 'https' : 'http'}://${addressText({ host, port: http.port })}`
 }
 
-function isSecured({ settings }: ClusterMember): boolean {
-  return settings.config.kavkaClusterSecret !== null
-}
-
-/** Whether authorization is enabled, or will be after the transition. */
-function hasAccessControl(member: ClusterMember): boolean {
-  return (
-    isSecured(member) &&
-    (member.settings.config.authorizerClassName !== '' || readTextFile(member.file).includes(ACLS_TO_COME))
-  )
-}
-
 /** Returns the secrets of an already secured node, or generates new ones. */
-function secretsOf(member: ClusterMember | undefined): Secrets {
-  const known = member?.settings.config
-  const modules = parseLoginModules(known?.saslJaasConfig ?? '')
-  const options = modules.ok ? modules.value[0]!.options : new Map<string, string>()
+function secretsOf(known: NodeSettings | undefined): Secrets {
   return {
-    clusterSecret: known?.kavkaClusterSecret ?? newSecret(),
-    administrator: { name: options.get('username') ?? ADMINISTRATOR, password: options.get('password') ?? newSecret() },
+    clusterSecret: known?.config.kavkaClusterSecret ?? newSecret(),
+    alternateSecret: known?.config.kavkaClusterAlternateSecret ?? null,
+    administrator: userIn(known?.config.saslJaasConfig ?? null) ?? { name: ADMINISTRATOR, password: newSecret() },
   }
-}
-
-function newSecret(): string {
-  return randomBytes(SECRET_BYTES).toString('base64url')
 }
 
 function brokersOf(members: readonly ClusterMember[]): string {

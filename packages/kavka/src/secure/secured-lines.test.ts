@@ -2,7 +2,11 @@ import { loadBrokerConfig } from '@kavka/kernel'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
 import { securedLines } from './secured-lines.ts'
 
-const secrets = { clusterSecret: 'the secret of the nodes', administrator: { name: 'admin', password: 'x' } }
+const secrets = {
+  clusterSecret: 'the secret of the nodes',
+  alternateSecret: null,
+  administrator: { name: 'admin', password: 'x' },
+}
 
 function linesFor(settings: Readonly<Record<string, string>>): readonly (string | undefined)[] {
   const loaded = loadBrokerConfig(

@@ -2,6 +2,8 @@ import { formatLoginModule } from '@kavka/security'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
 
 export const MECHANISM = 'SCRAM-SHA-512'
+export const SECRET = 'kavka.cluster.secret'
+export const ALTERNATE_SECRET = 'kavka.cluster.alternate.secret'
 const MECHANISMS = [MECHANISM, 'SCRAM-SHA-256']
 const LOGIN_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
 
@@ -24,6 +26,8 @@ export interface User {
 
 export interface Secrets {
   readonly clusterSecret: string
+  /** Set while the cluster secret is being rotated. */
+  readonly alternateSecret: string | null
   readonly administrator: User
 }
 
@@ -37,7 +41,7 @@ export interface CertificateFiles {
  */
 export function securedLines(
   { layout, config }: Pick<LoadedNodeSettings, 'layout' | 'config'>,
-  { clusterSecret, administrator }: Secrets,
+  { clusterSecret, alternateSecret, administrator }: Secrets,
   files: CertificateFiles,
   { phase, hasAcls }: Pick<SecureOptions, 'phase' | 'hasAcls'>,
 ): ReadonlyMap<string, string> {
@@ -56,7 +60,8 @@ export function securedLines(
     ['ssl.truststore.location', files.authority],
     ['sasl.enabled.mechanisms', [...new Set([...MECHANISMS, ...mechanisms])].join(',')],
     ['sasl.jaas.config', jaasOf(administrator)],
-    ['kavka.cluster.secret', clusterSecret],
+    [SECRET, clusterSecret],
+    ...(alternateSecret === null ? [] : [[ALTERNATE_SECRET, alternateSecret] as const]),
     ['super.users', [...new Set([`User:${administrator.name}`, ...superUsers])].join(';')],
     // During the transition some clients are still anonymous, so ACLs cannot be granted to them.
     ...(hasAcls && phase === 'closed'

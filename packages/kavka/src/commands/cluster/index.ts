@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { addGrowCommand } from './grow.ts'
 import { addHealthCommand } from './health.ts'
 import { addInfoCommand } from './info.ts'
 import { addRebalanceCommand } from './rebalance.ts'
@@ -9,4 +10,5 @@ export function addClusterCommands(program: Command): void {
   addInfoCommand(cluster)
   addHealthCommand(cluster)
   addRebalanceCommand(cluster)
+  addGrowCommand(cluster)
 }
