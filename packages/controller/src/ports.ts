@@ -72,6 +72,9 @@ export type ProbeAddress = Pick<Endpoint, 'host' | 'port'>
 
 /** Checks whether a host is running, regardless of the state of its processes. */
 export interface HostProbe {
-  /** `inconclusive`: the probe could not be sent, for example because the name did not resolve. */
-  probeHost(address: ProbeAddress): Promise<'up' | 'silent' | 'inconclusive'>
+  /**
+   * `refused`: the only answer was a rejection, from the host or from a firewall on the way.
+   * `inconclusive`: the probe could not be sent, for example because the name did not resolve.
+   */
+  probeHost(address: ProbeAddress): Promise<'up' | 'refused' | 'silent' | 'inconclusive'>
 }

@@ -9,13 +9,18 @@ import { pauseTolerantTimeout } from './pause-tolerant-timeout.ts'
 
 type HostState = Awaited<ReturnType<HostProbe['probeHost']>>
 
-/** Errors that the network reports about the other host. Any other error is a problem of this host. */
+/** These errors describe the other host or the path to it. Any other error is a problem of this host. */
 const SILENT_CODES: ReadonlySet<string | undefined> = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ETIMEDOUT'])
+/** A router's ICMP message causes these errors, but so does a missing or prohibited route on this host. */
+const ROUTE_CODES: ReadonlySet<string | undefined> = new Set(['ENETUNREACH', 'EACCES'])
 
 /**
- * Tests whether the kernel of another node's host responds. A kernel accepts or refuses a TCP connection without the
- * help of the process, unless the accept backlog is full. The probe therefore also sends a UDP datagram to the same
- * port, which the kernel rejects with an ICMP message regardless of the backlog.
+ * Tests whether the kernel of another node's host responds. A kernel accepts a TCP connection without the help of the
+ * process, unless the accept backlog is full. The probe therefore also sends a UDP datagram to the same port, which the
+ * kernel rejects with an ICMP message regardless of the backlog.
+ *
+ * A firewall rejects packets with the same message, so a rejection is a sign of life only if it cannot come from one.
+ * The datagram therefore has a TTL of 1, which a router discards before it applies its rules.
  */
 export class KernelProbe implements HostProbe {
   readonly #scheduler: Scheduler
@@ -29,16 +34,20 @@ export class KernelProbe implements HostProbe {
     const found = isIP(host) === 0 ? await lookup(host, { all: true }).catch(() => []) : [{ address: host }]
     const states = await Promise.all(found.map(({ address }) => this.#probe(address, port)))
     if (states.includes('up')) return 'up'
-    return states.length > 0 && states.every((state) => state === 'silent') ? 'silent' : 'inconclusive'
+    if (states.length === 0 || states.includes('inconclusive')) return 'inconclusive'
+    return states.includes('refused') ? 'refused' : 'silent'
   }
 
   #probe(ip: string, port: number): Promise<HostState> {
     return new Promise((resolve) => {
       let isSettled = false
-      let withoutAnswer: HostState = 'silent'
+      let tcpError: string | null = null
+      let udpState: 'unrouted' | 'routed' | 'sent' = 'unrouted'
       const tcp = connect({ host: ip, port })
       const udp = createSocket(isIP(ip) === 6 ? 'udp6' : 'udp4')
-      const timer = pauseTolerantTimeout(this.#scheduler, PROBE_TIMEOUT_MS, () => settle(withoutAnswer))
+      const timer = pauseTolerantTimeout(this.#scheduler, PROBE_TIMEOUT_MS, () =>
+        settle(stateWithoutAnswer(tcpError, { hasRoute: udpState !== 'unrouted' })),
+      )
       function settle(state: HostState): void {
         if (isSettled) return
         isSettled = true
@@ -48,14 +57,31 @@ export class KernelProbe implements HostProbe {
         resolve(state)
       }
       tcp.once('connect', () => settle('up'))
-      tcp.on('error', ({ code }: NodeJS.ErrnoException) => {
-        if (code === 'ECONNREFUSED' || code === 'ECONNRESET') settle('up')
-        else if (!SILENT_CODES.has(code)) withoutAnswer = 'inconclusive'
+      tcp.on('error', ({ code = 'unknown' }: NodeJS.ErrnoException) => {
+        // A reset follows a completed handshake.
+        if (code === 'ECONNRESET') settle('up')
+        else tcpError = code
       })
-      // Firewalls often block UDP, so only an answer counts.
-      udp.on('error', ({ code }: NodeJS.ErrnoException) => code === 'ECONNREFUSED' && settle('up'))
-      udp.once('connect', () => isSettled || udp.send('kavka'))
+      // The firewall of this host fails the send, and then reports a rejection too.
+      udp.on(
+        'error',
+        ({ code }: NodeJS.ErrnoException) => code === 'ECONNREFUSED' && udpState === 'sent' && settle('up'),
+      )
+      // Connecting a UDP socket sends nothing. It fails only if this host has no route.
+      udp.once('connect', () => {
+        if (isSettled) return
+        udpState = 'routed'
+        udp.setTTL(1)
+        udp.send('kavka', (error) => (udpState = error === null ? 'sent' : udpState))
+      })
       udp.connect(port, ip)
     })
   }
+}
+
+/** Judges a probe that the host has not answered. `tcpError` is null if the connection is still pending. */
+export function stateWithoutAnswer(tcpError: string | null, { hasRoute }: { readonly hasRoute: boolean }): HostState {
+  if (tcpError === 'ECONNREFUSED') return 'refused'
+  if (tcpError === null || SILENT_CODES.has(tcpError)) return 'silent'
+  return hasRoute && ROUTE_CODES.has(tcpError) ? 'silent' : 'inconclusive'
 }

@@ -36,6 +36,8 @@ export interface LivenessPeers {
    * and runs a version without silent host detection.
    */
   sendLiveness(to: NodeId, message: LivenessMessage): 'attempted' | 'unsupported'
+  /** Whether a stream to or from the node is open. Absent on a network without firewalls. */
+  hasStream?(nodeId: NodeId): boolean
 }
 
 export function areSameVoters(first: readonly NodeId[], second: readonly NodeId[]): boolean {

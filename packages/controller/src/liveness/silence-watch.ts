@@ -20,6 +20,7 @@ export interface SilenceWatchDependencies {
   voterAddress(nodeId: NodeId): ProbeAddress | undefined
   /** Empty while this node does not know that registration. */
   brokerAddresses(brokerId: NodeId, brokerEpoch: number): readonly ProbeAddress[]
+  hasStream(nodeId: NodeId): boolean
   onSilent(nodeId: NodeId, addresses: readonly ProbeAddress[]): void
 }
 
@@ -101,7 +102,11 @@ export class SilenceWatch {
     const knock = async (delayMs: number, address: ProbeAddress): Promise<void> => {
       // Even the first probe waits for a timer, so that a node that was itself stalled reads pending pings first.
       await sleep(scheduler, delayMs)
-      if (!isSettled() && (await probe.probeHost(address)) !== 'silent') mayBeUp = true
+      if (isSettled()) return
+      const state = await probe.probeHost(address)
+      // A host refuses connections only after the process has closed its streams, so this refusal is a firewall's.
+      const isFirewall = state === 'refused' && this.#deps.hasStream(nodeId)
+      if (state !== 'silent' && !isFirewall) mayBeUp = true
     }
     await Promise.all(PROBE_DELAYS_MS.flatMap((delayMs) => addresses.map((address) => knock(delayMs, address))))
     if (isSettled()) return

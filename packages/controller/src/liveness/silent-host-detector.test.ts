@@ -21,6 +21,8 @@ interface Layout {
   readonly properties?: Readonly<Record<string, string>>
   /** Nodes that no probe reaches. */
   readonly firewalled?: readonly number[]
+  /** Probes of a node that is cut off are refused: by a firewall, or by its host after the process has exited. */
+  readonly refusedBy?: 'firewall' | 'host'
 }
 
 /** Detectors on a simulated network. Node 1 is the active controller. */
@@ -67,7 +69,8 @@ class Nodes {
 
   #start(nodeId: NodeId, voterIds: readonly number[], image: MetadataImage): void {
     const { scheduler } = this
-    const { delayMs = 1, properties, joining = [], firewalled = [] } = this.#layout
+    const { delayMs = 1, properties, joining = [], firewalled = [], refusedBy } = this.#layout
+    const withoutAnswer = refusedBy === undefined ? 'silent' : 'refused'
     const isJoining = joining.includes(nodeId)
     const voters = new VoterDirectory(new Map(isJoining ? [] : voterIds.map((id) => [id as NodeId, at(id)])))
     if (isJoining) voters.noteReached(1 as NodeId, at(1))
@@ -87,10 +90,11 @@ class Nodes {
           probeHost: ({ port }) =>
             new Promise((resolve) => {
               const isSilent = this.isCut(nodeId, port) || this.isCut(port, nodeId) || firewalled.includes(port)
-              scheduler.after(isSilent ? 500 : 2 * delayMs, () => resolve(isSilent ? 'silent' : 'up'))
+              scheduler.after(isSilent ? 500 : 2 * delayMs, () => resolve(isSilent ? withoutAnswer : 'up'))
             }),
         },
         peers: {
+          hasStream: () => refusedBy !== 'host',
           sendLiveness: (to, message) => {
             const receiver = this.detectors.get(to)
             if (receiver === undefined) return 'unsupported'
@@ -198,4 +202,12 @@ test('a broker cannot be fenced early while too many voters are known to be down
   expect(lease.allowsEarlyFencing).toBe(true)
   lease.voterDown(2 as NodeId)
   expect(lease.allowsEarlyFencing).toBe(false)
+})
+
+test.each([
+  ['firewall', [4]],
+  ['host', []],
+] as const)('if the %s refuses the probes, the silent brokers are %j', async (refusedBy, fenced) => {
+  const nodes = await Nodes.running({ refusedBy })
+  expect(await nodes.unplug(4)).toEqual(fenced)
 })

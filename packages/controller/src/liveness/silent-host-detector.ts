@@ -77,6 +77,7 @@ export class SilentHostDetector {
         const broker = dependencies.image().brokers.get(id)
         return broker?.epoch === brokerEpoch ? probedEndpoints(broker, config) : []
       },
+      hasStream: (id) => dependencies.peers.hasStream?.(id) ?? false,
       onSilent: (id, addresses) => this.#onSilent(id, addresses),
     })
   }

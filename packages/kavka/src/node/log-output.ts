@@ -50,6 +50,11 @@ export class LogOutput {
   }
 
   write(line: string): void {
+    this.writeFormatted(this.#format(line))
+  }
+
+  /** Writes a line as it is. */
+  writeFormatted(line: string): void {
     // The reader may have recovered since the retries ended.
     if (this.#waitingBytes >= WAITING_BYTES_MAX && this.#retry === null) this.flush()
     const lines = this.#linesLost + 1
@@ -58,9 +63,7 @@ export class LogOutput {
       return
     }
     const bytes = Buffer.from(
-      this.#linesLost === 0
-        ? this.#format(line)
-        : `${this.#isTorn ? '\n' : ''}${this.#format(`${this.#lossReport()}\n`)}${this.#format(line)}`,
+      this.#linesLost === 0 ? line : `${this.#isTorn ? '\n' : ''}${this.#format(`${this.#lossReport()}\n`)}${line}`,
     )
     this.#waiting.push({ bytes, lines, written: 0 })
     this.#waitingBytes += bytes.length

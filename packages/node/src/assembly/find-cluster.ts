@@ -4,6 +4,7 @@ import { exponentialBackoffMs, failure, sleep, success, UNKNOWN_CLUSTER_ID } fro
 import type { QuorumFile, Result } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
+import { takenIdAdvice } from '@kavka/transport'
 import type { ControllerDescription, NodeAddress } from '@kavka/transport'
 import type { LinkDependencies } from '../world/node-links.ts'
 import type { World } from '../world/world.ts'
@@ -57,6 +58,8 @@ export async function findCluster(
   if (!isUnknown && !isInDoubt) return asConfigured
   const answers = await describeAll(settings, isInDoubt ? awaitedVoterOf(settings) : null, deps)
   if (answers === null) return failure('shutdown was requested during startup')
+  if (!layout.isController && answers.some(({ nodeId }) => nodeId === settings.config.nodeId))
+    return failure(takenIdAdvice(settings.config.nodeId))
   const exists = (one: ControllerDescription): boolean =>
     !hasList || one.isDynamic || (one.isOnlyVoter && layout.voters.length > 1) || omitsListedVoter(one, settings)
   const found = answers

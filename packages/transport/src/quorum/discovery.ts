@@ -3,6 +3,7 @@
  * contain the current voters, or controllers may have moved. Discovery only yields addresses, never votes.
  */
 import type { VoterDirectory } from '@kavka/controller'
+import { PROCESS_ID_STEP } from '@kavka/kernel'
 import type { Logger, Result, Scheduler, TimerHandle } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { NodeAddress } from '../node-address.ts'
@@ -18,6 +19,8 @@ export interface DiscoveryDeps {
   readonly scheduler: Scheduler
   readonly logger: Logger
   describe(address: NodeAddress): Promise<Result<ControllerDescription, string>>
+  /** Whether this node has received a Describe call. If not, a response with its ID is from another node. */
+  wasCalled(): boolean
   isNeeded(): boolean
   isConnected(id: NodeId): boolean
 }
@@ -26,6 +29,13 @@ export interface DiscoveryDeps {
 const FIRST_PAUSE_MS = 100
 const PAUSE_MS = 500
 
+export function takenIdAdvice(nodeId: number): string {
+  return (
+    `a running controller already has the ID ${nodeId}. Give one of the two nodes another node.id. ` +
+    `With kavka.processes, the further processes of a node have the IDs node.id + ${PROCESS_ID_STEP}, + ${2 * PROCESS_ID_STEP} and so on`
+  )
+}
+
 export class Discovery {
   readonly #options: DiscoveryOptions
   readonly #deps: DiscoveryDeps
@@ -33,6 +43,7 @@ export class Discovery {
   readonly #calling = new Set<string>()
   /** The addresses whose failure has been logged. */
   readonly #problems = new Set<string>()
+  #hasReportedTakenId = false
   #timer: TimerHandle | null = null
 
   constructor(options: DiscoveryOptions, deps: DiscoveryDeps) {
@@ -71,6 +82,11 @@ export class Discovery {
         address,
         `it belongs to cluster ${found.clusterId}, not ${clusterId} (INCONSISTENT_CLUSTER_ID)`,
       )
+    if (found.nodeId === nodeId && !this.#deps.wasCalled()) {
+      if (!this.#hasReportedTakenId)
+        this.#deps.logger.error({ address: key }, `Cannot join the cluster: ${takenIdAdvice(nodeId)}`)
+      this.#hasReportedTakenId = true
+    }
     this.#problems.delete(key)
     for (const { nodeId: id, host, port } of found.controllers)
       if (id !== nodeId) voters.noteReported(id as NodeId, { ...address, host, port })

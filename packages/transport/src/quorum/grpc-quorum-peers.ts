@@ -80,6 +80,7 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
   readonly #discovery: Discovery
   readonly #stopping = new AbortController()
   #isRunning = false
+  #wasDescribed = false
   /** The Describe calls that arrived before the start. Null afterwards. */
   #awaitingStart: sendUnaryData<Buffer>[] | null = []
   #leaderId: NodeId | null = null
@@ -94,6 +95,7 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
     this.#discovery = new Discovery(options, {
       ...deps,
       describe: (address) => describeController(address, options, deps, this.#stopping.signal),
+      wasCalled: () => this.#wasDescribed,
       isNeeded: () => this.#needsDiscovery(),
       isConnected: (id) => this.isConnected(id),
     })
@@ -143,6 +145,10 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
     return this.#links.get(voterId)?.isOpen ?? false
   }
 
+  hasStream(nodeId: NodeId): boolean {
+    return this.isConnected(nodeId) || this.#inbound.has(nodeId)
+  }
+
   send(to: NodeId, message: RaftMessage): void {
     assert(to !== this.#options.nodeId, 'a node must not send a message to itself', { to })
     const outcome =
@@ -174,6 +180,7 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
 
   /** The response waits for the start, because only the stored log tells which voters this node has. */
   #describe(respond: sendUnaryData<Buffer>): void {
+    this.#wasDescribed = true
     if (this.#awaitingStart === null)
       respond(null, encodeProto(encodeControllerDescription, descriptionOf(this.#options, this.#options.voters)))
     else this.#awaitingStart.push(respond)
