@@ -7,6 +7,8 @@ export interface ChaosSettings {
   readonly nemeses: readonly Nemesis[]
   readonly seed: number
   readonly nodes: number
+  /** `kavka.processes` of each node. */
+  readonly processes: number
   readonly partitions: number
   readonly everyMs: number
   readonly gapMsMax: number
@@ -30,6 +32,7 @@ export const usage = `npm run chaos -- [options]
   --nemesis LIST       names and groups, separated by commas (default all; see --list)
   --seed S             the same seed chooses the same faults in the same order
   --nodes N            size of the managed cluster, 3 or 5 (default 3)
+  --processes N        brokers on each node, with kavka.processes (default 1)
   --partitions N       partitions of the test topic (default 4)
   --every-ms N         average pause of each producer (default 60)
   --gap-max-ms N       longest write outage allowed during a single fault (default 30000)
@@ -51,6 +54,7 @@ export function parseChaosOptions(args: readonly string[], now: () => number): C
       nemesis: { type: 'string', default: 'all' },
       seed: { type: 'string' },
       nodes: { type: 'string', default: '3' },
+      processes: { type: 'string', default: '1' },
       partitions: { type: 'string', default: '4' },
       'every-ms': { type: 'string', default: '60' },
       'gap-max-ms': { type: 'string', default: '30000' },
@@ -69,6 +73,7 @@ export function parseChaosOptions(args: readonly string[], now: () => number): C
     nemeses: nemesesNamed(values.nemesis),
     seed,
     nodes: positive('nodes', values.nodes),
+    processes: positive('processes', values.processes),
     partitions: positive('partitions', values.partitions),
     everyMs: positive('every-ms', values['every-ms']),
     gapMsMax: positive('gap-max-ms', values['gap-max-ms']),

@@ -12,7 +12,7 @@ test('a short mix of faults violates no guarantee', async () => {
   const seed = Number(process.env['SEED'] ?? Date.now() % 2 ** 31)
   const machine = probeMachine()
   const nemeses = nemesesNamed('kill,pause,kill-all,isolate-leader,power-loss-all,full-disk').filter(
-    (one) => unsupportedReason(one, machine, { isManaged: true }, true) === null,
+    (one) => unsupportedReason(one, machine, { isManaged: true, processes: 1 }, true) === null,
   )
   const cluster = await ManagedCluster.start(
     { nodes: 3, properties: shortGroupTimeouts, wants: { network: true, disks: true, clocks: false } },

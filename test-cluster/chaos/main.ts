@@ -27,11 +27,16 @@ const COPIES = 3
 async function main(settings: ChaosSettings): Promise<boolean> {
   installTools(console.log)
   const machine = probeMachine()
-  if (settings.list) return list(machine)
+  if (settings.list) return list(machine, settings)
   const canStop =
     settings.external !== null && settings.external.stopCommand !== null && settings.external.startCommand !== null
   const problem = (nemesis: Nemesis): string | null =>
-    unsupportedReason(nemesis, machine, { isManaged: settings.external === null }, canStop)
+    unsupportedReason(
+      nemesis,
+      machine,
+      { isManaged: settings.external === null, processes: settings.processes },
+      canStop,
+    )
   const chosen = settings.nemeses.filter((nemesis) => problem(nemesis) === null)
   const skipped = settings.nemeses
     .filter((nemesis) => problem(nemesis) !== null)
@@ -92,6 +97,7 @@ async function clusterFor(
   return ManagedCluster.start(
     {
       nodes: settings.nodes,
+      processes: settings.processes,
       properties: shortGroupTimeouts,
       wants: { network: needs('network'), disks: needs('disks'), clocks: needs('clocks') },
       isOperated: nemeses.some((nemesis) => operatorNemeses.includes(nemesis)),
@@ -117,9 +123,9 @@ function save(settings: ChaosSettings, result: ChaosResult, skipped: readonly st
   return isClean(result)
 }
 
-function list(machine: Machine): boolean {
+function list(machine: Machine, { processes }: ChaosSettings): boolean {
   for (const nemesis of allNemeses) {
-    const problem = unsupportedReason(nemesis, machine, { isManaged: true }, true)
+    const problem = unsupportedReason(nemesis, machine, { isManaged: true, processes }, true)
     console.log(
       `${nemesis.name.padEnd(18)} ${nemesis.does}${problem === null ? '' : `\n${' '.repeat(19)}not here: ${problem}`}`,
     )

@@ -1,6 +1,12 @@
+import { PROCESS_ID_STEP } from '@kavka/kernel'
 import type { LoopDisk } from '../machine/loop-disk.ts'
 import type { NodeClock } from '../machine/node-clock.ts'
 import type { NodeNetwork } from '../machine/node-network.ts'
+
+/** Returns the ID of the node that runs a broker of a managed cluster (`kavka.processes`). */
+export function nodeOfBroker(brokerId: number): number {
+  return brokerId % PROCESS_ID_STEP
+}
 
 /** The interface through which nemeses control a node. */
 export interface ChaosNode {

@@ -12,6 +12,8 @@ import { ManagedNode } from './managed-node.ts'
 
 export interface ManagedClusterOptions {
   readonly nodes: number
+  /** `kavka.processes`. The default is 1. */
+  readonly processes?: number
   readonly properties: Readonly<Record<string, string>>
   /** The host features to use. A feature is used if the selected nemeses need it and the host supports it. */
   readonly wants: { readonly network: boolean; readonly disks: boolean; readonly clocks: boolean }
@@ -52,7 +54,7 @@ export class ManagedCluster implements ChaosCluster {
   }
 
   static async start(options: ManagedClusterOptions, machine: Machine): Promise<ManagedCluster> {
-    const { nodes: count, properties, wants, isOperated = false } = options
+    const { nodes: count, processes = 1, properties, wants, isOperated = false } = options
     const directory = mkdtempSync(join(tmpdir(), 'kavka-chaos-'))
     const ids = Array.from({ length: isOperated ? count + 1 : count }, (_, index) => index + 1)
     const network = wants.network && machine.network === null ? NodeNetwork.create(ids.length) : null
@@ -62,7 +64,7 @@ export class ManagedCluster implements ChaosCluster {
     )
     const cluster = await ProcessCluster.create({
       nodes: count,
-      properties,
+      properties: { ...properties, ...(processes > 1 ? { 'kavka.processes': String(processes) } : {}) },
       directory,
       ...(network === null ? {} : { hosts: ids.map((nodeId) => network.host(nodeId)) }),
       launching: (nodeId) => ({
@@ -123,7 +125,7 @@ export class ManagedCluster implements ChaosCluster {
   }
 
   async dispose(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.process.signal('SIGCONT')))
+    await Promise.all(this.nodes.map((node) => node.kill()))
     await this.#cluster.dispose()
     for (const node of this.nodes) node.disk?.remove()
     this.network?.remove()

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import type { NodeProcess } from '../../process/node-process.ts'
 import { eventually } from '../../process/eventually.ts'
+import { childrenOf, isAlive, signalEach } from '../machine/child-processes.ts'
 import type { LoopDisk } from '../machine/loop-disk.ts'
 import type { NodeClock } from '../machine/node-clock.ts'
 import type { OperatedNode } from './chaos-cluster.ts'
@@ -57,7 +58,10 @@ export class ManagedNode implements OperatedNode {
   }
 
   async kill(): Promise<void> {
+    const brokers = this.isRunning ? childrenOf(this.process.pid) : []
+    signalEach(brokers, 'SIGKILL')
     await this.process.signal('SIGKILL')
+    await eventually(() => !brokers.some(isAlive), { what: `the brokers of node ${this.nodeId} exit` })
   }
 
   async terminate(): Promise<void> {

@@ -1,4 +1,6 @@
 import { basename, dirname, join } from 'node:path'
+import { processDirectoryName } from '@kavka/kernel'
+import { nodeOfBroker } from '../cluster/chaos-cluster.ts'
 import type { ChaosNode } from '../cluster/chaos-cluster.ts'
 import type { Rot } from '../nemeses/bit-flips.ts'
 import { compareReplicas, scanReplica } from './replica-scan.ts'
@@ -26,14 +28,16 @@ export function checkDisks(
   let unread = 0
   const problems = ends.flatMap((end, partition) => {
     const key = `${topic}-${partition}`
-    const keepers = replicasOf(key)
-    const replicas = nodes
-      .filter(({ nodeId }) => keepers.includes(nodeId))
-      .map((node) => {
-        const ofFolder = rot.filter(({ nodeId, file }) => nodeId === node.nodeId && dirname(file) === key)
+    const replicas = replicasOf(key)
+      .toSorted((a, b) => a - b)
+      .flatMap((brokerId) => {
+        const node = nodes.find(({ nodeId }) => nodeId === nodeOfBroker(brokerId))
+        if (node === undefined) return []
+        const own = brokerId === node.nodeId ? '' : processDirectoryName(brokerId)
+        const ofFolder = rot.filter(({ nodeId, file }) => nodeId === brokerId && dirname(file) === key)
         return scanReplica(
-          node.nodeId,
-          join(node.dataDirectory!, key),
+          brokerId,
+          join(node.dataDirectory!, own, key),
           Map.groupBy(ofFolder, ({ file }) => basename(file)),
         )
       })

@@ -1,4 +1,3 @@
-import type { ChaosCluster } from '../cluster/chaos-cluster.ts'
 import type { Machine } from '../machine/machine.ts'
 import { clockJump } from './clocks.ts'
 import { bitFlip, fdExhaustion, fullDisk, powerLoss, powerLossAll, slowDisk, syncError, wipeDisk } from './disks.ts'
@@ -8,7 +7,7 @@ import { isolateEntirely, isolateLeader, lossyLink, onePair, oneWay, ring, silen
 import { metadataRot } from './metadata-rot.ts'
 import type { Nemesis } from './nemesis.ts'
 import { decommission, drainDisk, moveReplica, rebalance, replaceDisk } from './placement-actions.ts'
-import { kill, killAll, pause, rollingRestart } from './processes.ts'
+import { kill, killAll, killProcess, killSupervisor, pause, rollingRestart } from './processes.ts'
 import { formatAgain, olderMetadata, recoverQuorum } from './quorum-actions.ts'
 import { cpuStarvation } from './starvation.ts'
 import { deleteAndRestore, purge, recreate } from './trash-actions.ts'
@@ -31,6 +30,8 @@ export const operatorNemeses: readonly Nemesis[] = [
 export const allNemeses: readonly Nemesis[] = [
   kill,
   killAll,
+  killProcess,
+  killSupervisor,
   pause,
   rollingRestart,
   isolateLeader,
@@ -57,6 +58,20 @@ export const allNemeses: readonly Nemesis[] = [
   ...operatorNemeses,
 ]
 
+/** These nemeses work on the process, the ports or the directories of a node's only broker. */
+const singleProcessNemeses: ReadonlySet<Nemesis> = new Set([
+  heldFrames,
+  fullDisk,
+  syncError,
+  slowDisk,
+  bitFlip,
+  flipAndCrash,
+  metadataRot,
+  fdExhaustion,
+  ...operatorNemeses,
+])
+const supervisorNemeses: ReadonlySet<Nemesis> = new Set([killProcess, killSupervisor])
+
 /** Named groups of nemeses. */
 export const nemesisGroups: ReadonlyMap<string, readonly Nemesis[]> = new Map([
   ['all', allNemeses],
@@ -65,7 +80,7 @@ export const nemesisGroups: ReadonlyMap<string, readonly Nemesis[]> = new Map([
   ['disk', [fullDisk, syncError, slowDisk, powerLoss, powerLossAll, bitFlip, flipAndCrash, wipeDisk, metadataRot]],
   ['operator', operatorNemeses],
   ['power', [powerLoss, powerLossAll]],
-  ['process', [kill, killAll, pause, rollingRestart]],
+  ['process', [kill, killAll, killProcess, killSupervisor, pause, rollingRestart]],
   ['none', []],
 ])
 
@@ -91,11 +106,13 @@ export function nemesesNamed(list: string): Nemesis[] {
 export function unsupportedReason(
   nemesis: Nemesis,
   machine: Machine,
-  cluster: Pick<ChaosCluster, 'isManaged'>,
+  cluster: { readonly isManaged: boolean; readonly processes: number },
   canStop: boolean,
 ): string | null {
   if (!cluster.isManaged && nemesis.managedOnly) return 'it requires a managed cluster'
   if (!cluster.isManaged && !canStop) return 'no --start-command and --stop-command were given'
+  if (cluster.processes === 1 && supervisorNemeses.has(nemesis)) return 'it requires --processes 2 or more'
+  if (cluster.processes > 1 && singleProcessNemeses.has(nemesis)) return 'it requires one process on each node'
   for (const need of nemesis.needs) if (machine[need] !== null) return machine[need]
   return null
 }

@@ -1,4 +1,5 @@
 import type { Random } from '@kavka/kernel'
+import { nodeOfBroker } from '../cluster/chaos-cluster.ts'
 import type { ChaosCluster, ChaosNode } from '../cluster/chaos-cluster.ts'
 import type { Machine } from '../machine/machine.ts'
 import type { OperatedTopics } from '../operator/operated-topics.ts'
@@ -77,7 +78,7 @@ export function anyNode({ cluster, random, spared }: Stage): ChaosNode {
 /** Picks a node, preferring a partition leader or the active controller. */
 export function someLeader(stage: Stage): ChaosNode {
   const { cluster, view, random, spared } = stage
-  const leaders = view.partitions().map(({ leader }) => leader)
+  const leaders = view.partitions().map(({ leader }) => nodeOfBroker(leader))
   const candidates = (random.below(3) === 0 ? [view.controller] : leaders).filter((nodeId) => !spared.has(nodeId))
   const chosen = candidates[random.below(Math.max(1, candidates.length))]
   return cluster.nodes.find(({ nodeId }) => nodeId === chosen) ?? anyNode(stage)
@@ -85,6 +86,6 @@ export function someLeader(stage: Stage): ChaosNode {
 
 /** Describes a node and its roles, for example `node 2 (controller, leads 3)`. */
 export function describeNode({ view }: Stage, { nodeId }: ChaosNode): string {
-  const leads = view.partitions().filter(({ leader }) => leader === nodeId).length
+  const leads = view.partitions().filter(({ leader }) => nodeOfBroker(leader) === nodeId).length
   return `node ${nodeId} (${view.controller === nodeId ? 'controller, ' : ''}leads ${leads})`
 }

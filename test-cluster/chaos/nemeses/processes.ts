@@ -1,6 +1,7 @@
 /** Process nemeses: kill, pause and restart. */
 import type { ChaosNode } from '../cluster/chaos-cluster.ts'
 import { eventually } from '../../process/eventually.ts'
+import { childrenOf, isAlive, signalEach } from '../machine/child-processes.ts'
 import { anyNode, describeNode, someLeader } from './nemesis.ts'
 import type { Nemesis, Stage } from './nemesis.ts'
 
@@ -37,6 +38,43 @@ export const killAll: Nemesis = {
   },
 }
 
+export const killProcess: Nemesis = {
+  name: 'kill-process',
+  does: 'kill -9 of one broker of a node, which the supervisor must restart',
+  reach: 'minority',
+  target: 'node',
+  needs: [],
+  managedOnly: true,
+  async strike(stage) {
+    const victim = someLeader(stage)
+    const brokers = childrenOf(victim.pid!)
+    const index = stage.random.below(brokers.length)
+    const description = `kill -9 of process ${index + 1} of ${describeNode(stage, victim)}`
+    signalEach([brokers[index]!], 'SIGKILL')
+    const isRestarted = (): boolean => childrenOf(victim.pid!).some((pid) => !brokers.includes(pid))
+    const heal = async (): Promise<void> =>
+      void (await eventually(isRestarted, { what: 'the supervisor restarts the broker', withinMs: 60_000 }))
+    return Promise.resolve({ description, holds: [victim.nodeId], heal })
+  },
+}
+
+export const killSupervisor: Nemesis = {
+  name: 'kill-supervisor',
+  does: 'kill -9 of the supervisor of a node, whose brokers must exit',
+  reach: 'minority',
+  target: 'node',
+  needs: [],
+  managedOnly: true,
+  async strike(stage) {
+    const victim = someLeader(stage)
+    const description = `kill -9 of the supervisor of ${describeNode(stage, victim)}`
+    const brokers = childrenOf(victim.pid!)
+    signalEach([victim.pid!], 'SIGKILL')
+    await eventually(() => !victim.isRunning && !brokers.some(isAlive), { what: 'the brokers exit' })
+    return { description, mayEnd: [victim.nodeId], holds: [victim.nodeId], heal: () => victim.start() }
+  },
+}
+
 export const pause: Nemesis = {
   name: 'pause',
   does: 'SIGSTOP of one node: silent, but not dead',
@@ -46,13 +84,13 @@ export const pause: Nemesis = {
   managedOnly: true,
   async strike(stage) {
     const victim = someLeader(stage)
-    const pid = victim.pid!
+    const pids = [victim.pid!, ...childrenOf(victim.pid!)]
     const description = `pause of ${describeNode(stage, victim)}`
-    process.kill(pid, 'SIGSTOP')
+    signalEach(pids, 'SIGSTOP')
     return Promise.resolve({
       description,
       holds: [victim.nodeId],
-      heal: () => Promise.resolve(void process.kill(pid, 'SIGCONT')),
+      heal: () => Promise.resolve(signalEach(pids, 'SIGCONT')),
     })
   },
 }
