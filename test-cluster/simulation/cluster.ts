@@ -33,6 +33,7 @@ import type { GroupStep } from './consumer-groups/member-requests.ts'
 import type { ShareStep } from './share-groups/shared-topic.ts'
 import type { StepName } from './transactions/steps.ts'
 import { TransactionChecks } from './transactions/transaction-checks.ts'
+import { changingAddresses } from './world/addresses.ts'
 import { Sockets } from './world/sockets.ts'
 import type { World } from './world/world.ts'
 
@@ -93,6 +94,8 @@ export class Cluster implements ClusterView {
     this.switchboard = new Switchboard({
       wires: this.network,
       nodeAt: (host) => Number(host.slice('node-'.length)) as NodeId,
+      ...(swarm.operator !== null && { ipOf: (id) => `10.0.${id}.1` }),
+      ...(swarm.changesAddresses && { ipOf: changingAddresses(world, (id) => this.machine(id).incarnations) }),
     })
     this.sockets = new Sockets(this)
     this.nodeIds = Array.from({ length: swarm.nodeCount }, (_, index) => (index + 1) as NodeId)

@@ -34,5 +34,7 @@ export function swarmOf(seed: number): SwarmOptions {
     mayLimitMemory,
     mayKeepTrash: isFree,
   })
-  return isFree && seed > FIRST_SEEDS && seed % 3 === 0 ? withOperator(chosen, world.random('operator')) : chosen
+  const swarm = isFree && seed > FIRST_SEEDS && seed % 3 === 0 ? withOperator(chosen, world.random('operator')) : chosen
+  // Probes would change the course of the pinned seeds too.
+  return { ...swarm, changesAddresses: mayLimitMemory && seed > FIRST_SEEDS && seed % 2 === 1 }
 }

@@ -18,6 +18,8 @@ export interface SwarmOptions {
   readonly voterCount: number
   /** If set, every node is a controller, and voters are added and removed during the faults. */
   readonly changesVoters: boolean
+  /** If set, the brokers probe each other, and a restart may change a node's IP address. */
+  readonly changesAddresses: boolean
   /** If set, producers compress their batches, and most of these batches wait for a simulated thread. */
   readonly compresses: boolean
   readonly replicationFactor: number
@@ -260,6 +262,7 @@ export function chooseSwarm(
     nodeCount,
     voterCount: voterCount === 2 ? pick(1, 2) : voterCount === 4 ? 3 : voterCount,
     changesVoters: mayChangeVoters && nodeCount > 1 && stream('voter changes').below(5) === 0,
+    changesAddresses: false,
     compresses,
     replicationFactor,
     minIsr: Math.min(replicationFactor, pick(1, 2, 2)),

@@ -167,3 +167,6 @@ export { conflictWith, isSameKind, problemOfIntent } from './metadata/placement-
 export { settingsForReplicationFactor } from './metadata/placement-operations/complete-operation.ts'
 export { isReassigning } from './metadata/partitions/alter-reassignments.ts'
 export { isActive } from './metadata/partitions/partition-changes.ts'
+export { PeerState } from './metadata/reachability.ts'
+export type { PeerReport } from './metadata/reachability.ts'
+export { awaitingLeadership } from './metadata/partitions/maintenance.ts'

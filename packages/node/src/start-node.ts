@@ -19,7 +19,6 @@ import {
   TopicMeters,
 } from '@kavka/broker'
 import type { BrokerReporter, Incarnation, Membership } from '@kavka/broker'
-import { watchReplication } from './assembly/replication-check.ts'
 import { registerMemoryPoolMetrics } from './metrics/memory-pool-metrics.ts'
 import { registerQuotaMetrics } from './metrics/quota-metrics.ts'
 import { registerSecurityMetrics } from './metrics/security-metrics.ts'
@@ -310,15 +309,14 @@ function createEndpoints(
   registerQuotaMetrics(metrics, deps.scheduler, { ...nodeQuotas, mutations: metadata.controller?.mutations ?? null })
   const scrape =
     broker === null ? metrics : registerBrokerMetrics(settings, { ...deps, reporter: reporter! }, metadata, broker)
-  const replicationCheck = watchReplication(settings, { ...deps, image: () => loader.image })
-  stops.add(() => replicationCheck?.stop())
   const readiness = new ReadinessProbe({
     nodeId,
     hasActiveController: () => metadata.quorum.role.leaderId !== null,
     image: () => loader.image,
     lifecycle: () => broker?.membership ?? null,
     controllerFailure: () => trust.controllerFailure,
-    replicationProblems: () => replicationCheck?.problems ?? [],
+    isJoiningQuorum: () => metadata.isJoiningQuorum(),
+    replicationProblems: () => broker?.replicationCheck?.problems ?? [],
   })
   const own = { scrape, readiness: () => readiness.ask() }
   const isDecommissioned = (): boolean => modeOf(loader.image, nodeId) === 'decommissioned'

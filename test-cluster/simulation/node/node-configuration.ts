@@ -24,6 +24,8 @@ export function configurationOf(id: NodeId, voterIds: readonly NodeId[], swarm: 
     offsetsRetentionMinutes: offsetsRetentionMs === null ? config.offsetsRetentionMinutes : offsetsRetentionMs / 60_000,
     // The controllers may be down for any length of time.
     initialBrokerRegistrationTimeoutMs: 10 ** 9,
+    // The default is longer than most runs.
+    kavkaAddressChangeDelayMs: 6_000,
     queuedMaxRequestBytes: swarm.memoryPoolBytes ?? config.queuedMaxRequestBytes,
     kavkaQueuedMaxResponseBytes: swarm.memoryPoolBytes ?? config.kavkaQueuedMaxResponseBytes,
     ...(swarm.shareGroup === null ? {} : livelyShareGroups),

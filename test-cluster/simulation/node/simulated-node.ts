@@ -8,7 +8,6 @@ import type { NodeId } from '@kavka/protocol'
 import { ScheduledBatchWorkers } from '@kavka/storage'
 import { ProcessFileSystem, secretsIn, SecretWatch } from '@kavka/testkit'
 import type { DiskEvents, MemoryFileSystem, MemoryKeyValueStore, SimulatedProcess } from '@kavka/testkit'
-import type { NodeAddress, ReplicationProbe } from '@kavka/transport'
 import type { Sockets } from '../world/sockets.ts'
 import type { World } from '../world/world.ts'
 import { ObservedLogs } from './observed-logs.ts'
@@ -45,19 +44,6 @@ const INLINE_BYTES_MAX = 100
 
 type Metadata = NodeParts['metadata']
 type Broker = NonNullable<NodeParts['broker']>
-
-type Links = ReturnType<ReturnType<Switchboard['link']>>
-
-function replicationProbe(links: Links, address: NodeAddress): ReplicationProbe {
-  const result = links
-    .describeController(address)
-    .then((found) =>
-      found.ok
-        ? ({ kind: 'accepted', nodeId: found.value.nodeId } as const)
-        : ({ kind: 'unreachable', reason: found.error } as const),
-    )
-  return { result, cancel: () => {} }
-}
 
 export class SimulatedNode {
   readonly id: NodeId
@@ -203,7 +189,7 @@ export class SimulatedNode {
     return (self, deps) => {
       const links = link(self, deps)
       // With a probe, the node checks its peers and its voter list as it does on a real network.
-      if (observer === null) return { ...links, probeReplication: (address) => replicationProbe(links, address) }
+      if (observer === null) return { ...links, isInProcess: false }
       const controllerChannel: typeof links.controllerChannel = (service) => {
         const channel = links.controllerChannel(service === null ? null : observedService(this, service, observer))
         observeChannel(this, channel, observer)

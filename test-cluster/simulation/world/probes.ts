@@ -54,6 +54,7 @@ export const probeNames = [
   'reassignment refused',
   'reassignment completed',
   'preferred election',
+  'address changed',
   'election of an out-of-sync replica requested',
   'records deleted',
   'log start moved',

@@ -5,7 +5,7 @@
 import { assert, exponentialBackoffMs, failure, success } from '@kavka/kernel'
 import type { Logger, Result, Scheduler, TimerHandle } from '@kavka/kernel'
 import { nodeRequest } from '@kavka/controller'
-import type { ControllerChannel, ControllerReply, VoterLease } from '@kavka/controller'
+import type { ControllerChannel, ControllerReply, PeerReport, VoterLease } from '@kavka/controller'
 import { ApiKey, ErrorCode, errorName } from '@kavka/protocol'
 import type {
   BrokerEpoch,
@@ -40,6 +40,10 @@ const EAGER_HEARTBEAT_MS = 25
  */
 const CONTROLLER_SILENCE_MS_MAX = 2_000
 
+/** A hold delays readiness for at most this long, because the fault may be that of the broker that cannot connect. */
+const HOLD_MS_MAX = 120_000
+const WAITING_LOG_EVERY_MS = 30_000
+
 export interface BrokerLifecycleOptions {
   readonly nodeId: NodeId
   readonly heartbeatIntervalMs: number
@@ -51,6 +55,8 @@ export interface BrokerLifecycleOptions {
   /** `initial.broker.registration.timeout.ms` */
   readonly registrationTimeoutMs: number
   readonly controlledShutdownMsMax: number
+  /** `kavka.address.change.delay.ms` */
+  readonly addressChangeDelayMs: number
   /** Called for each attempt, because ports are known only after they are bound. */
   registration(): Encodable<BrokerRegistrationRequest>
 }
@@ -66,6 +72,8 @@ export interface BrokerLifecycleDeps {
   readonly voterLease: Pick<VoterLease, 'holds' | 'allowsEarlyFencing'>
   offlineLogDirs(): readonly Uuid[]
   cordonedLogDirs(): readonly Uuid[]
+  /** Whether this broker can connect to each other broker. Null if it does not probe. */
+  peers(): readonly PeerReport[] | null
   /** Called before the first heartbeat with this epoch. */
   registered(brokerEpoch: BrokerEpoch): void
 }
@@ -86,6 +94,8 @@ export class BrokerLifecycle {
   #heartbeatTimer: TimerHandle | null = null
   #session: { close(): void } | null = null
   #lastHeardMs = 0
+  #servingSinceMs = 0
+  #leadershipHold: string | null = null
   /** The send time of the last successful heartbeat, from which the lease is measured. */
   #leaseStartMs = -Infinity
   /** The same time on the wall clock, because the monotonic clock stops while the host is suspended. */
@@ -109,6 +119,15 @@ export class BrokerLifecycle {
 
   get isFenced(): boolean {
     return this.#isFenced
+  }
+
+  /** The reason why the controller moves no leadership to this broker, in the first minutes after its start. */
+  get leadershipHold(): string | null {
+    return this.#servingMs < this.#options.addressChangeDelayMs + HOLD_MS_MAX ? this.#leadershipHold : null
+  }
+
+  get #servingMs(): number {
+    return this.#deps.scheduler.monotonicMs() - this.#servingSinceMs
   }
 
   /**
@@ -159,8 +178,8 @@ export class BrokerLifecycle {
   }
 
   /**
-   * For changes that must not wait for the next interval: a failed or cordoned log directory, or a voter lease that
-   * needs a heartbeat to hold again.
+   * For changes that must not wait for the next interval: a failed or cordoned log directory, a probe result, or a
+   * voter lease that needs a heartbeat to hold again.
    */
   heartbeatNow(): void {
     // A heartbeat in flight does not include this change.
@@ -197,6 +216,7 @@ export class BrokerLifecycle {
   }
 
   async #register(deadlineMs: number): Promise<void> {
+    let logAtMs = this.#deps.scheduler.monotonicMs() + WAITING_LOG_EVERY_MS
     for (let attempt = 0; !this.#stopped; attempt++) {
       const electionPauseMs = exponentialBackoffMs(attempt, FIRST_PAUSE_MS, RETRY_PAUSE_MS)
       const reply = await this.#send(ApiKey.BrokerRegistration, REGISTRATION_VERSION, this.#options.registration())
@@ -210,6 +230,10 @@ export class BrokerLifecycle {
             `Failed to register with the controller within initial.broker.registration.timeout.ms: ${refusal.reason}`,
           ),
         )
+      }
+      if (this.#deps.scheduler.monotonicMs() >= logAtMs) {
+        logAtMs = this.#deps.scheduler.monotonicMs() + WAITING_LOG_EVERY_MS
+        this.#deps.logger.warn(`Waiting to register with the controller: ${refusal.reason}`)
       }
       await this.#pause(refusal.pauseMs)
     }
@@ -307,6 +331,7 @@ export class BrokerLifecycle {
       wantShutDown: this.#wantsShutDown,
       offlineLogDirs: this.#deps.offlineLogDirs(),
       cordonedLogDirs: this.#deps.cordonedLogDirs(),
+      peers: this.#deps.peers(),
     }
   }
 
@@ -325,6 +350,7 @@ export class BrokerLifecycle {
     this.#lastHeardMs = this.#deps.scheduler.monotonicMs()
     this.#leaseStartMs = sentMs
     this.#leaseStartWallMs = sentWallMs
+    this.#leadershipHold = body.leadershipHold ?? null
     this.#learn(body, reportedOffset)
   }
 
@@ -333,13 +359,20 @@ export class BrokerLifecycle {
     if (this.#wantsShutDown && shouldShutDown) return this.#onMayShutDown?.()
     if (!isFenced && this.#state === 'starting') this.#serve()
     const hasNews = (isFenced || this.#wantsShutDown) && this.#deps.metadataOffset() > reportedOffset
-    if (hasNews) this.#scheduleHeartbeat(0)
-    else
-      this.#scheduleHeartbeat(isFenced || this.#wantsShutDown ? EAGER_HEARTBEAT_MS : this.#options.heartbeatIntervalMs)
+    this.#scheduleHeartbeat(hasNews ? 0 : this.#heartbeatDelayMs())
+  }
+
+  #heartbeatDelayMs(): number {
+    if (this.#isFenced || this.#wantsShutDown) return EAGER_HEARTBEAT_MS
+    const { heartbeatIntervalMs } = this.#options
+    // Most holds end within milliseconds, and readiness waits for the response that says so.
+    if (this.leadershipHold === null) return heartbeatIntervalMs
+    return Math.min(heartbeatIntervalMs, EAGER_HEARTBEAT_MS + this.#servingMs / 4)
   }
 
   #serve(): void {
     this.#state = 'running'
+    this.#servingSinceMs = this.#deps.scheduler.monotonicMs()
     this.#settleStart(success(undefined))
   }
 

@@ -1,6 +1,13 @@
 /** Connects a broker to its cluster: registration, applying metadata, the lease and shutdown. */
 import type { BrokerConfig, ListenerLayout, Logger, Result, Scheduler } from '@kavka/kernel'
-import type { ControllerChannel, MetadataImage, MetadataLoader, MetadataPublisher, VoterLease } from '@kavka/controller'
+import type {
+  ControllerChannel,
+  MetadataImage,
+  MetadataLoader,
+  MetadataPublisher,
+  PeerReport,
+  VoterLease,
+} from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { BrokerEpoch, Uuid } from '@kavka/protocol'
 import { BrokerLifecycle } from './broker-lifecycle.ts'
@@ -30,6 +37,8 @@ export interface BrokerMembershipDeps {
   readonly voterLease: VoterLease
   readonly logger: Logger
   readonly logs: LogDirectoryStates
+  /** Whether this broker can connect to each other broker. Null if it does not probe. */
+  peers(): readonly PeerReport[] | null
   /** Called when the broker is unfenced for the first time. */
   joined(): void
   /** Opened after `joined`, once the local metadata also shows the broker as unfenced. */
@@ -76,6 +85,7 @@ export class BrokerMembership implements Membership {
         requestTimeoutMs: config.brokerSessionTimeoutMs / 2,
         registrationTimeoutMs: config.initialBrokerRegistrationTimeoutMs,
         controlledShutdownMsMax: CONTROLLED_SHUTDOWN_MS_MAX,
+        addressChangeDelayMs: config.kavkaAddressChangeDelayMs,
         registration: () =>
           brokerRegistration({
             config,
@@ -95,6 +105,7 @@ export class BrokerMembership implements Membership {
         voterLease: deps.voterLease,
         offlineLogDirs: () => directoriesThatAre('offline'),
         cordonedLogDirs: () => this.#cordonedLogDirs(),
+        peers: () => deps.peers(),
         registered: (brokerEpoch) => {
           incarnation.brokerEpoch = brokerEpoch
           this.#gate?.openWhenRegistered()
@@ -127,6 +138,11 @@ export class BrokerMembership implements Membership {
     return this.#lifecycle.mayBeFencedEarly
   }
 
+  /** See BrokerLifecycle. */
+  get leadershipHold(): string | null {
+    return this.#lifecycle.leadershipHold
+  }
+
   /** Sends metadata updates to `publisher`, starting with this broker's registration. */
   follow(publisher: MetadataPublisher): void {
     const { loader, incarnation } = this.#deps
@@ -153,6 +169,11 @@ export class BrokerMembership implements Membership {
 
   /** A log directory went offline. */
   directoryFailed(): void {
+    this.#lifecycle.heartbeatNow()
+  }
+
+  /** A probe of another broker has a new result. */
+  peersChanged(): void {
     this.#lifecycle.heartbeatNow()
   }
 

@@ -17,13 +17,18 @@ function partition(changes: {
 
 interface World {
   readonly probe: ReadinessProbe
-  readonly lifecycle: { brokerEpoch: number; isFenced: boolean; state: string }
+  readonly lifecycle: {
+    brokerEpoch: number
+    isFenced: boolean
+    leadershipHold: string | null
+    isJoiningQuorum: boolean
+  }
   show(...partitions: Partition[]): void
 }
 
 function world(...partitions: Partition[]): World {
   let shown = partitions
-  const lifecycle = { brokerEpoch: 5, isFenced: false, state: 'running' }
+  const lifecycle = { brokerEpoch: 5, isFenced: false, state: 'running', leadershipHold: null, isJoiningQuorum: false }
   const image = (): MetadataImage =>
     ({
       ...emptyImage,
@@ -34,6 +39,7 @@ function world(...partitions: Partition[]): World {
     hasActiveController: () => true,
     image,
     lifecycle: () => lifecycle as never,
+    isJoiningQuorum: () => lifecycle.isJoiningQuorum,
     controllerFailure: () => null,
     replicationProblems: () => [],
   })
@@ -65,4 +71,16 @@ test('ISR membership counts only after the broker is unfenced', () => {
   lifecycle.isFenced = false
   show(partition({ isr: [2, 3] }))
   expect(probe.ask().ready).toBe(false)
+})
+
+test('a restarted node waits until it may lead, and a later hold leaves it ready', () => {
+  const { probe, lifecycle } = world(partition({}))
+  const readyWith = (hold: string | null): boolean => ((lifecycle.leadershipHold = hold), probe.ask().ready)
+  expect(['unreachable', null, 'unreachable'].map(readyWith)).toEqual([false, true, true])
+})
+
+test('a controller that replaces its lost disk is not ready until it votes', () => {
+  const { probe, lifecycle } = world(partition({}))
+  lifecycle.isJoiningQuorum = true
+  expect(probe.ask().reasons).toEqual(['this controller has not joined the voters yet'])
 })

@@ -1,8 +1,8 @@
 /**
  * Computes the `/readyz` result. Rolling restarts wait for this result, so a restarted node is ready only when its
- * replicas have rejoined the ISR. Stopping the next node earlier could put partitions under `min.insync.replicas`. Once
- * the node is ready, a lagging replica does not affect readiness, so that high load cannot remove all nodes from a load
- * balancer.
+ * replicas have rejoined the ISR. Stopping the next node earlier could put partitions under `min.insync.replicas`. The
+ * node must also be reachable, because it inherits leaderships from the next node. Once the node is ready, neither
+ * condition affects readiness, so that high load cannot remove all nodes from a load balancer.
  */
 import type { MetadataImage } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
@@ -20,10 +20,12 @@ export interface ReadinessSource {
   image(): MetadataImage
   /** The error of the latest handshake with a controller, or null. */
   controllerFailure(): string | null
+  /** Whether this controller is adding itself to the voters. The quorum may not survive another restart until then. */
+  isJoiningQuorum(): boolean
   /** The reasons why this broker cannot replicate, if any. */
   replicationProblems(): readonly string[]
   /** Returns null if the node has no broker role. */
-  lifecycle(): Pick<BrokerLifecycle, 'brokerEpoch' | 'isFenced' | 'state'> | null
+  lifecycle(): Pick<BrokerLifecycle, 'brokerEpoch' | 'isFenced' | 'state' | 'leadershipHold'> | null
 }
 
 export class ReadinessProbe {
@@ -40,7 +42,8 @@ export class ReadinessProbe {
   }
 
   #ofController(): readonly string[] {
-    if (this.#source.hasActiveController()) return []
+    if (this.#source.hasActiveController())
+      return this.#source.isJoiningQuorum() ? ['this controller has not joined the voters yet'] : []
     const failure = this.#source.controllerFailure()
     return ['no active controller is known', ...(failure === null ? [] : [failure])]
   }
@@ -52,14 +55,16 @@ export class ReadinessProbe {
     if (lifecycle.brokerEpoch < 0) reasons.push('not registered with the controller')
     else if (lifecycle.isFenced) reasons.push('fenced: not caught up with the metadata yet')
     if (lifecycle.state !== 'running') reasons.push(`broker state is ${lifecycle.state}`)
-    return reasons.length > 0 ? reasons : this.#ofReplicas()
+    return reasons.length > 0 ? reasons : this.#ofReplicas(lifecycle.leadershipHold)
   }
 
-  #ofReplicas(): readonly string[] {
+  #ofReplicas(leadershipHold: string | null): readonly string[] {
     if (this.#wasInSync) return []
     const behind = replicasBehind(this.#source.image(), this.#source.nodeId)
-    this.#wasInSync = behind === 0
-    return this.#wasInSync ? [] : [`${behind} ${behind === 1 ? 'replica is' : 'replicas are'} not in sync yet`]
+    if (behind > 0) return [`${behind} ${behind === 1 ? 'replica is' : 'replicas are'} not in sync yet`]
+    if (leadershipHold !== null) return [leadershipHold]
+    this.#wasInSync = true
+    return []
   }
 }
 

@@ -1,6 +1,7 @@
 /** The input and output types of decisions, the pure functions that handle controller requests. */
 import type { BrokerConfig, Random } from '@kavka/kernel'
 import type { NodeId, UserScramCredentialRecord } from '@kavka/protocol'
+import type { Reachability } from './reachability.ts'
 import type { IndexedImage } from './partition-index.ts'
 import type { MetadataRecord } from './records.ts'
 
@@ -42,6 +43,8 @@ export interface DecisionContext {
   readonly random: Random
   /** Whether the broker has sent no heartbeat since this controller became active, and so may be down. */
   readonly isUnconfirmed?: (brokerId: NodeId) => boolean
+  /** If absent, every broker counts as reachable. */
+  readonly reachability?: Pick<Reachability, 'holdOn' | 'isHeld'>
 }
 
 /** A protocol error code with its message. */

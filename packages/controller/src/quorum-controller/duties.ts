@@ -9,7 +9,12 @@ import { decided } from '../metadata/decision.ts'
 import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
 import { bootstrapRecords } from '../metadata/bootstrap.ts'
 import { logIdRecord } from '../metadata/log-id.ts'
-import { ELECTIONS_PER_PASS_MAX, overdueElections, preferredElections } from '../metadata/partitions/maintenance.ts'
+import {
+  ELECTIONS_PER_PASS_MAX,
+  maintenanceElections,
+  overdueElections,
+  preferredElections,
+} from '../metadata/partitions/maintenance.ts'
 import type { PartitionChangeRecord } from '../metadata/records.ts'
 import { trashUpkeep } from '../metadata/trash/trash-upkeep.ts'
 import type { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
@@ -73,6 +78,11 @@ export function preferredElectionDuty(mayHave: (brokerId: NodeId) => boolean, ag
     description: 'the preferred replica is in sync (auto.leader.rebalance.enable)',
   }
   return duty(cause, (context) => passOf(preferredElections(context, mayHave), again))
+}
+
+export function maintenanceElectionDuty(again: () => void): Operation {
+  const cause = { reason: 'maintenance', description: 'a successor of a leader in maintenance has become reachable' }
+  return duty(cause, (context) => passOf(maintenanceElections(context), again))
 }
 
 export function overdueElectionDuty(again: () => void): Operation {

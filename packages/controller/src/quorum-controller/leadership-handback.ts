@@ -56,6 +56,12 @@ export class LeadershipHandback {
     this.#schedule.rejoined(registration.replicas[0]!, this.#deps.scheduler.monotonicMs())
   }
 
+  /** Repeats the elections that a hold has prevented. A broker whose delay is still running keeps that delay. */
+  becameReachable(brokers: readonly NodeId[], image: IndexedImage): void {
+    const due = new Set(brokers.filter((id) => !this.#schedule.isScheduled(id)))
+    if (this.#isEnabled && due.size > 0 && image.index.imbalanced.size > 0) this.#deps.elect(due)
+  }
+
   /** Sets the timer for the next election that is due. */
   arm(): void {
     const dueMs = this.#schedule.nextDueMs()

@@ -12,6 +12,7 @@ import { changedThings } from '../audit/changed-things.ts'
 import type { AuditTrail } from '../audit/audit-trail.ts'
 import { authorizerOf, isOfNode, servesClients } from '../metadata/access/permissions.ts'
 import { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
+import { Reachability } from '../metadata/reachability.ts'
 import { UNCLEAN_LEADER_ELECTION } from '../metadata/effective-configs.ts'
 import type { ControllerSettings } from '../metadata/decision.ts'
 import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
@@ -19,6 +20,7 @@ import type { BrokerRegistration } from '../metadata/image.ts'
 import { logIdOf } from '../metadata/log-id.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import { UNCLEAN } from '../metadata/partitions/elect-leaders.ts'
+import { leadersInMaintenance } from '../metadata/partitions/maintenance.ts'
 import type { RecordCodec } from '../metadata/record-codec.ts'
 import type { BrokerChangeRecord, MetadataRecord } from '../metadata/records.ts'
 import { GRACE_MS } from '../metadata/unclean-recovery/choose-leader.ts'
@@ -34,6 +36,7 @@ import {
   bootstrapDuty,
   dynamicQuorumDuty,
   fenceDuty,
+  maintenanceElectionDuty,
   overdueElectionDuty,
   preferredElectionDuty,
   silenceDuty,
@@ -96,6 +99,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
   readonly #settings: ControllerSettings
   readonly #deps: QuorumControllerDependencies
   readonly #sessions: BrokerSessions
+  readonly #reachability = new Reachability()
   readonly #recovery: UncleanRecovery
   readonly #watch: BrokerWatch
   readonly #handback: LeadershipHandback
@@ -124,6 +128,8 @@ export class QuorumController implements ControllerService, ReplayObserver {
     this.#recovery = new UncleanRecovery({ nowMs: () => scheduler.monotonicMs(), log: (event) => logEvent(log, event) })
     this.#services = {
       sessions: this.#sessions,
+      reachability: this.#reachability,
+      onReachable: (brokers) => this.#onReachable(brokers),
       recovery: this.#recovery,
       scheduler,
       quorum,
@@ -299,6 +305,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       scheduler,
       random,
       isUnconfirmed: (brokerId) => this.#isUnconfirmed(brokerId),
+      reachability: this.#reachability,
       onProposed: (records, { after }) => {
         this.#countElections(records)
         this.#onProposed(records, after)
@@ -338,6 +345,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     if (activity.kind !== 'active') return
     for (const timer of activity.timers) timer.cancel()
     this.#handback.stop()
+    this.#reachability.reset()
     this.#recovery.reset()
     activity.queue.close()
     this.#deps.log.info(
@@ -392,6 +400,13 @@ export class QuorumController implements ControllerService, ReplayObserver {
 
   #electPreferred(mayHave: (brokerId: NodeId) => boolean): void {
     this.#run(preferredElectionDuty(mayHave, () => this.#electPreferred(mayHave)))
+  }
+
+  #onReachable(brokers: readonly NodeId[]): void {
+    const image = this.#queue()?.speculativeImage
+    if (image === undefined) return
+    this.#handback.becameReachable(brokers, image)
+    if (leadersInMaintenance(image).length > 0) this.#run(maintenanceElectionDuty(() => this.#onReachable([])))
   }
 
   #electOverdue(): void {

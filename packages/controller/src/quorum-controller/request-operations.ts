@@ -25,6 +25,8 @@ import { decideCreateAcls } from '../metadata/acls/create-acls.ts'
 import { decideDeleteAcls } from '../metadata/acls/delete-acls.ts'
 import type { StandardAuthorizer } from '../metadata/acls/standard-authorizer.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
+import { describeHold } from '../metadata/reachability.ts'
+import type { Reachability } from '../metadata/reachability.ts'
 import { decideHeartbeat } from '../metadata/brokers/heartbeat.ts'
 import { decideRegisterBroker } from '../metadata/brokers/register-broker.ts'
 import { decideRegisterController } from '../metadata/brokers/register-controller.ts'
@@ -70,6 +72,9 @@ import { scramKeys } from './scram-keys.ts'
 /** What requests need besides the image. */
 export interface RequestServices {
   readonly sessions: BrokerSessions
+  readonly reachability: Reachability
+  /** Called with the brokers that a heartbeat newly reports as reachable. */
+  readonly onReachable: (brokers: readonly NodeId[]) => void
   readonly recovery: UncleanRecovery
   readonly scheduler: Scheduler
   readonly quorum: { readonly state: QuorumState }
@@ -350,14 +355,16 @@ function decideHeartbeatOfSession(
   context: DecisionContext,
   body: BrokerHeartbeatRequest,
   _version: number,
-  { sessions, scheduler }: RequestServices,
+  { sessions, reachability, onReachable, scheduler }: RequestServices,
 ): Decision<unknown> {
   const { brokerEpoch } = body
   const brokerId = body.brokerId as NodeId
   const broker = context.image.brokers.get(brokerId)
-  if (broker !== undefined && broker.epoch === brokerEpoch) {
-    sessions.heartbeat(brokerId, broker.epoch, body.currentMetadataOffset, scheduler.monotonicMs())
-  }
+  const isCurrent = broker !== undefined && broker.epoch === brokerEpoch
+  if (isCurrent) sessions.heartbeat(brokerId, broker.epoch, body.currentMetadataOffset, scheduler.monotonicMs())
+  const reached = isCurrent ? reachability.report(brokerId, body.peers ?? null) : []
+  // A broker that sends no report does not read the hold either.
+  const hold = isCurrent && body.peers ? reachability.holdOnAnyPartition(context.image, brokerId) : null
   const { next, ...decision } = decideHeartbeat(context, body, sessions)
   if (broker?.fenced === false && (next === 'fenced' || next === 'may-stop')) sessions.fencing(brokerId)
   return {
@@ -367,7 +374,9 @@ function decideHeartbeatOfSession(
       if (next === 'controlled-shutdown' && moved) sessions.shutdownRecordsAt(brokerId, brokerEpoch, offset)
       // The next incarnation may register immediately.
       if (next === 'may-stop') sessions.ended(brokerId, brokerEpoch)
-      return decision.respond(offset)
+      if (reached.length > 0) onReachable(reached)
+      const response = decision.respond(offset)
+      return hold === null ? response : { ...response, leadershipHold: describeHold(hold, brokerId) }
     },
   }
 }

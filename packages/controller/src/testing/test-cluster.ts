@@ -11,6 +11,7 @@ import type {
   Uuid,
 } from '@kavka/protocol'
 import { authorizerOf } from '../metadata/access/permissions.ts'
+import { Reachability } from '../metadata/reachability.ts'
 import { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
 import type { ControllerSettings, Decision, DecisionContext } from '../metadata/decision.ts'
@@ -126,6 +127,8 @@ export class TestCluster {
       authorizer,
       audit: { denied: never },
       tokenKeys: null,
+      reachability: new Reachability(),
+      onReachable: () => {},
     }
     return this.apply(
       decideRequest(

@@ -156,9 +156,13 @@ export class VoterChanges {
   async #verify(voter: Voter): Promise<ApiError | null> {
     const problem = await this.#deps.addresses.verify(voter)
     if (problem === null) return null
+    const recorded = this.#deps.quorum.state.votersRecord?.voters.find(({ id }) => id === voter.id)
+    const advice = isDeepStrictEqual(recorded?.endpoints, voter.endpoints)
+      ? 'The voter set already has this address. If the node has a new IP address, a retry succeeds when DNS caches have expired.'
+      : 'Check the controller listener in its advertised.listeners.'
     return apiError(
       ErrorCode.INVALID_REQUEST,
-      `The active controller cannot reach node ${voter.id}: ${problem}. Check the controller listener in its advertised.listeners.`,
+      `The active controller cannot reach node ${voter.id}: ${problem}. ${advice}`,
     )
   }
 

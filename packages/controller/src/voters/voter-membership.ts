@@ -71,6 +71,12 @@ export class VoterMembership {
     this.#unsubscribe()
   }
 
+  /** Whether this controller is not a voter yet and adds itself. */
+  get isJoining(): boolean {
+    const { id, directoryId } = this.#self
+    return this.#state !== 'stopped' && !this.#deps.voters.set.hasReplica(id, directoryId) && this.#task() !== null
+  }
+
   #wake(): void {
     if (this.#state === 'idle' && (this.#task() !== null || this.#isDisplaced)) this.#checkAfter(CHECK_MS)
   }

@@ -41,6 +41,11 @@ export const replicationKeys = {
     min: 0,
     doc: 'How long the controller waits for absent replicas before an election outside the ISR and ELR, if no online replica is known to have all committed records.',
   }),
+  kavkaAddressChangeDelayMs: long('kavka.address.change.delay.ms', {
+    default: 35000,
+    min: 0,
+    doc: 'If a broker restarts with the same host name and a new IP address, it gets no leadership and is not ready for this long. The value should exceed the time for which DNS servers and clients cache an address. The other brokers apply their own value.',
+  }),
   replicaLagTimeMaxMs: long('replica.lag.time.max.ms', {
     default: 30000,
     importance: 'HIGH',

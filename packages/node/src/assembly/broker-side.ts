@@ -13,6 +13,8 @@ import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import { directoryMoveBytesPerSecond, withMoveThrottles } from './move-throttle.ts'
 import { createPlacement } from './placement.ts'
+import { watchReplication } from './replication-check.ts'
+import type { ReplicationCheck } from './replication-check.ts'
 import { replicationThrottles } from './replication-throttles.ts'
 import type { NodeThrottles } from './replication-throttles.ts'
 import { createCoordinatorSide } from './coordinator-side.ts'
@@ -33,6 +35,7 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
   readonly logs: LogManager
   readonly membership: BrokerMembership
   readonly replicas: ReplicaManagerShell
+  readonly replicationCheck: ReplicationCheck | null
   readonly throttles: NodeThrottles
   readonly trash: TrashKeeper
   readonly placement: PlacementService
@@ -43,7 +46,7 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
 
 interface BrokerSideDependencies extends CoordinatorSideDependencies {
   readonly logger: Logger
-  readonly links: Pick<NodeLinks, 'replication'>
+  readonly links: Pick<NodeLinks, 'replication' | 'probeReplication'>
   /** Reports a fatal error. */
   readonly fail: (cause: Error) => void
 }
@@ -118,7 +121,8 @@ export function createBrokerSide(
   const { scheduler, random, loggers, incarnation } = deps
   const { logs, dynamicConfig } = opened
   const { loader, channel, quorum } = metadata
-  const membership = new BrokerMembership(settings, {
+  const replicationCheck = watchReplication(settings, { ...deps, metadata, changed: () => membership.peersChanged() })
+  const membership: BrokerMembership = new BrokerMembership(settings, {
     ...deps,
     logger: loggers.get('kafka.server.BrokerLifecycleManager'),
     logs,
@@ -126,6 +130,7 @@ export function createBrokerSide(
     channel,
     known: () => quorum.known,
     voterLease: metadata.voterLease,
+    peers: () => replicationCheck?.reports ?? null,
     joined: () => replicas.markStrayLogs(),
   })
   const servingChanges = new Signal()
@@ -168,9 +173,21 @@ export function createBrokerSide(
     placement.stop()
     trash.stop()
     coordinators.stop()
+    replicationCheck?.stop()
     await replicas.stop()
   }
-  return { ...coordinators, logs, membership, replicas, throttles, trash, placement, fetchSessions, stop }
+  return {
+    ...coordinators,
+    logs,
+    membership,
+    replicas,
+    replicationCheck,
+    throttles,
+    trash,
+    placement,
+    fetchSessions,
+    stop,
+  }
 }
 
 function createTrashKeeper(

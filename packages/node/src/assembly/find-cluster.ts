@@ -128,8 +128,8 @@ async function describeAll(
   const others = voters.candidates.filter((address) => address !== voters.addresses.get(nodeId))
   if (others.length === 0 && clusterId !== UNKNOWN_CLUSTER_ID) return []
   const links = deps.linkNode({ clusterId, nodeId, voters }, deps)
-  // Links within one process have no probe, because their voter lists cannot be misconfigured.
-  if (links.probeReplication === undefined && voters.isStatic) return []
+  // The voter lists of nodes within one process cannot be misconfigured.
+  if (links.isInProcess === true && voters.isStatic) return []
   const stopped = deps.stopRequested.then(() => null)
   const addresses = new Map(others.map((address) => [`${address.host}:${address.port}`, address]))
   let failuresAtOpenPort = 0

@@ -53,6 +53,8 @@ export interface MetadataSide {
   readonly voterLease: VoterLease
   /** Joins the quorum. Messages received earlier are ignored. */
   start(bound: readonly ListenerLayout[]): Promise<void>
+  /** See VoterMembership. */
+  isJoiningQuorum(): boolean
   quorumState(): QuorumState
   quorumTraffic(): QuorumTraffic
   /** If this is the active controller, completes its pending requests and hands over leadership. */
@@ -119,6 +121,7 @@ export async function createMetadataSide(
     controller,
     channel,
     voterLease: detector.lease,
+    isJoiningQuorum: () => membership.isJoining,
     quorumState: () => quorum.state,
     quorumTraffic: () => peers.traffic,
     start: async (bound) => {

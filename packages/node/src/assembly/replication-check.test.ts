@@ -1,4 +1,5 @@
 import type { BrokerRegistration } from '@kavka/controller'
+import { PeerState } from '@kavka/controller'
 import { silentLogger } from '@kavka/kernel'
 import { VirtualScheduler } from '@kavka/testkit'
 import type { ReplicationProbeResult } from '@kavka/transport'
@@ -7,6 +8,8 @@ import { ReplicationCheck } from './replication-check.ts'
 const SESSION_MS = 9_000
 const CLOSED: ReplicationProbeResult = { kind: 'closed', reason: 'the connection was closed' }
 const REFUSED: ReplicationProbeResult = { kind: 'unreachable', reason: 'connect ECONNREFUSED' }
+const DELAY_MS = 35_000
+const accepted = (nodeId: number, ip = '10.0.0.1'): ReplicationProbeResult => ({ kind: 'accepted', nodeId, ip })
 
 /**
  * Creates broker 1 and its peers. Each peer has the listeners CLIENTS and INTERNAL, and both listeners use the peer's
@@ -26,12 +29,17 @@ function cluster(peerIds: readonly number[], respond: (id: number, listener: str
   const brokers = new Map([1, ...peerIds].map((id) => [registration(id).id, registration(id)]))
   const errors: unknown[] = []
   const probed: number[] = []
+  const listed: string[] = []
+  const awaiting = new Set<number>()
   const check = new ReplicationCheck(
-    { nodeId: 1, interBrokerListener: 'INTERNAL', sessionTimeoutMs: SESSION_MS },
+    { nodeId: 1, interBrokerListener: 'INTERNAL', sessionTimeoutMs: SESSION_MS, addressChangeDelayMs: DELAY_MS },
     {
       scheduler,
       logger: { ...silentLogger, error: (message: unknown) => void errors.push(message) },
       image: () => ({ brokers }),
+      lookUp: () => Promise.resolve(listed.map((address) => ({ address }))),
+      awaitingLeadership: () => awaiting,
+      changed: () => {},
       probe: ({ port, listener }) => {
         probed.push(port)
         return { result: Promise.resolve(respond(port, listener)), cancel: () => {} }
@@ -43,13 +51,15 @@ function cluster(peerIds: readonly number[], respond: (id: number, listener: str
     scheduler,
     errors,
     probed,
+    listed,
+    awaiting,
     change: (id: number, changes: object) => brokers.set(registration(id).id, registration(id, changes)),
   }
 }
 
 test('a broker that all peers reject is not ready and names the settings, until one accepts it', async () => {
   let isFixed = false
-  const { check, scheduler, errors } = cluster([2, 3], (nodeId) => (isFixed ? { kind: 'accepted', nodeId } : CLOSED))
+  const { check, scheduler, errors } = cluster([2, 3], (nodeId) => (isFixed ? accepted(nodeId) : CLOSED))
   await scheduler.advance(3_000)
   expect(check.problems).toEqual(
     [2, 3].map((id) =>
@@ -64,9 +74,7 @@ test('a broker that all peers reject is not ready and names the settings, until 
 })
 
 test('one misconfigured peer is logged and leaves the broker ready', async () => {
-  const { check, scheduler, errors } = cluster([2, 3], (nodeId) =>
-    nodeId === 2 ? { kind: 'accepted', nodeId } : CLOSED,
-  )
+  const { check, scheduler, errors } = cluster([2, 3], (nodeId) => (nodeId === 2 ? accepted(nodeId) : CLOSED))
   await scheduler.advance(3_000)
   expect([check.problems, errors]).toEqual([[], [expect.stringContaining('Cannot replicate from broker 3')]])
 })
@@ -90,7 +98,7 @@ test('a dead peer is fenced before it counts', async () => {
 
 test.each<[string, ReplicationProbeResult]>([
   ['is unreachable', REFUSED],
-  ['leads to another broker', { kind: 'accepted', nodeId: 1 }],
+  ['leads to another broker', accepted(1)],
 ])('the address of a live peer %s', async (_, result) => {
   const { check, scheduler } = cluster([2], () => result)
   await scheduler.advance(3 * SESSION_MS)
@@ -99,11 +107,50 @@ test.each<[string, ReplicationProbeResult]>([
 
 test('a peer may replicate on another listener, and is probed again only after it restarts', async () => {
   const { check, scheduler, probed, change } = cluster([2], (nodeId, listener) =>
-    listener === 'CLIENTS' ? { kind: 'accepted', nodeId } : CLOSED,
+    listener === 'CLIENTS' ? accepted(nodeId) : CLOSED,
   )
   await scheduler.advance(60_000)
   expect([check.problems, probed]).toEqual([[], [2, 2]])
   change(2, { epoch: 2 })
   await scheduler.advance(1_000)
   expect(probed).toHaveLength(4)
+})
+
+test('a peer with a new IP address is held until DNS caches have expired, and its settings are not blamed', async () => {
+  let result = accepted(2)
+  const { check, scheduler, errors, change } = cluster([2], () => result)
+  const stateAfter = (ms: number) => scheduler.advance(ms).then(() => check.reports[0]!.state)
+  expect(await stateAfter(1_000)).toBe(PeerState.REACHABLE)
+  result = REFUSED
+  change(2, { epoch: 2 })
+  expect(await stateAfter(28_000)).toBe(PeerState.UNREACHABLE)
+  result = accepted(2, '10.0.0.2')
+  expect(await stateAfter(DELAY_MS - 28_000)).toBe(PeerState.ADDRESS_CHANGED)
+  expect([await stateAfter(1_000), errors]).toEqual([PeerState.REACHABLE, []])
+})
+
+test.each([
+  ['the same IP address', '10.0.0.1', [], {}],
+  ['another address of a host that has several', '10.0.0.2', ['10.0.0.1', '10.0.0.2'], {}],
+  ['a new host name', '10.0.0.2', [], { endpoints: [{ listener: 'INTERNAL', host: 'other', port: 2 }] }],
+])('a peer that restarts with %s is not held', async (_, ip, addresses, changes) => {
+  let result = accepted(2)
+  const { check, scheduler, listed, change } = cluster([2], () => result)
+  await scheduler.advance(1_000)
+  result = accepted(2, ip)
+  listed.push(...addresses)
+  change(2, { epoch: 2, ...changes })
+  check.followBrokers()
+  await scheduler.advance(1)
+  expect(check.reports).toEqual([{ brokerId: 2, brokerEpoch: 2, state: PeerState.REACHABLE }])
+})
+
+test('a peer that awaits a preferred election is probed again', async () => {
+  let result = accepted(2)
+  const { check, scheduler, awaiting } = cluster([2], () => result)
+  await scheduler.advance(1_000)
+  result = REFUSED
+  awaiting.add(2)
+  await scheduler.advance(2_000)
+  expect(check.reports[0]!.state).toBe(PeerState.UNREACHABLE)
 })

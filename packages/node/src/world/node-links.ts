@@ -42,6 +42,8 @@ export interface LinkedNode {
 
 /** The links of one node incarnation. Each factory method is called once. */
 export interface NodeLinks {
+  /** If true, the node does not compare its voter list with those of the other controllers. */
+  readonly isInProcess?: boolean
   readonly probe: LivenessProbe
   readonly hostProbe: HostProbe
   /** Identifies the controller at the address. The error is the reason why that failed. */

@@ -776,6 +776,14 @@ export interface BrokerHeartbeatRequest {
   readonly wantShutDown: boolean
   readonly offlineLogDirs: readonly Uuid[]
   readonly cordonedLogDirs: readonly Uuid[] | null
+  readonly peers: readonly BrokerHeartbeatRequestPeerReachability[] | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface BrokerHeartbeatRequestPeerReachability {
+  readonly brokerId: number
+  readonly brokerEpoch: number
+  readonly state: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -794,6 +802,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         wantShutDown: false,
         offlineLogDirs: [],
         cordonedLogDirs: null,
+        peers: null,
       }
     }
 
@@ -806,6 +815,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       const wantShutDown: boolean = r.bool()
       let offlineLogDirs: readonly Uuid[] = []
       let cordonedLogDirs: readonly Uuid[] | null = null
+      let peers: readonly BrokerHeartbeatRequestPeerReachability[] | null = null
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -818,6 +828,9 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           case 1:
             if (v < 2) r.fail('cordonedLogDirs is no tag of this version')
             cordonedLogDirs = ((n = r.compactNullableArrayCount(16)) < 0 ? null : r.uuids(n))
+            break
+          case 10000:
+            peers = ((n = r.compactNullableArrayCount(14)) < 0 ? null : readBrokerHeartbeatRequestPeerReachabilityList(r, v, n))
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -833,6 +846,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           wantShutDown,
           offlineLogDirs,
           cordonedLogDirs,
+          peers,
           unknownTags,
         }
       }
@@ -844,6 +858,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         wantShutDown,
         offlineLogDirs,
         cordonedLogDirs,
+        peers,
       }
     }
 
@@ -866,12 +881,29 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       if (v <= 1) {
         if (cordonedLogDirs !== null) w.lacks('cordonedLogDirs', v)
       }
+      const peers = x.peers ?? null
       if (v <= 0) {
-        w.unknownTagsOnly(x.unknownTags)
+        const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+        let tags = unknown.length
+        if (peers !== null) tags++
+        w.unsignedVarint(tags)
+        let next = 0
+        next = w.unknownTags(unknown, next, 10000)
+        if (peers !== null) {
+          const start = w.beginTag(10000)
+          if (peers === null) w.unsignedVarint(0)
+          else {
+            w.unsignedVarint(peers.length + 1)
+            writeBrokerHeartbeatRequestPeerReachabilityList(w, peers, v)
+          }
+          w.endTag(start)
+        }
+        w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else if (v <= 1) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
         if (offlineLogDirs.length !== 0) tags++
+        if (peers !== null) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -881,12 +913,23 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           w.uuids(offlineLogDirs)
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10000)
+        if (peers !== null) {
+          const start = w.beginTag(10000)
+          if (peers === null) w.unsignedVarint(0)
+          else {
+            w.unsignedVarint(peers.length + 1)
+            writeBrokerHeartbeatRequestPeerReachabilityList(w, peers, v)
+          }
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
         if (offlineLogDirs.length !== 0) tags++
         if (cordonedLogDirs !== null) tags++
+        if (peers !== null) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -906,8 +949,49 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           }
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10000)
+        if (peers !== null) {
+          const start = w.beginTag(10000)
+          if (peers === null) w.unsignedVarint(0)
+          else {
+            w.unsignedVarint(peers.length + 1)
+            writeBrokerHeartbeatRequestPeerReachabilityList(w, peers, v)
+          }
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       }
+    }
+
+    function readBrokerHeartbeatRequestPeerReachability(r: Reader, _v: number): BrokerHeartbeatRequestPeerReachability {
+      const brokerId: number = r.int32()
+      const brokerEpoch: number = r.int64()
+      const state: number = r.int8()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { brokerId, brokerEpoch, state, unknownTags }
+      }
+      return { brokerId, brokerEpoch, state }
+    }
+
+    function readBrokerHeartbeatRequestPeerReachabilityList(r: Reader, v: number, count: number): BrokerHeartbeatRequestPeerReachability[] {
+      const list: BrokerHeartbeatRequestPeerReachability[] = []
+      for (let i = 0; i < count; i++) list.push(readBrokerHeartbeatRequestPeerReachability(r, v))
+      return list
+    }
+
+    function writeBrokerHeartbeatRequestPeerReachability(w: Writer, x: Encodable<BrokerHeartbeatRequestPeerReachability>, _v: number): void {
+      const brokerId = x.brokerId ?? 0
+      w.int32(brokerId)
+      const brokerEpoch = x.brokerEpoch ?? 0
+      w.int64(brokerEpoch)
+      const state = x.state ?? 0
+      w.int8(state)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeBrokerHeartbeatRequestPeerReachabilityList(w: Writer, list: readonly Encodable<BrokerHeartbeatRequestPeerReachability>[], v: number): void {
+      for (const item of list) writeBrokerHeartbeatRequestPeerReachability(w, item, v)
     }
 
     return { read: readBrokerHeartbeatRequest, write: writeBrokerHeartbeatRequest, defaults: defaultBrokerHeartbeatRequest }
@@ -920,6 +1004,7 @@ export interface BrokerHeartbeatResponse {
   readonly isCaughtUp: boolean
   readonly isFenced: boolean
   readonly shouldShutDown: boolean
+  readonly leadershipHold: string | null
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -936,6 +1021,7 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
         isCaughtUp: false,
         isFenced: true,
         shouldShutDown: false,
+        leadershipHold: null,
       }
     }
 
@@ -945,11 +1031,32 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
       const isCaughtUp: boolean = r.bool()
       const isFenced: boolean = r.bool()
       const shouldShutDown: boolean = r.bool()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { throttleTimeMs, errorCode, isCaughtUp, isFenced, shouldShutDown, unknownTags }
+      let leadershipHold: string | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 10000:
+            leadershipHold = r.compactNullableString()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { throttleTimeMs, errorCode, isCaughtUp, isFenced, shouldShutDown }
+      if (unknownTags !== undefined) {
+        return {
+          throttleTimeMs,
+          errorCode,
+          isCaughtUp,
+          isFenced,
+          shouldShutDown,
+          leadershipHold,
+          unknownTags,
+        }
+      }
+      return { throttleTimeMs, errorCode, isCaughtUp, isFenced, shouldShutDown, leadershipHold }
     }
 
     function writeBrokerHeartbeatResponse(w: Writer, x: Encodable<BrokerHeartbeatResponse>, _v: number): void {
@@ -963,7 +1070,19 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
       w.bool(isFenced)
       const shouldShutDown = x.shouldShutDown ?? false
       w.bool(shouldShutDown)
-      w.unknownTagsOnly(x.unknownTags)
+      const leadershipHold = x.leadershipHold ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (leadershipHold !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 10000)
+      if (leadershipHold !== null) {
+        const start = w.beginTag(10000)
+        w.compactNullableString(leadershipHold)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     return { read: readBrokerHeartbeatResponse, write: writeBrokerHeartbeatResponse, defaults: defaultBrokerHeartbeatResponse }

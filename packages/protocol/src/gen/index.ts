@@ -199,6 +199,7 @@ export type {
   AssignReplicasToDirsResponseTopicData,
   AssignReplicasToDirsResponsePartitionData,
   BrokerHeartbeatRequest,
+  BrokerHeartbeatRequestPeerReachability,
   BrokerHeartbeatResponse,
   BrokerRegistrationRequest,
   BrokerRegistrationRequestListener,

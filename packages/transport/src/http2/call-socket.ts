@@ -48,6 +48,7 @@ export class CallSocket {
   readonly #stream: SingleStreamConnection
   readonly #assembler: MessageAssembler
   readonly #memory: ReceiveMemory
+  #remoteAddress: string | null = null
   #socket: Socket | null = null
   #isOpen = true
   #isCorked = false
@@ -119,10 +120,16 @@ export class CallSocket {
   /** Attaches the connected socket, which is destroyed with the call. The caller is responsible for reading from it. */
   attach(socket: Socket): void {
     this.#socket = socket
+    this.#remoteAddress = socket.remoteAddress ?? null
     const early = this.#early
     this.#early = []
     if (early.length > 0) this.#write(early)
     socket.on('drain', () => this.#progressed())
+  }
+
+  /** The peer's IP address, or null if no connection was established. */
+  get remoteAddress(): string | null {
+    return this.#remoteAddress
   }
 
   /** Sends a ping. The socket's watcher sees the acknowledgment as received bytes. */

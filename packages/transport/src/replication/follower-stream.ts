@@ -39,7 +39,7 @@ export function openFollowerStream(
   hello: FollowerHello,
   deps: FollowerStreamDeps,
   events: DialedStreamEvents,
-): FollowerStream {
+): FollowerStream & Pick<CallSocket, 'remoteAddress'> {
   return new GrpcFollowerStream(leader, hello, deps, events)
 }
 
@@ -81,6 +81,10 @@ class GrpcFollowerStream implements FollowerStream {
     const timeout = scheduler.after(CONNECT_TIMEOUT_MS, () => this.#call.fail('connecting timed out'))
     this.#cancelTimeout = () => timeout.cancel()
     this.#hangUp = connectCall(this.#call, leader, deps)
+  }
+
+  get remoteAddress(): string | null {
+    return this.#call.remoteAddress
   }
 
   send(frame: FollowerFrame): void {

@@ -9,8 +9,8 @@ import { NO_LEADER, probedNodeIn } from './fetch-call.ts'
 import { openFollowerStream } from './follower-stream.ts'
 
 export type ReplicationProbeResult =
-  /** The broker at the address accepts this node as a follower. */
-  | { readonly kind: 'accepted'; readonly nodeId: number }
+  /** The broker at the address accepts this node as a follower. `ip` is the address that the connection used. */
+  | { readonly kind: 'accepted'; readonly nodeId: number; readonly ip: string }
   /** `handshake-failed`: TLS or authentication failed. `closed`: the peer closed the connection without a response. */
   | { readonly kind: 'handshake-failed' | 'closed' | 'unreachable'; readonly reason: string }
 
@@ -50,7 +50,11 @@ export function probeReplication(
       turnedAway: (reason) => settle({ kind: 'closed', reason }),
       closed: (reason) => {
         const nodeId = probedNodeIn(reason)
-        settle(nodeId === null ? { kind: 'unreachable', reason } : { kind: 'accepted', nodeId })
+        settle(
+          nodeId === null
+            ? { kind: 'unreachable', reason }
+            : { kind: 'accepted', nodeId, ip: stream.remoteAddress ?? address.host },
+        )
       },
     },
   )

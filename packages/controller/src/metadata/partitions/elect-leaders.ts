@@ -5,6 +5,7 @@
  */
 import { ErrorCode } from '@kavka/protocol'
 import type { ElectLeadersRequest, ElectLeadersResponse, Encodable } from '@kavka/protocol'
+import { describeHold } from '../reachability.ts'
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
 import { apiError, decided, decidedInParts } from '../decision.ts'
 import type { LocatedPartition } from '../partition-index.ts'
@@ -85,11 +86,13 @@ function electNamed(
 }
 
 function electPreferred(context: DecisionContext, located: LocatedPartition): PartOutcome {
-  const { leader, replicas } = located.registration
+  const { leader, replicas, isr } = located.registration
   if (leader === replicas[0]) return failed(NOT_NEEDED)
   const record = decidePartition({ ...partitionDecision(context, located), election: 'preferred' })
   if (record !== null && record.leader === replicas[0]) return { records: [record], error: apiError(ErrorCode.NONE) }
-  return failed(apiError(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, 'The preferred leader was not available.'))
+  const hold = isr.includes(replicas[0]!) ? context.reachability?.holdOn(context.image, replicas[0]!, isr) : null
+  const reason = hold && hold.kind !== 'unprobed' ? `: ${describeHold(hold, replicas[0]!)}` : ''
+  return failed(apiError(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, `The preferred leader was not available${reason}.`))
 }
 
 function electUncleanly(context: DecisionContext, located: LocatedPartition, recovery: UncleanRecovery): PartOutcome {

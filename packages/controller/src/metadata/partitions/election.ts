@@ -22,6 +22,8 @@ export interface PartitionDecision {
   isActive(replica: NodeId): boolean
   /** Whether the broker is in maintenance. It then leads only if no other replica can. */
   isAvoided?(replica: NodeId): boolean
+  /** Whether these followers or the clients cannot reach the broker. It then leads only if the partition needs it. */
+  isHeld?(replica: NodeId, isr: readonly NodeId[]): boolean
   /** The replica's broker can use that log directory (KIP-858). */
   isOnline(replica: NodeId, directory: Uuid): boolean
   /** Null if ELR is disabled. */
@@ -147,11 +149,13 @@ function elect(decision: PartitionDecision, isr: readonly NodeId[], elr: readonl
   if (decision.uncleanLeader !== undefined) return { leader: decision.uncleanLeader, unclean: true }
   const preferred = replicas[0]!
   const isSafe = (replica: NodeId): boolean => mayLead(decision, isr, elr, replica)
-  const isWanted = (replica: NodeId): boolean => decision.isAvoided?.(replica) !== true && isSafe(replica)
+  const isReachable = (replica: NodeId): boolean =>
+    isSafe(replica) && (replica === leader || decision.isHeld?.(replica, isr) !== true)
+  const isWanted = (replica: NodeId): boolean => decision.isAvoided?.(replica) !== true && isReachable(replica)
   if (election === 'preferred' && isWanted(preferred)) return { leader: preferred, unclean: false }
   if (leader !== null && isWanted(leader)) return { leader, unclean: false }
-  const clean = replicas.find(isWanted) ?? (leader !== null && isSafe(leader) ? leader : replicas.find(isSafe))
-  return { leader: clean ?? null, unclean: false }
+  const clean = replicas.find(isWanted) ?? (leader !== null && isSafe(leader) ? leader : replicas.find(isReachable))
+  return { leader: clean ?? replicas.find(isSafe) ?? null, unclean: false }
 }
 
 /**

@@ -34,6 +34,10 @@ export class HandbackSchedule {
     if (!this.#dueMs.has(brokerId)) this.#dueMs.set(brokerId, nowMs + this.#delayMs(brokerId, nowMs))
   }
 
+  isScheduled(brokerId: NodeId): boolean {
+    return this.#dueMs.has(brokerId)
+  }
+
   /** Returns null if no election is scheduled. */
   nextDueMs(): number | null {
     return this.#dueMs.size === 0 ? null : Math.min(...this.#dueMs.values())

@@ -2,8 +2,8 @@
 import type { NodeId } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
 import type { MetadataImage, PartitionRegistration } from '../image.ts'
-import type { LocatedPartition } from '../partition-index.ts'
-import { partitionsIn } from '../partition-index.ts'
+import type { IndexedImage, LocatedPartition } from '../partition-index.ts'
+import { partitionsIn, partitionsOn } from '../partition-index.ts'
 import { modeOf } from '../placement-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { canServe, electionRecords } from './partition-changes.ts'
@@ -11,16 +11,33 @@ import { canServe, electionRecords } from './partition-changes.ts'
 /** The maximum number of elections per pass. If more are needed, the next pass follows immediately. */
 export const ELECTIONS_PER_PASS_MAX = 1000
 
-/** Moves leadership to each preferred replica that is in the ISR, is active and is accepted by `mayHave`. */
+/** Moves leadership to each preferred replica that is in the ISR, active, reachable and accepted by `mayHave`. */
 export function preferredElections(
   context: DecisionContext,
   mayHave: (brokerId: NodeId) => boolean,
 ): PartitionChangeRecord[] {
-  const { image } = context
-  const ready = taken(partitionsIn(image, image.index.imbalanced), (located) => {
-    return awaitsPreferred(image, located.registration) && mayHave(located.registration.replicas[0]!)
+  const { image, reachability } = context
+  const ready = taken(partitionsIn(image, image.index.imbalanced), ({ registration }) => {
+    const preferred = registration.replicas[0]!
+    if (!awaitsPreferred(image, registration) || !mayHave(preferred)) return false
+    return (reachability?.holdOn(image, preferred, registration.isr) ?? null) === null
   })
   return electionRecords(context, ready, 'preferred')
+}
+
+/** Moves the leaderships that brokers in maintenance have kept while no successor was reachable. */
+export function maintenanceElections(context: DecisionContext): PartitionChangeRecord[] {
+  const { image } = context
+  const led = leadersInMaintenance(image).flatMap((id) =>
+    [...partitionsOn(image, id)].filter(({ registration }) => registration.leader === id),
+  )
+  return electionRecords(context, led, 'online').slice(0, ELECTIONS_PER_PASS_MAX)
+}
+
+export function leadersInMaintenance(image: IndexedImage): NodeId[] {
+  return [...image.brokers.keys()].filter(
+    (id) => modeOf(image, id) === 'maintenance' && image.index.leaderCounts.has(id),
+  )
 }
 
 /** Whether another replica leads although the preferred replica is in the ISR, active and not in maintenance. */
@@ -29,6 +46,14 @@ export function awaitsPreferred(image: MetadataImage, partition: PartitionRegist
   const preferred = replicas[0]!
   if (modeOf(image, preferred) === 'maintenance') return false
   return leader !== null && leader !== preferred && isr.includes(preferred) && canServe(image, partition, preferred)
+}
+
+/** The preferred replicas of the partitions for which `awaitsPreferred` holds. */
+export function awaitingLeadership(image: IndexedImage): ReadonlySet<NodeId> {
+  const brokers = new Set<NodeId>()
+  for (const { registration } of partitionsIn(image, image.index.imbalanced))
+    if (awaitsPreferred(image, registration)) brokers.add(registration.replicas[0]!)
+  return brokers
 }
 
 /**

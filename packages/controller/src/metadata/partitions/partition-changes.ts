@@ -47,6 +47,7 @@ class PartitionDecisions {
   readonly #isConfirmed: (replica: NodeId) => boolean
   readonly #isOnline: (replica: NodeId, directory: Uuid) => boolean
   readonly #isAvoided: (replica: NodeId) => boolean
+  readonly #isHeld: (replica: NodeId, isr: readonly NodeId[]) => boolean
   readonly #elrEnabled: boolean
   readonly #keepsLastKnownElr: boolean
   #policy: Pick<PartitionDecision, 'topicId' | 'elr'> | null = null
@@ -62,6 +63,7 @@ class PartitionDecisions {
       return broker !== undefined && hasOnlineDirectory(broker, directory)
     }
     this.#isAvoided = (replica) => modeOf(image, replica) === 'maintenance'
+    this.#isHeld = (replica, isr) => context.reachability?.isHeld(image, replica, isr) === true
     this.#elrEnabled = elrEnabled(context.image)
   }
 
@@ -77,6 +79,7 @@ class PartitionDecisions {
       isActive: registration.leader === null ? this.#isConfirmed : this.#isActive,
       isOnline: this.#isOnline,
       isAvoided: this.#isAvoided,
+      isHeld: this.#isHeld,
       elr: elr !== null && cap < elr.minIsr ? { ...elr, minIsr: cap } : elr,
     }
   }

@@ -102,14 +102,16 @@ function problemOfHosts(image: MetadataImage, replicas: readonly number[], exist
   return null
 }
 
-/** The initial state of a partition. The active replicas form the ISR, and the first of them leads. */
+/** The initial state of a partition. The active replicas form the ISR, and the first suitable one leads. */
 export function newPartition(
-  { image }: DecisionContext,
+  { image, reachability }: DecisionContext,
   topicId: Uuid,
   partition: number,
   replicas: Replicas,
 ): PartitionRecord {
   const isr = replicas.filter((id) => isActive(image, id))
+  const reachable = isr.filter((id) => reachability?.isHeld(image, id, isr) !== true)
+  const candidates = reachable.length > 0 ? reachable : isr
   return {
     kind: 'partition',
     topicId,
@@ -121,7 +123,7 @@ export function newPartition(
     lastKnownElr: [],
     addingReplicas: [],
     removingReplicas: [],
-    leader: isr.find((id) => modeOf(image, id) !== 'maintenance') ?? isr[0] ?? null,
+    leader: candidates.find((id) => modeOf(image, id) !== 'maintenance') ?? candidates[0] ?? null,
     leaderRecovery: 'recovered',
     leaderEpoch: 0 as LeaderEpoch,
     partitionEpoch: 0 as PartitionEpoch,

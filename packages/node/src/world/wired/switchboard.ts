@@ -7,6 +7,7 @@ import { failure, sleep, success } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { LeaderFrame } from '@kavka/replication'
+import type { ReplicationProbeResult } from '@kavka/transport'
 import type { LinkedNode, LinkNode, QuorumEvents } from '../node-links.ts'
 import { WiredControllerChannel } from './controller-channel.ts'
 import { WiredReplicationTransport } from './replication-transport.ts'
@@ -45,6 +46,8 @@ export interface SwitchboardDeps {
    * (the default), they notice only through timeouts.
    */
   readonly ends?: 'told' | 'unheard'
+  /** Returns the node's IP address, or null while its name resolves to a former one. If absent, nodes do not probe. */
+  readonly ipOf?: (nodeId: NodeId) => string | null
 }
 
 export class Switchboard {
@@ -75,6 +78,13 @@ export class Switchboard {
       let controller: ControllerService | null = null
       let transport: WiredReplicationTransport | null = null
       return {
+        isInProcess: true,
+        ...(this.#deps.ipOf && {
+          probeReplication: ({ host, port }) => ({
+            result: this.#probeReplication(nodeId, this.#deps.nodeAt(host, port), scheduler),
+            cancel: () => {},
+          }),
+        }),
         probe: { probe: ({ host, port }) => this.#probe(nodeId, this.#deps.nodeAt(host, port), scheduler) },
         hostProbe: { probeHost: ({ host, port }) => this.#probeHost(nodeId, this.#deps.nodeAt(host, port), scheduler) },
         describeController: async ({ host, port }) => {
@@ -145,6 +155,11 @@ export class Switchboard {
     for (const [id, { quorum, scheduler }] of this.#listening) {
       if (id !== about && this.#wires.knock(id, about) !== 'silent') scheduler.soon(() => tell(quorum, id))
     }
+  }
+
+  async #probeReplication(from: NodeId, to: NodeId, scheduler: Scheduler): Promise<ReplicationProbeResult> {
+    const ip = (await this.#probe(from, to, scheduler)) === 'answered' ? this.#deps.ipOf!(to) : null
+    return ip === null ? { kind: 'unreachable', reason: 'no response' } : { kind: 'accepted', nodeId: to, ip }
   }
 
   async #probeHost(from: NodeId, to: NodeId, scheduler: Scheduler): Promise<'up' | 'silent'> {
