@@ -20,6 +20,12 @@ scaling:
   # By default, a Job requests 100m CPU and 128Mi, and is limited to 1 CPU and 512Mi.
   resources: {}
 
+# A Job that checks the new configuration with the new image, before an upgrade or a rollback changes any pod.
+# It uses the labels, annotations and resources of `scaling`.
+validation:
+  # Set it to false if the same upgrade creates a Secret or a volume that the nodes use, because the Job would wait for it.
+  enabled: true
+
 image:
   repository: kavka
   # Defaults to the chart's version.

@@ -9,6 +9,7 @@ import { emptyProgram } from './empty-program.ts'
 
 export { recover } from './commands/quorum/recover.ts'
 export { startNode } from './index.ts'
+export { problemsOf } from './node/check-settings.ts'
 export { runNode, withNewClusterWarning } from './node/run-node.ts'
 export { runChild } from './processes/run-child.ts'
 export { runHost } from './processes/run-host.ts'

@@ -58,6 +58,7 @@ export {
   listenerKeyName,
   listenerKeyOf,
   loadBrokerConfig,
+  misspelledKeys,
   parseFirstUsers,
   decodeText,
   encodingOf,

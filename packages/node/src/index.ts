@@ -1,6 +1,7 @@
 /** Assembles and runs a node. */
 export { newClusterWarning } from './assembly/metadata-directory.ts'
 export { METADATA_FOLDER, SECOND_LOG_FILE } from './assembly/metadata-directory.ts'
+export { credentialsError } from './assembly/check-credentials.ts'
 export { ownEndpointsOf } from './assembly/voters.ts'
 export type { Monitoring, NodeParts, NodeSettings, ProcessMonitoring, RunningNode } from './assembly/node-settings.ts'
 export { startNode } from './start-node.ts'

@@ -22,6 +22,13 @@ const STATE = `/api/v1/namespaces/${NAMESPACE}/configmaps/${NAME}-state`
 const ID_STEP = 1_000
 const POLL_MS = 1_000
 const VOTER_ATTEMPTS = 5
+/** Covers the restart of an API server. */
+const API_RETRY_MS_MAX = 120_000
+const API_BACKOFF_MS_MAX = 10_000
+
+/** The last description of what the Job waits for, or null if it is not waiting. */
+let waitingFor = null
+let wasAuthorized = false
 
 try {
   await { record, before, after }[process.argv[2]]()
@@ -187,9 +194,34 @@ async function statefulSetWhen(condition, holds) {
   console.log(`Waiting until ${condition}.`)
   for (;;) {
     const set = await kubernetes('GET', STATEFUL_SET)
-    if (set !== null && holds(set)) return set
+    if (set !== null && holds(set)) {
+      waitingFor = null
+      return set
+    }
+    const pods = await unreadyPods()
+    if (pods !== '' && pods !== waitingFor) console.log(pods)
+    waitingFor = pods === '' ? null : pods
     await sleep(POLL_MS)
   }
+}
+
+/** Returns one line per pod. The Job that follows the installation knows no size, and reports nothing. */
+async function unreadyPods() {
+  const lines = []
+  for (const name of idsBelow(nodes || 0).map((ordinal) => `${NAME}-${ordinal}`)) {
+    const pod = await kubernetes('GET', `/api/v1/namespaces/${NAMESPACE}/pods/${name}`)
+    const problem = pod === null ? 'does not exist' : problemOf(pod.status)
+    if (problem !== null) lines.push(`Pod ${name} ${problem}`)
+  }
+  return lines.join('\n')
+}
+
+function problemOf({ phase, conditions = [], initContainerStatuses = [], containerStatuses = [] }) {
+  if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+  const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+  const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+  const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+  return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
 }
 
 async function readState() {
@@ -207,8 +239,37 @@ function writeState({ metadata: { name, uid } }, state) {
   })
 }
 
-/** Returns null if the object to get does not exist. */
+/** Returns null if the object to get does not exist. Both methods are idempotent, so they can be retried. */
 async function kubernetes(method, path, body) {
+  const deadlineMs = Date.now() + API_RETRY_MS_MAX
+  for (let attempt = 0; ; attempt++) {
+    const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+    if (status === 404 && method === 'GET') return null
+    if (status < 300) {
+      wasAuthorized = true
+      return JSON.parse(text)
+    }
+    if ((status === 401 || status === 403) && wasAuthorized)
+      throw new Error(abandonedMessage(`${method} ${path} returned ${status}`))
+    const failure =
+      status === undefined
+        ? `Failed to reach the Kubernetes API: ${text}`
+        : `${method} ${path} returned ${status}: ${text}`
+    const isTransient = status === undefined || status === 429 || status >= 500
+    if (!isTransient || Date.now() >= deadlineMs) throw new Error(failure)
+    console.log(`${failure.trim()}; retrying`)
+    await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+  }
+}
+
+/** When Helm gives up on a hook, it deletes the Job's service account and role, but leaves the Job running. */
+function abandonedMessage(failure) {
+  if (waitingFor === null)
+    return `The Job has lost its permissions (${failure}), as it does when Helm times out. Repeat the upgrade with a longer --timeout.`
+  return `The upgrade ended, probably by Helm's --timeout, while these pods were not ready:\n${waitingFor}\nFix the cause and repeat the upgrade, or run helm rollback.`
+}
+
+async function send(method, path, body) {
   const options = {
     host: process.env.KUBERNETES_SERVICE_HOST,
     port: process.env.KUBERNETES_SERVICE_PORT,
@@ -225,11 +286,9 @@ async function kubernetes(method, path, body) {
   }
   const response = await new Promise((resolve, reject) => {
     request(options, resolve)
-      .on('error', ({ message }) => reject(new Error(`Failed to reach the Kubernetes API: ${message}`)))
+      .on('error', reject)
       .end(body && JSON.stringify(body))
   })
   const text = Buffer.concat(await response.toArray()).toString()
-  if (response.statusCode === 404 && method === 'GET') return null
-  if (response.statusCode >= 300) throw new Error(`${method} ${path} returned ${response.statusCode}: ${text}`)
-  return JSON.parse(text)
+  return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
 }

@@ -26,12 +26,14 @@
 {{- end -}}
 {{- $replicas := min 3 (int .Values.nodes) -}}
 {{- $minIsr := max 1 (sub $replicas 1) -}}
+{{- /* Without a controller majority, a node waits to register for as long as the setting allows, and is not ready. */ -}}
 {{- $defaults := dict
   "controller.listener.names" "CONTROLLER"
   "inter.broker.listener.name" "PLAINTEXT"
   "listener.security.protocol.map" "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT"
   "log.dirs" "/var/lib/kafka/data"
   "kavka.http.port" "8080"
+  "initial.broker.registration.timeout.ms" "2147483647"
   "default.replication.factor" (toString $replicas)
   "offsets.topic.replication.factor" (toString $replicas)
   "transaction.state.log.replication.factor" (toString $replicas)
@@ -100,4 +102,25 @@
 {{/* A value with line breaks, such as PEM, as one line of a properties file. A trailing backslash continues a line. */}}
 {{- define "kavka.oneLine" -}}
 {{ regexReplaceAll "\\\\\r?\n[ \t]*" (toString . | trim) "" | replace "\r" "" | replace "\n" "\\n" }}
+{{- end }}
+
+{{/* The data of the nodes' ConfigMap. */}}
+{{- define "kavka.clusterFiles" -}}
+controllers: {{ quote .Values.controllers }}
+server.properties: | {{- include "kavka.properties" . | trim | nindent 2 }}
+node-properties.mjs: | {{- .Files.Get "files/node-properties.mjs" | trim | nindent 2 }}
+{{- end }}
+
+{{/* The variables of files/node-properties.mjs that are the same for all pods. */}}
+{{- define "kavka.nodePropertiesEnv" -}}
+- name: DOMAIN
+  value: {{ include "kavka.domain" . }}
+# Pods below this ordinal are controllers. Growing from one node to three keeps the value and restarts no pod.
+- name: CONTROLLERS
+  value: {{ ternary (max 3 .Values.controllers) .Values.controllers (eq (int .Values.controllers) (int .Values.nodes)) | quote }}
+- {name: STATE_FILE, value: /etc/kavka/state/state.json}
+{{- if .Values.external.enabled }}
+- name: EXTERNAL_ADDRESSES
+  value: {{ join "," .Values.external.addresses }}
+{{- end }}
 {{- end }}

@@ -41,6 +41,14 @@ rules:
     resources: [configmaps]
     resourceNames: [{{ $name }}-state]
     verbs: [get, create, patch]
+  # The Job names the pods that it waits for.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames:
+      {{- range until (int .root.Values.nodes) }}
+      - {{ $name }}-{{ . }}
+      {{- end }}
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -62,7 +70,6 @@ data:
 {{- $step := .step -}}
 {{- $support := .support -}}
 {{- with .root -}}
-{{- $scaling := .Values.scaling | default dict -}}
 {{- $name := include "kavka.name" . -}}
 {{- $config := and (ne $step "record") .Values.testClientConfig -}}
 {{- /* The bootstrap Service could route to a broker that is being decommissioned. */ -}}
@@ -70,43 +77,12 @@ data:
 {{- range $id := until (int (min 3 (int .Values.nodes))) -}}
 {{- $brokers = append $brokers (printf "%s-%d.%s:9092" $name $id (include "kavka.domain" $.root)) -}}
 {{- end -}}
-metadata:
-  # These labels differ from the selector of the nodes, so that no Service routes to this pod.
-  labels:
-    app.kubernetes.io/name: {{ .Chart.Name }}-scale
-    app.kubernetes.io/instance: {{ .Release.Name }}
-    {{- with $scaling.podLabels }}{{ toYaml . | nindent 4 }}{{ end }}
-  {{- with $scaling.podAnnotations }}
-  annotations: {{- toYaml . | nindent 4 }}
-  {{- end }}
-spec:
-  restartPolicy: Never
+{{ include "kavka.jobPod" . }}
   serviceAccountName: {{ $support }}
-  enableServiceLinks: false
-  # The script is process 1 and ignores SIGTERM. It can be killed at any point.
-  terminationGracePeriodSeconds: 1
-  {{- with .Values.image.pullSecrets }}
-  imagePullSecrets: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.nodeSelector }}
-  nodeSelector: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  {{- with .Values.tolerations }}
-  tolerations: {{- toYaml . | nindent 4 }}
-  {{- end }}
-  securityContext:
-    runAsNonRoot: true
-    runAsUser: 1000
-    runAsGroup: 1000
-    fsGroup: 1000
-    seccompProfile:
-      type: RuntimeDefault
   containers:
     - name: scale
-      image: {{ include "kavka.image" . }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      {{- include "kavka.jobContainer" . | nindent 6 }}
       command: [node, /etc/kavka/scale/scale.mjs, {{ $step }}]
-      terminationMessagePolicy: FallbackToLogsOnError
       env:
         - {name: NAME, value: {{ quote $name }}}
         - {name: NAMESPACE, value: {{ quote .Release.Namespace }}}
@@ -121,14 +97,6 @@ spec:
         {{- with $config }}
         - {name: CLIENT_CONFIG, value: {{ quote . }}}
         {{- end }}
-      resources:
-        {{- $default := dict "requests" (dict "cpu" "100m" "memory" "128Mi") "limits" (dict "cpu" "1" "memory" "512Mi") }}
-        {{- toYaml ($scaling.resources | default $default) | nindent 8 }}
-      securityContext:
-        allowPrivilegeEscalation: false
-        readOnlyRootFilesystem: true
-        capabilities:
-          drop: [ALL]
       volumeMounts:
         - {name: scale, mountPath: /etc/kavka/scale}
         - {name: tmp, mountPath: /tmp}

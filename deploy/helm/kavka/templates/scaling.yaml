@@ -14,6 +14,7 @@ metadata:
   annotations:
     helm.sh/hook: {{ $events }}
     helm.sh/hook-delete-policy: {{ $deletion }}
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   # A refusal must fail the upgrade promptly. The steps after the upgrade are retried.
   backoffLimit: {{ ternary 0 3 (eq $step "before") }}

@@ -85,19 +85,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: MACHINE
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-            - name: DOMAIN
-              value: {{ include "kavka.domain" . }}
-            # Pods below this ordinal are controllers. Growing from one node to three keeps the value and restarts no pod.
-            - name: CONTROLLERS
-              value: {{ ternary (max 3 .Values.controllers) .Values.controllers (eq (int .Values.controllers) (int .Values.nodes)) | quote }}
-            - {name: STATE_FILE, value: /etc/kavka/state/state.json}
+            {{- include "kavka.nodePropertiesEnv" . | nindent 12 }}
             {{- if .Values.rack.enabled }}
             - name: RACK_LABEL
               value: {{ .Values.rack.label }}
-            {{- end }}
-            {{- if .Values.external.enabled }}
-            - name: EXTERNAL_ADDRESSES
-              value: {{ join "," .Values.external.addresses }}
             {{- end }}
           securityContext: &restricted
             allowPrivilegeEscalation: false
@@ -140,11 +131,12 @@ spec:
             {{- if (.Values.schemaRegistry | default dict).enabled }}
             - {name: schema-registry, containerPort: 8081}
             {{- end }}
-          # After an unclean shutdown, a node recovers its logs before it listens.
+          # After an unclean shutdown, a node recovers its logs before it listens. With an empty volume, it first waits
+          # for a controller. A restart shortens neither, so the limit is a week.
           startupProbe:
             httpGet: {path: /healthz, port: http{{ $scheme }}}
             periodSeconds: 2
-            failureThreshold: 300
+            failureThreshold: 302400
           # Checks only that the process responds, because a restart cannot fix other failures.
           livenessProbe:
             httpGet: {path: /healthz, port: http{{ $scheme }}}

@@ -1,6 +1,8 @@
 import type { Command } from 'commander'
 import { readNodeSettings } from '../node/node-settings.ts'
+import type { LoadedNodeSettings } from '../node/node-settings.ts'
 import { CHILD_VARIABLE, furtherDirectoriesOf } from '../processes/process-names.ts'
+import { UsageError } from '../usage-error.ts'
 
 /** `kavka server FILE`: runs one node in the foreground until it receives a stop signal. */
 export function addServerCommand(program: Command): void {
@@ -13,15 +15,25 @@ export function addServerCommand(program: Command): void {
       (one, before: string[]) => [...before, one],
       [],
     )
+    .option('--check', 'validate the settings, keys and data directories, and exit without starting the node')
     .description('run one node in the foreground')
-    .action(async (file: string | undefined, options: { override: string[] }) => {
+    .action(async (file: string | undefined, options: { override: string[]; check?: true }) => {
       if (process.env[CHILD_VARIABLE] !== undefined && process.send !== undefined)
         return (await import('../processes/run-child.ts')).runChild()
       const settings = readNodeSettings({ file: file ?? null, environment: process.env, overrides: options.override })
+      if (options.check) return check(settings)
       const { runNode, withNewClusterWarning } = await import('../node/run-node.ts')
       if (settings.config.kavkaProcesses === 1 && furtherDirectoriesOf(settings).length === 0)
         return runNode(withNewClusterWarning(settings))
       const { runHost } = await import('../processes/run-host.ts')
       return runHost(withNewClusterWarning(settings))
     })
+}
+
+async function check(settings: LoadedNodeSettings): Promise<void> {
+  const { problemsOf } = await import('../node/check-settings.ts')
+  const problems = await problemsOf(settings)
+  if (problems.length > 0) throw new UsageError(problems.map((problem) => `kavka: ${problem}`).join('\n'))
+  for (const warning of settings.warnings) process.stderr.write(`kavka: warning: ${warning}\n`)
+  process.stdout.write(`The configuration of node ${settings.config.nodeId} is valid.\n`)
 }

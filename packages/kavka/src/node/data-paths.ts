@@ -35,13 +35,15 @@ export function checkDataPaths(config: BrokerConfig): CheckedDataPaths {
  * Returns the stored cluster ID of the first listed voter, of a node of a dynamic quorum, and of a node without static
  * voters. Returns null for the other nodes of a static quorum, because their voter list determines their cluster.
  */
-export function clusterIdOnDisk(
-  { voters, isController, dataDirectories, metadataDirectory }: NodeLayout,
-  nodeId: number,
-): string | null {
+export function clusterIdOnDisk(layout: NodeLayout, nodeId: number): string | null {
+  const { voters, isController, metadataDirectory } = layout
   // The first voter may be a single node whose list has been extended. It must not be locked out of its data.
   const isFirst = isController && Math.min(...voters.map((voter) => voter.nodeId)) === nodeId
   if (!isFirst && voters.length > 0 && !existsSync(join(metadataDirectory, QUORUM_FILE))) return null
+  return storedClusterId(layout, nodeId)
+}
+
+export function storedClusterId({ dataDirectories, metadataDirectory }: NodeLayout, nodeId: number): string | null {
   for (const directory of new Set([metadataDirectory, ...dataDirectories])) {
     const properties = metaPropertiesIn(directory)
     if (Number(properties.get('node.id')) === nodeId && properties.has('cluster.id'))

@@ -6,7 +6,13 @@ import { propertiesOfEnvironment, variablesOfProperties } from '@kavka/kernel'
 
 type Environment = Readonly<Record<string, string | undefined>>
 
-const WITHOUT_PROPERTY_NAME = ['CLUSTER_ID', 'KAFKA_KRAFT_CLUSTER_ID', 'STORAGE_FORMAT_ARGS']
+const WITHOUT_PROPERTY_NAME = [
+  'CLUSTER_ID',
+  'KAFKA_CLUSTER_ID',
+  'KAFKA_KRAFT_CLUSTER_ID',
+  'KAFKA_INITIAL_CONTROLLERS',
+  'STORAGE_FORMAT_ARGS',
+]
 
 /** Returns the names of the variables that would configure a node. */
 export function nodeVariablesIn(environment: Environment): readonly string[] {

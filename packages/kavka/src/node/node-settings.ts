@@ -17,12 +17,14 @@ import { UsageError } from '../usage-error.ts'
 import { mountedProperties, withDataOnVolume } from './image-paths.ts'
 import { withImageSecurity } from './image-security/image-security.ts'
 import { nodeVariablesIn, overridden } from './left-over-variables.ts'
-import { checkDataPaths, clusterIdOnDisk } from './data-paths.ts'
+import { checkDataPaths, clusterIdOnDisk, storedClusterId } from './data-paths.ts'
 import { readPropertiesFile, readSettingsFile } from './properties-files.ts'
 
 /** The validated settings of a node and any warnings about them. */
 export interface LoadedNodeSettings extends NodeSettings {
   readonly warnings: readonly string[]
+  /** Includes the unknown keys, which `explicit` omits. */
+  readonly givenKeys: readonly string[]
 }
 
 /** The sources of settings, in increasing precedence: file, environment, `--override`. */
@@ -45,12 +47,26 @@ export function readNodeSettings({ file, environment, overrides, root = '/' }: S
   const advertised = environment['KAFKA_ADVERTISED_LISTENERS'] ?? environment['KAFKA_CFG_ADVERTISED_LISTENERS']
   if (advertised !== undefined && !properties.has('listeners')) properties.set('listeners', listenersBehind(advertised))
   const secured = withImageSecurity(withDataOnVolume(properties, environment), environment, root)
-  const settings = settingsOf(secured.properties, null, environment)
+  const settings = withClusterIdVariable(secured.properties, environment)
   const ofEnvironment = [
     from === null ? null : overridden(from, inFile, environment),
     withoutEffect(environment),
   ].filter((warning) => warning !== null)
   return { ...settings, warnings: [...ofEnvironment, ...secured.warnings, ...settings.warnings] }
+}
+
+/** Earlier releases ignored `KAFKA_CLUSTER_ID`, so a node that has stored another ID keeps that one. */
+function withClusterIdVariable(
+  properties: ReadonlyMap<string, string>,
+  environment: SettingsSources['environment'],
+): LoadedNodeSettings {
+  const settings = settingsOf(properties, null, environment)
+  const wanted = environment['KAFKA_CLUSTER_ID']?.trim() ?? ''
+  if (wanted === '' || settings.config.kavkaClusterId !== null) return settings
+  const stored = storedClusterId(settings.layout, settings.config.nodeId) ?? wanted
+  if (stored === wanted) return settingsOf(new Map([...properties, ['kavka.cluster.id', wanted]]), null, environment)
+  const warning = `Ignoring KAFKA_CLUSTER_ID=${wanted}, because this node's data belongs to cluster ${stored}. Set the variable to that ID on all nodes, or a node with an empty volume cannot join`
+  return { ...settings, warnings: [warning, ...settings.warnings] }
 }
 
 function withoutEffect(environment: SettingsSources['environment']): string | null {
@@ -81,7 +97,14 @@ export function settingsOf(
     config.kavkaClusterId ??
     clusterIdOnDisk(layout.value, config.nodeId) ??
     (voters.length > 0 ? clusterIdOf(voters) : UNKNOWN_CLUSTER_ID)
-  return { config, explicit, layout: layout.value, clusterId, warnings: [...warnings, ...places.warnings] }
+  return {
+    config,
+    explicit,
+    layout: layout.value,
+    clusterId,
+    givenKeys: [...properties.keys()],
+    warnings: [...warnings, ...places.warnings],
+  }
 }
 
 /**

@@ -19,6 +19,8 @@ const NOT_PROPERTIES: ReadonlyMap<string, boolean> = new Map([
   ['KAFKA_HOME', false],
   ['KAFKA_ENABLE_KRAFT', false],
   ['KAFKA_KRAFT_CLUSTER_ID', false],
+  ['KAFKA_CLUSTER_ID', false],
+  ['KAFKA_INITIAL_CONTROLLERS', false],
   ['KAFKA_CREATE_TOPICS', true],
 ])
 /** Kubernetes injects such variables into every container if a service is named `kafka`. */
@@ -44,7 +46,7 @@ export function propertiesOfEnvironment(environment: Environment): ReadonlyMap<s
     properties.set(propertyNameOfVariable(variable), environment[variable]!)
   for (const variable of CLUSTER_ID_VARIABLES)
     if (environment[variable]) properties.set('kavka.cluster.id', environment[variable])
-  const controllers = initialControllersOf(environment['STORAGE_FORMAT_ARGS'])
+  const controllers = initialControllersOf(environment)
   if (controllers !== null && !properties.has('controller.quorum.voters'))
     properties.set('controller.quorum.voters', controllers)
   return properties
@@ -69,16 +71,17 @@ export function variablesWithoutEffect(environment: Environment): readonly strin
 }
 
 /**
- * Extracts the voters from `--initial-controllers ID@HOST:PORT:DIRECTORY,…` of `kafka-storage format`, for
- * configurations that list only bootstrap servers.
+ * Extracts the voters from `--initial-controllers ID@HOST:PORT:DIRECTORY,…` of `kafka-storage format`, or from
+ * Bitnami's variable with the same list, for configurations that list only bootstrap servers.
  */
-function initialControllersOf(formatArguments = ''): string | null {
-  const list = /--initial-controllers[\s=]+(\S+)/.exec(formatArguments)?.[1]
-  return list === undefined
+function initialControllersOf(environment: Environment): string | null {
+  const formatted = /--initial-controllers[\s=]+(\S+)/.exec(environment['STORAGE_FORMAT_ARGS'] ?? '')?.[1]
+  const list = formatted ?? environment['KAFKA_INITIAL_CONTROLLERS']?.trim() ?? ''
+  return list === ''
     ? null
     : list
         .split(',')
-        .map((one) => one.replace(/:[\w-]{22}$/, ''))
+        .map((one) => one.trim().replace(/:[\w-]{22}$/, ''))
         .join(',')
 }
 

@@ -24,6 +24,7 @@ export {
 export { addressText, isLoopbackHost, parseListener, parseProtocolMap, parseVoter } from './listeners.ts'
 export type { ListenerAddress, QuorumVoter, SecurityProtocol } from './listeners.ts'
 export { loadBrokerConfig } from './load-broker-config.ts'
+export { misspelledKeys } from './misspelled-keys.ts'
 export type { LoadedBrokerConfig } from './load-broker-config.ts'
 export { layoutOf, quorumVotersOf, UNKNOWN_CLUSTER_ID } from './node-layout.ts'
 export type { ListenerLayout, NodeLayout } from './node-layout.ts'

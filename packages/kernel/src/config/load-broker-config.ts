@@ -92,6 +92,13 @@ const KEYS_PASSED_OVER: ReadonlyArray<readonly [belongs: (key: string) => boolea
   [() => true, 'unknown configuration key; ignored'],
 ]
 
+/** Whether the key means nothing to Kavka, Kafka or the JVM. */
+export function isUnknownKey(key: string): boolean {
+  const isRenamed = !withCurrentNames(new Map([[key, '']])).properties.has(key)
+  if (isRenamed || rowByName.has(key) || listenerKeyOf(key) !== null) return false
+  return KEYS_PASSED_OVER.slice(0, -1).every(([belongs]) => !belongs(key))
+}
+
 /** Returns one warning per category, because Kafka's sample files set a dozen JVM tuning keys. */
 function warningsFor(properties: ReadonlyMap<string, string>): string[] {
   const keys = [...properties.keys()].filter(

@@ -89,6 +89,7 @@ data:
   server.properties: |
     controller.listener.names=CONTROLLER
     default.replication.factor=3
+    initial.broker.registration.timeout.ms=2147483647
     inter.broker.listener.name=PLAINTEXT
     kavka.http.port=8080
     listener.security.protocol.map=PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
@@ -193,7 +194,6 @@ data:
           .end()
       })
     }
-    
 
 ---
 # Source: kavka/templates/scaling.yaml
@@ -233,6 +233,13 @@ data:
     const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
+    /** Covers the restart of an API server. */
+    const API_RETRY_MS_MAX = 120_000
+    const API_BACKOFF_MS_MAX = 10_000
+    
+    /** The last description of what the Job waits for, or null if it is not waiting. */
+    let waitingFor = null
+    let wasAuthorized = false
     
     try {
       await { record, before, after }[process.argv[2]]()
@@ -398,9 +405,34 @@ data:
       console.log(`Waiting until ${condition}.`)
       for (;;) {
         const set = await kubernetes('GET', STATEFUL_SET)
-        if (set !== null && holds(set)) return set
+        if (set !== null && holds(set)) {
+          waitingFor = null
+          return set
+        }
+        const pods = await unreadyPods()
+        if (pods !== '' && pods !== waitingFor) console.log(pods)
+        waitingFor = pods === '' ? null : pods
         await sleep(POLL_MS)
       }
+    }
+    
+    /** Returns one line per pod. The Job that follows the installation knows no size, and reports nothing. */
+    async function unreadyPods() {
+      const lines = []
+      for (const name of idsBelow(nodes || 0).map((ordinal) => `${NAME}-${ordinal}`)) {
+        const pod = await kubernetes('GET', `/api/v1/namespaces/${NAMESPACE}/pods/${name}`)
+        const problem = pod === null ? 'does not exist' : problemOf(pod.status)
+        if (problem !== null) lines.push(`Pod ${name} ${problem}`)
+      }
+      return lines.join('\n')
+    }
+    
+    function problemOf({ phase, conditions = [], initContainerStatuses = [], containerStatuses = [] }) {
+      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
     }
     
     async function readState() {
@@ -418,8 +450,37 @@ data:
       })
     }
     
-    /** Returns null if the object to get does not exist. */
+    /** Returns null if the object to get does not exist. Both methods are idempotent, so they can be retried. */
     async function kubernetes(method, path, body) {
+      const deadlineMs = Date.now() + API_RETRY_MS_MAX
+      for (let attempt = 0; ; attempt++) {
+        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+        if (status === 404 && method === 'GET') return null
+        if (status < 300) {
+          wasAuthorized = true
+          return JSON.parse(text)
+        }
+        if ((status === 401 || status === 403) && wasAuthorized)
+          throw new Error(abandonedMessage(`${method} ${path} returned ${status}`))
+        const failure =
+          status === undefined
+            ? `Failed to reach the Kubernetes API: ${text}`
+            : `${method} ${path} returned ${status}: ${text}`
+        const isTransient = status === undefined || status === 429 || status >= 500
+        if (!isTransient || Date.now() >= deadlineMs) throw new Error(failure)
+        console.log(`${failure.trim()}; retrying`)
+        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+      }
+    }
+    
+    /** When Helm gives up on a hook, it deletes the Job's service account and role, but leaves the Job running. */
+    function abandonedMessage(failure) {
+      if (waitingFor === null)
+        return `The Job has lost its permissions (${failure}), as it does when Helm times out. Repeat the upgrade with a longer --timeout.`
+      return `The upgrade ended, probably by Helm's --timeout, while these pods were not ready:\n${waitingFor}\nFix the cause and repeat the upgrade, or run helm rollback.`
+    }
+    
+    async function send(method, path, body) {
       const options = {
         host: process.env.KUBERNETES_SERVICE_HOST,
         port: process.env.KUBERNETES_SERVICE_PORT,
@@ -436,13 +497,11 @@ data:
       }
       const response = await new Promise((resolve, reject) => {
         request(options, resolve)
-          .on('error', ({ message }) => reject(new Error(`Failed to reach the Kubernetes API: ${message}`)))
+          .on('error', reject)
           .end(body && JSON.stringify(body))
       })
       const text = Buffer.concat(await response.toArray()).toString()
-      if (response.statusCode === 404 && method === 'GET') return null
-      if (response.statusCode >= 300) throw new Error(`${method} ${path} returned ${response.statusCode}: ${text}`)
-      return JSON.parse(text)
+      return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
     }
 ---
 # Source: kavka/templates/service-account.yaml
@@ -503,6 +562,14 @@ rules:
     resources: [configmaps]
     resourceNames: [shop-kavka-state]
     verbs: [get, create, patch]
+  # The Job names the pods that it waits for.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames:
+      - shop-kavka-0
+      - shop-kavka-1
+      - shop-kavka-2
+    verbs: [get]
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -594,7 +661,7 @@ spec:
         app.kubernetes.io/name: kavka
         app.kubernetes.io/instance: shop
       annotations:
-        checksum/config: f085186b041234f48498f2bdbd54dc2aef9a0bf8aba40bfa02b57e6aa8ec2d8c
+        checksum/config: d4f64d69cecc22acf58240fd6e1f4b9f374c387c936cf10678ccb93c3c6f876e
     spec:
       serviceAccountName: shop-kavka
       automountServiceAccountToken: false
@@ -665,11 +732,12 @@ spec:
             - {name: kafka, containerPort: 9092}
             - {name: controller, containerPort: 9093}
             - {name: http, containerPort: 8080}
-          # After an unclean shutdown, a node recovers its logs before it listens.
+          # After an unclean shutdown, a node recovers its logs before it listens. With an empty volume, it first waits
+          # for a controller. A restart shortens neither, so the limit is a week.
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2
-            failureThreshold: 300
+            failureThreshold: 302400
           # Checks only that the process responds, because a restart cannot fix other failures.
           livenessProbe:
             httpGet: {path: /healthz, port: http}
@@ -728,7 +796,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # The pod template of a Job is immutable, and tools that use `helm template` render this Job every time.
-  name: shop-kavka-record-9c039
+  name: shop-kavka-record-597aa
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
@@ -744,9 +812,8 @@ spec:
         app.kubernetes.io/instance: shop
     spec:
       restartPolicy: Never
-      serviceAccountName: shop-kavka-record
       enableServiceLinks: false
-      # The script is process 1 and ignores SIGTERM. It can be killed at any point.
+      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       securityContext:
         runAsNonRoot: true
@@ -755,16 +822,12 @@ spec:
         fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: shop-kavka-record
       containers:
         - name: scale
           image: kavka:0.3.0
           imagePullPolicy: IfNotPresent
-          command: [node, /etc/kavka/scale/scale.mjs, record]
           terminationMessagePolicy: FallbackToLogsOnError
-          env:
-            - {name: NAME, value: "shop-kavka"}
-            - {name: NAMESPACE, value: "streams"}
-            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
           resources:
             limits:
               cpu: "1"
@@ -777,6 +840,11 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          command: [node, /etc/kavka/scale/scale.mjs, record]
+          env:
+            - {name: NAME, value: "shop-kavka"}
+            - {name: NAMESPACE, value: "streams"}
+            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
             - {name: tmp, mountPath: /tmp}
@@ -844,6 +912,13 @@ data:
     const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
+    /** Covers the restart of an API server. */
+    const API_RETRY_MS_MAX = 120_000
+    const API_BACKOFF_MS_MAX = 10_000
+    
+    /** The last description of what the Job waits for, or null if it is not waiting. */
+    let waitingFor = null
+    let wasAuthorized = false
     
     try {
       await { record, before, after }[process.argv[2]]()
@@ -1009,9 +1084,34 @@ data:
       console.log(`Waiting until ${condition}.`)
       for (;;) {
         const set = await kubernetes('GET', STATEFUL_SET)
-        if (set !== null && holds(set)) return set
+        if (set !== null && holds(set)) {
+          waitingFor = null
+          return set
+        }
+        const pods = await unreadyPods()
+        if (pods !== '' && pods !== waitingFor) console.log(pods)
+        waitingFor = pods === '' ? null : pods
         await sleep(POLL_MS)
       }
+    }
+    
+    /** Returns one line per pod. The Job that follows the installation knows no size, and reports nothing. */
+    async function unreadyPods() {
+      const lines = []
+      for (const name of idsBelow(nodes || 0).map((ordinal) => `${NAME}-${ordinal}`)) {
+        const pod = await kubernetes('GET', `/api/v1/namespaces/${NAMESPACE}/pods/${name}`)
+        const problem = pod === null ? 'does not exist' : problemOf(pod.status)
+        if (problem !== null) lines.push(`Pod ${name} ${problem}`)
+      }
+      return lines.join('\n')
+    }
+    
+    function problemOf({ phase, conditions = [], initContainerStatuses = [], containerStatuses = [] }) {
+      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
     }
     
     async function readState() {
@@ -1029,8 +1129,37 @@ data:
       })
     }
     
-    /** Returns null if the object to get does not exist. */
+    /** Returns null if the object to get does not exist. Both methods are idempotent, so they can be retried. */
     async function kubernetes(method, path, body) {
+      const deadlineMs = Date.now() + API_RETRY_MS_MAX
+      for (let attempt = 0; ; attempt++) {
+        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+        if (status === 404 && method === 'GET') return null
+        if (status < 300) {
+          wasAuthorized = true
+          return JSON.parse(text)
+        }
+        if ((status === 401 || status === 403) && wasAuthorized)
+          throw new Error(abandonedMessage(`${method} ${path} returned ${status}`))
+        const failure =
+          status === undefined
+            ? `Failed to reach the Kubernetes API: ${text}`
+            : `${method} ${path} returned ${status}: ${text}`
+        const isTransient = status === undefined || status === 429 || status >= 500
+        if (!isTransient || Date.now() >= deadlineMs) throw new Error(failure)
+        console.log(`${failure.trim()}; retrying`)
+        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+      }
+    }
+    
+    /** When Helm gives up on a hook, it deletes the Job's service account and role, but leaves the Job running. */
+    function abandonedMessage(failure) {
+      if (waitingFor === null)
+        return `The Job has lost its permissions (${failure}), as it does when Helm times out. Repeat the upgrade with a longer --timeout.`
+      return `The upgrade ended, probably by Helm's --timeout, while these pods were not ready:\n${waitingFor}\nFix the cause and repeat the upgrade, or run helm rollback.`
+    }
+    
+    async function send(method, path, body) {
       const options = {
         host: process.env.KUBERNETES_SERVICE_HOST,
         port: process.env.KUBERNETES_SERVICE_PORT,
@@ -1047,14 +1176,158 @@ data:
       }
       const response = await new Promise((resolve, reject) => {
         request(options, resolve)
-          .on('error', ({ message }) => reject(new Error(`Failed to reach the Kubernetes API: ${message}`)))
+          .on('error', reject)
           .end(body && JSON.stringify(body))
       })
       const text = Buffer.concat(await response.toArray()).toString()
-      if (response.statusCode === 404 && method === 'GET') return null
-      if (response.statusCode >= 300) throw new Error(`${method} ${path} returned ${response.statusCode}: ${text}`)
-      return JSON.parse(text)
+      return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
     }
+---
+# Source: kavka/templates/validation.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: shop-kavka-validate
+  labels:
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: kavka-0.3.0
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "-3"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  controllers: "3"
+  server.properties: |
+    controller.listener.names=CONTROLLER
+    default.replication.factor=3
+    initial.broker.registration.timeout.ms=2147483647
+    inter.broker.listener.name=PLAINTEXT
+    kavka.http.port=8080
+    listener.security.protocol.map=PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
+    log.dirs=/var/lib/kafka/data
+    min.insync.replicas=2
+    offsets.topic.replication.factor=3
+    share.coordinator.state.topic.min.isr=2
+    share.coordinator.state.topic.replication.factor=3
+    transaction.state.log.min.isr=2
+    transaction.state.log.replication.factor=3
+  node-properties.mjs: |
+    // Runs before a node starts. Derives the node-specific properties from the pod's name, its volume and the host's zone.
+    import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+    import { request } from 'node:https'
+    import { dirname } from 'node:path'
+    
+    const { POD_NAME, DOMAIN, CONTROLLERS, EXTERNAL_ADDRESSES, MACHINE, RACK_LABEL, STATE_FILE } = process.env
+    const [from, to] = process.argv.slice(2)
+    const id = Number(POD_NAME.slice(POD_NAME.lastIndexOf('-') + 1))
+    const isController = id < Number(CONTROLLERS)
+    const external = EXTERNAL_ADDRESSES?.split(',')[id]
+    
+    const shared = readFileSync(from, 'utf8').trim()
+    
+    const own = {
+      ...Object.fromEntries(Object.entries(quorum()).filter(([key]) => configured(key) === undefined)),
+      'node.id': id,
+      'process.roles': isController ? 'broker,controller' : 'broker',
+      listeners: [
+        'PLAINTEXT://:9092',
+        ...(isController ? ['CONTROLLER://:9093'] : []),
+        ...(external ? ['EXTERNAL://:9094'] : []),
+      ],
+      'advertised.listeners': [`PLAINTEXT://${POD_NAME}.${DOMAIN}:9092`, ...(external ? [`EXTERNAL://${external}`] : [])],
+      ...(RACK_LABEL ? await rack() : {}),
+    }
+    writeFileSync(
+      to,
+      `${shared}\n${Object.entries(own)
+        .map(([key, value]) => `${key}=${value}\n`)
+        .join('')}`,
+    )
+    
+    /** files/scale.mjs describes the state. Without one, the cluster is new or comes from an earlier chart. */
+    function quorum() {
+      const state = STATE_FILE && existsSync(STATE_FILE) ? JSON.parse(readFileSync(STATE_FILE, 'utf8')) : null
+      const controllers = Number(readFileSync(`${dirname(from)}/controllers`, 'utf8'))
+      const staticControllers = state?.staticControllers ?? controllers
+      const directory = configured('metadata.log.dir') ?? configured('log.dirs').split(',')[0]
+      const isDynamic = state?.isDynamic || existsSync(`${directory}/dynamic-quorum.properties`)
+      const isGrowing = controllers > staticControllers || (isController && id >= staticControllers)
+      const voters = addresses(staticControllers).map((address, voter) => `${voter}@${address}`)
+      return {
+        // The cluster ID of a static quorum is derived from this list, so the list must never change.
+        ...(!isDynamic && { 'controller.quorum.voters': voters }),
+        ...((isDynamic || isGrowing) && { 'controller.quorum.bootstrap.servers': addresses(controllers) }),
+        // A voter that has lost its volume replaces itself.
+        ...(isDynamic && isController && { 'controller.quorum.auto.join.enable': true }),
+        ...(state !== null && { 'kavka.cluster.creation.enable': false }),
+      }
+    }
+    
+    function addresses(count) {
+      const name = POD_NAME.slice(0, POD_NAME.lastIndexOf('-'))
+      return Array.from({ length: count }, (_, ordinal) => `${name}-${ordinal}.${DOMAIN}:9093`)
+    }
+    
+    function configured(key) {
+      const line = shared.split('\n').find((one) => one.startsWith(`${key}=`))
+      return line?.slice(key.length + 1)
+    }
+    
+    /** If the Kubernetes API is unavailable, the node starts without a rack instead of failing. */
+    async function rack() {
+      try {
+        const { metadata } = await machine()
+        const zone = metadata.labels?.[RACK_LABEL]
+        if (zone === undefined) console.log(`${MACHINE} has no label ${RACK_LABEL}: this node has no rack`)
+        return zone === undefined ? {} : { 'broker.rack': zone }
+      } catch ({ message }) {
+        console.error(`The zone of ${MACHINE} is unknown, so this node has no rack until it is started again: ${message}`)
+        return {}
+      }
+    }
+    
+    function machine() {
+      const secrets = '/var/run/secrets/kubernetes.io/serviceaccount'
+      const options = {
+        ca: readFileSync(`${secrets}/ca.crt`),
+        headers: { authorization: `Bearer ${readFileSync(`${secrets}/token`, 'utf8')}` },
+        timeout: 10_000,
+      }
+      return new Promise((resolve, reject) => {
+        const asked = request(`https://kubernetes.default.svc/api/v1/nodes/${MACHINE}`, options, async (response) => {
+          const text = Buffer.concat(await response.toArray()).toString()
+          if (response.statusCode === 200) resolve(JSON.parse(text))
+          else reject(new Error(`Kubernetes answered ${response.statusCode}`))
+        })
+        asked
+          .on('timeout', () => asked.destroy(new Error('Kubernetes did not answer within 10 s')))
+          .on('error', reject)
+          .end()
+      })
+    }
+  validate.sh: |
+    # Checks each properties file in the directory $1 with the image that the nodes are about to run.
+    set -u
+    
+    check() {
+      if kavka server --help | grep -q -e --check; then
+        kavka server --check "$1"
+      else
+        # In an earlier image, the health check loads the settings. It reports "not ready" only if they are valid.
+        output=$(kavka healthcheck "$1" 2>&1)
+        case $output in *'not ready'*) ;; *) echo "$output" && false ;; esac
+      fi
+    }
+    
+    for file in "$1"/*.properties; do
+      if ! check "$file"; then
+        echo "The new configuration is invalid. No pod was changed."
+        exit 1
+      fi
+    done
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1080,6 +1353,14 @@ rules:
     resources: [configmaps]
     resourceNames: [shop-kavka-state]
     verbs: [get, create, patch]
+  # The Job names the pods that it waits for.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames:
+      - shop-kavka-0
+      - shop-kavka-1
+      - shop-kavka-2
+    verbs: [get]
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1154,6 +1435,7 @@ metadata:
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   # A refusal must fail the upgrade promptly. The steps after the upgrade are retried.
   backoffLimit: 3
@@ -1165,9 +1447,8 @@ spec:
         app.kubernetes.io/instance: shop
     spec:
       restartPolicy: Never
-      serviceAccountName: shop-kavka-scale
       enableServiceLinks: false
-      # The script is process 1 and ignores SIGTERM. It can be killed at any point.
+      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       securityContext:
         runAsNonRoot: true
@@ -1176,21 +1457,12 @@ spec:
         fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
           image: kavka:0.3.0
           imagePullPolicy: IfNotPresent
-          command: [node, /etc/kavka/scale/scale.mjs, after]
           terminationMessagePolicy: FallbackToLogsOnError
-          env:
-            - {name: NAME, value: "shop-kavka"}
-            - {name: NAMESPACE, value: "streams"}
-            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
-            - {name: NODES, value: "3"}
-            - {name: CONTROLLERS, value: "3"}
-            - {name: PROCESSES, value: "1"}
-            - {name: REPLICATION_FACTOR, value: "3"}
-            - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
           resources:
             limits:
               cpu: "1"
@@ -1203,6 +1475,16 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          command: [node, /etc/kavka/scale/scale.mjs, after]
+          env:
+            - {name: NAME, value: "shop-kavka"}
+            - {name: NAMESPACE, value: "streams"}
+            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+            - {name: NODES, value: "3"}
+            - {name: CONTROLLERS, value: "3"}
+            - {name: PROCESSES, value: "1"}
+            - {name: REPLICATION_FACTOR, value: "3"}
+            - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
             - {name: tmp, mountPath: /tmp}
@@ -1227,6 +1509,7 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   # A refusal must fail the upgrade promptly. The steps after the upgrade are retried.
   backoffLimit: 0
@@ -1238,9 +1521,8 @@ spec:
         app.kubernetes.io/instance: shop
     spec:
       restartPolicy: Never
-      serviceAccountName: shop-kavka-scale
       enableServiceLinks: false
-      # The script is process 1 and ignores SIGTERM. It can be killed at any point.
+      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       securityContext:
         runAsNonRoot: true
@@ -1249,21 +1531,12 @@ spec:
         fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
           image: kavka:0.3.0
           imagePullPolicy: IfNotPresent
-          command: [node, /etc/kavka/scale/scale.mjs, before]
           terminationMessagePolicy: FallbackToLogsOnError
-          env:
-            - {name: NAME, value: "shop-kavka"}
-            - {name: NAMESPACE, value: "streams"}
-            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
-            - {name: NODES, value: "3"}
-            - {name: CONTROLLERS, value: "3"}
-            - {name: PROCESSES, value: "1"}
-            - {name: REPLICATION_FACTOR, value: "3"}
-            - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
           resources:
             limits:
               cpu: "1"
@@ -1276,6 +1549,16 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          command: [node, /etc/kavka/scale/scale.mjs, before]
+          env:
+            - {name: NAME, value: "shop-kavka"}
+            - {name: NAMESPACE, value: "streams"}
+            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+            - {name: NODES, value: "3"}
+            - {name: CONTROLLERS, value: "3"}
+            - {name: PROCESSES, value: "1"}
+            - {name: REPLICATION_FACTOR, value: "3"}
+            - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
             - {name: tmp, mountPath: /tmp}
@@ -1285,3 +1568,103 @@ spec:
             name: shop-kavka-scale
         - name: tmp
           emptyDir: {}
+---
+# Source: kavka/templates/validation.yaml
+# Runs before the nodes' ConfigMap changes, because every pod that restarts reads that ConfigMap.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: shop-kavka-validate
+  labels:
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: kavka-0.3.0
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "-2"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      # These labels differ from the selector of the nodes, so that no Service routes to this pod.
+      labels:
+        app.kubernetes.io/name: kavka-scale
+        app.kubernetes.io/instance: shop
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
+      terminationGracePeriodSeconds: 1
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      automountServiceAccountToken: false
+      # As in a node's pod, the user's variables apply only to the second step.
+      initContainers:
+        - name: properties-0
+          image: kavka:0.3.0
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              cpu: "1"
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command: [node, /etc/kavka/cluster/node-properties.mjs, /etc/kavka/cluster/server.properties, /etc/kavka/node/0.properties]
+          env:
+            - {name: POD_NAME, value: shop-kavka-0}
+            - name: DOMAIN
+              value: shop-kavka-nodes.streams.svc.cluster.local
+            # Pods below this ordinal are controllers. Growing from one node to three keeps the value and restarts no pod.
+            - name: CONTROLLERS
+              value: "3"
+            - {name: STATE_FILE, value: /etc/kavka/state/state.json}
+          volumeMounts:
+            - {name: cluster, mountPath: /etc/kavka/cluster}
+            - {name: node, mountPath: /etc/kavka/node}
+            - {name: cluster-state, mountPath: /etc/kavka/state}
+      containers:
+        - name: validate
+          image: kavka:0.3.0
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              cpu: "1"
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command: [sh, /etc/kavka/cluster/validate.sh, /etc/kavka/node]
+          volumeMounts:
+            - {name: cluster, mountPath: /etc/kavka/cluster}
+            - {name: node, mountPath: /etc/kavka/node}
+            - {name: data, mountPath: /var/lib/kafka/data}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: cluster, configMap: {name: shop-kavka-validate}}
+        - {name: cluster-state, configMap: {name: shop-kavka-state, optional: true}}
+        - {name: node, emptyDir: {}}
+        - {name: data, emptyDir: {}}
+        - {name: tmp, emptyDir: {}}
+

@@ -94,6 +94,7 @@ data:
   server.properties: |
     controller.listener.names=CONTROLLER
     default.replication.factor=3
+    initial.broker.registration.timeout.ms=2147483647
     inter.broker.listener.name=PLAINTEXT
     kavka.console.allow.anonymous=true
     kavka.console.allowed.hosts=shop-kavka-console,shop-kavka-console.streams,shop-kavka-console.streams.svc,shop-kavka-console.streams.svc.cluster.local,kafka.example.com
@@ -216,7 +217,6 @@ data:
           .end()
       })
     }
-    
 
 ---
 # Source: kavka/templates/scaling.yaml
@@ -256,6 +256,13 @@ data:
     const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
+    /** Covers the restart of an API server. */
+    const API_RETRY_MS_MAX = 120_000
+    const API_BACKOFF_MS_MAX = 10_000
+    
+    /** The last description of what the Job waits for, or null if it is not waiting. */
+    let waitingFor = null
+    let wasAuthorized = false
     
     try {
       await { record, before, after }[process.argv[2]]()
@@ -421,9 +428,34 @@ data:
       console.log(`Waiting until ${condition}.`)
       for (;;) {
         const set = await kubernetes('GET', STATEFUL_SET)
-        if (set !== null && holds(set)) return set
+        if (set !== null && holds(set)) {
+          waitingFor = null
+          return set
+        }
+        const pods = await unreadyPods()
+        if (pods !== '' && pods !== waitingFor) console.log(pods)
+        waitingFor = pods === '' ? null : pods
         await sleep(POLL_MS)
       }
+    }
+    
+    /** Returns one line per pod. The Job that follows the installation knows no size, and reports nothing. */
+    async function unreadyPods() {
+      const lines = []
+      for (const name of idsBelow(nodes || 0).map((ordinal) => `${NAME}-${ordinal}`)) {
+        const pod = await kubernetes('GET', `/api/v1/namespaces/${NAMESPACE}/pods/${name}`)
+        const problem = pod === null ? 'does not exist' : problemOf(pod.status)
+        if (problem !== null) lines.push(`Pod ${name} ${problem}`)
+      }
+      return lines.join('\n')
+    }
+    
+    function problemOf({ phase, conditions = [], initContainerStatuses = [], containerStatuses = [] }) {
+      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
     }
     
     async function readState() {
@@ -441,8 +473,37 @@ data:
       })
     }
     
-    /** Returns null if the object to get does not exist. */
+    /** Returns null if the object to get does not exist. Both methods are idempotent, so they can be retried. */
     async function kubernetes(method, path, body) {
+      const deadlineMs = Date.now() + API_RETRY_MS_MAX
+      for (let attempt = 0; ; attempt++) {
+        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+        if (status === 404 && method === 'GET') return null
+        if (status < 300) {
+          wasAuthorized = true
+          return JSON.parse(text)
+        }
+        if ((status === 401 || status === 403) && wasAuthorized)
+          throw new Error(abandonedMessage(`${method} ${path} returned ${status}`))
+        const failure =
+          status === undefined
+            ? `Failed to reach the Kubernetes API: ${text}`
+            : `${method} ${path} returned ${status}: ${text}`
+        const isTransient = status === undefined || status === 429 || status >= 500
+        if (!isTransient || Date.now() >= deadlineMs) throw new Error(failure)
+        console.log(`${failure.trim()}; retrying`)
+        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+      }
+    }
+    
+    /** When Helm gives up on a hook, it deletes the Job's service account and role, but leaves the Job running. */
+    function abandonedMessage(failure) {
+      if (waitingFor === null)
+        return `The Job has lost its permissions (${failure}), as it does when Helm times out. Repeat the upgrade with a longer --timeout.`
+      return `The upgrade ended, probably by Helm's --timeout, while these pods were not ready:\n${waitingFor}\nFix the cause and repeat the upgrade, or run helm rollback.`
+    }
+    
+    async function send(method, path, body) {
       const options = {
         host: process.env.KUBERNETES_SERVICE_HOST,
         port: process.env.KUBERNETES_SERVICE_PORT,
@@ -459,13 +520,11 @@ data:
       }
       const response = await new Promise((resolve, reject) => {
         request(options, resolve)
-          .on('error', ({ message }) => reject(new Error(`Failed to reach the Kubernetes API: ${message}`)))
+          .on('error', reject)
           .end(body && JSON.stringify(body))
       })
       const text = Buffer.concat(await response.toArray()).toString()
-      if (response.statusCode === 404 && method === 'GET') return null
-      if (response.statusCode >= 300) throw new Error(`${method} ${path} returned ${response.statusCode}: ${text}`)
-      return JSON.parse(text)
+      return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
     }
 ---
 # Source: kavka/templates/service-account.yaml
@@ -526,6 +585,16 @@ rules:
     resources: [configmaps]
     resourceNames: [shop-kavka-state]
     verbs: [get, create, patch]
+  # The Job names the pods that it waits for.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames:
+      - shop-kavka-0
+      - shop-kavka-1
+      - shop-kavka-2
+      - shop-kavka-3
+      - shop-kavka-4
+    verbs: [get]
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -833,7 +902,7 @@ spec:
         app.kubernetes.io/instance: shop
         team: streams
       annotations:
-        checksum/config: 1dcba3d45a87da6a8b55fa414b8103000855af2c255dbeed76992f95af6c0252
+        checksum/config: 4ddd2c4d4768f8fde9b37ef29b9d60348ca9844ae33f7c6deec54b6cb41c1c98
         example.com/team: streams
     spec:
       serviceAccountName: shop-kavka
@@ -893,10 +962,10 @@ spec:
             - name: CONTROLLERS
               value: "3"
             - {name: STATE_FILE, value: /etc/kavka/state/state.json}
-            - name: RACK_LABEL
-              value: topology.kubernetes.io/region
             - name: EXTERNAL_ADDRESSES
               value: a.example.com:30001,b.example.com:30002,c.example.com:30003,d.example.com:30004,e.example.com:30005
+            - name: RACK_LABEL
+              value: topology.kubernetes.io/region
           securityContext: &restricted
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -928,11 +997,12 @@ spec:
             - {name: rest-proxy, containerPort: 8082}
             - {name: http, containerPort: 8080}
             - {name: schema-registry, containerPort: 8081}
-          # After an unclean shutdown, a node recovers its logs before it listens.
+          # After an unclean shutdown, a node recovers its logs before it listens. With an empty volume, it first waits
+          # for a controller. A restart shortens neither, so the limit is a week.
           startupProbe:
             httpGet: {path: /healthz, port: http, scheme: HTTPS}
             periodSeconds: 2
-            failureThreshold: 300
+            failureThreshold: 302400
           # Checks only that the process responds, because a restart cannot fix other failures.
           livenessProbe:
             httpGet: {path: /healthz, port: http, scheme: HTTPS}
@@ -1003,7 +1073,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   # The pod template of a Job is immutable, and tools that use `helm template` render this Job every time.
-  name: shop-kavka-record-ab138
+  name: shop-kavka-record-66e43
   labels:
     app.kubernetes.io/name: kavka
     app.kubernetes.io/instance: shop
@@ -1019,9 +1089,8 @@ spec:
         app.kubernetes.io/instance: shop
     spec:
       restartPolicy: Never
-      serviceAccountName: shop-kavka-record
       enableServiceLinks: false
-      # The script is process 1 and ignores SIGTERM. It can be killed at any point.
+      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       imagePullSecrets:
         - name: registry
@@ -1039,16 +1108,12 @@ spec:
         fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: shop-kavka-record
       containers:
         - name: scale
           image: registry.example.com/kavka:1.2
           imagePullPolicy: IfNotPresent
-          command: [node, /etc/kavka/scale/scale.mjs, record]
           terminationMessagePolicy: FallbackToLogsOnError
-          env:
-            - {name: NAME, value: "shop-kavka"}
-            - {name: NAMESPACE, value: "streams"}
-            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
           resources:
             limits:
               cpu: "1"
@@ -1061,6 +1126,11 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          command: [node, /etc/kavka/scale/scale.mjs, record]
+          env:
+            - {name: NAME, value: "shop-kavka"}
+            - {name: NAMESPACE, value: "streams"}
+            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
             - {name: tmp, mountPath: /tmp}
@@ -1156,6 +1226,13 @@ data:
     const ID_STEP = 1_000
     const POLL_MS = 1_000
     const VOTER_ATTEMPTS = 5
+    /** Covers the restart of an API server. */
+    const API_RETRY_MS_MAX = 120_000
+    const API_BACKOFF_MS_MAX = 10_000
+    
+    /** The last description of what the Job waits for, or null if it is not waiting. */
+    let waitingFor = null
+    let wasAuthorized = false
     
     try {
       await { record, before, after }[process.argv[2]]()
@@ -1321,9 +1398,34 @@ data:
       console.log(`Waiting until ${condition}.`)
       for (;;) {
         const set = await kubernetes('GET', STATEFUL_SET)
-        if (set !== null && holds(set)) return set
+        if (set !== null && holds(set)) {
+          waitingFor = null
+          return set
+        }
+        const pods = await unreadyPods()
+        if (pods !== '' && pods !== waitingFor) console.log(pods)
+        waitingFor = pods === '' ? null : pods
         await sleep(POLL_MS)
       }
+    }
+    
+    /** Returns one line per pod. The Job that follows the installation knows no size, and reports nothing. */
+    async function unreadyPods() {
+      const lines = []
+      for (const name of idsBelow(nodes || 0).map((ordinal) => `${NAME}-${ordinal}`)) {
+        const pod = await kubernetes('GET', `/api/v1/namespaces/${NAMESPACE}/pods/${name}`)
+        const problem = pod === null ? 'does not exist' : problemOf(pod.status)
+        if (problem !== null) lines.push(`Pod ${name} ${problem}`)
+      }
+      return lines.join('\n')
+    }
+    
+    function problemOf({ phase, conditions = [], initContainerStatuses = [], containerStatuses = [] }) {
+      if (conditions.some(({ type, status }) => type === 'Ready' && status === 'True')) return null
+      const unscheduled = conditions.find(({ type, status }) => type === 'PodScheduled' && status === 'False')
+      const waiting = [...initContainerStatuses, ...containerStatuses].find(({ state }) => state?.waiting)?.state.waiting
+      const { reason, message } = unscheduled ?? waiting ?? { reason: 'not ready' }
+      return `is ${phase}: ${reason}${message ? ` (${message})` : ''}`
     }
     
     async function readState() {
@@ -1341,8 +1443,37 @@ data:
       })
     }
     
-    /** Returns null if the object to get does not exist. */
+    /** Returns null if the object to get does not exist. Both methods are idempotent, so they can be retried. */
     async function kubernetes(method, path, body) {
+      const deadlineMs = Date.now() + API_RETRY_MS_MAX
+      for (let attempt = 0; ; attempt++) {
+        const { status, text, retryAfterMs } = await send(method, path, body).catch(({ message }) => ({ text: message }))
+        if (status === 404 && method === 'GET') return null
+        if (status < 300) {
+          wasAuthorized = true
+          return JSON.parse(text)
+        }
+        if ((status === 401 || status === 403) && wasAuthorized)
+          throw new Error(abandonedMessage(`${method} ${path} returned ${status}`))
+        const failure =
+          status === undefined
+            ? `Failed to reach the Kubernetes API: ${text}`
+            : `${method} ${path} returned ${status}: ${text}`
+        const isTransient = status === undefined || status === 429 || status >= 500
+        if (!isTransient || Date.now() >= deadlineMs) throw new Error(failure)
+        console.log(`${failure.trim()}; retrying`)
+        await sleep(Math.min(API_BACKOFF_MS_MAX, retryAfterMs || 250 * 2 ** attempt))
+      }
+    }
+    
+    /** When Helm gives up on a hook, it deletes the Job's service account and role, but leaves the Job running. */
+    function abandonedMessage(failure) {
+      if (waitingFor === null)
+        return `The Job has lost its permissions (${failure}), as it does when Helm times out. Repeat the upgrade with a longer --timeout.`
+      return `The upgrade ended, probably by Helm's --timeout, while these pods were not ready:\n${waitingFor}\nFix the cause and repeat the upgrade, or run helm rollback.`
+    }
+    
+    async function send(method, path, body) {
       const options = {
         host: process.env.KUBERNETES_SERVICE_HOST,
         port: process.env.KUBERNETES_SERVICE_PORT,
@@ -1359,14 +1490,176 @@ data:
       }
       const response = await new Promise((resolve, reject) => {
         request(options, resolve)
-          .on('error', ({ message }) => reject(new Error(`Failed to reach the Kubernetes API: ${message}`)))
+          .on('error', reject)
           .end(body && JSON.stringify(body))
       })
       const text = Buffer.concat(await response.toArray()).toString()
-      if (response.statusCode === 404 && method === 'GET') return null
-      if (response.statusCode >= 300) throw new Error(`${method} ${path} returned ${response.statusCode}: ${text}`)
-      return JSON.parse(text)
+      return { status: response.statusCode, text, retryAfterMs: Number(response.headers['retry-after']) * 1_000 }
     }
+---
+# Source: kavka/templates/validation.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: shop-kavka-validate
+  labels:
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: kavka-0.3.0
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "-3"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+data:
+  controllers: "3"
+  server.properties: |
+    controller.listener.names=CONTROLLER
+    default.replication.factor=3
+    initial.broker.registration.timeout.ms=2147483647
+    inter.broker.listener.name=PLAINTEXT
+    kavka.console.allow.anonymous=true
+    kavka.console.allowed.hosts=shop-kavka-console,shop-kavka-console.streams,shop-kavka-console.streams.svc,shop-kavka-console.streams.svc.cluster.local,kafka.example.com
+    kavka.console.enable=true
+    kavka.console.read.only=true
+    kavka.http.port=8080
+    kavka.http.tls=true
+    kavka.processes=2
+    kavka.rest.proxy.allow.anonymous=true
+    kavka.rest.proxy.cors.allowed.origins=https://shop.example.com
+    kavka.rest.proxy.enable=true
+    kavka.rest.proxy.port=8082
+    kavka.schema.registry.allow.anonymous=true
+    kavka.schema.registry.enable=true
+    kavka.schema.registry.port=8081
+    listener.security.protocol.map=PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
+    log.cleaner.min.cleanable.ratio=0.3
+    log.dirs=/var/lib/kafka/data
+    log.retention.bytes=107374182400
+    log.retention.hours=72
+    min.insync.replicas=1
+    offsets.topic.replication.factor=3
+    sasl.jaas.config=PlainLoginModule required user_ada="secret";
+    share.coordinator.state.topic.min.isr=2
+    share.coordinator.state.topic.replication.factor=3
+    ssl.truststore.certificates=-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----
+    transaction.state.log.min.isr=2
+    transaction.state.log.replication.factor=3
+  node-properties.mjs: |
+    // Runs before a node starts. Derives the node-specific properties from the pod's name, its volume and the host's zone.
+    import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+    import { request } from 'node:https'
+    import { dirname } from 'node:path'
+    
+    const { POD_NAME, DOMAIN, CONTROLLERS, EXTERNAL_ADDRESSES, MACHINE, RACK_LABEL, STATE_FILE } = process.env
+    const [from, to] = process.argv.slice(2)
+    const id = Number(POD_NAME.slice(POD_NAME.lastIndexOf('-') + 1))
+    const isController = id < Number(CONTROLLERS)
+    const external = EXTERNAL_ADDRESSES?.split(',')[id]
+    
+    const shared = readFileSync(from, 'utf8').trim()
+    
+    const own = {
+      ...Object.fromEntries(Object.entries(quorum()).filter(([key]) => configured(key) === undefined)),
+      'node.id': id,
+      'process.roles': isController ? 'broker,controller' : 'broker',
+      listeners: [
+        'PLAINTEXT://:9092',
+        ...(isController ? ['CONTROLLER://:9093'] : []),
+        ...(external ? ['EXTERNAL://:9094'] : []),
+      ],
+      'advertised.listeners': [`PLAINTEXT://${POD_NAME}.${DOMAIN}:9092`, ...(external ? [`EXTERNAL://${external}`] : [])],
+      ...(RACK_LABEL ? await rack() : {}),
+    }
+    writeFileSync(
+      to,
+      `${shared}\n${Object.entries(own)
+        .map(([key, value]) => `${key}=${value}\n`)
+        .join('')}`,
+    )
+    
+    /** files/scale.mjs describes the state. Without one, the cluster is new or comes from an earlier chart. */
+    function quorum() {
+      const state = STATE_FILE && existsSync(STATE_FILE) ? JSON.parse(readFileSync(STATE_FILE, 'utf8')) : null
+      const controllers = Number(readFileSync(`${dirname(from)}/controllers`, 'utf8'))
+      const staticControllers = state?.staticControllers ?? controllers
+      const directory = configured('metadata.log.dir') ?? configured('log.dirs').split(',')[0]
+      const isDynamic = state?.isDynamic || existsSync(`${directory}/dynamic-quorum.properties`)
+      const isGrowing = controllers > staticControllers || (isController && id >= staticControllers)
+      const voters = addresses(staticControllers).map((address, voter) => `${voter}@${address}`)
+      return {
+        // The cluster ID of a static quorum is derived from this list, so the list must never change.
+        ...(!isDynamic && { 'controller.quorum.voters': voters }),
+        ...((isDynamic || isGrowing) && { 'controller.quorum.bootstrap.servers': addresses(controllers) }),
+        // A voter that has lost its volume replaces itself.
+        ...(isDynamic && isController && { 'controller.quorum.auto.join.enable': true }),
+        ...(state !== null && { 'kavka.cluster.creation.enable': false }),
+      }
+    }
+    
+    function addresses(count) {
+      const name = POD_NAME.slice(0, POD_NAME.lastIndexOf('-'))
+      return Array.from({ length: count }, (_, ordinal) => `${name}-${ordinal}.${DOMAIN}:9093`)
+    }
+    
+    function configured(key) {
+      const line = shared.split('\n').find((one) => one.startsWith(`${key}=`))
+      return line?.slice(key.length + 1)
+    }
+    
+    /** If the Kubernetes API is unavailable, the node starts without a rack instead of failing. */
+    async function rack() {
+      try {
+        const { metadata } = await machine()
+        const zone = metadata.labels?.[RACK_LABEL]
+        if (zone === undefined) console.log(`${MACHINE} has no label ${RACK_LABEL}: this node has no rack`)
+        return zone === undefined ? {} : { 'broker.rack': zone }
+      } catch ({ message }) {
+        console.error(`The zone of ${MACHINE} is unknown, so this node has no rack until it is started again: ${message}`)
+        return {}
+      }
+    }
+    
+    function machine() {
+      const secrets = '/var/run/secrets/kubernetes.io/serviceaccount'
+      const options = {
+        ca: readFileSync(`${secrets}/ca.crt`),
+        headers: { authorization: `Bearer ${readFileSync(`${secrets}/token`, 'utf8')}` },
+        timeout: 10_000,
+      }
+      return new Promise((resolve, reject) => {
+        const asked = request(`https://kubernetes.default.svc/api/v1/nodes/${MACHINE}`, options, async (response) => {
+          const text = Buffer.concat(await response.toArray()).toString()
+          if (response.statusCode === 200) resolve(JSON.parse(text))
+          else reject(new Error(`Kubernetes answered ${response.statusCode}`))
+        })
+        asked
+          .on('timeout', () => asked.destroy(new Error('Kubernetes did not answer within 10 s')))
+          .on('error', reject)
+          .end()
+      })
+    }
+  validate.sh: |
+    # Checks each properties file in the directory $1 with the image that the nodes are about to run.
+    set -u
+    
+    check() {
+      if kavka server --help | grep -q -e --check; then
+        kavka server --check "$1"
+      else
+        # In an earlier image, the health check loads the settings. It reports "not ready" only if they are valid.
+        output=$(kavka healthcheck "$1" 2>&1)
+        case $output in *'not ready'*) ;; *) echo "$output" && false ;; esac
+      fi
+    }
+    
+    for file in "$1"/*.properties; do
+      if ! check "$file"; then
+        echo "The new configuration is invalid. No pod was changed."
+        exit 1
+      fi
+    done
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1392,6 +1685,16 @@ rules:
     resources: [configmaps]
     resourceNames: [shop-kavka-state]
     verbs: [get, create, patch]
+  # The Job names the pods that it waits for.
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames:
+      - shop-kavka-0
+      - shop-kavka-1
+      - shop-kavka-2
+      - shop-kavka-3
+      - shop-kavka-4
+    verbs: [get]
 ---
 # Source: kavka/templates/scaling.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -1486,6 +1789,7 @@ metadata:
   annotations:
     helm.sh/hook: post-upgrade,post-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   # A refusal must fail the upgrade promptly. The steps after the upgrade are retried.
   backoffLimit: 3
@@ -1497,9 +1801,8 @@ spec:
         app.kubernetes.io/instance: shop
     spec:
       restartPolicy: Never
-      serviceAccountName: shop-kavka-scale
       enableServiceLinks: false
-      # The script is process 1 and ignores SIGTERM. It can be killed at any point.
+      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       imagePullSecrets:
         - name: registry
@@ -1517,22 +1820,12 @@ spec:
         fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
           image: registry.example.com/kavka:1.2
           imagePullPolicy: IfNotPresent
-          command: [node, /etc/kavka/scale/scale.mjs, after]
           terminationMessagePolicy: FallbackToLogsOnError
-          env:
-            - {name: NAME, value: "shop-kavka"}
-            - {name: NAMESPACE, value: "streams"}
-            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
-            - {name: NODES, value: "5"}
-            - {name: CONTROLLERS, value: "3"}
-            - {name: PROCESSES, value: "2"}
-            - {name: REPLICATION_FACTOR, value: "3"}
-            - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
-            - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
           resources:
             limits:
               cpu: "1"
@@ -1545,6 +1838,17 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          command: [node, /etc/kavka/scale/scale.mjs, after]
+          env:
+            - {name: NAME, value: "shop-kavka"}
+            - {name: NAMESPACE, value: "streams"}
+            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+            - {name: NODES, value: "5"}
+            - {name: CONTROLLERS, value: "3"}
+            - {name: PROCESSES, value: "2"}
+            - {name: REPLICATION_FACTOR, value: "3"}
+            - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
+            - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
             - {name: tmp, mountPath: /tmp}
@@ -1580,6 +1884,7 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
 spec:
   # A refusal must fail the upgrade promptly. The steps after the upgrade are retried.
   backoffLimit: 0
@@ -1591,9 +1896,8 @@ spec:
         app.kubernetes.io/instance: shop
     spec:
       restartPolicy: Never
-      serviceAccountName: shop-kavka-scale
       enableServiceLinks: false
-      # The script is process 1 and ignores SIGTERM. It can be killed at any point.
+      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
       terminationGracePeriodSeconds: 1
       imagePullSecrets:
         - name: registry
@@ -1611,22 +1915,12 @@ spec:
         fsGroup: 1000
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: shop-kavka-scale
       containers:
         - name: scale
           image: registry.example.com/kavka:1.2
           imagePullPolicy: IfNotPresent
-          command: [node, /etc/kavka/scale/scale.mjs, before]
           terminationMessagePolicy: FallbackToLogsOnError
-          env:
-            - {name: NAME, value: "shop-kavka"}
-            - {name: NAMESPACE, value: "streams"}
-            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
-            - {name: NODES, value: "5"}
-            - {name: CONTROLLERS, value: "3"}
-            - {name: PROCESSES, value: "2"}
-            - {name: REPLICATION_FACTOR, value: "3"}
-            - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
-            - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
           resources:
             limits:
               cpu: "1"
@@ -1639,6 +1933,17 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          command: [node, /etc/kavka/scale/scale.mjs, before]
+          env:
+            - {name: NAME, value: "shop-kavka"}
+            - {name: NAMESPACE, value: "streams"}
+            - {name: SERVICE_ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount}
+            - {name: NODES, value: "5"}
+            - {name: CONTROLLERS, value: "3"}
+            - {name: PROCESSES, value: "2"}
+            - {name: REPLICATION_FACTOR, value: "3"}
+            - {name: BROKERS, value: "shop-kavka-0.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-1.shop-kavka-nodes.streams.svc.cluster.local:9092,shop-kavka-2.shop-kavka-nodes.streams.svc.cluster.local:9092"}
+            - {name: CLIENT_CONFIG, value: "/etc/kavka/secrets/kafka-client/client.properties"}
           volumeMounts:
             - {name: scale, mountPath: /etc/kavka/scale}
             - {name: tmp, mountPath: /tmp}
@@ -1659,3 +1964,162 @@ spec:
         - configMap:
             name: issuer-keys
           name: keys
+---
+# Source: kavka/templates/validation.yaml
+# Runs before the nodes' ConfigMap changes, because every pod that restarts reads that ConfigMap.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: shop-kavka-validate
+  labels:
+    app.kubernetes.io/name: kavka
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: kavka-0.3.0
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "-2"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  template:
+    metadata:
+      # These labels differ from the selector of the nodes, so that no Service routes to this pod.
+      labels:
+        app.kubernetes.io/name: kavka-scale
+        app.kubernetes.io/instance: shop
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      # The command is process 1 and ignores SIGTERM. It can be killed at any point.
+      terminationGracePeriodSeconds: 1
+      imagePullSecrets:
+        - name: registry
+      nodeSelector:
+        disk: ssd
+      tolerations:
+        - effect: NoSchedule
+          key: dedicated
+          operator: Equal
+          value: kafka
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      automountServiceAccountToken: false
+      # As in a node's pod, the user's variables apply only to the second step.
+      initContainers:
+        - name: properties-0
+          image: registry.example.com/kavka:1.2
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              cpu: "1"
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command: [node, /etc/kavka/cluster/node-properties.mjs, /etc/kavka/cluster/server.properties, /etc/kavka/node/0.properties]
+          env:
+            - {name: POD_NAME, value: shop-kavka-0}
+            - name: DOMAIN
+              value: shop-kavka-nodes.streams.svc.cluster.local
+            # Pods below this ordinal are controllers. Growing from one node to three keeps the value and restarts no pod.
+            - name: CONTROLLERS
+              value: "3"
+            - {name: STATE_FILE, value: /etc/kavka/state/state.json}
+            - name: EXTERNAL_ADDRESSES
+              value: a.example.com:30001,b.example.com:30002,c.example.com:30003,d.example.com:30004,e.example.com:30005
+          volumeMounts:
+            - {name: cluster, mountPath: /etc/kavka/cluster}
+            - {name: node, mountPath: /etc/kavka/node}
+            - {name: cluster-state, mountPath: /etc/kavka/state}
+        - name: properties-4
+          image: registry.example.com/kavka:1.2
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              cpu: "1"
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command: [node, /etc/kavka/cluster/node-properties.mjs, /etc/kavka/cluster/server.properties, /etc/kavka/node/4.properties]
+          env:
+            - {name: POD_NAME, value: shop-kavka-4}
+            - name: DOMAIN
+              value: shop-kavka-nodes.streams.svc.cluster.local
+            # Pods below this ordinal are controllers. Growing from one node to three keeps the value and restarts no pod.
+            - name: CONTROLLERS
+              value: "3"
+            - {name: STATE_FILE, value: /etc/kavka/state/state.json}
+            - name: EXTERNAL_ADDRESSES
+              value: a.example.com:30001,b.example.com:30002,c.example.com:30003,d.example.com:30004,e.example.com:30005
+          volumeMounts:
+            - {name: cluster, mountPath: /etc/kavka/cluster}
+            - {name: node, mountPath: /etc/kavka/node}
+            - {name: cluster-state, mountPath: /etc/kavka/state}
+      containers:
+        - name: validate
+          image: registry.example.com/kavka:1.2
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources:
+            limits:
+              cpu: "1"
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 128Mi
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          command: [sh, /etc/kavka/cluster/validate.sh, /etc/kavka/node]
+          env:
+            - name: NODE_OPTIONS
+              value: --max-old-space-size=1024
+          envFrom:
+            - secretRef:
+                name: kafka-passwords
+          volumeMounts:
+            - {name: cluster, mountPath: /etc/kavka/cluster}
+            - {name: node, mountPath: /etc/kavka/node}
+            - {name: data, mountPath: /var/lib/kafka/data}
+            - {name: tmp, mountPath: /tmp}
+            - {name: secret-0, mountPath: /etc/kavka/secrets/kafka-tls, readOnly: true}
+            - {name: secret-1, mountPath: /etc/kavka/secrets/kafka-client, readOnly: true}
+            - mountPath: /etc/kavka/keys
+              name: keys
+      volumes:
+        - name: secret-0
+          secret: {secretName: "kafka-tls", defaultMode: 288}
+        - name: secret-1
+          secret: {secretName: "kafka-client", defaultMode: 288}
+        - configMap:
+            name: issuer-keys
+          name: keys
+        - {name: cluster, configMap: {name: shop-kavka-validate}}
+        - {name: cluster-state, configMap: {name: shop-kavka-state, optional: true}}
+        - {name: node, emptyDir: {}}
+        - {name: data, emptyDir: {}}
+        - {name: tmp, emptyDir: {}}
+

@@ -1,0 +1,36 @@
+/** `kavka server --check`: finds the mistakes that would stop a node, without writing a file or opening a port. */
+import { accessSync, constants, existsSync } from 'node:fs'
+import { dirname, resolve } from 'node:path'
+import { createMetrics, describeConfigError, misspelledKeys, silentLogger } from '@kavka/kernel'
+import { credentialsError, machineWorld } from '@kavka/node'
+import { planProcesses } from '../processes/process-properties.ts'
+import { KAVKA_VERSION } from '../version.ts'
+import type { LoadedNodeSettings } from './node-settings.ts'
+
+/** Returns one line per problem. A misspelled key counts as one, although a node would only log a warning. */
+export async function problemsOf(settings: LoadedNodeSettings): Promise<readonly string[]> {
+  const { config, layout, givenKeys } = settings
+  const world = { ...machineWorld, version: KAVKA_VERSION, metrics: createMetrics(), logger: silentLogger }
+  const plans =
+    typeof config.kavkaProcesses === 'number' && config.kavkaProcesses > 1
+      ? planProcesses(settings, config.kavkaProcesses)
+      : null
+  return [
+    ...misspelledKeys(givenKeys).map(describeConfigError),
+    ...Array.from(new Set([...layout.dataDirectories, layout.metadataDirectory]), unwritableError),
+    plans?.ok === false ? plans.error : null,
+    await credentialsError(settings, world),
+  ].filter((problem) => problem !== null)
+}
+
+/** A node creates a missing directory, so the nearest existing parent decides. */
+function unwritableError(directory: string): string | null {
+  let existing = resolve(directory)
+  while (!existsSync(existing)) existing = dirname(existing)
+  try {
+    accessSync(existing, constants.W_OK)
+    return null
+  } catch (error) {
+    return `cannot write to the data directory ${directory} (${(error as NodeJS.ErrnoException).code}). Check log.dirs and metadata.log.dir, and the permissions of ${existing}`
+  }
+}
