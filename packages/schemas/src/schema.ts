@@ -59,6 +59,8 @@ export interface CodecOptions {
    * the branch when it decodes, and accepts either form when it encodes.
    */
   readonly unions?: 'plain' | 'wrapped'
+  /** Avro only. `readable` has decimals as numbers and times in ISO 8601. The default is the underlying type. */
+  readonly logicalTypes?: 'readable' | 'underlying'
 }
 
 export interface Schema {

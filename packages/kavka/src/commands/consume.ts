@@ -16,6 +16,7 @@ import { readRecords } from './read-records.ts'
 
 interface ConsumeOptions extends RegistryOptions {
   readonly decode?: true
+  readonly logicalTypes?: true
   readonly group?: string
   readonly offset: string
   readonly partition?: readonly number[]
@@ -32,6 +33,12 @@ interface ConsumeOptions extends RegistryOptions {
 export function addConsumeCommand(program: Command): void {
   addRegistryOption(clientCommand(program, 'consume <topics...>', 'consume records and print one per line'))
     .option('-d, --decode', 'print keys and values that have a schema ID as JSON')
+    .addOption(
+      new Option(
+        '--logical-types',
+        'decode, and print Avro decimals as numbers, and dates and times in ISO 8601',
+      ).implies({ decode: true }),
+    )
     .option('-g, --group <name>', 'join this consumer group and commit offsets')
     .option(
       '-o, --offset <position>',

@@ -97,6 +97,7 @@ function addSchemaOptions(command: Command): Command {
     .option('--key-schema <schema>', 'encode JSON keys in the same way; latest refers to the subject TOPIC-key')
     .option('--value-message <name>', 'Protobuf message of the values (default: the first in the schema)')
     .option('--key-message <name>', 'Protobuf message of the keys')
+    .option('--logical-types', 'read Avro decimals as numbers, and dates and times in ISO 8601')
 }
 
 type Parsed = ProducerRecord | InvalidInput | null

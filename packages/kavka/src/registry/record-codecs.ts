@@ -3,6 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord, ProducerRecord } from '@kavka/client'
 import { failure, type Result, success, visibleText } from '@kavka/kernel'
 import {
+  type CodecOptions,
   payloadOf,
   protobufMessages,
   readFramed,
@@ -19,7 +20,11 @@ import { RegisteredSchemas } from './registered-schemas.ts'
 import { registryEndpoints } from './registry-access.ts'
 import { path, RegistryClient, type SchemaBody } from './registry-client.ts'
 
-export interface EncodeOptions extends RegistryOptions {
+export interface DecodeOptions extends RegistryOptions {
+  readonly logicalTypes?: true
+}
+
+export interface EncodeOptions extends DecodeOptions {
   readonly keySchema?: string
   readonly valueSchema?: string
   readonly keyMessage?: string
@@ -41,7 +46,8 @@ export async function recordEncoder(topic: string, options: EncodeOptions): Prom
     if (selector === undefined) continue
     const { id, subject, ...body } = await selected(schemas.registry, selector, `${topic}-${part}`)
     const schema = await schemas.parse(body, subject)
-    encoders.push(partEncoder(part, id, schema, messageIndexesOf(schema, options[`${part}Message`])))
+    const messageIndexes = messageIndexesOf(schema, options[`${part}Message`])
+    encoders.push(partEncoder(part, id, schema, { ...codecOptionsOf(options), messageIndexes }))
   }
   return (record) =>
     encoders.reduce<ReturnType<Encode>>(
@@ -76,18 +82,22 @@ function messageIndexesOf(schema: Schema, name: string | undefined): readonly nu
   )
 }
 
-function partEncoder(part: RecordPart, id: number, schema: Schema, messageIndexes: readonly number[]): Encode {
+function codecOptionsOf({ logicalTypes }: DecodeOptions): CodecOptions {
+  return { logicalTypes: logicalTypes === true ? 'readable' : 'underlying' }
+}
+
+function partEncoder(part: RecordPart, id: number, schema: Schema, codec: CodecOptions): Encode {
   return (record) => {
     const json = record[part] ?? null
     if (json === null) return success(record)
     const bytes = Buffer.from(json)
     const payload = isUtf8(bytes)
-      ? schema.encode(bytes.toString(), { messageIndexes })
+      ? schema.encode(bytes.toString(), codec)
       : failure('it is not UTF-8 text; save the input as UTF-8')
     if (!payload.ok) return failure(`the ${part} does not match schema ${id}: ${payload.error}`)
     // Readers prefer the header, so one that was copied from another record would override the prefix.
     const headers = (record.headers ?? []).filter(({ key }) => key !== SCHEMA_ID_HEADERS[part])
-    return success({ ...record, headers, [part]: writeFramed(id, schema.type, payload.value, messageIndexes) })
+    return success({ ...record, headers, [part]: writeFramed(id, schema.type, payload.value, codec.messageIndexes) })
   }
 }
 
@@ -97,14 +107,16 @@ function partEncoder(part: RecordPart, id: number, schema: Schema, messageIndexe
  */
 export class RecordDecoder {
   readonly #schemas: RegisteredSchemas
+  readonly #codec: CodecOptions
   readonly #byIdentifier = new Map<string, Schema | null>()
   readonly #reported = new Set<string>()
 
-  static async open(options: RegistryOptions): Promise<RecordDecoder> {
-    return new RecordDecoder(new RegistryClient(await registryEndpoints(options)))
+  static async open(options: DecodeOptions): Promise<RecordDecoder> {
+    return new RecordDecoder(new RegistryClient(await registryEndpoints(options)), codecOptionsOf(options))
   }
 
-  constructor(registry: RegistryClient) {
+  constructor(registry: RegistryClient, codec: CodecOptions = {}) {
+    this.#codec = codec
     this.#schemas = new RegisteredSchemas(registry)
   }
 
@@ -130,7 +142,7 @@ export class RecordDecoder {
     const schema = this.#byIdentifier.get(key) ?? null
     if (schema === null) return this.#undecoded(record, part, null, `schema ${name} is not registered`)
     const payload = payloadOf(framed.value, schema.type)
-    const json = payload.ok ? schema.decode(payload.value.payload, payload.value) : payload
+    const json = payload.ok ? schema.decode(payload.value.payload, { ...payload.value, ...this.#codec }) : payload
     if (!json.ok) return this.#undecoded(record, part, name, `it does not match schema ${name}: ${json.error}`)
     // The payload of a JSON schema can contain line breaks between its tokens.
     return { ...record, [part]: Buffer.from(json.value.replace(/[\r\n]+/g, '')), [`${part}SchemaId`]: name }

@@ -4,6 +4,7 @@ import { SCHEMA_LIMITS } from '../limits.ts'
 import { excerpt, reject, Rejection } from '../rejection.ts'
 import { branchName, isNamed } from './avro-type.ts'
 import type { AvroType, CollectionType, RecordType, UnionType } from './avro-type.ts'
+import { logicalTypeOf } from './logical-types.ts'
 
 /** Nulls and empty records take no bytes, so a few bytes could otherwise declare billions of values. */
 const VALUES_BASE = 1024
@@ -14,11 +15,12 @@ const SHORT_STRING_BYTES = 64
 export type AvroOutput = 'none' | 'plain' | 'wrapped'
 
 /** Returns JSON text, which is empty for the output `none`. Throws a `Rejection` that names the field. */
-export function decodeAvro(type: AvroType, payload: Uint8Array, output: AvroOutput): string {
+export function decodeAvro(type: AvroType, payload: Uint8Array, output: AvroOutput, isReadable = false): string {
   const bytes = Buffer.isBuffer(payload) ? payload : Buffer.from(payload.buffer, payload.byteOffset, payload.length)
   // Confluent's serializers write top-level bytes without a length.
-  if (type.kind === 'bytes') return output === 'none' ? '' : JSON.stringify(bytes.toString('latin1'))
-  return new AvroDecoder(bytes, output).decode(type)
+  if (type.kind !== 'bytes') return new AvroDecoder(bytes, output, isReadable).decode(type)
+  if (output === 'none') return ''
+  return (isReadable ? logicalTypeOf(type)?.print(bytes) : null) ?? JSON.stringify(bytes.toString('latin1'))
 }
 
 /** The shortest decimal text that is read back as the same 32-bit float. */
@@ -40,13 +42,15 @@ class AvroDecoder {
   readonly #bytes: Buffer
   readonly #prints: boolean
   readonly #wrapsUnions: boolean
+  readonly #isReadable: boolean
   /** The field name or item index at each depth, for the error message. */
   readonly #path: (string | number)[] = []
   #at = 0
   #valuesLeft: number
   #json = ''
 
-  constructor(bytes: Buffer, output: AvroOutput) {
+  constructor(bytes: Buffer, output: AvroOutput, isReadable: boolean) {
+    this.#isReadable = isReadable
     this.#bytes = bytes
     this.#prints = output !== 'none'
     this.#wrapsUnions = output === 'wrapped'
@@ -80,7 +84,7 @@ class AvroDecoder {
       }
       case 'int':
       case 'long':
-        return this.#integer(type.kind)
+        return this.#integer(type)
       case 'float': {
         const at = this.#skip(4)
         return this.#prints ? this.#print(floatText(shortestFloat(this.#bytes.readFloatLE(at)))) : undefined
@@ -92,9 +96,9 @@ class AvroDecoder {
       case 'string':
         return this.#string()
       case 'bytes':
-        return this.#printBytes(this.#skip(this.#varint()), 'latin1')
+        return this.#binary(type, this.#skip(this.#varint()))
       case 'fixed':
-        return this.#printBytes(this.#skip(type.size), 'latin1')
+        return this.#binary(type, this.#skip(type.size))
       case 'enum': {
         const index = this.#varint()
         const symbol = type.symbols[index] ?? reject(`the enum ${type.name} has no symbol with index ${index}`)
@@ -110,15 +114,23 @@ class AvroDecoder {
     }
   }
 
-  #integer(kind: 'int' | 'long'): void {
+  #integer(type: AvroType): void {
     const start = this.#at
     const value = this.#varint()
-    if (kind === 'int' && (value !== (value | 0) || this.#at - start > 5)) reject('the value does not fit in an int')
+    if (type.kind === 'int' && (value !== (value | 0) || this.#at - start > 5))
+      reject('the value does not fit in an int')
     if (!this.#prints) return
-    if (this.#at - start <= 7) return this.#print(String(value))
+    const logical = this.#isReadable ? logicalTypeOf(type) : null
+    if (this.#at - start <= 7 && logical === null) return this.#print(String(value))
     let zigzag = 0n
     for (let at = this.#at - 1; at >= start; at--) zigzag = (zigzag << 7n) | BigInt((this.#bytes[at] as number) & 0x7f)
-    this.#print(String((zigzag >> 1n) ^ -(zigzag & 1n)))
+    const exact = (zigzag >> 1n) ^ -(zigzag & 1n)
+    this.#print(logical?.print(exact) ?? String(exact))
+  }
+
+  #binary(type: AvroType, start: number): void {
+    const text = this.#isReadable ? logicalTypeOf(type)?.print(this.#bytes.subarray(start, this.#at)) : null
+    return typeof text === 'string' ? this.#print(text) : this.#printBytes(start, 'latin1')
   }
 
   #string(): void {

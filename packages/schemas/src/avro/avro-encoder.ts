@@ -5,6 +5,7 @@ import { excerpt, reject } from '../rejection.ts'
 import { branchName, describeType, isNamed } from './avro-type.ts'
 import type { AvroType, CollectionType, RecordType, UnionType } from './avro-type.ts'
 import { fitsInteger, isNonFinite } from './defaults.ts'
+import { logicalTypeOf } from './logical-types.ts'
 
 /** A plain union value is tried against each branch, so nested unions could otherwise take exponential time. */
 const STEPS_BASE = 100_000
@@ -20,9 +21,17 @@ interface Mismatch {
   readonly reason: string
 }
 
-export function encodeAvro(type: AvroType, value: Json, textLength: number, wrapsUnions: boolean): Uint8Array {
-  if (type.kind === 'bytes' && isByteString(value)) return Buffer.from(value, 'latin1')
-  const encoder = new AvroEncoder(STEPS_BASE + STEPS_PER_CHARACTER * textLength)
+export function encodeAvro(
+  type: AvroType,
+  value: Json,
+  textLength: number,
+  wrapsUnions: boolean,
+  isReadable = false,
+): Uint8Array {
+  const logical = isReadable ? logicalTypeOf(type) : null
+  const underlying = logical === null ? value : logical.parse(value)
+  if (type.kind === 'bytes' && isByteString(underlying)) return Buffer.from(underlying, 'latin1')
+  const encoder = new AvroEncoder(STEPS_BASE + STEPS_PER_CHARACTER * textLength, isReadable)
   const mismatch = encoder.write(type, value, wrapsUnions, 0)
   if (mismatch === null) return encoder.bytes()
   const path = excerpt(`${isNamed(type) ? type.name : type.kind}${mismatch.path}`, 200)
@@ -45,8 +54,10 @@ class AvroEncoder {
   #buffer = Buffer.alloc(256)
   #length = 0
   #stepsLeft: number
+  #isReadable: boolean
 
-  constructor(steps: number) {
+  constructor(steps: number, isReadable: boolean) {
+    this.#isReadable = isReadable
     this.#stepsLeft = steps
   }
 
@@ -55,6 +66,22 @@ class AvroEncoder {
   }
 
   write(type: AvroType, value: Json, wraps: boolean, depth: number): Mismatch | null {
+    const logical = this.#isReadable ? logicalTypeOf(type) : null
+    if (logical === null) return this.#underlying(type, value, wraps, depth)
+    const underlying = logical.parse(value)
+    return underlying === null ? expected(logical.expected, value) : this.#underlying(type, underlying, wraps, depth)
+  }
+
+  /** A schema has its defaults in Avro's JSON encoding. */
+  #default(type: AvroType, value: Json, depth: number): Mismatch | null {
+    const wasReadable = this.#isReadable
+    this.#isReadable = false
+    const mismatch = this.write(type, value, false, depth)
+    this.#isReadable = wasReadable
+    return mismatch
+  }
+
+  #underlying(type: AvroType, value: Json, wraps: boolean, depth: number): Mismatch | null {
     this.#spend(1)
     if (depth > SCHEMA_LIMITS.payloadNesting) reject(`The value exceeds ${SCHEMA_LIMITS.payloadNesting} levels`)
     switch (type.kind) {
@@ -129,7 +156,7 @@ class AvroEncoder {
       const given = value.get(field.name)
       let mismatch: Mismatch | null
       if (given !== undefined) mismatch = this.write(field.type, given, wraps, depth)
-      else if (field.default !== undefined) mismatch = this.write(field.type, field.default, false, depth)
+      else if (field.default !== undefined) mismatch = this.#default(field.type, field.default, depth)
       else mismatch = { path: '', reason: 'the field is missing and has no default' }
       if (mismatch !== null) return below(`.${field.name}`, mismatch)
     }
@@ -157,7 +184,11 @@ class AvroEncoder {
       if (mismatch === null) return null
       this.#length = start
       // The branch that matched furthest explains the failure best.
-      const isSpecific = mismatch.path !== '' || item !== value || (branch.kind === 'record' && item instanceof Map)
+      const isSpecific =
+        mismatch.path !== '' ||
+        (this.#isReadable && logicalTypeOf(branch) !== null) ||
+        item !== value ||
+        (branch.kind === 'record' && item instanceof Map)
       if (isSpecific && mismatch.path.length >= (closest?.path.length ?? 0)) closest = mismatch
     }
     return closest ?? expected(`${wraps ? '{"<branch>": value} for ' : ''}${describeType(type)}`, value)

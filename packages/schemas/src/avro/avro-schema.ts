@@ -74,14 +74,22 @@ class AvroSchema implements Schema {
   }
 
   decode(payload: Uint8Array, options?: CodecOptions): Result<string, string> {
-    return attempt(() => decodeAvro(this.#root, payload, options?.unions ?? 'plain'))
+    return attempt(() =>
+      decodeAvro(this.#root, payload, options?.unions ?? 'plain', options?.logicalTypes === 'readable'),
+    )
   }
 
   encode(json: string, options?: CodecOptions): Result<Uint8Array, string> {
     return attempt(() => {
       // A wrapped union adds a level of JSON to each level of the value.
       const value = parseJson(json, { nestingMax: 2 * SCHEMA_LIMITS.payloadNesting + 1 })
-      return encodeAvro(this.#root, value, json.length, options?.unions === 'wrapped')
+      return encodeAvro(
+        this.#root,
+        value,
+        json.length,
+        options?.unions === 'wrapped',
+        options?.logicalTypes === 'readable',
+      )
     })
   }
 }
