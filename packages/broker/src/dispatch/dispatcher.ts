@@ -4,7 +4,7 @@
 import type { Clock, ReplyMemory } from '@kavka/kernel'
 import { ApiKey, DecodeError, decodeRequestHeader, encodeResponseFrame, ErrorCode } from '@kavka/protocol'
 import type { ApiVersionsRequest, RequestHead } from '@kavka/protocol'
-import { isClientSoftwareWord, Session, TOO_MANY_ATTEMPTS } from '@kavka/network'
+import { CONSOLE_CLIENT_ID, isClientSoftwareWord, Session, TOO_MANY_ATTEMPTS } from '@kavka/network'
 import type {
   Lane,
   Login,
@@ -174,6 +174,7 @@ class DispatchedRequest implements PipelinedRequest {
     if (delegation === null) return close('malformed delegation')
     peer.session = new Session(delegation.principal, null)
     peer.isBroker = false
+    peer.isDelegated = true
     peer.host = delegation.host
     peer.listener = delegation.listener
     peer.securityProtocol = delegation.securityProtocol
@@ -253,6 +254,7 @@ class DispatchedRequest implements PipelinedRequest {
       securityProtocol: peer.securityProtocol,
       principal: peer.session.principal,
       isFromBroker,
+      isFromConsole: peer.isDelegated === true && head.clientId === CONSOLE_CLIENT_ID,
       login: peer.session.login,
       connectionId: peer.connectionId,
       connectionEnd: peer.connectionEnd,

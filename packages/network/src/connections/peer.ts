@@ -23,6 +23,8 @@ export interface Peer {
   clientId?: string
   /** True once a request has proven that the peer is another broker, unless that broker acts for an HTTP user. */
   isBroker?: boolean
+  /** True if a node has opened the connection for a user of its HTTP port. */
+  isDelegated?: boolean
   /** True until SASL authentication has succeeded. */
   isAuthenticating?: boolean
 }

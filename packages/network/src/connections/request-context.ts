@@ -3,6 +3,9 @@ import type { Login } from '../authentication/login.ts'
 import type { ConnectionEnd } from '../identity/connection-end.ts'
 import type { Principal } from '../identity/principal.ts'
 
+/** The client ID of the requests that a node sends for the web console and its API. */
+export const CONSOLE_CLIENT_ID = 'kavka-console'
+
 export interface ClientSoftware {
   readonly name: string
   readonly version: string
@@ -25,6 +28,8 @@ export interface RequestContext {
    * listener.
    */
   readonly isFromBroker?: boolean
+  /** True if a node sends the request for a user of the web console or its API. */
+  readonly isFromConsole?: boolean
   /** The connection's SASL state, for the SASL handlers. Null or absent without SASL. */
   readonly login?: Login | null
   readonly connectionId: string

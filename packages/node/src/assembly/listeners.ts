@@ -162,6 +162,7 @@ function brokerChecks(
 function localPeerOf({ principal, ...origin }: Delegation, count: number): Peer {
   return {
     ...origin,
+    isDelegated: true,
     connectionId: `http-${origin.host}-${count}`,
     connectionEnd: new ConnectionEnd(),
     role: 'broker',

@@ -148,7 +148,7 @@ class Fetch {
     const name = topic?.name ?? (byId ? null : partition.topic)
     const rejection = this.#rejectionOf(name, topic?.partitions.length ?? 0, partition, byId)
     this.#rejections.push(rejection)
-    if (topic !== undefined) this.#meterAttempt(topic.name)
+    if (topic !== undefined && this.#isClientTraffic) this.#meterAttempt(topic.name)
     if (rejection !== null) return
     const topicPartition: TopicPartition = { topic: name!, partition: partition.partition }
     const { fetchOffset, bytesMax, currentLeaderEpoch, lastFetchedEpoch } = partition
@@ -183,7 +183,7 @@ class Fetch {
   #answer(results: readonly FetchPartitionResult[]): HandlerResult<FetchResponse> {
     let at = 0
     const all = this.#rejections.map((rejection) => (rejection === null ? results[at++]! : errorResult(rejection)))
-    this.#meterResults(results)
+    if (this.#isClientTraffic) this.#meterResults(results)
     const filtered = this.#session.filterResponse(all, this.#services.scheduler.monotonicMs())
     const endpoints = new NodeEndpoints(this.#image, this.#context.listener)
     const responses = this.#grouped(filtered.partitions, endpoints)
@@ -233,6 +233,11 @@ class Fetch {
     if (currentLeader === null || this.#context.apiVersion < CURRENT_LEADER_VERSION_MIN) return diverging
     endpoints.add(currentLeader)
     return { ...diverging, currentLeader: leaderIdAndEpoch(currentLeader) }
+  }
+
+  /** A search in the console must not look like a consumer. Quotas still apply to it. */
+  get #isClientTraffic(): boolean {
+    return this.#context.isFromConsole !== true
   }
 
   #meterAttempt(topic: string): void {
