@@ -20,6 +20,8 @@ export async function buildWeb() {
   const { build } = await import('vite')
   const { output } = await build({
     root: web,
+    // A reverse proxy can serve the console under any path prefix.
+    base: './',
     configFile: false,
     logLevel: 'error',
     build: {

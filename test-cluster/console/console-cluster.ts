@@ -28,6 +28,7 @@ const PROPERTIES = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:admin;User:ANONYMOUS',
   'transaction.state.log.num.partitions': '3',
+  'transaction.partition.verification.enable': 'false',
   'share.coordinator.state.topic.num.partitions': '3',
   'kavka.console.enable': 'true',
   'kavka.schema.registry.enable': 'true',

@@ -8,6 +8,7 @@ import { accessTasks } from './tasks/access.ts'
 import { clusterTasks } from './tasks/cluster.ts'
 import { failureTasks } from './tasks/failures.ts'
 import { groupTasks } from './tasks/groups.ts'
+import { operationTasks } from './tasks/operations.ts'
 import { recordTasks } from './tasks/records.ts'
 import { schemaTasks } from './tasks/schemas.ts'
 import { topicTasks } from './tasks/topics.ts'
@@ -21,6 +22,7 @@ const TASKS = {
   ...clusterTasks,
   ...accessTasks,
   ...schemaTasks,
+  ...operationTasks,
   ...failureTasks,
 }
 const pattern = new RegExp(process.argv[2] ?? '')
@@ -46,8 +48,8 @@ await test('the web console', async (suite) => {
   for (const [title, task] of Object.entries(TASKS).filter(([one]) => pattern.test(one))) {
     await suite.test(title, async (context) => {
       const others: Visit[] = []
-      const visit = async (nodeId: number, options?: BrowserContextOptions) => {
-        others.push(await Visit.begin(browser, cluster.url(nodeId), options))
+      const visit = async (target: number | string, options?: BrowserContextOptions) => {
+        others.push(await Visit.begin(browser, typeof target === 'string' ? target : cluster.url(target), options))
         return others.at(-1)!
       }
       try {

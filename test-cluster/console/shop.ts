@@ -9,6 +9,14 @@ export const MARKUP = '<img src=x onerror=alert(1)>'
 export const FORMULA = '=1+2'
 /** A double cannot hold this number. */
 export const BIG_ID = '9007199254740993'
+export const PAYMENT_SCHEMA = JSON.stringify({
+  type: 'record',
+  name: 'Payment',
+  fields: [
+    { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 10, scale: 2 } },
+    { name: 'paidAt', type: { type: 'long', logicalType: 'timestamp-millis' } },
+  ],
+})
 
 const ORDER_COUNT = 3000
 const CUSTOMERS = ['alice', 'bob', 'carol', 'dave', 'erin', 'frank', 'grace']

@@ -78,6 +78,13 @@ export class Visit {
     return texts.reduce((rows, hasText) => rows.filter({ hasText }), this.page.locator('tbody').getByRole('row'))
   }
 
+  /** Names the page, the tables and the dialogs that scroll sideways. */
+  overflows(): Promise<string[]> {
+    return this.page.evaluate<string[]>(
+      `[...document.querySelectorAll('html, .table-scroll, dialog')].filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.querySelector(':scope > table')?.ariaLabel ?? one.localName)`,
+    )
+  }
+
   assertNoFaults(): void {
     assert.deepEqual(this.#faults.splice(0), [])
   }
@@ -88,7 +95,7 @@ export interface Scene {
   /** The administrator's tab on node 1, which all tasks share. */
   readonly admin: Visit
   /** Opens another tab with its own cookies. It is closed when the task ends. */
-  visit(nodeId: number, options?: BrowserContextOptions): Promise<Visit>
+  visit(nodeIdOrUrl: number | string, options?: BrowserContextOptions): Promise<Visit>
 }
 
 /** Tasks by title. */

@@ -14,6 +14,7 @@ export interface Supervisor {
 
 export interface Access {
   readonly mayDescribeTopic: (topic: string) => boolean
+  mayDescribeAllTransactionalIds(): boolean
   /** If `resource` is omitted, the operation is checked against the cluster resource. */
   may(operation: AclOperation, resource?: AclResource): boolean
 }
@@ -34,6 +35,8 @@ export interface ConsoleNode {
   image(): MetadataImage
   onImage(listener: () => void): () => void
   hasActiveController(): boolean
+  /** Kafka's internal topics and the topic of the schema registry. */
+  readonly isInternalTopic: (topic: string) => boolean
   minIsr(topic: string): number
   accessOf(caller: Pick<RouteContext, 'principal' | 'clientHost'>): Access
   /** Null unless this node runs the schema registry. */

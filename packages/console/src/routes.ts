@@ -2,9 +2,12 @@ import type { Route } from '@kavka/http'
 import { clusterRoutes } from './admin/cluster-routes.ts'
 import { configRoutes } from './admin/configs.ts'
 import { groupRoutes } from './admin/group-routes.ts'
+import { placementRoutes } from './admin/placement-routes.ts'
 import { securityRoutes } from './admin/security-routes.ts'
 import { supervisorRoutes } from './admin/supervisor-routes.ts'
 import { topicRoutes } from './admin/topic-routes.ts'
+import { transactionRoutes } from './admin/transaction-routes.ts'
+import { trashRoutes } from './admin/trash-routes.ts'
 import type { ConsoleNode } from './console-node.ts'
 import { nodeRoute } from './node-route.ts'
 import { overviewRoutes } from './overview/overview-routes.ts'
@@ -24,6 +27,9 @@ export function consoleRoutes(node: ConsoleNode): readonly Route[] {
     ...groupRoutes(node),
     ...configRoutes,
     ...clusterRoutes(node),
+    ...placementRoutes,
+    ...transactionRoutes(node),
+    ...trashRoutes(node),
     ...securityRoutes,
     ...supervisorRoutes(node),
   ]

@@ -101,7 +101,7 @@ async function serve(options: Partial<HttpApiOptions> = {}): Promise<void> {
     {
       routes,
       files: new Map([
-        ['/index.html', Buffer.from('<!doctype html>')],
+        ['/index.html', Buffer.from('<base href="./">')],
         ['/assets/app.js', Buffer.from('app')],
       ]),
       version: 'test',
@@ -270,7 +270,9 @@ describe('requests', () => {
 
   test('a browser gets the app at any path, under a content security policy', async () => {
     const page = await open('/topics/orders', { user: null, headers: { accept: 'text/html' } })
-    expect(await textOf(page)).toBe('<!doctype html>')
+    expect(await textOf(page)).toBe('<base href="./../">')
+    const proxied = await open('/', { user: null, headers: { accept: 'text/html', 'x-forwarded-prefix': '/kafka' } })
+    expect(await textOf(proxied)).toBe('<base href="/kafka/">')
     expect(page.headers['content-security-policy']).toContain("default-src 'self'")
     expect((await open('/assets/app.js')).headers['cache-control']).toContain('immutable')
     expect((await open('/')).statusCode).toBe(418)

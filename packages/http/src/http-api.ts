@@ -55,7 +55,7 @@ export class HttpApi {
     const path = request.url.split('?', 1)[0]!
     if (path.startsWith('/api/')) return this.#pipeline.answer(request)
     const file = staticPathOf(this.#files, request, path)
-    return file === null ? null : this.#pipeline.answer(request, staticAnswer(this.#files, file))
+    return file === null ? null : this.#pipeline.answer(request, staticAnswer(this.#files, file, request))
   }
 
   close(): Promise<void> {

@@ -65,6 +65,11 @@ export interface CallerRegistry {
   versionWithId(subject: string, id: number): Promise<RegistryResult<SubjectVersion>>
   /** Finds the version of the subject that has this schema. */
   lookUp(subject: string, input: SchemaInput): Promise<RegistryResult<SubjectVersion>>
+  /** Makes the check of a registration, without registering. */
+  checkCompatibility(
+    subject: string,
+    input: SchemaInput,
+  ): Promise<RegistryResult<{ readonly problems: readonly string[]; readonly warnings: readonly string[] }>>
   /** Returns the existing version if the subject already has this schema. */
   register(subject: string, input: SchemaInput): Promise<RegistryResult<SubjectVersion>>
 }

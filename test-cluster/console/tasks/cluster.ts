@@ -74,7 +74,7 @@ export const clusterTasks: Tasks = {
       await phone.click('Menu')
       await phone.navigate(screen)
       await phone.sees(text)
-      assert.equal(await phone.page.evaluate('document.documentElement.scrollWidth'), 375, screen)
+      assert.deepEqual(await phone.overflows(), [], screen)
     }
     await phone.click('Menu')
     await phone.click('Switch theme')

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { writeFramed } from '@kavka/schemas'
 import { PASSWORDS } from '../console-cluster.ts'
+import { PAYMENT_SCHEMA } from '../shop.ts'
 import type { Tasks } from '../visit.ts'
 
 const invoice = (fields: string): string => `syntax = "proto3"; message Invoice { string customer = 1; ${fields} }`
@@ -49,5 +51,30 @@ export const schemaTasks: Tasks = {
     await intern.sees('There are no subjects that you may read')
     await intern.open('/schemas/billing%2Finvoice.proto')
     await intern.sees('Permission denied')
+  },
+
+  'register a schema, produce with it, and search and export its logical types': async ({ cluster, admin }) => {
+    await cluster.api('POST', '/topics', { name: 'refunds', partitions: 1 })
+    await admin.open('/schemas')
+    await admin.click('Register schema')
+    await admin.enter({ Subject: 'refunds-value', Schema: PAYMENT_SCHEMA })
+    await admin.submit('Register')
+    await admin.click('New version')
+    await admin.enter({ Schema: '"string"' })
+    await admin.sees('The schema is not compatible')
+
+    await admin.open('/topics/refunds?filter=value.amount>100+key=42')
+    await admin.click('Produce')
+    await admin.page.getByLabel('Value subject').waitFor()
+    await admin.page.getByLabel('Key type').selectOption('base64')
+    await admin.enter({ Key: 'AAAAKg==', Value: '{"amount":123.456,"paidAt":"2026-12-24T18:30Z"}' })
+    await admin.click('Send')
+    await admin.sees(/Payment.amount: expected a decimal/)
+    await admin.enter({ Value: '{"amount":123.45,"paidAt":"2026-12-24T18:30Z"}' })
+    await admin.click('Send')
+    await admin.click('Done')
+    await admin.row('int32 42', '{"amount":123.45,"paidAt":"2026-12-24T18:30:00.000Z"}').waitFor()
+    const [download] = await Promise.all([admin.page.waitForEvent('download'), admin.follow('Export as CSV')])
+    assert.match(readFileSync(await download.path(), 'utf8'), /,"42",int32,"\{""amount"":123.45,.*",json,/)
   },
 }

@@ -1,4 +1,5 @@
-/** Brokers, the quorum, reassignments, transactions and connected clients. */
+/** Brokers, the quorum, reassignments and connected clients. */
+import { groupedByHost } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
@@ -27,17 +28,20 @@ async function listBrokers(node: ConsoleNode, context: RouteContext): Promise<co
   const partitions = [...node.image().topics.byName.values()].flatMap((topic) =>
     access.mayDescribeTopic(topic.name) ? topic.partitions : [],
   )
+  const hosts = groupedByHost(brokers.map(({ brokerId: id, host }) => ({ id, host })))
   return {
     brokers: brokers.map(({ brokerId: id, host, port, rack, isFenced }) => ({
       id,
       host,
       port,
       rack,
+      otherProcesses: hosts.find((ids) => ids.includes(id))!.filter((other) => other !== id),
       state: isFenced ? 'fenced' : 'up',
       leaders: partitions.filter(({ leader }) => leader === id).length,
       replicas: partitions.filter(({ replicas }) => replicas.some((replica) => replica === id)).length,
       logDirs: (directories.find(({ broker }) => broker === id)?.value?.results ?? []).map((directory) => ({
         path: directory.logDir,
+        state: directory.errorCode !== ErrorCode.NONE ? 'offline' : directory.isCordoned ? 'cordoned' : 'online',
         sizeBytes: directory.topics
           .flatMap((topic) => topic.partitions)
           .reduce((sum, one) => sum + one.partitionSize, 0),
@@ -66,31 +70,6 @@ async function describeQuorum(kafka: KafkaClient): Promise<contract.Quorum> {
     }),
   )
   return { leaderId, leaderEpoch, highWatermark, replicas: replicas.toSorted((a, b) => a.id - b.id) }
-}
-
-async function transactionsOn(
-  kafka: KafkaClient,
-  coordinator: number,
-): Promise<contract.TransactionList['transactions']> {
-  const listed = await kafka.toBroker(coordinator, 'ListTransactions', {}, BROKER_TIMEOUT)
-  const transactionalIds = listed.transactionStates.map(({ transactionalId }) => transactionalId)
-  const { transactionStates } = await kafka.toBroker(
-    coordinator,
-    'DescribeTransactions',
-    { transactionalIds },
-    BROKER_TIMEOUT,
-  )
-  return transactionStates
-    .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-    .map((one) => ({
-      transactionalId: one.transactionalId,
-      state: one.transactionState,
-      producerId: String(one.producerId),
-      coordinator,
-      timeoutMs: one.transactionTimeoutMs,
-      startedAtMs: known(one.transactionStartTimeMs),
-      partitions: one.topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition }))),
-    }))
 }
 
 const reassignmentRoutes = [
@@ -142,15 +121,6 @@ export function clusterRoutes(node: ConsoleNode): readonly Route[] {
     route({ ...contract.listBrokers, handle: (context) => listBrokers(node, context) }),
     route({ ...contract.getQuorum, handle: ({ kafka }) => describeQuorum(kafka) }),
     ...reassignmentRoutes,
-    route({
-      ...contract.listTransactions,
-      handle: async ({ kafka }) => {
-        const transactions = (await fromEveryBroker(kafka, (id) => transactionsOn(kafka, id))).flatMap(
-          ({ value }) => value ?? [],
-        )
-        return { transactions: transactions.toSorted((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1)) }
-      },
-    }),
     route({
       ...contract.listClients,
       handle: async ({ kafka }) => {

@@ -4,6 +4,7 @@ import type { KafkaClient, ResolvedPosition, TopicView } from '@kavka/client'
 import { HttpError } from '@kavka/http'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import type { ConsoleNode } from '../console-node.ts'
 
 /**
  * Long enough for a leader election, and short enough to report an offline partition while the user is still waiting.
@@ -20,6 +21,12 @@ export async function existingTopic(kafka: KafkaClient, name: string): Promise<T
   const topic = kafka.cluster.topic(name)
   if (code !== ErrorCode.NONE || topic === null) throw new BrokerError(code)
   return topic
+}
+
+/** Brokers protect only Kafka's internal topics, because other schema registries write to theirs as clients. */
+export function rejectInternalTopic(node: ConsoleNode, topic: string, action: string): void {
+  if (node.isInternalTopic(topic))
+    throw new BrokerError(ErrorCode.INVALID_TOPIC_EXCEPTION, `Cannot ${action} ${topic}: it is an internal topic`)
 }
 
 /** Returns the requested partitions, or all partitions of the topic. */

@@ -6,7 +6,7 @@ import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
 import { checked } from './checked.ts'
-import { existingTopic, partitionsOf, resolve, WRITE_TIMEOUT } from './partitions.ts'
+import { existingTopic, partitionsOf, rejectInternalTopic, resolve, WRITE_TIMEOUT } from './partitions.ts'
 import { describeTopic, groupsOfTopic, producersOfTopic, summarize } from './topic-views.ts'
 
 const BROKER_DEFAULT = -1
@@ -20,6 +20,7 @@ export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): read
         const topics = [...node.image().topics.byName.values()].filter(({ name }) => access.mayDescribeTopic(name))
         return {
           topics: await summarize(
+            node,
             context.kafka,
             recorder,
             topics.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
@@ -30,7 +31,7 @@ export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): read
     route({
       ...contract.getTopic,
       handle: async (context) => ({
-        ...(await describeTopic(context.kafka, recorder, context.params.topic)),
+        ...(await describeTopic(node, context.kafka, recorder, context.params.topic)),
         authorizedOperations: authorizedOperations(node.accessOf(context), {
           type: 'Topic',
           name: context.params.topic,
@@ -39,11 +40,11 @@ export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): read
     }),
     route({ ...contract.getTopicGroups, handle: ({ kafka, params }) => groupsOfTopic(kafka, params.topic) }),
     route({ ...contract.getTopicProducers, handle: ({ kafka, params }) => producersOfTopic(kafka, params.topic) }),
-    ...writeRoutes,
+    ...writeRoutes(node),
   ]
 }
 
-const writeRoutes = [
+const writeRoutes = (node: ConsoleNode): readonly Route[] => [
   route({
     ...contract.createTopic,
     handle: async ({
@@ -72,6 +73,7 @@ const writeRoutes = [
   route({
     ...contract.addPartitions,
     handle: async ({ kafka, params, body }) => {
+      rejectInternalTopic(node, params.topic, 'add partitions to')
       const { name, partitions } = await existingTopic(kafka, params.topic)
       const topics = [{ name, count: Math.min(2 ** 31 - 1, partitions.length + body.add), assignments: null }]
       return checked((await kafka.toAnyBroker('CreatePartitions', { topics, ...WRITE_TIMEOUT }, WRITE_TIMEOUT)).results)
@@ -80,6 +82,7 @@ const writeRoutes = [
   route({
     ...contract.deleteRecords,
     handle: async ({ kafka, params, body }) => {
+      rejectInternalTopic(node, params.topic, 'delete records of')
       const resolved = await resolve(kafka, await partitionsOf(kafka, params.topic, body.partitions), body.before)
       const results = await deleteRecords(
         kafka,

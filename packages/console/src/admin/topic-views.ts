@@ -1,7 +1,8 @@
 /** The topic list and the details of one topic. */
 import { requestFromLeaders, BrokerError, listOffsets, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ErrorCode, isInternalTopic } from '@kavka/protocol'
+import { ErrorCode } from '@kavka/protocol'
+import type { ConsoleNode } from '../console-node.ts'
 import type { TopicDetail, TopicGroups, TopicProducers, TopicSummary } from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
 import { BROKER_TIMEOUT, fromEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
@@ -22,6 +23,7 @@ const UNKNOWN: Totals = { records: null, sizeBytes: null, lastRecordMs: null }
 
 /** Needs two requests per broker, regardless of the number of topics and groups. */
 export async function summarize(
+  node: ConsoleNode,
   kafka: KafkaClient,
   recorder: TimelineRecorder,
   topics: readonly Placed[],
@@ -48,7 +50,7 @@ export async function summarize(
     const [recordsInPerSec = null, bytesInPerSec = null] = recorder.rateOf(name) ?? []
     return {
       name,
-      internal: isInternalTopic(name),
+      internal: node.isInternalTopic(name),
       partitions: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? 0,
       offlinePartitions: partitions.filter(({ leader }) => leader === null).length,
@@ -63,6 +65,7 @@ export async function summarize(
 }
 
 export async function describeTopic(
+  node: ConsoleNode,
   kafka: KafkaClient,
   recorder: TimelineRecorder,
   topic: string,
@@ -80,7 +83,7 @@ export async function describeTopic(
       { ...BROKER_TIMEOUT, isOnce: true },
     )
   const [[summary], starts, ends, sizes] = await Promise.all([
-    summarize(kafka, recorder, [{ name: topic, partitions }]),
+    summarize(node, kafka, recorder, [{ name: topic, partitions }]),
     offsets(OffsetTime.EARLIEST),
     offsets(OffsetTime.LATEST),
     replicaSizes(kafka, topic, [...partitions.keys()]),

@@ -8,10 +8,19 @@ const brokerList = z.object({
       host: z.string(),
       port: z.number(),
       rack: z.string().nullable(),
+      otherProcesses: z.array(z.number()).describe('The other brokers of the same host (kavka.processes)'),
       state: z.enum(['up', 'fenced']),
       leaders: z.number(),
       replicas: z.number(),
-      logDirs: z.array(z.object({ path: z.string(), sizeBytes: z.number(), totalBytes: count, usableBytes: count })),
+      logDirs: z.array(
+        z.object({
+          path: z.string(),
+          state: z.enum(['online', 'cordoned', 'offline']),
+          sizeBytes: z.number(),
+          totalBytes: count,
+          usableBytes: count,
+        }),
+      ),
     }),
   ),
 })
@@ -38,20 +47,6 @@ const reassignmentList = z.object({
 /** Null replicas cancel the reassignment. */
 const reassignment = topicPartition.extend({ replicas: z.array(int32).min(1).nullable() })
 const election = z.object({ elected: z.number() })
-
-const transactionList = z.object({
-  transactions: z.array(
-    z.object({
-      transactionalId: z.string(),
-      state: z.string(),
-      producerId: z.string(),
-      coordinator: z.number(),
-      timeoutMs: count,
-      startedAtMs: count,
-      partitions: z.array(topicPartition),
-    }),
-  ),
-})
 
 const clientList = z.object({
   clients: z.array(
@@ -124,12 +119,6 @@ export const electLeaders = {
   summary: 'Elect the preferred leader of every partition',
   response: election,
 } as const
-export const listTransactions = {
-  method: 'GET',
-  path: '/transactions',
-  summary: 'List transactions',
-  response: transactionList,
-} as const
 export const listClients = {
   method: 'GET',
   path: '/clients',
@@ -155,7 +144,6 @@ export type Quorum = z.infer<typeof quorum>
 export type ReassignmentList = z.infer<typeof reassignmentList>
 export type Reassignment = z.infer<typeof reassignment>
 export type Election = z.infer<typeof election>
-export type TransactionList = z.infer<typeof transactionList>
 export type ClientList = z.infer<typeof clientList>
 export type NodeList = z.infer<typeof nodeList>
 export type NodeAction = z.infer<typeof nodeAction>

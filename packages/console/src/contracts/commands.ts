@@ -6,9 +6,13 @@
 import type { NodeAction, Reassignment } from './cluster.ts'
 import type { ConfigChanges } from './fields.ts'
 import type { OffsetReset, Redrive } from './groups.ts'
-import type { NewPayload, NewRecord } from './records.ts'
+import type { Maintenance, NewOperation } from './placement.ts'
+import type { NewPart, NewRecord } from './records.ts'
+import type { NewSchema } from './schemas.ts'
 import type { Acl, QuotaChange, ScramMechanism } from './security.ts'
 import type { NewPartitions, NewTopic, RecordDeletion } from './topics.ts'
+import type { TransactionStart } from './transactions.ts'
+import type { TopicRestore, TrashedTopic } from './trash.ts'
 
 type Word = string | number
 
@@ -31,6 +35,10 @@ function option(name: string, ...values: readonly (Word | undefined)[]): Word[] 
   return values.flatMap((value) => (value === undefined ? [] : [name, value]))
 }
 
+function flag(name: string, isSet: boolean | undefined): Word[] {
+  return isSet === true ? [name] : []
+}
+
 function pairs(entries: readonly (readonly [string, Word | null])[]): string[] {
   return entries.flatMap(([key, value]) => (value === null ? [] : [`${key}=${value}`]))
 }
@@ -39,9 +47,15 @@ function removedKeys(values: Readonly<Record<string, Word | null>>): string[] {
   return Object.keys(values).filter((key) => values[key] === null)
 }
 
-function textOf(payload: NewPayload): string | null {
+function textOf(payload: NewPart): string | null {
   if (payload === null || typeof payload === 'string') return payload
-  return payload.encoding === 'utf8' ? payload.data : null
+  return payload.encoding === 'base64' ? null : payload.data
+}
+
+function schemaOptions(part: 'key' | 'value', payload: NewPart): Word[] {
+  if (payload === null || typeof payload === 'string' || payload.encoding !== 'schema') return []
+  const { subject, version = 'latest', message } = payload
+  return [`--${part}-schema`, `${subject}@${version}`, ...option(`--${part}-message`, message)]
 }
 
 /** `kavka produce` has no syntax for a null value or for binary keys and headers; those are sent with curl. */
@@ -55,6 +69,7 @@ function produce(topic: string, record: NewRecord, origin = 'http://127.0.0.1:80
       JSON.stringify(record),
       `${origin}/api/v1/topics/${encodeURIComponent(topic)}/records`,
     )
+  const schemas = [...schemaOptions('key', key), ...schemaOptions('value', value)]
   return kavka(
     'produce',
     [topic, textOf(value)!],
@@ -62,9 +77,37 @@ function produce(topic: string, record: NewRecord, origin = 'http://127.0.0.1:80
       ...option('--key', textOf(key) ?? undefined),
       ...option('--partition', partition),
       ...option('--header', ...pairs(headers.map((header) => [header.key, textOf(header.value)]))),
+      ...schemas,
+      ...flag('--logical-types', schemas.length > 0),
     ],
   )
 }
+
+function startOperation({ intent, throttleBytesPerSecond }: NewOperation): string {
+  const throttle = option('--throttle', throttleBytesPerSecond)
+  switch (intent.type) {
+    case 'rebalance':
+      return kavka('cluster rebalance', [], throttle).trimEnd()
+    case 'drain':
+      return kavka('broker drain-disk', [intent.broker, intent.logDir], throttle)
+    case 'replication-factor':
+      return kavka('topic alter', intent.topics ?? [], [
+        ...flag('--all', intent.topics === null),
+        '--replicas',
+        intent.replicationFactor,
+        ...throttle,
+      ])
+    case 'decommission':
+      return kavka('broker decommission', intent.brokers, [
+        ...flag('--all-processes', intent.allProcesses),
+        ...flag('--force', intent.force),
+        ...flag('--keep-controller', intent.keepController),
+        ...throttle,
+      ])
+  }
+}
+
+const SCHEMA_FILES = { AVRO: 'schema.avsc', PROTOBUF: 'schema.proto', JSON: 'schema.json' } as const
 
 const ACL_RESOURCE_OPTIONS = {
   TOPIC: '--topic',
@@ -116,7 +159,41 @@ export const commands = {
       .filter(([, words]) => words.length > 0)
       .map(([verb, words]) => kavka(`config ${verb}`, [type, name, ...words]))
       .join(' && '),
+  restoreTopic: ({ name: former, topicId }: TrashedTopic, { name = former, allowDataLoss }: TopicRestore) =>
+    kavka(
+      'topic restore',
+      [former],
+      [
+        `--id=${topicId}`,
+        ...option('--as', name === former ? undefined : name),
+        ...flag('--allow-data-loss', allowDataLoss),
+      ],
+    ),
+  purgeTopic: ({ name, topicId }: TrashedTopic) => kavka('topic purge', [name], [`--id=${topicId}`]),
   produce,
+  registerSchema: (subject: string, { schemaType, references = [] }: NewSchema) =>
+    kavka(
+      'schema register',
+      [subject, SCHEMA_FILES[schemaType]],
+      option(
+        '--reference',
+        ...references.map((one) => `${one.name}=${one.subject}${one.version < 0 ? '' : `@${one.version}`}`),
+      ),
+    ),
+  terminateTransaction: (transactionalId: string) => kavka('txn terminate', [transactionalId]),
+  abortTransaction: ({ topic, partition, startOffset }: TransactionStart) =>
+    kavka('txn abort', [topic], ['--partition', partition, '--start-offset', startOffset]),
+  startOperation,
+  cancelOperation: () => 'kavka cluster rebalance --cancel',
+  setThrottle: (bytesPerSecond: number) => kavka('cluster rebalance', [], ['--set-throttle', bytesPerSecond]),
+  setContinuous: (isOn: boolean) => kavka('cluster rebalance', [], ['--continuous', isOn ? 'on' : 'off']),
+  setMaintenance: (id: number, { enabled, force, allProcesses }: Maintenance) =>
+    kavka(
+      'broker maintenance',
+      [id, enabled ? 'on' : 'off'],
+      [...flag('--force', force), ...flag('--all-processes', allProcesses)],
+    ),
+  recommission: (id: number) => kavka('broker recommission', [id]),
   deleteGroup: (group: string) => kavka('group delete', [group]),
   resetOffsets: (group: string, { to, topics = [] }: OffsetReset) =>
     kavka('group seek', [group], ['--to', to, ...option('--topic', ...topics)]),
@@ -127,8 +204,8 @@ export const commands = {
       [
         ...option('--to', to),
         ...option('--num', limit),
-        ...(again === true ? ['--again'] : []),
-        ...(skipRejected === true ? ['--skip-rejected'] : []),
+        ...flag('--again', again),
+        ...flag('--skip-rejected', skipRejected),
       ],
     ),
   reassign: ({ topic, partition, replicas }: Reassignment, bootstrap: string) => {

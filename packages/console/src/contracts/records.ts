@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { int32, offset, position } from './fields.ts'
+import { int32, offset, position, resourceName } from './fields.ts'
 import { schemaType } from './schemas.ts'
 import { topicParams } from './topics.ts'
 
@@ -69,10 +69,18 @@ const newPayload = z
     z.object({ encoding: z.enum(['utf8', 'base64']), data: z.string(), truncated: z.literal(false).optional() }),
   ])
   .nullable()
+const schemaPayload = z.object({
+  encoding: z.literal('schema'),
+  data: z.string().describe('JSON text, in the form in which records are decoded'),
+  subject: resourceName,
+  version: int32.optional().describe('Default: the latest'),
+  message: resourceName.optional().describe('The full name of a Protobuf message. Default: the first'),
+})
+const newPart = z.union([newPayload, schemaPayload])
 const newRecord = z.object({
   partition: int32.optional(),
-  key: newPayload.optional(),
-  value: newPayload,
+  key: newPart.optional(),
+  value: newPart,
   headers: z.array(z.object({ key: z.string(), value: newPayload })).optional(),
 })
 const producedRecord = z.object({ partition: z.number(), offset })
@@ -107,7 +115,10 @@ export const exportRecords = {
   path: '/topics/:topic/records/export',
   summary: 'Export records as CSV or JSON Lines',
   params,
-  query: scanQuery(10_000, 1_000_000).extend({ format: z.enum(['csv', 'jsonl']).default('jsonl') }),
+  query: scanQuery(10_000, 1_000_000).extend({
+    format: z.enum(['csv', 'jsonl']).default('jsonl'),
+    decode: z.enum(['true', 'false']).default('false').describe('Whether to decode keys and values'),
+  }),
 } as const
 export const getRecord = {
   method: 'GET',
@@ -133,5 +144,7 @@ export type RecordEvent = z.infer<typeof recordEvent>
 export type RecordQuery = z.infer<typeof recordQuery>
 export type RecordPage = z.infer<typeof recordPage>
 export type NewPayload = z.infer<typeof newPayload>
+export type SchemaPayload = z.infer<typeof schemaPayload>
+export type NewPart = z.infer<typeof newPart>
 export type NewRecord = z.infer<typeof newRecord>
 export type ProducedRecord = z.infer<typeof producedRecord>

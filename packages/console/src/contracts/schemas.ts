@@ -10,13 +10,21 @@ const subjectList = z.object({
   /** The latest version of each subject. */
   subjects: z.array(versionSummary),
 })
+const reference = z.object({ name: z.string(), subject: z.string(), version: z.int() })
 const subjectDetail = versionSummary.extend({
   versions: z.array(z.number()),
   compatibilityLevel: z.string().nullable(),
   guid: z.string(),
   /** JSON is indented. */
   text: z.string(),
-  references: z.array(z.object({ name: z.string(), subject: z.string(), version: z.number() })),
+  references: z.array(reference),
+  messages: z.array(z.string()).describe('The full names of the messages of a Protobuf schema'),
+})
+const newSchema = z.object({ schemaType, text: z.string().min(1), references: z.array(reference).optional() })
+const schemaCheck = z.object({
+  existingVersion: z.number().nullable().describe('The version of the subject that already has this schema'),
+  problems: z.array(z.string()).describe("Empty if the schema satisfies the subject's compatibility level"),
+  warnings: z.array(z.string()),
 })
 
 const finding = z.object({ rule: z.string(), path: z.string(), message: z.string(), remedy: z.string() })
@@ -45,6 +53,23 @@ export const getSubject = {
   query: z.object({ version: version.optional() }),
   response: subjectDetail,
 } as const
+export const checkSchema = {
+  method: 'POST',
+  path: '/schemas/:subject/check',
+  summary: 'Check whether a subject would accept a schema',
+  writes: false,
+  params,
+  body: newSchema,
+  response: schemaCheck,
+} as const
+export const registerSchema = {
+  method: 'POST',
+  path: '/schemas/:subject/versions',
+  summary: 'Register a schema, or find the version that has it',
+  params,
+  body: newSchema,
+  response: versionSummary,
+} as const
 export const diffVersions = {
   method: 'GET',
   path: '/schemas/:subject/diff',
@@ -57,3 +82,6 @@ export const diffVersions = {
 export type SubjectList = z.infer<typeof subjectList>
 export type SubjectDetail = z.infer<typeof subjectDetail>
 export type SchemaDiff = z.infer<typeof schemaDiff>
+export type VersionSummary = z.infer<typeof versionSummary>
+export type NewSchema = z.infer<typeof newSchema>
+export type SchemaCheck = z.infer<typeof schemaCheck>

@@ -54,6 +54,20 @@ test.each([
   expect(matches(text)).toContain(message)
 })
 
+test.each([
+  ['value.amount > 100', '{"amount":123.45}', true],
+  ['value.amount = 123.4', '{"amount":123.40}', true],
+  ['value.amount > 1234567890.123456788', '{"amount":1234567890.123456789}', true],
+  ['value.at > 2026-12-31T12:00Z', '{"at":"2026-12-31T12:00:00.000001Z"}', true],
+  ['value.at = 2026-12-31T13:00+01:00', '{"at":"2026-12-31T12:00:00.000Z"}', true],
+  ['value.at >= 2026-12-31', '{"at":"2026-12-31T00:00:00.000Z"}', true],
+  ['value.at = 1001 and value.day = 1', '{"at":"1970-01-01T00:00:01.001Z","day":"1970-01-02"}', true],
+  ['value = 42 and value > 41 and value = 0x0000002a', '\0\0\0*', true],
+  ['value = 13362', '42', false],
+])('%s on %j is %s', (text, value, expected) => {
+  expect(matches(text, Buffer.from(value))).toBe(expected)
+})
+
 test('tombstones, binary values and deeply nested JSON do not fail a search', () => {
   const deep = Buffer.from(`${'['.repeat(50_000)}1234567890123456789${']'.repeat(50_000)}`)
   for (const value of [null, Buffer.from([0xff, 0]), deep]) expect(matches('value[0] = 1', value)).toBe(false)

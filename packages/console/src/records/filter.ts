@@ -1,5 +1,8 @@
 /** Evaluates a parsed filter. Each term makes one pass over a record, and JSON is parsed only when a term needs it. */
+import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
+import { integerOf, isBinaryText } from '../contracts/binary.ts'
+import { comparatorOf } from './filter-order.ts'
 import type { Comparison, Field, Filter, Operator } from './filter-syntax.ts'
 
 type Filtered = Pick<ConsumerRecord, 'key' | 'value' | 'headers' | 'partition' | 'offset' | 'timestamp'>
@@ -7,9 +10,10 @@ type Documents = Map<Buffer, unknown>
 type Test = (record: Filtered, documents: Documents) => boolean
 export type RecordPredicate = (record: Filtered) => boolean
 
-const NUMBER = /^-?\d{1,40}(\.\d{1,40})?(e[+-]?\d{1,3})?$/i
-const INTEGER = /^-?\d+$/
-const LONG_INTEGER = /\d{16}/
+/** A double holds 15 digits exactly. */
+const LONG_NUMBER = /\d[\d.]{15}/
+/** Longer binary data is searched as text only. */
+const HEX_BYTES_MAX = 64
 
 export function predicateOf(filter: Filter): RecordPredicate {
   const test = compile(filter)
@@ -39,34 +43,48 @@ function compile(filter: Filter): Test {
 }
 
 function compileComparison({ field, operator, operand, isQuoted }: Comparison): Test {
-  const isNumeric = !isQuoted && operand !== null && NUMBER.test(operand)
+  const orderOf = operand === null ? null : comparatorOf(operand, isQuoted)
   const holds = (text: string | null): boolean => {
     if (text === null || operand === null) return text === operand
     if (operator === 'contains') return text.includes(operand)
-    if (!isNumeric) return isOrdered(text, operator, operand)
-    return NUMBER.test(text) && isOrdered(numberOf(text), operator, numberOf(operand))
+    const order = orderOf!(text)
+    return order !== null && isOrdered(order, operator)
   }
+  const readsBinary = operand !== null && /^(-?\d+|0x[\da-f]*)$/.test(operand)
+  const textsOfBytes = readsBinary
+    ? (bytes: Buffer) => binaryTexts(bytes, operand)
+    : (bytes: Buffer) => [bytes.toString()]
   // `!=` negates `=`, so it also matches records that lack the field.
-  return (record, documents) => textsOf(field, record, documents).some(holds) !== (operator === '!=')
+  return (record, documents) => textsOf(field, record, documents, textsOfBytes).some(holds) !== (operator === '!=')
 }
 
-function isOrdered<Value extends string | number | bigint>(left: Value, operator: Operator, right: Value): boolean {
-  if (left < right) return operator === '<' || operator === '<='
-  if (left > right) return operator === '>' || operator === '>='
+function isOrdered(order: number, operator: Operator): boolean {
+  if (order < 0) return operator === '<' || operator === '<='
+  if (order > 0) return operator === '>' || operator === '>='
   return operator !== '<' && operator !== '>'
 }
 
-function numberOf(text: string): number | bigint {
-  return INTEGER.test(text) ? BigInt(text) : Number(text)
+/** Binary data is compared in the form in which the console shows it: as an integer, or in hex after `0x`. */
+function binaryTexts(bytes: Buffer, operand: string): readonly string[] {
+  const text = bytes.toString()
+  if (bytes.length > HEX_BYTES_MAX || (isUtf8(bytes) && !isBinaryText(text))) return [text]
+  return [operand.startsWith('0x') ? `0x${bytes.toString('hex')}` : (integerOf(bytes) ?? text)]
 }
 
 /** Empty if the record lacks the field. A header can occur several times. */
-function textsOf(field: Field, record: Filtered, documents: Documents): readonly (string | null)[] {
+function textsOf(
+  field: Field,
+  record: Filtered,
+  documents: Documents,
+  textsOfBytes: (bytes: Buffer) => readonly string[],
+): readonly (string | null)[] {
   if (field.kind === 'header')
-    return record.headers.filter(({ key }) => key === field.name).map(({ value }) => value?.toString() ?? null)
+    return record.headers
+      .filter(({ key }) => key === field.name)
+      .flatMap(({ value }): readonly (string | null)[] => (value === null ? [null] : textsOfBytes(value)))
   if (!('path' in field)) return [String(record[field.kind])]
   const bytes = record[field.kind]
-  if (field.path.length === 0) return [bytes?.toString() ?? null]
+  if (field.path.length === 0) return bytes === null ? [null] : textsOfBytes(bytes)
   if (bytes === null) return []
   if (!documents.has(bytes)) documents.set(bytes, parseExactly(bytes.toString()))
   let node = documents.get(bytes)
@@ -86,16 +104,16 @@ function jsonText(node: unknown): readonly string[] {
   }
 }
 
-/** Integers beyond 2^53 become their source text. Undefined if the text is not JSON. */
+/** Numbers that a double would round become their source text. Undefined if the text is not JSON. */
 function parseExactly(text: string): unknown {
   if (!/^\s*[[{]/.test(text)) return undefined
   try {
-    return LONG_INTEGER.test(text) ? JSON.parse(text, keepLongInteger) : JSON.parse(text)
+    return LONG_NUMBER.test(text) ? JSON.parse(text, keepLongNumber) : JSON.parse(text)
   } catch {
     return undefined
   }
 }
 
-function keepLongInteger(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
-  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER ? (context?.source ?? value) : value
+function keepLongNumber(_key: string, value: unknown, context?: { readonly source?: string }): unknown {
+  return typeof value === 'number' && LONG_NUMBER.test(context?.source ?? '') ? context!.source : value
 }

@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumerRecord } from '@kavka/client'
 import { HttpError } from '@kavka/http'
+import { integerOf, isBinaryText } from '../contracts/binary.ts'
 import type { BrowsedRecord, NewPayload, Payload } from '../contracts/records.ts'
 import type { RecordDecoder } from '../schemas/record-decoder.ts'
 
@@ -43,16 +44,30 @@ export function bytesOf(payload: NewPayload): Buffer | null {
   return bytes
 }
 
-export function jsonLine(record: Shown): string {
-  return `${JSON.stringify(browsed(record))}\n`
+export function jsonLine(record: Shown, decoder?: RecordDecoder): string {
+  return `${JSON.stringify(browsed(record, Infinity, decoder))}\n`
 }
 
 export function csvLine(record: Shown): string {
-  const { partition, offset, timestampMs, key, value, headers } = browsed(record)
+  return csvRow(browsed(record), ({ data, encoding }) => [textCell(data), encoding])
+}
+
+/** Keys and values are written as the console shows them. */
+export function decodedCsvLine(record: Shown, decoder?: RecordDecoder): string {
+  return csvRow(browsed(record, Infinity, decoder), ({ data, encoding, decoded }) => {
+    if (decoded !== undefined) return [textCell(decoded.json), 'json']
+    if (encoding === 'utf8' && !isBinaryText(data)) return [textCell(data), encoding]
+    const bytes = Buffer.from(data, encoding)
+    const integer = integerOf(bytes)
+    return integer === null ? [`0x${bytes.toString('hex')}`, 'hex'] : [textCell(integer), `int${8 * bytes.length}`]
+  })
+}
+
+function csvRow(record: BrowsedRecord, cellsOf: (payload: Payload) => readonly string[]): string {
+  const { partition, offset, timestampMs, key, value, headers } = record
   const time = timestampMs < 0 ? '' : (new Date(timestampMs).toJSON() ?? timestampMs)
-  const cells = (payload: Payload | null): string[] =>
-    payload === null ? ['', 'null'] : [textCell(payload.data), payload.encoding]
-  return `${[partition, offset, time, ...cells(key), ...cells(value), textCell(JSON.stringify(headers))].join(',')}\r\n`
+  const cells = [key, value].flatMap((payload) => (payload === null ? ['', 'null'] : cellsOf(payload)))
+  return `${[partition, offset, time, ...cells, textCell(JSON.stringify(headers))].join(',')}\r\n`
 }
 
 /** A leading apostrophe keeps a spreadsheet from evaluating a formula or changing a number. */

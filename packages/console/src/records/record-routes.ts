@@ -1,22 +1,27 @@
+import type { ConsumerRecord } from '@kavka/client'
 import { downloadRoute, eventRoute, HttpError, route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
-import { partitionsOf, WRITE_TIMEOUT } from '../admin/partitions.ts'
+import { partitionsOf } from '../admin/partitions.ts'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/records.ts'
 import { registryAccess } from '../schemas/caller-registry.ts'
 import type { Caller } from '../schemas/caller-registry.ts'
 import { RecordDecoder } from '../schemas/record-decoder.ts'
-import { browsed, bytesOf, CSV_HEADER, csvLine, jsonLine, PREVIEW_BYTES } from './record-formats.ts'
+import { produce } from './produce.ts'
+import { browsed, CSV_HEADER, csvLine, decodedCsvLine, jsonLine, PREVIEW_BYTES } from './record-formats.ts'
 import { RecordScan } from './record-scan.ts'
 import { cursorOf, planScan } from './scan-plan.ts'
 import { tail } from './tail.ts'
 
 const CONTENT_TYPES = { csv: 'text/csv; charset=utf-8', jsonl: 'application/jsonl' } as const
 
-async function* exported(scan: RecordScan, format: keyof typeof CONTENT_TYPES): AsyncGenerator<string> {
-  if (format === 'csv') yield CSV_HEADER
-  for await (const chunk of scan.chunks())
-    if (chunk.length > 0) yield chunk.map(format === 'csv' ? csvLine : jsonLine).join('')
+async function* exported(
+  scan: RecordScan,
+  header: string,
+  lineOf: (record: ConsumerRecord) => string,
+): AsyncGenerator<string> {
+  if (header !== '') yield header
+  for await (const chunk of scan.chunks()) if (chunk.length > 0) yield chunk.map((record) => lineOf(record)).join('')
 }
 
 /** The brokers enforce ACLs, but an idle tail never fetches, and a producer fails on its producer ID first. */
@@ -74,9 +79,17 @@ const scanRoutes = (node: ConsoleNode): readonly Route[] => [
       const plan = await planScan(kafka, topic, query)
       // The HTTP status is sent before the first record, so a missing Read permission must be detected here.
       await new RecordScan(kafka, { ...plan, matches: () => true, limit: 1 }, signal).chunks().next()
-      // An export has the original bytes, but it must select the same records as the search.
-      const decoder = query.filter ? await decoderOf(node, { principal, clientHost }, 0) : undefined
-      const chunks = exported(new RecordScan(kafka, { ...plan, decoder }, signal), query.format)
+      const isDecoded = query.decode === 'true'
+      // An export of the original bytes must also select the same records as the search.
+      const decoder =
+        query.filter || isDecoded
+          ? await decoderOf(node, { principal, clientHost }, isDecoded ? Infinity : 0)
+          : undefined
+      const scan = new RecordScan(kafka, { ...plan, decoder }, signal)
+      const chunks =
+        query.format === 'csv'
+          ? exported(scan, CSV_HEADER, isDecoded ? (record) => decodedCsvLine(record, decoder) : csvLine)
+          : exported(scan, '', (record) => jsonLine(record, isDecoded ? decoder : undefined))
       return { contentType: CONTENT_TYPES[query.format], fileName: `${topic}.${query.format}`, chunks }
     },
   }),
@@ -112,30 +125,9 @@ export const recordRoutes = (node: ConsoleNode): readonly Route[] => [
   }),
   route({
     ...contract.produceRecord,
-    handle: async ({
-      params: { topic },
-      body: { partition, key = null, value, headers = [] },
-      kafka,
-      openProducer,
-      principal,
-      clientHost,
-    }) => {
-      authorize(node, { principal, clientHost }, 'Write', topic)
-      // The producer would create a missing topic, or wait for it.
-      await partitionsOf(kafka, topic, partition === undefined ? [] : [partition])
-      const producer = openProducer({
-        'linger.ms': '0',
-        'request.timeout.ms': String(WRITE_TIMEOUT.timeoutMs),
-        'delivery.timeout.ms': String(WRITE_TIMEOUT.timeoutMs),
-      })
-      const written = await producer.send({
-        topic,
-        key: bytesOf(key),
-        value: bytesOf(value),
-        headers: headers.map((header) => ({ key: header.key, value: bytesOf(header.value) })),
-        ...(partition === undefined ? {} : { partition }),
-      })
-      return { partition: written.partition, offset: written.offset }
+    handle: (context) => {
+      authorize(node, context, 'Write', context.params.topic)
+      return produce(node, context)
     },
   }),
 ]

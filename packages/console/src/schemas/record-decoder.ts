@@ -69,7 +69,9 @@ export class RecordDecoder {
 
   #decode(framed: Framed, { id, schema }: ParsedSchema): [Decoding, Buffer | null] {
     const payload = this.#access.formats.payloadOf(framed, schema.type)
-    const json = payload.ok ? schema.decode(payload.value.payload, payload.value) : payload
+    const json = payload.ok
+      ? schema.decode(payload.value.payload, { ...payload.value, logicalTypes: 'readable' })
+      : payload
     if (!json.ok) return [{ decodeError: `The bytes do not match schema ${id}: ${json.error}` }, null]
     const bytes = Buffer.from(json.value)
     let end = Math.min(bytes.length, this.#bytesMax)

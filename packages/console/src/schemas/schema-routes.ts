@@ -1,26 +1,17 @@
-/** Browses the schema registry. The registry checks the caller's ACLs on each subject. */
-import { HttpError, route } from '@kavka/http'
+/** Browses and registers schemas. The registry checks the caller's ACLs on each subject. */
+import { route } from '@kavka/http'
 import type { Route } from '@kavka/http'
-import type { RegistryResult, SubjectVersion } from '@kavka/schema-registry'
+import type { SchemaInput, SubjectVersion } from '@kavka/schema-registry'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/schemas.ts'
-import { registryAccess } from './caller-registry.ts'
-import type { Caller, RegistryAccess } from './caller-registry.ts'
-
-/** Returns a failure of the registry as an error of this API. */
-function valueOf<Value>(result: RegistryResult<Value>): Value {
-  if (result.ok) return result.value
-  const { code, message } = result.error
-  const status = Number(String(code).slice(0, 3))
-  if (status === 403) throw new HttpError(403, 'SUBJECT_AUTHORIZATION_FAILED', message)
-  if (status === 404) throw new HttpError(404, 'SCHEMA_NOT_FOUND', message)
-  throw status < 500
-    ? new HttpError(400, 'INVALID_REQUEST', message)
-    : new HttpError(503, 'SCHEMA_REGISTRY_UNAVAILABLE', message)
-}
+import { enabledRegistryAccess, registryAccess, valueOf } from './caller-registry.ts'
 
 function summaryOf({ subject, version, id, schemaType }: SubjectVersion): contract.SubjectList['subjects'][number] {
   return { subject, version, id, schemaType }
+}
+
+function inputOf({ schemaType, text, references = [] }: contract.NewSchema): SchemaInput {
+  return { schemaType, schema: text, references }
 }
 
 function compatibilityOf(reader: SubjectVersion, writer: SubjectVersion): contract.SchemaDiff['backward'] {
@@ -31,15 +22,6 @@ function compatibilityOf(reader: SubjectVersion, writer: SubjectVersion): contra
 }
 
 export function schemaRoutes(node: ConsoleNode): readonly Route[] {
-  const enabledAccess = async (caller: Caller): Promise<RegistryAccess> => {
-    const access = await registryAccess(node, caller)
-    if (access !== null) return access
-    throw new HttpError(
-      404,
-      'SCHEMA_NOT_FOUND',
-      'This node has no schema registry; set kavka.schema.registry.enable=true',
-    )
-  }
   return [
     route({
       ...contract.listSubjects,
@@ -56,10 +38,11 @@ export function schemaRoutes(node: ConsoleNode): readonly Route[] {
     route({
       ...contract.getSubject,
       handle: async (context) => {
-        const { asCaller, formats } = await enabledAccess(context)
+        const { asCaller, formats } = await enabledRegistryAccess(node, context)
         const { subject } = context.params
         const found = valueOf(await asCaller.version(subject, context.query.version ?? 'latest'))
         const [versions, level] = await Promise.all([asCaller.versions(subject), asCaller.compatibilityLevel(subject)])
+        const parsed = found.parse()
         return {
           ...summaryOf(found),
           versions: [...valueOf(versions)],
@@ -67,13 +50,32 @@ export function schemaRoutes(node: ConsoleNode): readonly Route[] {
           guid: found.guid,
           text: formats.readableText(found.schemaType, found.text),
           references: [...found.references],
+          messages: parsed.ok ? [...formats.protobufMessages(parsed.value).keys()] : [],
         }
+      },
+    }),
+    route({
+      ...contract.checkSchema,
+      handle: async (context) => {
+        const { asCaller } = await enabledRegistryAccess(node, context)
+        const [{ subject }, input] = [context.params, inputOf(context.body)]
+        const existing = await asCaller.lookUp(subject, input)
+        if (existing.ok) return { existingVersion: existing.value.version, problems: [], warnings: [] }
+        const { problems, warnings } = valueOf(await asCaller.checkCompatibility(subject, input))
+        return { existingVersion: null, problems: [...problems], warnings: [...warnings] }
+      },
+    }),
+    route({
+      ...contract.registerSchema,
+      handle: async (context) => {
+        const { asCaller } = await enabledRegistryAccess(node, context)
+        return summaryOf(valueOf(await asCaller.register(context.params.subject, inputOf(context.body))))
       },
     }),
     route({
       ...contract.diffVersions,
       handle: async (context) => {
-        const { asCaller, formats } = await enabledAccess(context)
+        const { asCaller, formats } = await enabledRegistryAccess(node, context)
         const from = valueOf(await asCaller.version(context.params.subject, context.query.from))
         const to = valueOf(await asCaller.version(context.params.subject, context.query.to))
         const textOf = ({ schemaType, text }: SubjectVersion): string => formats.readableText(schemaType, text)

@@ -1,6 +1,7 @@
 import { createRootRoute, createRoute, createRouter, lazyRouteComponent as lazy } from '@tanstack/react-router'
 import type { RouteComponent } from '@tanstack/react-router'
 import { withQuery } from './api/request.ts'
+import { ROOT_PATH } from './api/root.ts'
 import { ErrorNotice } from './components/error-notice.tsx'
 import type { UrlState } from './navigation/use-url-state.ts'
 import { App } from './shell/app.tsx'
@@ -13,6 +14,7 @@ function screen<const Path extends string>(path: Path, component: RouteComponent
 }
 
 export const router = createRouter({
+  basepath: ROOT_PATH,
   routeTree: root.addChildren([
     screen(
       '/',
@@ -25,6 +27,10 @@ export const router = createRouter({
     screen(
       '/topics/$topic/{-$tab}',
       lazy(() => import('./screens/topic/topic-screen.tsx'), 'TopicScreen'),
+    ),
+    screen(
+      '/trash',
+      lazy(() => import('./screens/trash/trash-screen.tsx'), 'TrashScreen'),
     ),
     screen(
       '/groups',
@@ -57,6 +63,10 @@ export const router = createRouter({
     screen(
       '/quorum',
       lazy(() => import('./screens/quorum/quorum-screen.tsx'), 'QuorumScreen'),
+    ),
+    screen(
+      '/rebalancing',
+      lazy(() => import('./screens/rebalancing/rebalancing-screen.tsx'), 'RebalancingScreen'),
     ),
     screen(
       '/reassignments',

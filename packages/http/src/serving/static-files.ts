@@ -1,6 +1,7 @@
 /** The files of the web app. They are held in memory, so no request reads the disk. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { extname, join, relative, sep } from 'node:path'
+import { pathPrefixOf } from '@kavka/network'
 import type { HttpAnswer, HttpRequest } from '@kavka/network'
 
 /** By URL path, such as `/index.html`. */
@@ -39,8 +40,21 @@ export function staticPathOf(files: StaticFiles, request: HttpRequest, path: str
   return isBrowser && files.has('/index.html') ? '/index.html' : null
 }
 
-export function staticAnswer(files: StaticFiles, path: string): HttpAnswer {
+export function staticAnswer(files: StaticFiles, path: string, request: HttpRequest): HttpAnswer {
   // The names of assets contain a hash of their content.
   const headers = path.startsWith('/assets/') ? { 'cache-control': 'public, max-age=31536000, immutable' } : {}
-  return { status: 200, type: CONTENT_TYPES[extname(path)]!, body: files.get(path)!, headers }
+  const file = files.get(path)!
+  const body =
+    path === '/index.html' ? file.toString().replace('<base href="./"', `<base href="${rootOf(request)}"`) : file
+  return { status: 200, type: CONTENT_TYPES[extname(path)]!, body, headers }
+}
+
+/**
+ * The URL of the root, as seen from the requested page. A relative URL also works behind a reverse proxy that removes a
+ * path prefix without sending `X-Forwarded-Prefix`.
+ */
+function rootOf(request: HttpRequest): string {
+  const prefix = pathPrefixOf(request)
+  const depth = request.url.split('?', 1)[0]!.split('/').length - 2
+  return prefix === '' ? `./${'../'.repeat(Math.max(0, depth))}` : `${prefix}/`
 }

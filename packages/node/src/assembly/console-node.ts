@@ -5,6 +5,7 @@ import type { ConsoleNode, Supervisor } from '@kavka/console'
 import { authorizerOf, minInsyncReplicas, permissionsOf } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { principalNamesOf } from '@kavka/network'
+import { isInternalTopic } from '@kavka/protocol'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
@@ -39,6 +40,7 @@ export function consoleNodeOf({ config, clusterId }: NodeSettings, deps: Console
     image,
     onImage: (listener) => metadata.imageChanges.subscribe(listener),
     hasActiveController: () => metadata.quorum.role.leaderId !== null,
+    isInternalTopic: (topic) => isInternalTopic(topic) || topic === config.kavkaSchemaRegistryTopic,
     minIsr: (topic) => minInsyncReplicas(image(), { config: deps.dynamicConfig.current }, topic),
     accessOf: ({ principal, clientHost: host }) => {
       const permissions =
@@ -48,6 +50,11 @@ export function consoleNodeOf({ config, clusterId }: NodeSettings, deps: Console
         mayDescribeTopic: (name) =>
           permissions === null ||
           (topics.get(name) ?? topics.set(name, permissions.may('Describe', { type: 'Topic', name })).get(name)!),
+        mayDescribeAllTransactionalIds: () => {
+          // An ACL that denies some IDs also denies its own resource name.
+          const names = ['*', ...Array.from(image().acls.byId.values(), ({ resourceName }) => resourceName)]
+          return names.every((name) => permissions?.may('Describe', { type: 'TransactionalId', name }) ?? true)
+        },
         may: (operation, resource = { type: 'Cluster', name: CLUSTER }) =>
           permissions?.may(operation, resource) ?? true,
       }

@@ -40,6 +40,7 @@ export function callerRegistryOf(session: CallerSession): CallerRegistry {
     schemaByGuid: async (guid) => schemaOf(await session.usersOf(guid)),
     versionWithId: async (name, id) => versionOf(await session.versionWithId(qualified(name), id)),
     lookUp: async (name, input) => versionOf(await session.lookUp(submissionOf(name, input), false)),
+    checkCompatibility: (name, input) => session.checkCompatibility(submissionOf(name, input), null),
     register: async (name, input) => {
       const registered = await session.register(submissionOf(name, input))
       return versionOf(registered.ok ? success(registered.value.stored) : registered)

@@ -1,5 +1,6 @@
 import type { ErrorBody, SessionInfo } from '@kavka/http'
 import { queryClient, SESSION_KEY } from './query-client.ts'
+import { ROOT_URL } from './root.ts'
 
 export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>
@@ -32,7 +33,7 @@ export function withQuery(resource: string, query: Query): string {
 }
 
 export function apiUrl(resource: string): string {
-  return `/api/v1${resource}`
+  return `${ROOT_URL}/api/v1${resource}`
 }
 
 /** Returns a successful response, or throws an ApiError. */

@@ -9,11 +9,13 @@ export interface Pair {
 /** Edits a list of names and values. Other properties of a pair are kept. */
 export function PairsEditor<T extends Pair>({
   noun,
+  valueHint = 'Value',
   pairs,
   blank,
   onChange,
 }: {
   noun: string
+  valueHint?: string
   pairs: readonly T[]
   blank: T
   onChange: (pairs: readonly T[]) => void
@@ -33,7 +35,7 @@ export function PairsEditor<T extends Pair>({
           <input
             className="grow"
             aria-label={`Value of ${noun} ${index + 1}`}
-            placeholder="Value"
+            placeholder={valueHint}
             value={pair.value}
             onChange={({ target }) => onChange(pairs.with(index, { ...pair, value: target.value }))}
           />

@@ -7,6 +7,12 @@ const TONES: Readonly<Record<string, Tone>> = {
   completecommit: 'good',
   leader: 'info',
   ongoing: 'info',
+  online: 'good',
+  completed: 'good',
+  maintenance: 'warning',
+  decommissioning: 'warning',
+  cordoned: 'warning',
+  offline: 'danger',
   paused: 'warning',
   preparingrebalance: 'warning',
   completingrebalance: 'warning',
@@ -19,7 +25,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   dead: 'danger',
 }
 
-/** The state of a node, a group or a transaction. */
+/** The state of a node, a disk, a group, a transaction or an operation. */
 export function StateBadge({ state }: { state: string }) {
   return <Badge tone={TONES[state.toLowerCase()] ?? 'neutral'}>{state.charAt(0).toUpperCase() + state.slice(1)}</Badge>
 }

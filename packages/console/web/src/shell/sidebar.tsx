@@ -10,6 +10,8 @@ import {
   Menu,
   Server,
   ShieldCheck,
+  Shuffle,
+  Trash2,
   UserRound,
   UsersRound,
   Vote,
@@ -31,6 +33,7 @@ const SECTIONS = [
       ['/groups', 'Groups', UsersRound],
       ['/schemas', 'Schemas', Braces],
       ['/transactions', 'Transactions', GitCommitHorizontal],
+      ['/trash', 'Trash', Trash2],
     ],
   },
   {
@@ -38,6 +41,7 @@ const SECTIONS = [
     links: [
       ['/brokers', 'Brokers', Server],
       ['/quorum', 'Quorum', Vote, 'DESCRIBE'],
+      ['/rebalancing', 'Rebalancing', Shuffle, 'DESCRIBE'],
       ['/reassignments', 'Reassignments', ArrowLeftRight, 'DESCRIBE'],
       ['/clients', 'Clients', Cable, 'DESCRIBE'],
     ],

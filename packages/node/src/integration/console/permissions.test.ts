@@ -96,10 +96,21 @@ test.each([
     '/acls',
     '/quotas',
     '/reassignments',
+    '/placement',
+    '/transactions/hanging',
   ].map((path) => ['GET', path, undefined] as const),
   ['POST', '/topics', { name: 'new' }],
   ['POST', '/topics/open/records', { value: 'a' }],
   ['POST', '/groups/shared/reset-offsets', { to: 'end' }],
+  ['POST', '/placement/plan', { intent: { type: 'rebalance' } }],
+  ['POST', '/placement/start', { intent: { type: 'rebalance' } }],
+  ['POST', '/placement/cancel', undefined],
+  ['PUT', '/placement/throttle', { throttleBytesPerSecond: 1 }],
+  ['PUT', '/placement/continuous', { enabled: true }],
+  ['PUT', '/brokers/2/maintenance', { enabled: true, force: true }],
+  ['POST', '/brokers/2/recommission', undefined],
+  ['POST', '/transactions/terminate', { transactionalId: 'checkout' }],
+  ['POST', '/transactions/hanging/abort', { topic: 'open', partition: 0, startOffset: 0 }],
   ['DELETE', '/topics/open', undefined],
 ] as const)('%s %s is denied', async (method, path, body) => {
   expect(await paul.call(method, path, body)).toMatchObject({ status: 403 })
@@ -129,4 +140,12 @@ test('users and ACLs are created, listed and deleted', async () => {
   expect(await admin.get('/users')).toEqual({ users: [] })
   await admin.send('POST', '/acls/delete', acl('GROUP', 'shared', 'DESCRIBE'))
   expect(await admin.get('/acls')).toEqual({ enabled: true, acls: [acl('TOPIC', 'open', 'DESCRIBE')] })
+})
+
+test('the trash shows what the user may describe, and restoring and purging need Delete', async () => {
+  for (const name of ['open', 'secret']) await admin.send('DELETE', `/topics/${name}`)
+  const { topics } = await paul.get<Api.Trash>('/trash')
+  expect(topics).toMatchObject([{ name: 'open', mayDelete: false }])
+  expect(await paul.call('POST', `/trash/${topics[0]!.topicId}/restore`, {})).toMatchObject({ status: 403 })
+  expect(await paul.call('DELETE', `/trash/${topics[0]!.topicId}`)).toMatchObject({ status: 403 })
 })

@@ -1,5 +1,13 @@
 /** The console's resources on three nodes. */
-import { AcknowledgeType, commitOffsets, Consumer, KafkaClient, Producer, ShareConsumer } from '@kavka/client'
+import {
+  AcknowledgeType,
+  brokerReport,
+  commitOffsets,
+  Consumer,
+  KafkaClient,
+  Producer,
+  ShareConsumer,
+} from '@kavka/client'
 import type * as Api from '@kavka/console'
 import { ConsoleClient, eventually } from '../../testing/console-client.ts'
 import { TestNodes } from '../../testing/test-nodes.ts'
@@ -218,6 +226,34 @@ test('brokers, the quorum and reassignments are served; node controls are not', 
   await matches('/topics/notes', { partitionDetails: [{ leader: replicas[0] }] })
   expect(await api.get('/acls')).toEqual({ enabled: false, acls: [] })
   expect((await api.call('POST', '/nodes/2/kill')).status).toBe(404)
+})
+
+test("the topic's limit decides whether a record is too large", async () => {
+  await api.send('POST', '/topics', {
+    name: 'large',
+    replicationFactor: 3,
+    configs: { 'max.message.bytes': '1300000' },
+  })
+  await api.send('POST', '/topics/large/records', { value: 'x'.repeat(1_200_000) })
+  expect(await api.call('POST', '/topics/large/records', { value: 'x'.repeat(1_400_000) })).toMatchObject({
+    status: 413,
+    body: { error: { code: 'MESSAGE_TOO_LARGE', message: expect.stringContaining('max.message.bytes') } },
+  })
+})
+
+test("the schema registry's topic is internal", async () => {
+  await create('_schemas')
+  await matches('/topics/_schemas', { internal: true })
+  expect(await api.call('POST', '/topics/_schemas/records', { value: 'a' })).toMatchObject({ status: 400 })
+  expect(await api.call('POST', '/topics/_schemas/delete-records', { before: 'end' })).toMatchObject({ status: 400 })
+})
+
+test("the console's searches do not count as client traffic, on any broker", async () => {
+  await create('searched', 3)
+  for (const partition of [0, 1, 2]) await api.send('POST', '/topics/searched/records', { partition, value: 'a' })
+  expect(await api.get('/topics/searched/records')).toMatchObject({ matched: 3 })
+  for (const broker of [1, 2, 3])
+    expect(await brokerReport(kafka, broker, 'traffic', null)).toContainEqual(['searched', 1, expect.any(Number), 0])
 })
 
 test('the overview and the timeline show which broker died and what it cost', async () => {

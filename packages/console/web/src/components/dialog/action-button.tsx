@@ -13,14 +13,16 @@ interface Props {
   readonly allowed?: boolean
   /** The operation that the action requires on the cluster resource. */
   readonly clusterOperation?: Acl['operation']
-  readonly dialog: (close: () => void) => ReactNode
+  readonly dialog?: (close: () => void) => ReactNode
+  /** Replaces `dialog` if the dialog must outlive the button. */
+  readonly onOpen?: () => void
 }
 
 /**
  * A button that opens the dialog of an action that changes the cluster. The button is hidden in read-only mode and when
  * the user lacks permission.
  */
-export function ActionButton({ label, icon: Icon, variant, allowed = true, clusterOperation, dialog }: Props) {
+export function ActionButton({ label, icon: Icon, variant, allowed = true, clusterOperation, dialog, onOpen }: Props) {
   const [isOpen, setOpen] = useState(false)
   const { readOnly } = useSession()
   const can = useClusterPermissions()
@@ -34,12 +36,12 @@ export function ActionButton({ label, icon: Icon, variant, allowed = true, clust
         aria-haspopup="dialog"
         aria-label={label}
         title={isIconOnly ? label : undefined}
-        onClick={() => setOpen(true)}
+        onClick={onOpen ?? (() => setOpen(true))}
       >
         {Icon && <Icon />}
         {!isIconOnly && label}
       </button>
-      {isOpen && dialog(() => setOpen(false))}
+      {isOpen && dialog?.(() => setOpen(false))}
     </>
   )
 }

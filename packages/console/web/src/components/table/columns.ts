@@ -5,18 +5,31 @@ export interface Column<Row> {
   /** The sort key. It is also the cell's content if there is no `cell`. */
   readonly value?: (row: Row) => string | number | null
   readonly cell?: (row: Row) => ReactNode
-  /** In pixels. Columns without a width share the remaining space. */
+  /** Shown below the cell on phones, in place of a hidden column. */
+  readonly phoneDetail?: (row: Row) => ReactNode
+  /** In pixels. A column grows if its content needs more. Columns without a width share the remaining space. */
   readonly width?: number
   readonly numeric?: boolean
   /** Priority 2 is hidden on phones, and priority 3 also on tablets. */
   readonly priority?: 2 | 3
   /** Only for short tables: a virtualized table needs rows of equal height. */
   readonly wrap?: boolean
+  /** Cuts long content to one line. */
+  readonly truncate?: boolean
   readonly hideTitle?: boolean
 }
 
-export function columnClass<Row>({ numeric, priority, wrap }: Column<Row>): string {
-  return [numeric && 'numeric', priority && `priority-${priority}`, wrap && 'wrap'].filter(Boolean).join(' ')
+export function columnClass<Row>({ numeric, priority, wrap, truncate, width }: Column<Row>): string {
+  const flexible = width === undefined && !numeric
+  return [
+    numeric && 'numeric',
+    priority && `priority-${priority}`,
+    wrap && 'wrap',
+    truncate && 'truncate',
+    flexible && 'flexible',
+  ]
+    .filter(Boolean)
+    .join(' ')
 }
 
 const collator = new Intl.Collator('en', { numeric: true })

@@ -72,6 +72,7 @@ export function DataTable<Row>({ label, rows, columns, rowKey, empty, order: ini
                     title={typeof content === 'string' && !column.numeric ? content : undefined}
                   >
                     {content}
+                    {column.phoneDetail && <div className="phone-detail">{column.phoneDetail(row)}</div>}
                   </td>
                 )
               })}

@@ -1,3 +1,4 @@
+import type { CSSProperties } from 'react'
 import { columnClass } from './columns.ts'
 import type { Column } from './columns.ts'
 
@@ -14,7 +15,12 @@ export function HeaderCell<Row>({
   const direction = order === title ? 'ascending' : order === `-${title}` ? 'descending' : undefined
   const descendsNext = direction === undefined ? numeric : direction === 'ascending'
   return (
-    <th scope="col" className={columnClass(column)} style={{ width }} aria-sort={direction}>
+    <th
+      scope="col"
+      className={columnClass(column)}
+      style={{ '--width': width && `${width}px` } as CSSProperties}
+      aria-sort={direction}
+    >
       {value === undefined ? (
         <span className={hideTitle ? 'visually-hidden' : undefined}>{title}</span>
       ) : (

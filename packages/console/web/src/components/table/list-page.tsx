@@ -17,6 +17,8 @@ interface Props<Data, Row> {
   readonly columns: readonly Column<Row>[]
   readonly rowKey: (row: Row) => string | number
   readonly empty: string
+  /** Default: the first column, ascending. */
+  readonly order?: string
   readonly actions?: ReactNode
   /** Shown above the table. */
   readonly children?: ReactNode
@@ -30,6 +32,7 @@ export function ListPage<Data, Row>({
   columns,
   rowKey,
   empty,
+  order = columns[0]!.title,
   actions,
   children,
 }: Props<Data, Row>) {
@@ -55,7 +58,7 @@ export function ListPage<Data, Row>({
                   label={title}
                   rows={shown}
                   columns={columns}
-                  order={columns[0]!.title}
+                  order={order}
                   rowKey={rowKey}
                   empty={all.length === 0 ? empty : 'Nothing matches the filter.'}
                 />

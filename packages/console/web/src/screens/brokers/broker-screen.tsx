@@ -9,18 +9,31 @@ import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
 import { formatBytes } from '../../format/quantities.ts'
 import { SettingsCard } from '../settings/settings-card.tsx'
+import { BrokerActions, DrainButton } from './broker-actions.tsx'
+import { useBrokerModes } from './use-broker-modes.ts'
 
-const COLUMNS: Column<BrokerList['brokers'][number]['logDirs'][number]>[] = [
-  { title: 'Log directory', wrap: true, value: (dir) => dir.path, cell: (dir) => <code>{dir.path}</code> },
+const columnsOf = (broker: number): Column<BrokerList['brokers'][number]['logDirs'][number]>[] => [
+  {
+    title: 'Log directory',
+    wrap: true,
+    value: (dir) => dir.path,
+    cell: (dir) => (
+      <>
+        <code>{dir.path}</code> {dir.state !== 'online' && <StateBadge state={dir.state} />}
+      </>
+    ),
+  },
   numberColumn('Log size', (dir) => dir.sizeBytes, { width: 100, format: formatBytes }),
   numberColumn('Disk free', (dir) => dir.usableBytes, { width: 100, format: formatBytes }),
   numberColumn('Disk size', (dir) => dir.totalBytes, { width: 110, priority: 2, format: formatBytes }),
+  { title: 'Actions', hideTitle: true, width: 60, cell: (dir) => <DrainButton broker={broker} logDir={dir.path} /> },
 ]
 
 export function BrokerScreen() {
   const { id } = useParams({ from: '/brokers/$id' })
   const can = useClusterPermissions()
   const broker = useResource<BrokerList>('/brokers').data?.brokers.find((one) => String(one.id) === id)
+  const mode = useBrokerModes().get(Number(id))
   return (
     <>
       <PageHeader
@@ -30,19 +43,22 @@ export function BrokerScreen() {
           broker && (
             <>
               <StateBadge state={broker.state} />
+              {mode && <StateBadge state={mode} />}
               <span className="muted">
                 {broker.host}:{broker.port}
               </span>
             </>
           )
         }
-      />
+      >
+        {broker && <BrokerActions broker={broker} mode={mode} />}
+      </PageHeader>
       {broker && (
         <div className="card">
           <DataTable
             label="Log directories"
             rows={broker.logDirs}
-            columns={COLUMNS}
+            columns={columnsOf(broker.id)}
             rowKey={(dir) => dir.path}
             empty="The log directories are unavailable: the broker is down, or you lack permission."
           />

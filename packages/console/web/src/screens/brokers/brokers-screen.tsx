@@ -1,4 +1,3 @@
-import { Link } from '@tanstack/react-router'
 import type { BrokerList } from '../../api/contracts.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { StateBadge } from '../../components/state-badge.tsx'
@@ -6,19 +5,24 @@ import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
 import { formatBytes } from '../../format/quantities.ts'
+import { BrokerLink } from '../../navigation/broker-link.tsx'
+import { RebalanceButton } from '../rebalancing/rebalance-button.tsx'
 import { ElectLeadersButton } from './elect-leaders-button.tsx'
+import { useBrokerModes } from './use-broker-modes.ts'
+import type { BrokerMode } from './use-broker-modes.ts'
 
-const COLUMNS: Column<BrokerList['brokers'][number]>[] = [
+const COLUMNS: Column<BrokerList['brokers'][number] & { readonly mode: BrokerMode | undefined }>[] = [
+  { title: 'Broker', value: (broker) => broker.id, cell: ({ id }) => <BrokerLink id={id} /> },
   {
-    title: 'Broker',
-    value: (broker) => broker.id,
-    cell: ({ id }) => (
-      <Link to="/brokers/$id" params={{ id: String(id) }}>
-        Broker {id}
-      </Link>
+    title: 'State',
+    value: ({ state, mode = '' }) => `${state} ${mode}`,
+    cell: ({ state, mode }) => (
+      <span className="inline">
+        <StateBadge state={state} />
+        {mode && <StateBadge state={mode} />}
+      </span>
     ),
   },
-  { title: 'State', value: (broker) => broker.state, cell: (broker) => <StateBadge state={broker.state} /> },
   { title: 'Address', width: 260, priority: 2, value: (broker) => `${broker.host}:${broker.port}` },
   { title: 'Rack', priority: 3, value: (broker) => broker.rack },
   numberColumn('Leaders', (broker) => broker.leaders),
@@ -32,15 +36,21 @@ const COLUMNS: Column<BrokerList['brokers'][number]>[] = [
 
 export function BrokersScreen() {
   const query = useResource<BrokerList>('/brokers')
+  const modes = useBrokerModes()
   return (
     <ListPage
       title="Brokers"
       query={query}
-      rows={(data) => data.brokers}
+      rows={(data) => data.brokers.map((broker) => ({ ...broker, mode: modes.get(broker.id) }))}
       columns={COLUMNS}
       rowKey={(broker) => broker.id}
       empty="No broker is registered."
-      actions={<ElectLeadersButton />}
+      actions={
+        <>
+          <ElectLeadersButton />
+          <RebalanceButton />
+        </>
+      }
     />
   )
 }

@@ -1,8 +1,8 @@
-import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { commands } from '../../api/contracts.ts'
 import type { GroupDetail, OffsetReset, ResetPlan } from '../../api/contracts.ts'
 import { path, request } from '../../api/request.ts'
+import { usePreview } from '../../api/use-preview.ts'
 import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
 import { Loaded } from '../../components/loaded.tsx'
 import { PositionField } from '../../components/position-field.tsx'
@@ -25,12 +25,7 @@ export function ResetOffsetsDialog({ group, onClose }: { group: GroupDetail; onC
   const [topic, setTopic] = useState('')
   const reset: OffsetReset = { to, topics: topic === '' ? undefined : [topic] }
   const resource = path`/groups/${group.id}/reset-offsets`
-  const preview = useQuery({
-    queryKey: ['preview', resource, reset],
-    queryFn: ({ signal }) => request<ResetPlan>('POST', `${resource}/preview`, reset, signal),
-    enabled: to !== '',
-    gcTime: 0,
-  })
+  const preview = usePreview<ResetPlan>(`${resource}/preview`, to === '' ? null : reset)
   return (
     <ActionDialog
       wide

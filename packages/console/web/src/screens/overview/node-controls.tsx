@@ -2,6 +2,7 @@ import { Pause, Play, RotateCw, Zap } from 'lucide-react'
 import { commands } from '../../api/contracts.ts'
 import type { NodeList } from '../../api/contracts.ts'
 import { request } from '../../api/request.ts'
+import { ROOT_URL } from '../../api/root.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { ActionButton } from '../../components/dialog/action-button.tsx'
 import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
@@ -50,7 +51,7 @@ export function NodeControls({ id, isLocal }: { id: number; isLocal: boolean }) 
               <ActionDialog
                 title={`${label} node ${id}`}
                 submitLabel={`${label} node`}
-                command={commands.controlNode(node, action, location.origin)}
+                command={commands.controlNode(node, action, ROOT_URL)}
                 run={() => request('POST', `/nodes/${id}/${action}`)}
                 onClose={close}
               >

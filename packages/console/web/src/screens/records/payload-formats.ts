@@ -1,3 +1,4 @@
+import { isBinaryText } from '../../api/contracts.ts'
 import type { Payload } from '../../api/contracts.ts'
 
 export interface JsonToken {
@@ -9,6 +10,19 @@ export function bytesOf({ encoding, data }: Payload): Uint8Array {
   return encoding === 'utf8'
     ? new TextEncoder().encode(data)
     : Uint8Array.from(atob(data), (char) => char.charCodeAt(0))
+}
+
+export function base64Of(payload: Payload): string {
+  return btoa(Array.from(bytesOf(payload), (byte) => String.fromCharCode(byte)).join(''))
+}
+
+export function isBinary({ encoding, data }: Payload): boolean {
+  return encoding === 'base64' || isBinaryText(data)
+}
+
+/** Browsers draw control characters as empty boxes. */
+export function withVisibleControls(text: string): string {
+  return text.replaceAll(/[^\P{Cc}\t\n\r]/gu, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`)
 }
 
 export function hexOf(bytes: Uint8Array): string {

@@ -1,10 +1,11 @@
 import { useMemo, useState } from 'react'
+import { integerOf } from '../../api/contracts.ts'
 import type { Payload } from '../../api/contracts.ts'
 import { CopyButton } from '../../components/copy-button.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { formatBytes } from '../../format/quantities.ts'
 import { SCHEMA_TYPE_NAMES } from '../../format/schema-types.ts'
-import { bytesOf, hexDump, indentJson } from './payload-formats.ts'
+import { base64Of, bytesOf, hexDump, indentJson, isBinary, withVisibleControls } from './payload-formats.ts'
 import { PayloadPreview } from './payload-preview.tsx'
 
 /** Larger documents are indented but not colored, because each token is an element. */
@@ -14,7 +15,15 @@ export function PayloadView({ label, payload }: { label: string; payload: Payloa
   const decoded = payload?.decoded
   const jsonText = decoded?.json ?? (payload?.encoding === 'utf8' ? payload.data : null)
   const tokens = useMemo(() => (jsonText === null ? null : indentJson(jsonText)), [jsonText])
-  const rawFormats = payload?.encoding === 'utf8' ? ['Text', 'Hex'] : ['Hex', 'Base64']
+  const isText = payload !== null && !isBinary(payload)
+  const integer = payload === null || isText || payload.sizeBytes > 8 ? null : integerOf(bytesOf(payload))
+  const binaryFormats = [
+    ...(integer === null ? [] : ['Integer']),
+    'Hex',
+    'Base64',
+    ...(payload?.encoding === 'utf8' ? ['Text'] : []),
+  ]
+  const rawFormats = isText ? ['Text', 'Hex'] : binaryFormats
   const formats = tokens === null && decoded === undefined ? rawFormats : ['JSON', ...rawFormats]
   const [format, setFormat] = useState(formats[0]!)
   if (payload === null || (payload.sizeBytes === 0 && decoded === undefined))
@@ -26,16 +35,19 @@ export function PayloadView({ label, payload }: { label: string; payload: Payloa
     )
 
   const json = () =>
-    tokens?.map(({ kind, text }, index) =>
+    tokens?.map((token, index) =>
       tokens.length > COLORED_TOKENS_MAX ? (
-        text
+        token.text
       ) : (
-        <span key={index} className={`json-${kind}`}>
-          {text}
+        <span key={index} className={`json-${token.kind}`}>
+          {token.text}
         </span>
       ),
     ) ?? jsonText
-  const copiesDecoded = decoded !== undefined && format === 'JSON'
+  const copiesBase64 = !isText && (format === 'Hex' || format === 'Base64')
+  const text = copiesBase64
+    ? base64Of(payload)
+    : ((format === 'JSON' ? jsonText : format === 'Integer' ? integer : null) ?? payload.data)
   return (
     <section className="field" aria-label={label}>
       <div className="row payload-header">
@@ -52,10 +64,7 @@ export function PayloadView({ label, payload }: { label: string; payload: Payloa
               <option key={one}>{one}</option>
             ))}
           </select>
-          <CopyButton
-            text={copiesDecoded ? decoded.json : payload.data}
-            label={`Copy ${label.toLowerCase()}${payload.encoding === 'base64' && !copiesDecoded ? ' as Base64' : ''}`}
-          />
+          <CopyButton text={text} label={`Copy ${label.toLowerCase()}${copiesBase64 ? ' as Base64' : ''}`} />
         </div>
       </div>
       {payload.decodeError !== undefined && (
@@ -64,7 +73,7 @@ export function PayloadView({ label, payload }: { label: string; payload: Payloa
         </Notice>
       )}
       <pre className={format === 'Hex' ? 'payload hex' : 'payload'} tabIndex={0}>
-        {format === 'JSON' ? json() : format === 'Hex' ? hexDump(bytesOf(payload)) : payload.data}
+        {format === 'JSON' ? json() : format === 'Hex' ? hexDump(bytesOf(payload)) : withVisibleControls(text)}
       </pre>
     </section>
   )

@@ -8,6 +8,7 @@ import { ActionButton } from '../../components/dialog/action-button.tsx'
 import { Dialog } from '../../components/dialog/dialog.tsx'
 import { Loaded } from '../../components/loaded.tsx'
 import { formatDateTime } from '../../format/times.ts'
+import { isBinary, withVisibleControls } from './payload-formats.ts'
 import { PayloadPreview } from './payload-preview.tsx'
 import { PayloadView } from './payload-view.tsx'
 import { ProduceDialog } from './produce-dialog.tsx'
@@ -44,8 +45,8 @@ export function RecordDialog({ topic, partition, offset, onClose }: Props) {
                         <code>{key}</code>
                       </dt>
                       <dd>
-                        {value?.encoding === 'utf8' && value.data ? (
-                          <code>{value.data}</code>
+                        {value?.data && !isBinary(value) ? (
+                          <code>{withVisibleControls(value.data)}</code>
                         ) : (
                           <PayloadPreview payload={value} />
                         )}

@@ -26,9 +26,10 @@ const COLUMNS: Column<BrowsedRecord>[] = [
   },
   { title: 'Partition', width: 80, numeric: true, priority: 3, cell: (record) => record.partition },
   { title: 'Offset', width: 110, numeric: true, priority: 2, cell: (record) => record.offset },
-  { title: 'Key', width: 150, cell: (record) => <PayloadPreview payload={record.key} /> },
+  { title: 'Key', width: 190, truncate: true, cell: (record) => <PayloadPreview isKey payload={record.key} /> },
   {
     title: 'Value',
+    truncate: true,
     cell: (record) => (
       <Link
         className="record-link"

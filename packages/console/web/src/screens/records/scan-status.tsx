@@ -1,8 +1,11 @@
 import { Download, Square } from 'lucide-react'
+import { useState } from 'react'
 import { apiUrl, path, withQuery } from '../../api/request.ts'
 import type { Query } from '../../api/request.ts'
 import { Badge } from '../../components/badge.tsx'
+import { Checkbox } from '../../components/checkbox.tsx'
 import { formatBytes, formatCount, plural } from '../../format/quantities.ts'
+import { isBinary } from './payload-formats.ts'
 import { TAIL_RECORDS_MAX } from './use-record-scan.ts'
 import type { RecordScan } from './use-record-scan.ts'
 
@@ -25,8 +28,13 @@ export function ScanStatus({
 }) {
   const { status, progress, records } = scan
   const isRunning = status === 'running'
+  const [wantsDecoded, setWantsDecoded] = useState(true)
+  const isEncoded = records.some(({ key, value }) =>
+    [key, value].some((part) => part !== null && (part.decoded !== undefined || isBinary(part))),
+  )
+  const decode = isEncoded && wantsDecoded ? true : undefined
   const exportUrl = (format: string) =>
-    apiUrl(withQuery(path`/topics/${topic}/records/export`, { ...query, format, limit: EXPORTED_RECORDS_MAX }))
+    apiUrl(withQuery(path`/topics/${topic}/records/export`, { ...query, format, decode, limit: EXPORTED_RECORDS_MAX }))
   return (
     <div className="row record-status">
       <div className="row">
@@ -54,6 +62,7 @@ export function ScanStatus({
         )}
       </div>
       <div className="row">
+        {isEncoded && <Checkbox label="Export decoded" checked={wantsDecoded} onChange={setWantsDecoded} />}
         {records.length > 0 &&
           FORMATS.map(([format, name]) => (
             <a

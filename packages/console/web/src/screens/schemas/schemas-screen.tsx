@@ -1,10 +1,13 @@
 import { Link } from '@tanstack/react-router'
+import { Plus } from 'lucide-react'
 import type { SubjectList } from '../../api/contracts.ts'
 import { useResource } from '../../api/use-resource.ts'
+import { ActionButton } from '../../components/dialog/action-button.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
 import { SCHEMA_TYPE_NAMES } from '../../format/schema-types.ts'
+import { RegisterDialog } from './register-dialog.tsx'
 
 const REFRESH_MS = 10_000
 
@@ -32,10 +35,19 @@ export function SchemasScreen() {
       rows={(data) => data.subjects}
       columns={COLUMNS}
       rowKey={(row) => row.subject}
+      actions={
+        <ActionButton
+          label="Register schema"
+          icon={Plus}
+          variant="primary"
+          allowed={query.data?.enabled === true}
+          dialog={(close) => <RegisterDialog onClose={close} />}
+        />
+      }
       empty={
         query.data?.enabled === false
           ? 'This node has no schema registry. To enable it, set kavka.schema.registry.enable=true.'
-          : 'There are no subjects that you may read. To register a schema, run kavka schema register SUBJECT FILE.'
+          : 'There are no subjects that you may read.'
       }
     />
   )

@@ -1,4 +1,5 @@
 import { Link, useParams } from '@tanstack/react-router'
+import { Plus } from 'lucide-react'
 import { Fragment } from 'react'
 import type { SubjectDetail } from '../../api/contracts.ts'
 import { path, withQuery } from '../../api/request.ts'
@@ -6,11 +7,13 @@ import { useResource } from '../../api/use-resource.ts'
 import { Badge } from '../../components/badge.tsx'
 import { Card } from '../../components/card.tsx'
 import { CopyButton } from '../../components/copy-button.tsx'
+import { ActionButton } from '../../components/dialog/action-button.tsx'
 import { Loaded } from '../../components/loaded.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { SelectField } from '../../components/select-field.tsx'
 import { SCHEMA_TYPE_NAMES } from '../../format/schema-types.ts'
 import { useUrlState } from '../../navigation/use-url-state.ts'
+import { RegisterDialog } from './register-dialog.tsx'
 import { VersionDiff } from './version-diff.tsx'
 import './schemas.css'
 
@@ -27,7 +30,16 @@ export function SubjectScreen() {
         title={subject}
         parent={<Link to="/schemas">Schemas</Link>}
         badges={type && <Badge tone="info">{SCHEMA_TYPE_NAMES[type]}</Badge>}
-      />
+      >
+        {query.data && (
+          <ActionButton
+            label="New version"
+            icon={Plus}
+            variant="primary"
+            dialog={(close) => <RegisterDialog base={query.data} onClose={close} />}
+          />
+        )}
+      </PageHeader>
       <Loaded query={query}>{(detail) => <Version detail={detail} />}</Loaded>
     </>
   )

@@ -7,6 +7,7 @@ import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
 import { formatBytes } from '../../format/quantities.ts'
 import { ReassignDialog } from '../reassignments/reassign-dialog.tsx'
+import { ReplicationFactorButton } from '../rebalancing/replication-factor-button.tsx'
 import { AddPartitionsDialog } from './add-partitions-dialog.tsx'
 import { Replicas } from './replicas.tsx'
 
@@ -41,7 +42,15 @@ export function PartitionsTab({ topic }: { topic: TopicDetail }) {
     />
   )
   return (
-    <Card title="Partitions" actions={add}>
+    <Card
+      title="Partitions"
+      actions={
+        <>
+          <ReplicationFactorButton topic={topic.name} initial={topic.replicationFactor} />
+          {add}
+        </>
+      }
+    >
       <DataTable
         label="Partitions"
         rows={topic.partitionDetails}

@@ -1,16 +1,12 @@
-import { useNavigate } from '@tanstack/react-router'
 import { Send } from 'lucide-react'
-import { commands } from '../../api/contracts.ts'
 import type { TopicDetail } from '../../api/contracts.ts'
-import { path, request } from '../../api/request.ts'
 import { ActionButton } from '../../components/dialog/action-button.tsx'
-import { ActionDialog } from '../../components/dialog/action-dialog.tsx'
 import { ProduceDialog } from '../records/produce-dialog.tsx'
 import { DeleteRecordsDialog } from './delete-records-dialog.tsx'
+import { DeleteTopicDialog } from './delete-topic-dialog.tsx'
 
 export function TopicActions({ topic }: { topic: TopicDetail }) {
-  const navigate = useNavigate()
-  const { name, authorizedOperations } = topic
+  const { authorizedOperations } = topic
   if (topic.internal) return null
   return (
     <>
@@ -23,22 +19,7 @@ export function TopicActions({ topic }: { topic: TopicDetail }) {
         label="Delete topic"
         allowed={authorizedOperations.includes('DELETE')}
         variant="danger"
-        dialog={(close) => (
-          <ActionDialog
-            title={`Delete topic ${name}`}
-            submitLabel="Delete"
-            confirmName={name}
-            command={commands.deleteTopic(name)}
-            run={() => request('DELETE', path`/topics/${name}`)}
-            onDone={() => void navigate({ to: '/topics' })}
-            onClose={close}
-          >
-            <p>
-              This deletes the topic and all its records on every broker. If the cluster's trash is enabled,{' '}
-              <code>kavka topic restore</code> can bring the topic back until it expires. Otherwise it cannot be undone.
-            </p>
-          </ActionDialog>
-        )}
+        dialog={(close) => <DeleteTopicDialog topic={topic} onClose={close} />}
       />
       <ActionButton
         label="Produce"

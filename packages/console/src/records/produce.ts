@@ -1,0 +1,54 @@
+/** Produces one record, whose key and value can be encoded with a registered schema. */
+import { BrokerError } from '@kavka/client'
+import type { RouteContext } from '@kavka/http'
+import { ErrorCode } from '@kavka/protocol'
+import { partitionsOf, rejectInternalTopic, WRITE_TIMEOUT } from '../admin/partitions.ts'
+import type { ConsoleNode } from '../console-node.ts'
+import type { NewRecord, ProducedRecord } from '../contracts/records.ts'
+import { enabledRegistryAccess } from '../schemas/caller-registry.ts'
+import { encodeWithSchema } from '../schemas/record-encoder.ts'
+import { bytesOf } from './record-formats.ts'
+
+const PRODUCER_PROPERTIES = {
+  'linger.ms': '0',
+  'request.timeout.ms': String(WRITE_TIMEOUT.timeoutMs),
+  'delivery.timeout.ms': String(WRITE_TIMEOUT.timeoutMs),
+  // The topic's max.message.bytes decides whether a record is too large.
+  'max.request.size': String(2 ** 31 - 1),
+}
+
+export async function produce(
+  node: ConsoleNode,
+  context: RouteContext<{ readonly topic: string }, unknown, NewRecord>,
+): Promise<ProducedRecord> {
+  const {
+    params: { topic },
+    body,
+  } = context
+  const { partition } = body
+  rejectInternalTopic(node, topic, 'produce to')
+  // The producer would create a missing topic, or wait for it.
+  await partitionsOf(context.kafka, topic, partition === undefined ? [] : [partition])
+  let headers = (body.headers ?? []).map(({ key, value }) => ({ key, value: bytesOf(value) }))
+  const encode = async (part: 'key' | 'value'): Promise<Buffer | null> => {
+    const payload = body[part] ?? null
+    if (payload === null || typeof payload === 'string' || payload.encoding !== 'schema') return bytesOf(payload)
+    const access = await enabledRegistryAccess(node, context)
+    // Readers prefer the header, so one that was copied from another record would override the prefix.
+    headers = headers.filter(({ key }) => key !== access.formats.SCHEMA_ID_HEADERS[part])
+    return encodeWithSchema(access, part, payload)
+  }
+  const [key, value] = [await encode('key'), await encode('value')]
+  try {
+    const record = { topic, key, value, headers, ...(partition === undefined ? {} : { partition }) }
+    const written = await context.openProducer(PRODUCER_PROPERTIES).send(record)
+    return { partition: written.partition, offset: written.offset }
+  } catch (error) {
+    if (!(error instanceof BrokerError) || error.code !== ErrorCode.MESSAGE_TOO_LARGE) throw error
+    const size = `key and value of ${(key?.length ?? 0) + (value?.length ?? 0)} bytes`
+    throw new BrokerError(
+      error.code,
+      `The record (${size}) is too large for topic ${topic}; raise its max.message.bytes`,
+    )
+  }
+}

@@ -1,0 +1,22 @@
+import { useQuery } from '@tanstack/react-query'
+import type { UseQueryResult } from '@tanstack/react-query'
+import { useEffect, useState } from 'react'
+import { request } from './request.ts'
+
+const TYPING_PAUSE_MS = 300
+
+/** Asks what an action would do. The query is pending while `body` is null and until the user stops typing. */
+export function usePreview<T>(resource: string, body: object | null): UseQueryResult<T> {
+  const key = JSON.stringify([resource, body])
+  const [settledKey, setSettledKey] = useState(key)
+  useEffect(() => {
+    const timer = setTimeout(() => setSettledKey(key), TYPING_PAUSE_MS)
+    return () => clearTimeout(timer)
+  }, [key])
+  return useQuery({
+    queryKey: ['preview', key],
+    queryFn: ({ signal }) => request<T>('POST', resource, body, signal),
+    enabled: body !== null && settledKey === key,
+    gcTime: 0,
+  })
+}
