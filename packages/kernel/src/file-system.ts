@@ -36,8 +36,11 @@ export interface FileSystem {
   syncDirectory(path: string): void
   /** Asynchronous `syncDirectory`. The entries that exist at the time of the call are durable when it resolves. */
   syncDirectoryInBackground(path: string): Promise<void>
-  /** Returns the size and free space of the file system that holds `path`. Throws ENOENT if it is missing. */
-  space(path: string): { readonly totalBytes: number; readonly usableBytes: number }
+  /**
+   * Returns the size and free space of the file system that holds `path`. Throws ENOENT if it is missing. `device` is
+   * the same for all paths on one file system.
+   */
+  space(path: string): { readonly totalBytes: number; readonly usableBytes: number; readonly device?: string }
 }
 
 export type FileMode = 'read' | 'read-write' | 'create'

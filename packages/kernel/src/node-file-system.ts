@@ -48,7 +48,7 @@ export const nodeFileSystem: FileSystem = {
     }
   },
   syncDirectoryInBackground: (path) => syncDirectoryInBackground(path),
-  space: (path) => spaceOf(fs.statfsSync(path)),
+  space: (path) => ({ ...spaceOf(fs.statfsSync(path)), device: String(fs.statSync(path).dev) }),
 }
 
 const windowsPorts = {

@@ -130,7 +130,15 @@ export interface BrokerReports {
   readonly 'placement-status': { readonly query: 'local' | null; readonly report: PlacementStatusReport }
   /** Requires Alter on the cluster. `cordon` is a directory to treat as cordoned on the intent's brokers. */
   readonly 'placement-plan': {
-    readonly query: { readonly intent: PlacementIntent; readonly cordon: string | null }
+    readonly query: {
+      readonly intent: PlacementIntent
+      readonly cordon: string | null
+      /**
+       * Lets a decommission give up partitions that have no reachable replica. `unclean-internal` covers only
+       * the internal topics that have `unclean.leader.election.enable=true`.
+       */
+      readonly dataLoss?: 'all' | 'unclean-internal' | undefined
+    }
     readonly report: PlacementPlanReport
   }
 }

@@ -164,6 +164,7 @@ export {
   placementTags,
 } from './placement-commands.ts'
 export type {
+  AbandonedPartition,
   BrokerMode,
   PlacementCommand,
   PlacementIntent,

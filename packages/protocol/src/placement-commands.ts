@@ -10,7 +10,10 @@ const TAG = 10_010
 const INT16_MAX = 2 ** 15 - 1
 const INT32_MAX = 2 ** 31 - 1
 
-/** `drain` empties the cordoned directories of brokers. `rebuild` replaces the replicas of brokers that are down. */
+/**
+ * `drain` empties the cordoned directories of brokers. `rebuild` replaces the replicas of brokers that are down, and
+ * those on the failed disks of brokers that are running.
+ */
 const TYPES = ['rebalance', 'decommission', 'drain', 'rebuild', 'replication-factor'] as const
 
 export interface PlacementIntent {
@@ -55,15 +58,29 @@ export interface PlacementStep {
     readonly from: readonly number[]
     readonly to: readonly number[]
     readonly bytes: number
+    /** Instead of a reassignment: the replica of a failed disk starts empty in another directory of its broker. */
+    readonly rebuild?: { readonly broker: number; readonly directory: Uuid }
   }[]
   readonly abort: readonly { readonly topicId: Uuid; readonly partition: number }[]
   readonly diskMovesDone: number
   readonly diskBytesDone: number
 }
 
+/** A partition whose records are given up. It restarts empty on the brokers in `to`. */
+export interface AbandonedPartition {
+  readonly topicId: Uuid
+  readonly topic: string
+  readonly partition: number
+  readonly from: readonly number[]
+  readonly to: readonly number[]
+}
+
 export type PlacementCommand =
   | { readonly kind: 'start'; readonly intent: PlacementIntent; readonly throttleBytesPerSecond: number }
-  | { readonly kind: 'cancel' }
+  /** With `operationId`, another operation is not cancelled. */
+  | { readonly kind: 'cancel'; readonly operationId?: number }
+  /** Needs a running decommission of the brokers in `from`. */
+  | { readonly kind: 'abandon'; readonly partitions: readonly AbandonedPartition[] }
   | { readonly kind: 'throttle'; readonly throttleBytesPerSecond: number }
   | { readonly kind: 'recommission'; readonly brokers: readonly number[] }
   | { readonly kind: 'maintenance'; readonly broker: number; readonly isOn: boolean; readonly isForced: boolean }
@@ -134,6 +151,11 @@ function isWellFormed(command: PlacementCommand): boolean {
       return isCount(command.throttleBytesPerSecond)
     case 'recommission':
       return areIds(command.brokers)
+    case 'abandon':
+      return command.partitions.every(
+        ({ topicId, partition, from, to }) =>
+          typeof topicId === 'string' && isCount(partition) && areIds(from) && areIds(to),
+      )
     case 'maintenance':
       return areIds([command.broker]) && typeof command.isOn === 'boolean' && typeof command.isForced === 'boolean'
     case 'cancel':

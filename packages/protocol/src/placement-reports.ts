@@ -1,5 +1,5 @@
 /** The broker reports about placement operations. See `broker-reports.ts`. */
-import type { BrokerMode, PlacementOperation } from './placement-commands.ts'
+import type { AbandonedPartition, BrokerMode, PlacementOperation } from './placement-commands.ts'
 
 export interface BrokerShare {
   readonly replicas: number
@@ -22,6 +22,7 @@ export interface PlacementPlanReport {
     readonly to: readonly number[]
     readonly bytes: number
   }[]
+  /** Includes the replicas of a failed disk that are rebuilt on the same broker. */
   readonly diskMoves: readonly {
     readonly broker: number
     readonly topic: string
@@ -40,6 +41,10 @@ export interface PlacementPlanReport {
   /** The reasons why the operation could not complete. */
   readonly problems: readonly string[]
   readonly warnings: readonly string[]
+  /** The partitions for the `abandon` command, if the query accepts data loss. `warnings` says what is lost. */
+  readonly abandoned?: readonly AbandonedPartition[]
+  /** Those of the `warnings` that still matter after the operation has completed. */
+  readonly reminders?: readonly string[]
 }
 
 export const STALL_REASONS = [

@@ -9,16 +9,19 @@ export interface LogStore {
   /**
    * Returns the log for that topic ID and creates it if necessary. Fails with INCONSISTENT_TOPIC_ID if the directory
    * belongs to another topic. `assigned` is the log directory from the metadata; if it is offline, the call fails with
-   * KAFKA_STORAGE_ERROR.
+   * KAFKA_STORAGE_ERROR. `isCatchingUp` means that the controller does not count on this replica to have any records.
    */
   getOrCreate(
     topicPartition: TopicPartition,
     topicId: Uuid,
     config: LogConfig,
     assigned?: Uuid | null,
+    isCatchingUp?: boolean,
   ): Result<PartitionLog, { readonly errorCode: number; readonly message: string; readonly movedTo?: Uuid }>
   /** Returns the ID of the log directory that holds the partition, or null if there is no log. */
   directoryIdOf(topicPartition: TopicPartition): Uuid | null
+  /** Forgets the log of a failed disk without deleting it. Returns false if the log is on a disk that works. */
+  forgetOffline?(topicPartition: TopicPartition): boolean
   /** The moves between log directories. A store with a single directory has none. */
   readonly moves?: {
     onMoved(listener: (topicPartition: TopicPartition) => void): void

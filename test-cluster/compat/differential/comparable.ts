@@ -51,8 +51,15 @@ const ARBITRARY = new Map<string, readonly (string | number)[]>([
   ['clientHost', ['']],
 ])
 
-/** Kavka's own tagged fields. The decoder supplies 0 for an absent one, but Kafka's recorded responses lack it. */
-const OWN_TAGGED_FIELDS = new Set(['reclaimableBytes', 'staticCredentials'])
+/** Kavka's own tagged fields. The decoder supplies a default for an absent one, but Kafka's recordings lack it. */
+const OWN_TAGGED_FIELDS = new Set([
+  'reclaimableBytes',
+  'staticCredentials',
+  'directoryId',
+  'device',
+  'metadataLogDir',
+  'metadataDevice',
+])
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
 
@@ -80,7 +87,7 @@ export function comparable(value: unknown, side: Side, field = ''): Comparable {
 }
 
 function isDefault(value: unknown): boolean {
-  return value === 0 || (Array.isArray(value) && value.length === 0)
+  return value === 0 || value === '' || (Array.isArray(value) && value.length === 0)
 }
 
 function scalar(value: string | number, side: Side, field: string): string | number {

@@ -67,6 +67,13 @@ export const durabilityMutants: readonly Mutant[] = [
     file: 'packages/broker/src/placement/drain-check.ts',
     find: 'if (left.length === 0) return null',
     replace: 'if (left.length >= 0) return null',
+    also: [
+      {
+        file: 'packages/broker/src/placement/failed-disks.ts',
+        find: "(type === 'drain' && isDrained)",
+        replace: 'false',
+      },
+    ],
   },
   {
     name: 'a controller that was formatted again merges its log with the original',

@@ -7,6 +7,7 @@ import { groupMutants } from './group-mutants.ts'
 import { livenessMutants } from './liveness-mutants.ts'
 import { metadataMutants } from './metadata-mutants.ts'
 import type { Mutant } from './mutant.ts'
+import { placementMutants } from './placement-mutants.ts'
 import { quorumMutants } from './quorum-mutants.ts'
 import { replicationMutants } from './replication-mutants.ts'
 import { requestMutants } from './request-mutants.ts'
@@ -32,4 +33,5 @@ export const mutants: readonly Mutant[] = [
   ...requestMutants,
   ...transactionMutants,
   ...trashMutants,
+  ...placementMutants,
 ]

@@ -16,6 +16,10 @@ const themes = {
     ...(['change-replication', 'node-away', 'node-back', 'delete-and-restore', 'purge', 'replace-disk'] as const),
     ...(['crash-all', 'purge-after-move'] as const),
   ],
+  hardware: [
+    ...(['rebuild-failed-disk', 'rebuild-failed-disk', 'rebuild-failed-disk', 'remove-lost-broker'] as const),
+    ...(['remove-lost-broker', 'move-between-disks', 'move-replica', 'trim', 'crash-all'] as const),
+  ],
   corruption: [
     ...(['flip-and-crash', 'flip-and-crash', 'flip-and-crash', 'flip', 'crash-all', 'replace-disk'] as const),
     ...(['delete', 'restore', 'trim', 'node-away', 'node-back'] as const),
@@ -57,7 +61,7 @@ export interface OperatorLoad {
 export const SMALL_DISK_BYTES = 3_000_000
 
 const THEMES: readonly Theme[] = [
-  ...(['trash', 'trash', 'trash', 'trash', 'placement', 'placement', 'placement', 'corruption'] as const),
+  ...(['trash', 'trash', 'trash', 'trash', 'placement', 'placement', 'hardware', 'corruption'] as const),
   ...(['corruption', 'corruption', 'elections', 'elections', 'metadata', 'metadata', 'metadata'] as const),
   ...(['growth', 'small-disk'] as const),
 ]
@@ -65,6 +69,7 @@ const THEMES: readonly Theme[] = [
 const NODE_COUNTS: Readonly<Record<Theme, readonly number[]>> = {
   trash: [1, 2, 3, 3, 3],
   placement: [1, 3, 4, 4],
+  hardware: [3, 4, 3, 4],
   corruption: [1, 3, 3],
   elections: [3],
   metadata: [1, 3, 3, 3],
@@ -72,7 +77,11 @@ const NODE_COUNTS: Readonly<Record<Theme, readonly number[]>> = {
   'small-disk': [1, 1, 3],
 }
 
-const REPLICATION_FACTORS: Partial<Record<Theme, readonly number[]>> = { placement: [1, 2, 2, 3], elections: [2, 2, 3] }
+const REPLICATION_FACTORS: Partial<Record<Theme, readonly number[]>> = {
+  placement: [1, 2, 2, 3],
+  hardware: [1, 3, 1, 2],
+  elections: [2, 2, 3],
+}
 
 /** The other values of each setting. A seed keeps the default of a setting in three of four cases. */
 const VARIED: Readonly<Record<string, readonly string[]>> = {
@@ -131,13 +140,20 @@ function chooseOperator(random: Random): OperatorLoad {
   return {
     theme,
     steps: themes[theme],
-    stepCount: theme === 'growth' || theme === 'small-disk' ? 3 : theme === 'metadata' ? 6 : 6 + random.below(8),
+    stepCount:
+      theme === 'growth' || theme === 'small-disk'
+        ? 3
+        : theme === 'metadata' || theme === 'hardware'
+          ? 6
+          : 6 + random.below(8),
     nodeCount,
     voterCount,
     quorum: theme === 'metadata' && nodeCount > 1 ? pick('static', 'formatted', 'formatted') : 'static',
     replicationFactor,
     dataDirectories:
-      theme === 'placement' || (random.below(4) === 0 && theme !== 'small-disk') ? ['/data', '/data2'] : ['/data'],
+      theme === 'placement' || theme === 'hardware' || (random.below(4) === 0 && theme !== 'small-disk')
+        ? ['/data', '/data2']
+        : ['/data'],
     metadataDirectory: keepsDisks ? null : '/metadata',
     segmentBytes: theme === 'small-disk' ? null : pick(null, null, 2_000, 8_000),
     properties: {

@@ -8,6 +8,7 @@ import type { PlannedFault } from '../faults/fault-plan.ts'
 import { flip, flipAndCrash, replaceDisk } from './disk-steps.ts'
 import { uncleanElection } from './election-steps.ts'
 import { judgeAtTheEnd } from './final-checks.ts'
+import { rebuildFailedDisk, removeLostBroker } from './hardware-steps.ts'
 import { extendVoterList, formatAgain, olderMetadata, quorumRecover, replaceHost } from './metadata-steps.ts'
 import { crashAll, lateMetadata, nodeAway, nodeBack } from './node-steps.ts'
 import type { OperatorLoad, OperatorStep } from './operator-load.ts'
@@ -51,6 +52,8 @@ const steps: Readonly<Record<OperatorStep, Step>> = {
   'change-replication': changeReplication,
   'move-replica': moveReplica,
   'move-between-disks': moveBetweenDisks,
+  'rebuild-failed-disk': rebuildFailedDisk,
+  'remove-lost-broker': removeLostBroker,
   'replace-disk': replaceDisk,
   flip,
   'flip-and-crash': flipAndCrash,

@@ -22,7 +22,7 @@ export const changeReplication: Step = async (scene, random) => {
 
 /** Once the command reports completion, the broker's disks are erased. The broker then returns as a new one. */
 export const decommission: Step = async (scene, random) => {
-  const { hosts, copies, commands, load, world } = scene
+  const { hosts, copies, load, world } = scene
   const id = pickFrom(random, hosts.members)
   const operationId = await startOperation(scene, `broker decommission ${id} --keep-controller`, random)
   if (operationId === null) return
@@ -31,6 +31,11 @@ export const decommission: Step = async (scene, random) => {
     copies.discarding(() => hosts.erase(id, load.dataDirectories))
     world.probes.hit('decommissioned broker erased')
   }
+  await recommission(scene, id)
+}
+
+export async function recommission(scene: Scene, id: NodeId): Promise<void> {
+  const { hosts, commands } = scene
   // The node may be the only voter, so it starts before the command. It cannot register until then.
   hosts.repairs.set(id, () => {})
   hosts.startAll()
@@ -41,7 +46,7 @@ export const decommission: Step = async (scene, random) => {
 
 /** Once the command reports completion, the disk is replaced. Sometimes the disk fails during the drain. */
 export const drain: Step = async (scene, random) => {
-  const { hosts, copies, commands, load, world, cluster } = scene
+  const { hosts, copies, load, world, cluster } = scene
   const id = pickIfAny(random, hosts.running)
   if (id === undefined) return
   const directory = pickFrom(random, load.dataDirectories)
@@ -51,25 +56,38 @@ export const drain: Step = async (scene, random) => {
   if (random.below(2) === 0) {
     await scene.sleep(1_500 * random.unit())
     await hosts.stop(id, 'kill')
-    world.note(`${directory} of node ${id} cannot be opened`)
     world.probes.hit('disk failed during a drain')
-    disk.rename(directory, FAILED_DISK)
-    disk.writeFile(directory, '')
+    failDisk(scene, id, directory)
     hosts.start(id)
   }
   const isCompleted = await completes(scene, operationId)
   if (isCompleted || disk.exists(FAILED_DISK)) await hosts.stop(id, 'clean')
-  if (disk.exists(FAILED_DISK)) {
-    disk.removeFile(directory)
-    disk.rename(FAILED_DISK, directory)
-    disk.syncDirectory('/')
-  }
+  if (disk.exists(FAILED_DISK)) repairDisk(scene, id, directory)
   if (isCompleted) {
     copies.discarding(() => hosts.erase(id, [directory]))
     world.probes.hit('drained disk discarded')
   }
   hosts.start(id)
-  await commands.withClient(`uncordon ${directory} of broker ${id}`, async (client) => {
+  await uncordon(scene, id)
+}
+
+/** The node must be stopped. */
+export function failDisk({ cluster, world }: Scene, id: NodeId, directory: string): void {
+  const { disk } = cluster.machine(id)
+  world.note(`${directory} of node ${id} cannot be opened`)
+  disk.rename(directory, FAILED_DISK)
+  disk.writeFile(directory, '')
+}
+
+export function repairDisk({ cluster }: Scene, id: NodeId, directory: string): void {
+  const { disk } = cluster.machine(id)
+  disk.removeFile(directory)
+  disk.rename(FAILED_DISK, directory)
+  disk.syncDirectory('/')
+}
+
+export async function uncordon({ commands }: Scene, id: NodeId): Promise<void> {
+  await commands.withClient(`uncordon the directories of broker ${id}`, async (client) => {
     const configs = [{ name: 'cordoned.log.dirs', configOperation: 1, value: null }]
     const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: String(id), configs }]
     return (await client.toBroker(id, 'IncrementalAlterConfigs', { resources })).responses[0]?.errorCode
@@ -120,7 +138,7 @@ export async function moveReplicaOf(
 }
 
 /** Returns the ID of the operation, or null if none has started. A low throttle lets the next steps overlap with it. */
-async function startOperation({ commands, world }: Scene, line: string, random: Random): Promise<number | null> {
+export async function startOperation({ commands, world }: Scene, line: string, random: Random): Promise<number | null> {
   const throttle = pickFrom(random, ['', ' --throttle 2KiB'])
   await commands.kavka('cluster rebalance --cancel')
   const output = await commands.kavka<Partial<PlacementStatusReport>>(`${line} --yes --detach${throttle}`)
@@ -130,7 +148,7 @@ async function startOperation({ commands, world }: Scene, line: string, random: 
 }
 
 /** Waits for the operation, and cancels it if it does not complete. */
-async function completes(scene: Scene, operationId: number): Promise<boolean> {
+export async function completes(scene: Scene, operationId: number): Promise<boolean> {
   for (let attempt = 0; attempt < 8; attempt++) {
     await scene.sleep(2_000)
     const operation = (await scene.commands.kavka<PlacementStatusReport>('cluster rebalance --status'))?.operation

@@ -85,12 +85,17 @@ export interface BrokerServices extends NodeServices {
 /** The data directories, for DescribeLogDirs, AlterReplicaLogDirs and metrics. */
 export interface LogDirectories {
   list(): readonly LogDirectoryView[]
+  /** The directory that holds the metadata log, and its file system. */
+  metadata(): { readonly path: string; readonly device?: string | undefined }
   /** Starts a move to `path`, or cancels one if the replica is there. The error is the reason for a rejection. */
   move(topicPartition: TopicPartition, path: string): Promise<Result<'accepted' | 'no-log', string>>
 }
 
 export interface LogDirectoryView {
   readonly path: string
+  readonly directoryId?: string
+  /** Identifies the file system within the host. */
+  readonly device?: string
   readonly state: 'online' | 'offline'
   /** Whether `cordoned.log.dirs` includes this directory. */
   readonly isCordoned: boolean

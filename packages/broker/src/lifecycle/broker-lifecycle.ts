@@ -74,6 +74,7 @@ export interface BrokerLifecycleDeps {
   cordonedLogDirs(): readonly Uuid[]
   /** Whether this broker can connect to each other broker. Null if it does not probe. */
   peers(): readonly PeerReport[] | null
+  isNearlyFull(): boolean
   /** Called before the first heartbeat with this epoch. */
   registered(brokerEpoch: BrokerEpoch): void
 }
@@ -332,6 +333,7 @@ export class BrokerLifecycle {
       offlineLogDirs: this.#deps.offlineLogDirs(),
       cordonedLogDirs: this.#deps.cordonedLogDirs(),
       peers: this.#deps.peers(),
+      isNearlyFull: this.#deps.isNearlyFull(),
     }
   }
 

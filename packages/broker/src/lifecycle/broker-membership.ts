@@ -53,6 +53,7 @@ export interface LogDirectoryStates {
     readonly path: string
   }[]
   isCordoned(path: string): boolean
+  readonly isNearlyFull: boolean
   /** -1 after an unclean shutdown. */
   readonly previousBrokerEpoch: number
 }
@@ -106,6 +107,7 @@ export class BrokerMembership implements Membership {
         offlineLogDirs: () => directoriesThatAre('offline'),
         cordonedLogDirs: () => this.#cordonedLogDirs(),
         peers: () => deps.peers(),
+        isNearlyFull: () => logs.isNearlyFull,
         registered: (brokerEpoch) => {
           incarnation.brokerEpoch = brokerEpoch
           this.#gate?.openWhenRegistered()

@@ -29,7 +29,8 @@ export function rolesOf(
       case 'drain':
         return goal.brokers.includes(id) && isCordoned(id)
       case 'rebuild':
-        return goal.brokers.includes(id) && !isActive(image, id) && modeOf(image, id) === null
+        // A broker that is listed for a failed disk may only be restarting.
+        return goal.brokers.includes(id) && !isActive(image, id) && !isAwaited(id) && modeOf(image, id) === null
       case 'rebalance':
         return !goal.isAutomatic && (!image.brokers.has(id) || isCordoned(id))
       case 'replication-factor':
@@ -41,9 +42,10 @@ export function rolesOf(
   return new Map(brokerIdsOf(image).map((id) => [id, isEvicted(id) ? 'evicted' : isTarget(id) ? 'target' : 'frozen']))
 }
 
-/** Measures how long brokers have been down. A new runner starts from zero, which can only delay a rebuild. */
+/** Measures how long brokers and disks have been down. A new runner starts from zero, which only delays a rebuild. */
 export class Downtimes {
   readonly #sinceMs = new Map<NodeId, number>()
+  #diskSinceMs: ReadonlyMap<NodeId, number> = new Map()
   #nowMs = 0
 
   update(image: IndexedImage, nowMs: number): void {
@@ -51,6 +53,15 @@ export class Downtimes {
     const down = brokerIdsOf(image).filter((id) => !isActive(image, id))
     for (const id of this.#sinceMs.keys()) if (!down.includes(id)) this.#sinceMs.delete(id)
     for (const id of down) if (!this.#sinceMs.has(id)) this.#sinceMs.set(id, nowMs)
+  }
+
+  /** `brokers` are those that have replicas on a failed disk. */
+  updateDisks(brokers: readonly NodeId[]): void {
+    this.#diskSinceMs = new Map(brokers.map((id) => [id, this.#diskSinceMs.get(id) ?? this.#nowMs]))
+  }
+
+  hasFailedDiskFor(id: NodeId, durationMs: number): boolean {
+    return this.#nowMs - (this.#diskSinceMs.get(id) ?? Infinity) >= durationMs
   }
 
   isDownFor(id: NodeId, durationMs: number): boolean {

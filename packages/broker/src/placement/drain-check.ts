@@ -2,7 +2,9 @@
  * Checks that a drain has reached its goal. An empty plan does not prove that, because the planner sees only the
  * replicas that a broker reports, and a failed disk reports none.
  */
-import { partitionsOn } from '@kavka/controller'
+import { CORDONED_LOG_DIRS, partitionsOn, resourceKey } from '@kavka/controller'
+import { isCordonedPath } from '@kavka/kernel'
+import { ConfigResourceType } from '@kavka/protocol'
 import type { NodeId, PlacementStall } from '@kavka/protocol'
 import type { PlacementDependencies } from './dependencies.ts'
 import { describeDirectories, nameOf } from './survey.ts'
@@ -19,6 +21,15 @@ export async function drainObstacle(
   const directories = await describeDirectories(brokers, broker, null)
   if (directories === null) {
     const message = `Broker ${broker} does not respond, so the directory of ${assigned[0]} is unknown. Start it, or cancel the operation.`
+    return { reason: 'broker-down', message }
+  }
+  const setting = image()
+    .configs.get(resourceKey(ConfigResourceType.BROKER, String(broker)))
+    ?.get(CORDONED_LOG_DIRS)
+  const cordons = setting?.split(',').map((entry) => entry.trim()) ?? []
+  const late = directories.find(({ path, isCordoned }) => !isCordoned && isCordonedPath(cordons, path))
+  if (late !== undefined) {
+    const message = `Broker ${broker} has not applied the cordon of ${late.path} yet. Check its connection to the controller.`
     return { reason: 'broker-down', message }
   }
   const drained = directories.filter(({ isCordoned }) => isCordoned)
@@ -45,6 +56,6 @@ export async function drainObstacle(
   if (left.length === 0) return null
   const message =
     `Log directory ${failed.path} of broker ${broker} is offline, and ${left.length} partition(s), such as ${left[0]}, have not left it. ` +
-    'Keep the disk. Repair it and restart the broker, or reassign the partitions if other brokers have their data.'
+    'Keep the disk until they have been rebuilt from their leaders, or repair it and restart the broker.'
   return { reason: 'partition-offline', message }
 }

@@ -26,7 +26,7 @@ function imageOf(shapes: readonly Shape[], { down = [] as number[], maintenance 
     if (adding !== undefined)
       moves = moves.set(moveKey(TOPIC_ID, partition), { topicId: TOPIC_ID, partition, replicas, bytes: GIB })
     const isr = old.filter((id) => !down.includes(id))
-    return { partition, replicas, isr, addingReplicas, removingReplicas: [], leader: isr[0] ?? null }
+    return { partition, replicas, directories: [], isr, addingReplicas, removingReplicas: [], leader: isr[0] ?? null }
   })
   const topic = { id: TOPIC_ID, name: 'orders', partitions }
   const ids = [1, 2, 3, 4, 5]

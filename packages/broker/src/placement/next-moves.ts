@@ -1,5 +1,5 @@
 /** Selects the reassignments to start and to abort, from the metadata alone. */
-import { isActive, isReassigning, minInsyncReplicas, moveKey, stateOfMove } from '@kavka/controller'
+import { isActive, isDirectoryOffline, isReassigning, minInsyncReplicas, moveKey, stateOfMove } from '@kavka/controller'
 import type { IndexedImage, PartitionRegistration, StartedMove } from '@kavka/controller'
 import type { BrokerConfig } from '@kavka/kernel'
 import type { NodeId, PlacementStall } from '@kavka/protocol'
@@ -18,6 +18,7 @@ export interface Copying {
   readonly topic: string
   readonly partition: number
   readonly registration: PartitionRegistration
+  readonly receivers: readonly NodeId[]
 }
 
 export interface NextMoves {
@@ -32,14 +33,22 @@ export function copyingIn(image: IndexedImage): Copying[] {
     .filter((move) => stateOfMove(image, move) === 'copying')
     .map((move) => {
       const { name: topic, partitions } = image.topics.byId.get(move.topicId)!
-      return { move, topic, partition: move.partition, registration: partitions[move.partition]! }
+      const registration = partitions[move.partition]!
+      const receivers = move.rebuiltOn === undefined ? registration.addingReplicas : [move.rebuiltOn]
+      return { move, topic, partition: move.partition, registration, receivers }
     })
 }
 
+/** The brokers that must copy the partition. */
+export function receiversOf({ from, to, rebuiltOn }: QueuedMove): NodeId[] {
+  return (rebuiltOn === undefined ? to.filter((id) => !from.includes(id)) : [rebuiltOn]) as NodeId[]
+}
+
 /** False once the move has started, or the partition was deleted or reassigned by someone else. */
-export function isPending(image: IndexedImage, { topicId, partition, from }: QueuedMove): boolean {
+export function isPending(image: IndexedImage, { topicId, partition, from, rebuiltOn }: QueuedMove): boolean {
   const registration = image.topics.byId.get(topicId)?.partitions[partition]
   if (registration === undefined || isReassigning(registration)) return false
+  if (rebuiltOn !== undefined && !isDirectoryOffline(image, registration, rebuiltOn as NodeId)) return false
   return registration.replicas.length === from.length && registration.replicas.every((id, i) => id === from[i])
 }
 
@@ -60,16 +69,16 @@ export function nextMoves(
   const abort: StartedMove[] = []
   let stall: PlacementStall | null = null
   for (const copying of copyingIn(image)) {
-    const { move, registration } = copying
-    const blocker = blockerOf(image, copying, registration, registration.addingReplicas)
-    if (registration.addingReplicas.some(isHopeless)) abort.push(move)
-    else if (blocker === null) occupy([registration.leader!, ...registration.addingReplicas], move.bytes)
+    const { move, registration, receivers } = copying
+    const blocker = blockerOf(image, copying, registration, receivers)
+    if (receivers.some((id) => isHopeless(id) || isDirectoryOffline(image, registration, id))) abort.push(move)
+    else if (blocker === null) occupy([registration.leader!, ...receivers], move.bytes)
     else stall ??= blocker
   }
   for (const move of queue) {
     if (image.placement.moves.size + start.length >= IN_FLIGHT_MAX) break
     const registration = image.topics.byId.get(move.topicId)!.partitions[move.partition]!
-    const added = (move.to as readonly NodeId[]).filter((id) => !move.from.includes(id))
+    const added = receiversOf(move)
     const involved = registration.leader === null ? added : [registration.leader, ...added]
     if (involved.some((id) => (busy.get(id) ?? 0) >= config.kavkaRebalanceMaxConcurrentMoves)) continue
     if (image.placement.moves.has(moveKey(move.topicId, move.partition))) continue

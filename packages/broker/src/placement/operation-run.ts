@@ -7,18 +7,19 @@ import type { NodeId, PlacementOperation, PlacementProgress, PlacementStall, Pla
 import { rolesOf } from './broker-roles.ts'
 import type { Downtimes, Roles } from './broker-roles.ts'
 import { leaveQuorum, sendCommand } from './controller-calls.ts'
+import { CopyGauge } from './copy-gauge.ts'
 import type { PlacementDependencies } from './dependencies.ts'
+import { prepareMoves } from './destinations.ts'
 import { DirectoryMoves } from './directory-moves.ts'
+import { planDirectoryMoves } from './directory-plan.ts'
 import { drainObstacle } from './drain-check.ts'
 import { inSlices } from './in-slices.ts'
 import { copyingIn, isPending, nextMoves } from './next-moves.ts'
-import type { Copying } from './next-moves.ts'
-import { bottleneckBytesOf, planDirectoryMoves, planReassignments } from './operation-plan.ts'
+import { bottleneckBytesOf, planReassignments } from './operation-plan.ts'
 import type { PlanInput, QueuedMove } from './operation-plan.ts'
 import { NO_PROGRESS_MS, ProgressMeter } from './progress-meter.ts'
-import { nameOf, sizesIn, takeSurvey } from './survey.ts'
+import { nameOf, takeSurvey } from './survey.ts'
 
-const MEASURE_INTERVAL_MS = 1_000
 /** Failovers and restarts cause short stalls, which are not worth a report. */
 const STALL_MS_MIN = 2_000
 
@@ -26,6 +27,7 @@ export class OperationRun {
   readonly id: number
   readonly #deps: PlacementDependencies
   readonly #downtimes: Downtimes
+  readonly #gauge: CopyGauge
   readonly #meter = new ProgressMeter()
   /**
    * Each phase balances once. Later plans cover only required moves, so that growing partitions and the user's own
@@ -36,8 +38,6 @@ export class OperationRun {
   #directories: DirectoryMoves | null = null
   /** What the queue was planned for. */
   #premises: string | null = null
-  /** The bytes that the moves in flight still had to copy when they were last measured. */
-  #measured = { atMs: -Infinity, bytesLeft: new Map<string, number>() }
   #stalledSinceMs: number | null = null
   #progress: PlacementProgress | null = null
 
@@ -45,6 +45,7 @@ export class OperationRun {
     this.id = id
     this.#deps = deps
     this.#downtimes = downtimes
+    this.#gauge = new CopyGauge(deps.brokers, deps.scheduler)
     this.#balances = { brokers: type === 'rebalance', directories: type === 'rebalance' }
   }
 
@@ -62,7 +63,8 @@ export class OperationRun {
     const isAwaited = (id: NodeId): boolean =>
       !operation.brokersDownAtStart.includes(id) && !this.#downtimes.isDownFor(id, downMs)
     const roles = rolesOf(image, operation, isAwaited)
-    const premises = JSON.stringify([[...roles], operation.mayLoseRacks, operation.brokers])
+    const disks = Array.from(image.brokers.values(), ({ logDirs }) => logDirs)
+    const premises = JSON.stringify([[...roles], disks, operation.mayLoseRacks, operation.brokers])
     const isCurrent = premises === this.#premises
     this.#queue = this.#queue.filter((move) => isPending(image, move))
     if (isCurrent && this.#queue.length + image.placement.moves.size > 0) return this.#reassign(operation, image, roles)
@@ -95,10 +97,23 @@ export class OperationRun {
     this.#directories = null
     this.#meter.reset()
     if (plan.moves.length + image.placement.moves.size > 0) return
-    if (plan.obstacles.length > 0) return this.#report(goal, NOTHING_LEFT, plan.obstacles[0]!)
+    if (plan.obstacles.length > 0) return this.#halt(goal, plan.obstacles[0]!)
     const disks = await inSlices(scheduler, planDirectoryMoves(inputFor(this.#balances.directories)))
+    const obstacle = plan.leftBehind[0] ?? disks.obstacles[0]
     if (disks.moves.length > 0) this.#directories = new DirectoryMoves(brokers, disks.moves)
-    else this.#report(goal, NOTHING_LEFT, disks.obstacles[0] ?? (await this.#complete(goal)))
+    else if (obstacle !== undefined) await this.#halt(goal, obstacle)
+    else this.#report(goal, NOTHING_LEFT, await this.#complete(goal))
+  }
+
+  /** A user's operation waits for the obstacle to go. An automatic one makes way for the next, but not as completed. */
+  async #halt(operation: PlacementOperation, obstacle: PlacementStall): Promise<void> {
+    if (!operation.isAutomatic) return this.#report(operation, NOTHING_LEFT, obstacle)
+    const failure = await sendCommand(this.#deps, { kind: 'cancel', operationId: this.id })
+    if (failure !== null) return this.#report(operation, NOTHING_LEFT, obstacle)
+    this.#deps.logger.warn(
+      { event: 'placement-incomplete', operationId: this.id, reason: obstacle.reason },
+      `Cancelled placement operation ${this.id} (${operation.type}) because it cannot complete: ${obstacle.message}`,
+    )
   }
 
   async #complete({ id, type, brokers, keepsController }: PlacementOperation): Promise<PlacementStall | null> {
@@ -117,18 +132,28 @@ export class OperationRun {
   }
 
   async #reassign(operation: PlacementOperation, image: IndexedImage, roles: Roles): Promise<void> {
-    const { start, abort, stall } = nextMoves(image, this.#queue, roles, this.#deps.config())
+    const { stall, ...next } = nextMoves(image, this.#queue, roles, this.#deps.config())
     const copying = copyingIn(image)
+    const { bytesLeft: copyingBytes, paused } = await this.#gauge.measure(copying)
+    const prepared = await prepareMoves(this.#deps.brokers, image, next.start)
+    // A rebuild on the same broker has no earlier state to return to, so it waits for space.
+    const starved = paused.map((one) => one.copying.move).filter(({ rebuiltOn }) => rebuiltOn === undefined)
+    const [start, abort] = [prepared.start, [...next.abort, ...starved]]
+    if (prepared.isPlanOutdated) this.#premises = null
     const hasStep = start.length + abort.length > 0 || copying.length < image.placement.moves.size
     const failure = hasStep ? await this.#step({ start, abort }) : null
-    const copyingBytes = await this.#bytesLeftOf(copying)
+    const full = paused[0] === undefined ? null : fullDisk(nameOf(paused[0].copying), paused[0].place)
     const left = {
       moves: this.#queue.length + copying.length,
       inFlight: copying.length,
       bytes: this.#queue.reduce((sum, { bytes }) => sum + bytes, copyingBytes),
       bottleneckBytes: () => bottleneckBytesOf(this.#queue, []) + copyingBytes,
     }
-    this.#report(operation, left, rejection(failure) ?? stall)
+    this.#report(
+      operation,
+      left,
+      rejection(failure) ?? stall ?? (copying.length === paused.length ? (full ?? prepared.stall) : null),
+    )
   }
 
   async #moveDirectories(operation: PlacementOperation, directories: DirectoryMoves): Promise<void> {
@@ -145,29 +170,6 @@ export class OperationRun {
   #step(fields: Partial<PlacementStep>): Promise<string | null> {
     const empty = { start: [], abort: [], diskMovesDone: 0, diskBytesDone: 0 }
     return sendCommand(this.#deps, { kind: 'step', operationId: this.id, ...empty, ...fields })
-  }
-
-  async #bytesLeftOf(copying: readonly Copying[]): Promise<number> {
-    const atMs = this.#deps.scheduler.monotonicMs()
-    if (copying.length > 0 && atMs - this.#measured.atMs >= MEASURE_INTERVAL_MS) {
-      const involved = copying.flatMap(({ registration }) => registration.replicas)
-      const survey = await takeSurvey(this.#deps.brokers, involved, copying)
-      const sizes = new Map([...survey.keys()].map((id) => [id, sizesIn(survey, [id])]))
-      const bytesLeft = new Map<string, number>()
-      for (const one of copying) {
-        const { leader, addingReplicas, isr } = one.registration
-        const sizeOn = (id: number | null): number | undefined => sizes.get(id ?? -1)?.get(nameOf(one))
-        const total = sizeOn(leader)
-        const gaps = addingReplicas.map((id) => (isr.includes(id) ? 0 : Math.max(0, (total ?? 0) - (sizeOn(id) ?? 0))))
-        if (total !== undefined)
-          bytesLeft.set(
-            nameOf(one),
-            gaps.reduce((sum, gap) => sum + gap, 0),
-          )
-      }
-      this.#measured = { atMs, bytesLeft }
-    }
-    return copying.reduce((sum, one) => sum + (this.#measured.bytesLeft.get(nameOf(one)) ?? one.move.bytes), 0)
   }
 
   #report(operation: PlacementOperation, left: Left, cause: PlacementStall | null): void {
@@ -206,6 +208,11 @@ const NOTHING_LEFT: Left = { moves: 0, inFlight: 0, bytes: 0, bottleneckBytes: (
 const NO_PROGRESS: PlacementStall = {
   reason: 'no-progress',
   message: `The new replicas have not gained on their leaders for ${NO_PROGRESS_MS / 1_000} s. If producers write faster than the throttle, raise it with \`kavka cluster rebalance --set-throttle\`. Otherwise, check the logs of the receiving brokers.`,
+}
+
+function fullDisk(partition: string, place: string): PlacementStall {
+  const message = `The copy of ${partition} is paused because log directory ${place} is full. Free some space, or add a disk.`
+  return { reason: 'no-destination', message }
 }
 
 function rejection(message: string | null): PlacementStall | null {

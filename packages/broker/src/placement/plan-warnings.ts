@@ -1,6 +1,7 @@
 /** The consequences of an operation that its moves do not show. */
 import type { PlannedMove } from '@kavka/client'
 import { hostCount, isActive, minInsyncReplicas, modeOf, resourceKey } from '@kavka/controller'
+import { isLogDirectoryIn, QUORUM_FILE } from '@kavka/kernel'
 import type { BrokerConfig } from '@kavka/kernel'
 import { ConfigResourceType, isInternalTopic } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
@@ -28,6 +29,29 @@ export function warningsOf(
     return [...left, ...decommissionWarnings(input, config, voters), ...trashWarnings(input)]
   if (goal.type === 'drain') return [...left, ...trashWarnings(input)]
   return goal.type === 'replication-factor' ? [...left, ...factorWarnings(input, moves, config)] : left
+}
+
+/** Names the metadata logs that are on the drained disk. `path` is null if the directories are already cordoned. */
+export function metadataLogWarnings({ goal, survey }: PlanInput, path: string | null): string[] {
+  return (goal.type === 'drain' ? goal.brokers : []).flatMap((id) => {
+    const all = survey.get(id) ?? []
+    const drained = all.filter((one) => (path === null ? one.isCordoned : isLogDirectoryIn(path, id, one.path)))
+    if (drained.length === 0) return []
+    const log = drained[0]!.metadataLog
+    if (log === null) {
+      const text = `Broker ${id} runs an earlier release. Unless it sets metadata.log.dir, ${all[0]!.path} also holds its metadata log, which a drain does not move.`
+      return drained.includes(all[0]!) ? [text] : []
+    }
+    const isInside = drained.some((one) => `${log.path}/`.startsWith(`${one.path}/`))
+    const onDevice = all.filter(({ device }) => device !== null && device === log.device)
+    // A disk that keeps another log directory is not going to be removed.
+    const isOnDisk = onDevice.some((one) => drained.includes(one)) && onDevice.every(({ isCordoned }) => isCordoned)
+    if (!isInside && !isOnDisk) return []
+    return [
+      `The metadata log of broker ${id} stays on this disk, in ${log.path}, and the node does not start without it. ` +
+        `Before you remove the disk, stop the node and move __cluster_metadata-0, and ${QUORUM_FILE} if it exists, to the new metadata.log.dir (by default the first entry of log.dirs).`,
+    ]
+  })
 }
 
 function trashWarnings({ image, goal }: PlanInput): string[] {

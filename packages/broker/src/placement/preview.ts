@@ -13,17 +13,19 @@ import {
 import { isLogDirectoryIn, withoutTrailingSlash } from '@kavka/kernel'
 import type { BrokerShare, NodeId, PlacementPlanReport, QueryOf } from '@kavka/protocol'
 import { brokerIdsOf, rolesOf } from './broker-roles.ts'
+import { isLossAccepted, lossTexts } from './data-loss.ts'
 import type { PlacementDependencies } from './dependencies.ts'
+import { planDirectoryMoves } from './directory-plan.ts'
 import { inSlices } from './in-slices.ts'
-import { bottleneckBytesOf, planDirectoryMoves, planReassignments } from './operation-plan.ts'
-import type { PlanInput } from './operation-plan.ts'
-import { quorumProblems, warningsOf } from './plan-warnings.ts'
+import { bottleneckBytesOf, planReassignments } from './operation-plan.ts'
+import type { DiskMove, PlanInput, ReassignmentPlan } from './operation-plan.ts'
+import { metadataLogWarnings, quorumProblems, warningsOf } from './plan-warnings.ts'
 import { nameOf, takeSurvey } from './survey.ts'
 import type { Survey } from './survey.ts'
 
 export async function preview(
   deps: PlacementDependencies,
-  { intent, cordon }: QueryOf<'placement-plan'>,
+  { intent, cordon, dataLoss }: QueryOf<'placement-plan'>,
 ): Promise<PlacementPlanReport> {
   const surveyed = await takeSurvey(deps.brokers, deps.image().brokers.keys(), null)
   const image = deps.image()
@@ -33,12 +35,25 @@ export async function preview(
   const goal = { ...intent, brokers: [...new Set([...intent.brokers, ...(joined?.brokers ?? [])])], isAutomatic: false }
   const survey = cordon === null ? surveyed : withCordon(surveyed, intent.brokers, withoutTrailingSlash(cordon))
   const isCordoned = (id: NodeId): boolean =>
-    isBrokerCordoned(image, id) || survey.get(id)?.every((directory) => directory.isCordoned) === true
+    isBrokerCordoned(image, id) ||
+    survey.get(id)?.every((directory) => directory.isCordoned || !directory.isOnline) === true
   const roles = rolesOf(image, goal, (id) => joined?.brokersDownAtStart.includes(id) === false, isCordoned)
-  const input: PlanInput = { image, goal, roles, survey, scope: intent.type === 'rebalance' ? 'balance' : 'required' }
+  const scope = intent.type === 'rebalance' ? 'balance' : 'required'
+  const accepts = (topic: string): boolean => isLossAccepted(image, config, dataLoss, topic)
+  const input: PlanInput = { image, goal, roles, survey, scope, isLossAccepted: accepts }
   const plan = await inSlices(deps.scheduler, planReassignments(input))
   const disks = await inSlices(deps.scheduler, planDirectoryMoves(input, plan.moves))
   const obstacles = [...plan.obstacles, ...disks.obstacles]
+  const unreachable = new Set(plan.unreachable.map(nameOf))
+  const abandoned = plan.moves.filter((move) => unreachable.has(nameOf(move)))
+  const reassignments = plan.moves.filter((move) => move.rebuiltOn === undefined && !unreachable.has(nameOf(move)))
+  const refused = plan.unreachable.filter(({ topic }) => !accepts(topic))
+  const reminders = [
+    ...lossTexts(image, config, abandoned),
+    ...metadataLogWarnings(input, cordon && withoutTrailingSlash(cordon)),
+  ]
+  const leftBehind = plan.leftBehind.map(({ message }) => message)
+  const hasWork = plan.moves.length + disks.moves.length > 0 || running !== null
   const [before, after] = [sharesOf(plan.partitions, []), sharesOf(plan.partitions, plan.moves)]
   const isForAll = intent.type === 'replication-factor' && intent.topics === null
   const invalid =
@@ -53,8 +68,10 @@ export async function preview(
       before: before.get(id) ?? NO_SHARE,
       after: after.get(id) ?? NO_SHARE,
     })),
-    moves: plan.moves.map(({ topicId: _, ...move }) => move),
-    diskMoves: disks.moves,
+    moves: reassignments.map(({ topicId: _, ...move }) => move),
+    diskMoves: [...rebuildsOf(plan), ...disks.moves],
+    abandoned: abandoned.map(({ topicId, topic, partition, from, to }) => ({ topicId, topic, partition, from, to })),
+    reminders,
     settings: isForAll ? settingsForReplicationFactor(image, { config }, intent.replicationFactor) : [],
     bottleneckBytes: bottleneckBytesOf(plan.moves, disks.moves),
     throttleBytesPerSecond: joined?.throttleBytesPerSecond || config.kavkaRebalanceThrottleBytesPerSecond,
@@ -64,10 +81,16 @@ export async function preview(
         ? [invalid]
         : [
             ...obstacles.filter(({ reason }) => reason !== 'other-reassignment').map(({ message }) => message),
+            ...(hasWork ? [] : leftBehind),
             ...quorumProblems(goal, deps.voterIds()),
             ...(goal.type === 'replication-factor' ? factorProblems(input) : []),
-          ].slice(0, PROBLEMS_MAX),
+          ]
+            .slice(0, PROBLEMS_MAX)
+            .concat(lossTexts(image, config, refused)),
     warnings: [
+      ...reminders,
+      ...(abandoned.length > 0 ? [ISOLATION_WARNING] : []),
+      ...(hasWork ? leftBehind.map((message) => `The operation will stall after its moves. ${message}`) : []),
       ...obstacles.filter(({ reason }) => reason === 'other-reassignment').map(({ message }) => message),
       ...unsurveyed.map((id) => `Broker ${id} did not report its log directories, so the sizes may be too low.`),
       ...warningsOf(input, plan.moves, config, deps.voterIds()),
@@ -75,8 +98,19 @@ export async function preview(
   }
 }
 
+const ISOLATION_WARNING =
+  'Make sure that the lost brokers are stopped. A broker that is only isolated can still acknowledge writes, which would be lost too.'
 const PROBLEMS_MAX = 5
 const NO_SHARE: BrokerShare = { replicas: 0, leaders: 0, bytes: 0 }
+
+function rebuildsOf({ moves, failed }: ReassignmentPlan): DiskMove[] {
+  return moves.flatMap(({ topic, partition, bytes, rebuiltOn: broker, directories }) => {
+    const from = failed.get(nameOf({ topic, partition }))?.find((one) => one.broker === broker)
+    return from === undefined
+      ? []
+      : [{ broker: from.broker, topic, partition, from: from.path, to: directories![0]!.path, bytes }]
+  })
+}
 
 /** Without any topic, the planner finds no problem, but the new default would make every topic creation fail. */
 function factorProblems({ image, goal }: PlanInput): string[] {
@@ -100,7 +134,7 @@ function withCordon(survey: Survey, brokers: readonly number[], path: string): S
 function problemOfPath(survey: Survey, [broker]: readonly number[], path: string | null): string | null {
   const paths = survey.get(broker ?? -1)?.map((one) => one.path)
   if (path === null || paths === undefined || paths.includes(withoutTrailingSlash(path))) return null
-  return `Broker ${broker} has no online log directory ${path}. Its directories are: ${paths.join(', ')}.`
+  return `Broker ${broker} has no log directory ${path}. Its directories are: ${paths.join(', ')}.`
 }
 
 function sharesOf(partitions: readonly PlanPartition[], moves: readonly PlannedMove[]): Map<number, BrokerShare> {

@@ -1,7 +1,8 @@
 /** The log directories of the brokers and the sizes of their replicas, from DescribeLogDirs. */
 import type { BrokerChannel } from '@kavka/coordinator'
+import type { DiskSpace } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
-import type { NodeId, TopicPartition } from '@kavka/protocol'
+import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 
 export interface SurveyedReplica extends TopicPartition {
   readonly bytes: number
@@ -11,13 +12,20 @@ export interface SurveyedReplica extends TopicPartition {
 
 export interface SurveyedDirectory {
   readonly path: string
+  /** Null if the broker's release does not report it. The same holds for `device` and `metadataLog`. */
+  readonly id: Uuid | null
+  /** Identifies the file system within the host. */
+  readonly device: string | null
+  /** An offline directory lists no replicas, whatever it holds. */
+  readonly isOnline: boolean
   readonly isCordoned: boolean
-  /** Includes the trash. */
-  readonly freeBytes: number | null
+  readonly space: DiskSpace | null
   readonly replicas: readonly SurveyedReplica[]
+  /** The directory of the broker's metadata log, wherever that is. */
+  readonly metadataLog: { readonly path: string; readonly device: string | null } | null
 }
 
-/** Has the online directories of the brokers that responded. */
+/** Has the directories of the brokers that responded. */
 export type Survey = ReadonlyMap<number, readonly SurveyedDirectory[]>
 
 export function nameOf({ topic, partition }: { readonly topic: string; readonly partition: number }): string {
@@ -32,38 +40,40 @@ export async function takeSurvey(
 ): Promise<Survey> {
   const survey = new Map<number, readonly SurveyedDirectory[]>()
   const describe = async (id: number): Promise<void> => {
-    const online = (await describeDirectories(channel, id as NodeId, partitions))?.filter(({ isOnline }) => isOnline)
-    if (online !== undefined) survey.set(id, online)
+    const directories = await describeDirectories(channel, id as NodeId, partitions)
+    if (directories !== null) survey.set(id, directories)
   }
   await Promise.all([...new Set(brokers)].map(describe))
   return survey
 }
 
-/** Returns null if the broker does not respond. An offline directory lists no replicas, whatever it holds. */
+/** Returns null if the broker does not respond. */
 export async function describeDirectories(
   channel: BrokerChannel,
   broker: NodeId,
   partitions: readonly TopicPartition[] | null,
-): Promise<(SurveyedDirectory & { readonly isOnline: boolean })[] | null> {
+): Promise<SurveyedDirectory[] | null> {
   const topics = partitions?.map(({ topic, partition }) => ({ topic, partitions: [partition] })) ?? null
-  const response = await channel.request(broker, 'DescribeLogDirs', { topics })
+  const response = await channel.request(broker, 'DescribeLogDirs', { topics, includeDisks: true })
   if (response?.errorCode !== ErrorCode.NONE) return null
-  return response.results.map(
-    ({ errorCode, logDir: path, isCordoned, usableBytes, reclaimableBytes, topics: stored }) => ({
-      path,
-      isOnline: errorCode === ErrorCode.NONE,
-      isCordoned,
-      freeBytes: usableBytes < 0 ? null : usableBytes + reclaimableBytes,
-      replicas: stored.flatMap(({ name: topic, partitions: logs }) =>
-        logs.map((log) => ({
-          topic,
-          partition: log.partitionIndex,
-          bytes: log.partitionSize,
-          isFuture: log.isFutureKey,
-        })),
-      ),
-    }),
-  )
+  const { metadataLogDir, metadataDevice } = response
+  return response.results.map(({ totalBytes, usableBytes, reclaimableBytes, ...result }) => ({
+    path: result.logDir,
+    id: (result.directoryId as Uuid) || null,
+    device: result.device || null,
+    isOnline: result.errorCode === ErrorCode.NONE,
+    isCordoned: result.isCordoned,
+    space: usableBytes < 0 ? null : { totalBytes, freeBytes: usableBytes + reclaimableBytes },
+    metadataLog: metadataLogDir ? { path: metadataLogDir, device: metadataDevice || null } : null,
+    replicas: result.topics.flatMap(({ name: topic, partitions: logs }) =>
+      logs.map((log) => ({
+        topic,
+        partition: log.partitionIndex,
+        bytes: log.partitionSize,
+        isFuture: log.isFutureKey,
+      })),
+    ),
+  }))
 }
 
 /** The size of each partition's largest replica on these brokers, keyed by `nameOf`. */

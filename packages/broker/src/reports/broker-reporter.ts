@@ -164,7 +164,8 @@ function parsed(field: Buffer): readonly unknown[] {
 }
 
 function isPlanQuery(query: unknown): query is QueryOf<'placement-plan'> {
-  const { intent, cordon } = (query ?? {}) as { readonly intent?: unknown; readonly cordon?: unknown }
+  const { intent, cordon, dataLoss } = (query ?? {}) as Partial<Record<keyof QueryOf<'placement-plan'>, unknown>>
+  if (dataLoss !== undefined && dataLoss !== 'all' && dataLoss !== 'unclean-internal') return false
   return isPlacementIntent(intent) && (cordon === null || typeof cordon === 'string')
 }
 

@@ -2,13 +2,18 @@ import { seededRandom } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
 import { planBrokerMoves, planned } from './broker-plan.ts'
 import type { BrokerPlan, PlanRequest } from './broker-plan.ts'
+import type { PlanDirectory } from './disk-rooms.ts'
 import type { PlanBroker, PlanPartition } from './layout.ts'
 
 const GIB = 2 ** 30
 const SEEDS = process.env['SEED'] === undefined ? [...Array(60).keys()] : [Number(process.env['SEED'])]
 
 function broker(id: number, fields: Partial<PlanBroker> = {}): PlanBroker {
-  return { id, rack: null, role: 'target', freeBytes: null, ...fields }
+  return { id, rack: null, role: 'target', ...fields }
+}
+
+function directory(path: string, freeGib: number, totalGib = freeGib): PlanDirectory {
+  return { path, disk: path, space: { totalBytes: totalGib * GIB, freeBytes: freeGib * GIB }, count: 0, bytes: 0 }
 }
 
 function topic(name: string, assignment: number[][], fields: Partial<PlanPartition> = {}): PlanPartition[] {
@@ -160,7 +165,7 @@ test('a lower replication factor drops the replicas that are out of sync', () =>
 
 test.each([
   ['brokers', []],
-  ['space', [broker(3, { rack: 'a', freeBytes: GIB })]],
+  ['space', [broker(3, { rack: 'a', directories: [directory('a', 1)] })]],
   ['racks', [broker(3, { rack: 'b' })]],
 ])('a partition stays where it is for lack of %s', (cause, others) => {
   const brokers = [broker(1, { rack: 'a', role: 'evicted' }), broker(2, { rack: 'b' }), ...others]

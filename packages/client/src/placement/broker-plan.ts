@@ -7,7 +7,7 @@ import { evenLeaders } from './even-leaders.ts'
 import { evenBytes, evenCounts } from './even-replicas.ts'
 import type { IsMovable } from './even-replicas.ts'
 import { isChanged, isNewOn, Layout } from './layout.ts'
-import type { PlanBroker, PlanPartition } from './layout.ts'
+import type { Placed, PlanBroker, PlanPartition } from './layout.ts'
 import { placeRequiredReplicas, spreadOverHosts, spreadOverRacks } from './required-moves.ts'
 import type { PlanProblem } from './required-moves.ts'
 
@@ -27,6 +27,10 @@ export interface PlannedMove {
   readonly to: readonly number[]
   /** The size of the partition times the number of new replicas. */
   readonly bytes: number
+  /** The log directories of the new replicas, as far as the directories of their brokers are known. */
+  readonly directories?: readonly { readonly broker: number; readonly path: string }[]
+  /** The broker that rebuilds its failed replica on another disk. `to` then equals `from`. */
+  readonly rebuiltOn?: number
 }
 
 export interface BrokerPlan {
@@ -49,11 +53,24 @@ export function* planBrokerMoves({
   yield* even(layout, isNewOn)
   if (scope === 'balance') yield* even(layout, () => true)
   yield* evenLeaders(layout, scope === 'balance' ? () => true : isChanged)
-  const moves = layout.partitions.filter(isChanged).map(({ source, replicas: to }) => {
-    const { topic, partition, replicas: from, sizeBytes } = source
-    return { topic, partition, from, to, bytes: sizeBytes * to.filter((id) => !from.includes(id)).length }
-  })
+  const moves = layout.partitions.filter((placed) => isChanged(placed) || placed.rebuiltOn !== null).map(moveOf)
   return { moves, problems }
+}
+
+function moveOf({ source, replicas: to, directories, rebuiltOn }: Placed): PlannedMove {
+  const { topic, partition, replicas: from, sizeBytes } = source
+  const copies = rebuiltOn === null ? to.filter((id) => !from.includes(id)).length : 1
+  return {
+    topic,
+    partition,
+    from,
+    to,
+    bytes: sizeBytes * copies,
+    ...(directories === null
+      ? {}
+      : { directories: Array.from(directories, ([broker, { path }]) => ({ broker, path })) }),
+    ...(rebuiltOn === null ? {} : { rebuiltOn }),
+  }
 }
 
 /** Moves for counts can widen gaps in bytes, so a bound on the rounds is what guarantees the end. */

@@ -6,7 +6,7 @@ const GIB = 2 ** 30
 
 function disk(path: string, sizes: readonly number[], fields: Partial<PlanDisk> = {}): PlanDisk {
   const replicas = sizes.map((size, partition) => ({ topic: path, partition, bytes: size * GIB }))
-  return { path, role: 'target', freeBytes: null, replicas, ...fields }
+  return { path, role: 'target', disk: path, space: null, replicas, ...fields }
 }
 
 function summaryOf(disks: readonly PlanDisk[], scope: 'required' | 'balance'): string[] {
@@ -28,7 +28,10 @@ test('an evicted directory is emptied into the emptiest others', () => {
 })
 
 test('a replica that fits nowhere is reported', () => {
-  const disks = [disk('a', [1, 5], { role: 'evicted' }), disk('b', [], { freeBytes: 5 * GIB })]
+  const disks = [
+    disk('a', [1, 5], { role: 'evicted' }),
+    disk('b', [], { space: { totalBytes: 5 * GIB, freeBytes: 5 * GIB } }),
+  ]
   expect(summaryOf(disks, 'required')).toEqual(['1 a→b', '5 stays'])
 })
 

@@ -1,6 +1,9 @@
 /** Plans moves between the log directories of one broker: it empties the cordoned ones and evens out the others. */
+import type { DiskSpace } from '@kavka/kernel'
+import { capacityOf, DiskRooms, mayFillForBalance } from './disk-rooms.ts'
+import type { PlanDirectory } from './disk-rooms.ts'
 import { profitOf, toleratedGapBytes } from './even-replicas.ts'
-import { FREE_SPACE_SHARE, lowest } from './layout.ts'
+import { lowest } from './lowest.ts'
 
 export interface DiskReplica {
   readonly topic: string
@@ -12,7 +15,9 @@ export interface PlanDisk {
   readonly path: string
   /** As for brokers: an `evicted` directory is emptied, and a `frozen` one is left alone. */
   readonly role: 'target' | 'frozen' | 'evicted'
-  readonly freeBytes: number | null
+  /** As in `PlanDirectory`. */
+  readonly disk: string
+  readonly space: DiskSpace | null
   readonly replicas: readonly DiskReplica[]
 }
 
@@ -27,44 +32,47 @@ export interface DiskPlan {
   readonly unplaced: readonly DiskReplica[]
 }
 
-interface Disk {
-  readonly path: string
+interface Directory extends PlanDirectory {
   /** The replicas that have not been moved. None is moved twice. */
   readonly unmoved: Set<DiskReplica>
-  count: number
-  bytes: number
-  roomBytes: number
+  /** The bytes after the moves so far. */
+  plannedBytes: number
 }
 
 export function* planDiskMoves(disks: readonly PlanDisk[], scope: 'required' | 'balance'): Generator<void, DiskPlan> {
   const targets = disks.filter(({ role }) => role === 'target').map(workingCopyOf)
+  const rooms = new DiskRooms()
   const moves: PlannedDiskMove[] = []
   const unplaced: DiskReplica[] = []
-  const move = (replica: DiskReplica, from: Disk, to: Disk): void => {
+  const move = (replica: DiskReplica, from: Directory, to: Directory): void => {
     from.unmoved.delete(replica)
-    from.count--
-    from.bytes -= replica.bytes
-    to.count++
-    to.bytes += replica.bytes
-    to.roomBytes -= replica.bytes
+    from.plannedBytes -= replica.bytes
+    to.plannedBytes += replica.bytes
+    rooms.add(to, replica.bytes)
     moves.push({ ...replica, from: from.path, to: to.path })
   }
   for (const from of disks.filter(({ role }) => role === 'evicted').map(workingCopyOf)) {
     for (const replica of [...from.unmoved].toSorted((a, b) => b.bytes - a.bytes)) {
-      const roomy = targets.filter(({ roomBytes }) => replica.bytes <= roomBytes)
-      const to = lowest(roomy, ({ bytes, count }) => (replica.bytes === 0 ? [count] : [bytes, count]))
-      if (to === null) unplaced.push(replica)
+      const to = rooms.best(targets, replica.bytes)
+      if (to === null || !rooms.fits(to, replica.bytes)) unplaced.push(replica)
       else move(replica, from, to)
       yield
     }
   }
-  const gapBytesMax = toleratedGapBytes(targets.map(({ bytes }) => bytes))
+  const sizes = targets.map(({ plannedBytes }) => plannedBytes)
+  const gapBytesMax = toleratedGapBytes(sizes)
+  const fill = sumOf(sizes) / sumOf(targets.map(capacityOf))
+  const excessOf = (directory: Directory): number => directory.plannedBytes - fill * capacityOf(directory)
+  const mayFill = mayFillForBalance(targets)
   const open = new Set(scope === 'balance' ? targets : [])
   while (open.size > 0) {
-    const from = lowest(open, ({ bytes }) => [-bytes])!
-    const to = lowest(targets, ({ bytes }) => [bytes])!
-    const gapBytes = from.bytes - to.bytes
-    const useful = [...from.unmoved].filter(({ bytes }) => bytes <= to.roomBytes && profitOf(gapBytes, bytes, 0) > 0)
+    const from = lowest(open, (one) => [-excessOf(one)])!
+    const to = lowest(targets, (one) => [Number(!mayFill && rooms.isNearlyFullWith(one, 0)), excessOf(one)])!
+    const gapBytes = excessOf(from) - excessOf(to)
+    const useful = [...from.unmoved].filter(
+      ({ bytes }) =>
+        rooms.fits(to, bytes) && (mayFill || !rooms.isNearlyFullWith(to, bytes)) && profitOf(gapBytes, bytes, 0) > 0,
+    )
     const replica = gapBytes > gapBytesMax ? lowest(useful, ({ bytes }) => [-profitOf(gapBytes, bytes, 0)]) : null
     if (replica === null) open.delete(from)
     else move(replica, from, to)
@@ -73,12 +81,11 @@ export function* planDiskMoves(disks: readonly PlanDisk[], scope: 'required' | '
   return { moves, unplaced }
 }
 
-function workingCopyOf({ path, replicas, freeBytes }: PlanDisk): Disk {
-  return {
-    path,
-    unmoved: new Set(replicas),
-    count: replicas.length,
-    bytes: replicas.reduce((sum, { bytes }) => sum + bytes, 0),
-    roomBytes: (freeBytes ?? Infinity) * FREE_SPACE_SHARE,
-  }
+function workingCopyOf({ path, disk, space, replicas }: PlanDisk): Directory {
+  const bytes = sumOf(replicas.map((replica) => replica.bytes))
+  return { path, disk, space, count: replicas.length, bytes, unmoved: new Set(replicas), plannedBytes: bytes }
+}
+
+function sumOf(numbers: readonly number[]): number {
+  return numbers.reduce((sum, one) => sum + one, 0)
 }

@@ -2,8 +2,9 @@
  * Evens out the preferred leaders by reordering replicas, which copies no data. If the busiest broker shares no
  * partition with an idle one, leaderships are passed along a chain of brokers.
  */
-import { isChanged, lowest } from './layout.ts'
+import { isChanged, isFixed } from './layout.ts'
 import type { Layout, Placed } from './layout.ts'
+import { lowest } from './lowest.ts'
 
 interface Leader {
   readonly id: number
@@ -22,7 +23,7 @@ export function* evenLeaders(layout: Layout, mayReorder: (placed: Placed) => boo
     layout.targets.map(({ broker: { id } }) => [id, { id, partitions: new Set(), topicCounts: new Map() }]),
   )
   for (const placed of layout.partitions) count(leaders.get(placed.replicas[0]!), placed, 1)
-  const reorderable = new Set(layout.partitions.filter((placed) => !placed.source.isPinned && mayReorder(placed)))
+  const reorderable = new Set(layout.partitions.filter((placed) => !isFixed(placed) && mayReorder(placed)))
   const open = new Set(leaders.values())
   for (;;) {
     const busiest = lowest(open, ({ partitions }) => [-partitions.size])

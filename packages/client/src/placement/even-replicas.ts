@@ -1,6 +1,7 @@
 /** Evens out the number of replicas and the bytes per broker. Each function returns whether it changed anything. */
-import { isNewOn, lowest, topicCount } from './layout.ts'
+import { isNewOn, topicCount } from './layout.ts'
 import type { Layout, Load, Placed } from './layout.ts'
+import { lowest } from './lowest.ts'
 
 /** Whether the replica of the partition on that broker may be moved. */
 export type IsMovable = (placed: Placed, from: Load) => boolean

@@ -1,5 +1,7 @@
 /** The planner's input, and the working copy of the assignment that its steps change. */
 import { assertPresent } from '@kavka/kernel'
+import { DiskRooms, mayFillForBalance } from './disk-rooms.ts'
+import type { PlanDirectory } from './disk-rooms.ts'
 
 export interface PlanBroker {
   readonly id: number
@@ -9,8 +11,8 @@ export interface PlanBroker {
   readonly host?: number
   /** A `target` may gain and lose replicas, a `frozen` broker keeps its replicas, and an `evicted` one loses all. */
   readonly role: 'target' | 'frozen' | 'evicted'
-  /** Null if unknown. */
-  readonly freeBytes: number | null
+  /** The log directories that accept new replicas. Without this list, every replica is assumed to fit. */
+  readonly directories?: readonly PlanDirectory[] | undefined
 }
 
 export interface PlanPartition {
@@ -25,11 +27,17 @@ export interface PlanPartition {
   readonly outOfSync: readonly number[]
   /** A pinned partition counts as load but is not changed. */
   readonly isPinned: boolean
+  /** The replicas on failed disks, which must be replaced. `mayStay` allows another disk of the same broker. */
+  readonly failed?: readonly { readonly broker: number; readonly mayStay: boolean }[]
 }
 
 export interface Placed {
   readonly source: PlanPartition
   replicas: readonly number[]
+  /** The directories of the new replicas, by broker. */
+  directories: Map<number, PlanDirectory> | null
+  /** The broker that rebuilds its failed replica on another disk. The assignment then stays as it is. */
+  rebuiltOn: number | null
 }
 
 export interface Load {
@@ -37,25 +45,26 @@ export interface Load {
   readonly partitions: Set<Placed>
   readonly topicCounts: Map<string, number>
   bytes: number
-  /** The bytes of new replicas that the broker can still take. Space that the plan frees later is not counted. */
-  roomBytes: number
 }
-
-/** The rest of the free space is left for the records that producers write in the meantime. */
-export const FREE_SPACE_SHARE = 0.8
 
 export class Layout {
   readonly partitions: readonly Placed[]
   readonly targets: readonly Load[]
   readonly #loads = new Map<number, Load>()
+  readonly #rooms = new DiskRooms()
+  readonly #mayFill: boolean
 
   constructor(brokers: readonly PlanBroker[], partitions: readonly PlanPartition[]) {
-    for (const broker of brokers.toSorted((a, b) => a.id - b.id)) {
-      const roomBytes = (broker.freeBytes ?? Infinity) * FREE_SPACE_SHARE
-      this.#loads.set(broker.id, { broker, partitions: new Set(), topicCounts: new Map(), bytes: 0, roomBytes })
-    }
+    for (const broker of brokers.toSorted((a, b) => a.id - b.id))
+      this.#loads.set(broker.id, { broker, partitions: new Set(), topicCounts: new Map(), bytes: 0 })
     this.targets = [...this.#loads.values()].filter(({ broker }) => broker.role === 'target')
-    this.partitions = interleaved(partitions).map((source) => ({ source, replicas: source.replicas }))
+    this.#mayFill = mayFillForBalance(this.targets.flatMap(({ broker }) => broker.directories ?? []))
+    this.partitions = interleaved(partitions).map((source) => ({
+      source,
+      replicas: source.replicas,
+      directories: null,
+      rebuiltOn: null,
+    }))
     for (const placed of this.partitions) for (const id of placed.replicas) this.#count(placed, id, 1)
   }
 
@@ -84,12 +93,26 @@ export class Layout {
   /** `leaving` is the broker whose replica the new one replaces. */
   canReceive(to: Load, placed: Placed, leaving: number | null = null): boolean {
     if (to.partitions.has(placed) || this.isOnHostOf(to.broker.id, placed, leaving)) return false
-    return !isNewOn(placed, to) || placed.source.sizeBytes <= to.roomBytes
+    return isNewOn(placed, to) ? this.#fits(to, placed) : !isFailedOn(placed, to.broker.id)
   }
 
-  /** A move for balance never concentrates a partition in fewer racks. */
+  /** Whether a new replica would leave every disk of the broker nearly full, while other brokers have room. */
+  isTightFor(to: Load, placed: Placed): boolean {
+    if (this.#mayFill || !isNewOn(placed, to)) return false
+    return to.broker.directories?.every((one) => this.#rooms.isNearlyFullWith(one, placed.source.sizeBytes)) === true
+  }
+
+  /** Returns false if no other disk of the broker has room. */
+  rebuildOn(placed: Placed, load: Load): boolean {
+    if (load.broker.directories === undefined || !this.#fits(load, placed)) return false
+    placed.rebuiltOn = load.broker.id
+    this.#takeRoom(placed, load)
+    return true
+  }
+
+  /** A move for balance never concentrates a partition in fewer racks, and never leaves a broker nearly full. */
   canMove(placed: Placed, from: Load, to: Load): boolean {
-    if (placed.source.isPinned || !this.canReceive(to, placed, from.broker.id)) return false
+    if (isFixed(placed) || !this.canReceive(to, placed, from.broker.id) || this.isTightFor(to, placed)) return false
     const { id, rack } = from.broker
     return rack === to.broker.rack || this.inRackOf(to.broker.id, placed, id) <= this.inRackOf(id, placed, id)
   }
@@ -112,8 +135,33 @@ export class Layout {
     else load.partitions.delete(placed)
     load.topicCounts.set(topic, topicCount(load, placed) + change)
     load.bytes += change * sizeBytes
-    if (isNewOn(placed, load)) load.roomBytes -= change * sizeBytes
+    if (!isNewOn(placed, load)) return
+    if (change === 1) return this.#takeRoom(placed, load)
+    const directory = placed.directories?.get(id)
+    if (directory !== undefined) this.#rooms.add(directory, sizeBytes, -1)
+    placed.directories?.delete(id)
   }
+
+  #fits({ broker }: Load, { source }: Placed): boolean {
+    return broker.directories?.some((directory) => this.#rooms.fits(directory, source.sizeBytes)) ?? true
+  }
+
+  #takeRoom(placed: Placed, { broker }: Load): void {
+    const directory = this.#rooms.best(broker.directories ?? [], placed.source.sizeBytes)
+    if (directory === null) return
+    this.#rooms.add(directory, placed.source.sizeBytes)
+    placed.directories = (placed.directories ?? new Map<number, PlanDirectory>()).set(broker.id, directory)
+  }
+}
+
+export function isFailedOn({ source }: Placed, id: number): boolean {
+  return source.failed?.some(({ broker }) => broker === id) === true
+}
+
+/** A partition that keeps a failed replica is not moved for balance, because that replica cannot catch up. */
+export function isFixed(placed: Placed): boolean {
+  const { isPinned, failed } = placed.source
+  return isPinned || (failed !== undefined && failed.some(({ broker }) => placed.replicas.includes(broker)))
 }
 
 /** Whether a replica on this broker would have to be copied first. */
@@ -137,16 +185,4 @@ function interleaved(partitions: readonly PlanPartition[]): PlanPartition[] {
     .map((one) => ({ one, position: (one.partition + 0.5) / counts.get(one.topic)! }))
     .toSorted((a, b) => a.position - b.position || (a.one.topic < b.one.topic ? -1 : 1))
     .map(({ one }) => one)
-}
-
-/** Returns the first item with the lowest score. Scores are compared element by element. */
-export function lowest<T>(items: Iterable<T>, scoreOf: (item: T) => readonly number[]): T | null {
-  let best: { item: T; score: readonly number[] } | null = null
-  for (const item of items) {
-    const score = scoreOf(item)
-    const known: readonly number[] | undefined = best?.score
-    const at: number = score.findIndex((value, i) => value !== known?.[i])
-    if (known === undefined || (at >= 0 && score[at]! < known[at]!)) best = { item, score }
-  }
-  return best === null ? null : best.item
 }

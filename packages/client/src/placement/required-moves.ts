@@ -1,6 +1,7 @@
-/** The moves that are needed regardless of balance: for evicted brokers, replication factors and the rack rule. */
-import { lowest, topicCount } from './layout.ts'
+/** The moves that do not depend on balance: for evicted brokers, failed disks, replication factors and racks. */
+import { isFailedOn, isFixed, topicCount } from './layout.ts'
 import type { Layout, Load, Placed } from './layout.ts'
+import { lowest } from './lowest.ts'
 
 export interface PlanProblem {
   readonly topic: string
@@ -13,27 +14,50 @@ export interface PlanProblem {
 export function* placeRequiredReplicas(layout: Layout, mayLoseRacks: boolean): Generator<void, PlanProblem[]> {
   const problems: PlanProblem[] = []
   const isEvicted = (id: number): boolean => layout.load(id).broker.role === 'evicted'
+  const mustChange = ({ source, replicas }: Placed): boolean =>
+    replicas.length !== source.replicationFactor || replicas.some(isEvicted)
   const wrong = layout.partitions.filter(
-    ({ source, replicas }) =>
-      !source.isPinned && (replicas.length !== source.replicationFactor || replicas.some(isEvicted)),
+    (placed) => !placed.source.isPinned && (mustChange(placed) || (placed.source.failed?.length ?? 0) > 0),
   )
   // Large partitions come first, so that the small ones can fill the gaps.
   for (const placed of wrong.toSorted((a, b) => b.source.sizeBytes - a.source.sizeBytes)) {
-    const { topic, partition, replicas, replicationFactor } = placed.source
-    const racksMin = mayLoseRacks ? 0 : Math.min(layout.rackCount(replicas), replicationFactor)
-    layout.assign(
-      placed,
-      replicas.filter((id) => !isEvicted(id)),
-    )
-    shrink(layout, placed)
-    const cause = grow(layout, placed) ?? (layout.rackCount(placed.replicas) < racksMin ? 'racks' : null)
-    if (cause !== null) {
-      layout.assign(placed, replicas)
-      problems.push({ topic, partition, cause })
-    }
+    const { topic, partition } = placed.source
+    // A failed replica waits for the next plan if its partition must also change for another reason.
+    const cause = mustChange(placed) ? replace(layout, placed, isEvicted, mayLoseRacks) : replaceFailed(layout, placed)
+    if (cause !== null) problems.push({ topic, partition, cause })
     yield
   }
   return problems
+}
+
+function replace(
+  layout: Layout,
+  placed: Placed,
+  isLeaving: (id: number) => boolean,
+  mayLoseRacks: boolean,
+): PlanProblem['cause'] | null {
+  const { replicas, replicationFactor } = placed.source
+  const racksMin = mayLoseRacks ? 0 : Math.min(layout.rackCount(replicas), replicationFactor)
+  layout.assign(
+    placed,
+    replicas.filter((id) => !isLeaving(id)),
+  )
+  shrink(layout, placed)
+  const cause = grow(layout, placed) ?? (layout.rackCount(placed.replicas) < racksMin ? 'racks' : null)
+  if (cause !== null) layout.assign(placed, replicas)
+  return cause
+}
+
+/**
+ * Another broker is the first choice, because the failed replica then stays assigned until its successor is in sync. A
+ * replica in a crowded rack is the last choice. Further failed replicas of the partition may wait for the next plan.
+ */
+function replaceFailed(layout: Layout, placed: Placed): PlanProblem['cause'] | null {
+  const failed = placed.source.failed ?? []
+  if (replace(layout, placed, (id) => isFailedOn(placed, id), false) === null) return null
+  if (failed.some(({ broker, mayStay }) => mayStay && layout.rebuildOn(placed, layout.load(broker)))) return null
+  const cause = replace(layout, placed, (id) => id === failed[0]!.broker, true)
+  return cause !== null && failed.some(({ mayStay }) => mayStay) ? 'space' : cause
 }
 
 function shrink(layout: Layout, placed: Placed): void {
@@ -68,6 +92,7 @@ function destinationOf(layout: Layout, placed: Placed): Load | null {
     layout.targets.filter((load) => layout.canReceive(load, placed)),
     (load) => [
       layout.inRackOf(load.broker.id, placed, null),
+      Number(layout.isTightFor(load, placed)),
       load.partitions.size,
       topicCount(load, placed),
       load.bytes,
@@ -79,7 +104,7 @@ function destinationOf(layout: Layout, placed: Placed): Load | null {
 export function* spreadOverHosts(layout: Layout): Generator<void> {
   if (layout.targets.every(({ broker: { id, host = id } }) => host === id)) return
   for (const placed of layout.partitions) {
-    for (const id of placed.source.isPinned ? [] : placed.replicas.toReversed()) {
+    for (const id of isFixed(placed) ? [] : placed.replicas.toReversed()) {
       const from = layout.load(id)
       const isCrowded = from.broker.role === 'target' && layout.isOnHostOf(id, placed, id)
       const to = isCrowded ? destinationOf(layout, placed) : null
@@ -93,7 +118,7 @@ export function* spreadOverHosts(layout: Layout): Generator<void> {
 export function* spreadOverRacks(layout: Layout): Generator<void> {
   if (new Set(layout.targets.map(({ broker }) => broker.rack)).size < 2) return
   for (const placed of layout.partitions) {
-    while (!placed.source.isPinned && layout.rackCount(placed.replicas) < placed.replicas.length) {
+    while (!isFixed(placed) && layout.rackCount(placed.replicas) < placed.replicas.length) {
       const crowded = placed.replicas
         .map((id) => layout.load(id))
         .filter(({ broker }) => broker.role === 'target' && layout.inRackOf(broker.id, placed, broker.id) > 0)

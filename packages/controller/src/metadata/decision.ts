@@ -45,6 +45,8 @@ export interface DecisionContext {
   readonly isUnconfirmed?: (brokerId: NodeId) => boolean
   /** If absent, every broker counts as reachable. */
   readonly reachability?: Pick<Reachability, 'holdOn' | 'isHeld'>
+  /** Whether the broker's last heartbeat said that all of its disks are nearly full. */
+  readonly isNearlyFull?: (brokerId: NodeId) => boolean
 }
 
 /** A protocol error code with its message. */

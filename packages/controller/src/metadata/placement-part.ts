@@ -3,6 +3,7 @@ import { brokerModeRecordCodec, placementMoveRecordCodec, placementOperationReco
 import type {
   BrokerMode,
   BrokerModeRecord,
+  NodeId,
   PlacementMoveRecord,
   PlacementOperation,
   PlacementOperationRecord,
@@ -17,6 +18,8 @@ export interface StartedMove {
   /** The target assignment. */
   readonly replicas: readonly number[]
   readonly bytes: number
+  /** The broker that rebuilds its replica on another disk. Such a move does not change the assignment. */
+  readonly rebuiltOn?: NodeId
 }
 
 export interface Placement {
@@ -44,13 +47,17 @@ export const placementPart: ImagePart<Placement, PlacementRecords> = {
     },
     'placement-move': {
       codec: placementMoveRecordCodec,
-      replay(placement, { topicId, partition, replicas, bytes, remove }) {
+      replay(placement, { topicId, partition, replicas, bytes, remove, rebuiltOn }) {
         const key = moveKey(topicId, partition)
         const { moves } = placement
-        return {
-          ...placement,
-          moves: remove ? moves.delete(key) : moves.set(key, { topicId, partition, replicas, bytes }),
+        const move = {
+          topicId,
+          partition,
+          replicas,
+          bytes,
+          ...(rebuiltOn < 0 ? {} : { rebuiltOn: rebuiltOn as NodeId }),
         }
+        return { ...placement, moves: remove ? moves.delete(key) : moves.set(key, move) }
       },
     },
     'broker-mode': {
@@ -86,8 +93,11 @@ export function operationRecord(operation: PlacementOperation, remove = false): 
   return { kind: 'placement-operation', ...operationOf(operation), remove }
 }
 
-export function moveRecord({ topicId, partition, replicas, bytes }: StartedMove, remove = false): PlacementRecord {
-  return { kind: 'placement-move', topicId, partition, replicas, bytes, remove }
+export function moveRecord(
+  { topicId, partition, replicas, bytes, rebuiltOn }: StartedMove,
+  remove = false,
+): PlacementRecord {
+  return { kind: 'placement-move', topicId, partition, replicas, bytes, remove, rebuiltOn: rebuiltOn ?? -1 }
 }
 
 export function modeRecord(brokerId: number, mode: BrokerMode | null, logDirs: readonly Uuid[] = []): PlacementRecord {

@@ -13,7 +13,13 @@ export function targetReplicas({ replicas, removingReplicas }: PartitionRegistra
 export function stateOfMove(image: MetadataImage, move: StartedMove): 'copying' | 'done' | 'gone' {
   const partition = image.topics.byId.get(move.topicId)?.partitions[move.partition]
   if (partition === undefined || targetReplicas(partition).join() !== move.replicas.join()) return 'gone'
+  if (move.rebuiltOn !== undefined) return partition.isr.includes(move.rebuiltOn) ? 'done' : 'copying'
   return partition.addingReplicas.length + partition.removingReplicas.length > 0 ? 'copying' : 'done'
+}
+
+/** The broker that an operation has told to rebuild its replica of the partition on another disk, or null. */
+export function rebuiltReplicaOf({ placement }: MetadataImage, topicId: Uuid, partition: number): NodeId | null {
+  return placement.moves.size === 0 ? null : (placement.moves.get(moveKey(topicId, partition))?.rebuiltOn ?? null)
 }
 
 /** Whether a placement operation, and not a user, is adding replicas to the partition. */

@@ -160,6 +160,10 @@ function leaderEvent(change: PartitionChange, { reason, description }: ChangeCau
     const message = `Replica ${leader} leads partition ${partition} after an unclean shutdown and has all committed records: ${verdict.description}`
     return { level: 'info', event: 'last-leader-elected', message, fields }
   }
+  if (verdict === null && !previous.replicas.includes(leader) && change.record.leaderRecovery === 'recovering') {
+    const message = `Partition ${partition} restarts empty on broker ${leader} because an administrator accepted the loss of its replicas on broker ${previous.replicas.join(', ')}`
+    return { level: 'warn', event: 'partition-abandoned', message, fields }
+  }
   if (verdict !== null) {
     const message = `Unclean leader election for partition ${partition}: replica ${leader} was not in the ISR and became the leader as the most complete online replica; ${verdict.description}. Acknowledged records may be lost`
     return { level: 'warn', event: 'unclean-election', message, fields }

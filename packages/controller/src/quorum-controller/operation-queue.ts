@@ -36,6 +36,7 @@ export interface OperationQueueDependencies {
   readonly random: Random
   readonly isUnconfirmed: NonNullable<DecisionContext['isUnconfirmed']>
   readonly reachability: NonNullable<DecisionContext['reachability']>
+  readonly isNearlyFull: NonNullable<DecisionContext['isNearlyFull']>
   /** Called with the appended records and the speculative images before and after them. */
   readonly onProposed: (
     records: readonly MetadataRecord[],
@@ -165,13 +166,20 @@ export class OperationQueue {
   }
 
   #decideAll(operations: readonly Operation[]): { answers: PendingResponse[]; batches: Batch[] } {
-    const { settings, random, quorum, isUnconfirmed, reachability } = this.#deps
+    const { settings, random, quorum, isUnconfirmed, reachability, isNearlyFull } = this.#deps
     const nextOffset = quorum.logEndOffset
     const answers: PendingResponse[] = []
     const batches: Batch[] = []
     for (const operation of operations) {
       const decidedOn = this.#speculative
-      const outcome = operation.decide({ image: this.#speculative, settings, random, isUnconfirmed, reachability })
+      const outcome = operation.decide({
+        image: this.#speculative,
+        settings,
+        random,
+        isUnconfirmed,
+        reachability,
+        isNearlyFull,
+      })
       const parts = partsOf(outcome)
       const decision = parts === null ? decided([], tooLarge(outcome)) : outcome
       for (const part of parts ?? []) if (part.length > 0) this.#extend(batches, nextOffset, part)

@@ -306,6 +306,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       random,
       isUnconfirmed: (brokerId) => this.#isUnconfirmed(brokerId),
       reachability: this.#reachability,
+      isNearlyFull: (brokerId) => this.#sessions.isNearlyFull(brokerId),
       onProposed: (records, { after }) => {
         this.#countElections(records)
         this.#onProposed(records, after)

@@ -362,6 +362,7 @@ function decideHeartbeatOfSession(
   const broker = context.image.brokers.get(brokerId)
   const isCurrent = broker !== undefined && broker.epoch === brokerEpoch
   if (isCurrent) sessions.heartbeat(brokerId, broker.epoch, body.currentMetadataOffset, scheduler.monotonicMs())
+  if (isCurrent) sessions.reportedDisks(brokerId, body.isNearlyFull)
   const reached = isCurrent ? reachability.report(brokerId, body.peers ?? null) : []
   // A broker that sends no report does not read the hold either.
   const hold = isCurrent && body.peers ? reachability.holdOnAnyPartition(context.image, brokerId) : null

@@ -91,6 +91,7 @@ export class TestCluster {
       settings: this.settings,
       random: this.random,
       isUnconfirmed: (id) => this.unconfirmed.has(id),
+      isNearlyFull: (id) => this.sessions.isNearlyFull(id),
     }
   }
 
@@ -167,6 +168,7 @@ export class TestCluster {
       offset?: number
       epoch?: number
       offlineLogDirs?: readonly Uuid[]
+      isNearlyFull?: boolean
     } = {},
   ): BrokerHeartbeatResponse {
     return this.request(ApiKey.BrokerHeartbeat, 1, {
@@ -177,6 +179,7 @@ export class TestCluster {
       wantShutDown: wants.shutDown ?? false,
       offlineLogDirs: wants.offlineLogDirs ?? [],
       cordonedLogDirs: null,
+      isNearlyFull: wants.isNearlyFull ?? false,
     })
   }
 

@@ -11,6 +11,7 @@ import type { NodeLinks } from '../world/node-links.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
+import { withFullDiskPause } from './full-disk-pause.ts'
 import { directoryMoveBytesPerSecond, withMoveThrottles } from './move-throttle.ts'
 import { createPlacement } from './placement.ts'
 import { watchReplication } from './replication-check.ts'
@@ -147,7 +148,12 @@ export function createBrokerSide(
     mayBeFencedEarly: () => membership.mayBeFencedEarly,
     // The dynamic configuration is updated before the replica manager receives the same image.
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
-    throttles: withMoveThrottles(throttles, dynamicConfig, scheduler),
+    throttles: withFullDiskPause(
+      withMoveThrottles(throttles, dynamicConfig, scheduler),
+      dynamicConfig,
+      logs,
+      loggers.get('kafka.server.ReplicaManager'),
+    ),
     onDeferredReplica: () => servingChanges.notify(),
     readReplica: (replica, request) => requestReplicaBatches(coordinators.links.channel('repair'), replica, request),
   })

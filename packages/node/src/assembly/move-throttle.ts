@@ -3,7 +3,7 @@
  * Kafka's throttle settings, so it ends with the move and never replaces a user's throttle. If both apply, both limit.
  */
 import type { DynamicConfig } from '@kavka/broker'
-import { isBeingMoved, runningOperation } from '@kavka/controller'
+import { isBeingMoved, rebuiltReplicaOf, runningOperation } from '@kavka/controller'
 import type { Clock } from '@kavka/kernel'
 import { nodeId } from '@kavka/protocol'
 import type { NodeId, TopicPartition } from '@kavka/protocol'
@@ -37,7 +37,9 @@ export function withMoveThrottles(
     if (image.placement.moves.size === 0) return false
     const topic = image.topics.byName.get(name)
     const registration = topic?.partitions[partition]
-    return registration?.addingReplicas.includes(follower) === true && isBeingMoved(image, topic!.id, registration)
+    if (registration === undefined) return false
+    if (rebuiltReplicaOf(image, topic!.id, partition) === follower) return true
+    return registration.addingReplicas.includes(follower) && isBeingMoved(image, topic!.id, registration)
   }
   const extended = (configured: ReplicationThrottles['leader']): ReplicationThrottles['leader'] => {
     const own = new ReplicationThrottle(

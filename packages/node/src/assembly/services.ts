@@ -94,7 +94,7 @@ export function createTables(
     tables.broker = createApiTable(
       'broker',
       brokerHandlers,
-      brokerServices(services, broker, { topicMeters, recentBrokers, schemaValidation, telemetry }, deps),
+      brokerServices(settings, services, broker, { topicMeters, recentBrokers, schemaValidation, telemetry }, deps),
       authorizer,
     )
   }
@@ -156,6 +156,7 @@ function nodeServices(
 }
 
 function brokerServices(
+  { layout }: NodeSettings,
   services: NodeServices,
   broker: BrokerSide,
   {
@@ -180,7 +181,7 @@ function brokerServices(
     topicMeters,
     recentBrokers,
     schemaValidation,
-    logDirectories: logDirectories(broker, fs),
+    logDirectories: logDirectories(broker, layout.metadataDirectory, fs),
     shareCoordinator,
     shareGroups,
     shareConsumption,
@@ -194,14 +195,15 @@ function brokerServices(
   return Object.defineProperties(own, Object.getOwnPropertyDescriptors(services)) as typeof own & NodeServices
 }
 
-function logDirectories({ logs, share }: BrokerSide, fs: World['fs']): LogDirectories {
+function logDirectories({ logs, share }: BrokerSide, metadataDirectory: string, fs: World['fs']): LogDirectories {
   return {
     move: (topicPartition, path) => logs.moves.request(topicPartition, path),
+    metadata: () => ({ path: metadataDirectory, device: spaceOf(metadataDirectory, fs)?.device }),
     list: () => {
       const moving = logs.moves.futures
       const all = [...logs.logs()]
       const blocked = share.deadLetters.blocked.reasonsByPartition()
-      return logs.directories.map(({ path, state, uncleanable }): LogDirectoryView => {
+      return logs.directories.map(({ path, directoryId, state, uncleanable }): LogDirectoryView => {
         const problems = new Map(
           uncleanable.map(({ topicPartition, problem }) => [topicPartitionName(topicPartition), problem]),
         )
@@ -218,7 +220,7 @@ function logDirectories({ logs, share }: BrokerSide, fs: World['fs']): LogDirect
           .filter(({ target }) => target === path)
           .map(({ topicPartition, copiedBytes, offsetLag }) => ({ topicPartition, sizeBytes: copiedBytes, offsetLag }))
         const reclaimableBytes = logs.trash.space.reclaimableBytes(path)
-        const view = { path, isCordoned: logs.isCordoned(path), reclaimableBytes, replicas, futures }
+        const view = { path, directoryId, isCordoned: logs.isCordoned(path), reclaimableBytes, replicas, futures }
         return space === null ? { ...view, state: 'offline', ...NO_SPACE } : { ...view, state, ...space }
       })
     },

@@ -2667,6 +2667,7 @@ export const describeConfigsResponseCodec: MessageCodec<DescribeConfigsResponse>
 
 export interface DescribeLogDirsRequest {
   readonly topics: readonly DescribeLogDirsRequestDescribableLogDirTopic[] | null
+  readonly includeDisks: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -2685,17 +2686,33 @@ export const describeLogDirsRequestCodec: MessageCodec<DescribeLogDirsRequest> =
     function defaultDescribeLogDirsRequest(): DescribeLogDirsRequest {
       return {
         topics: [],
+        includeDisks: false,
       }
     }
 
     function readDescribeLogDirsRequest(r: Reader, v: number): DescribeLogDirsRequest {
       let n = 0
       const topics: readonly DescribeLogDirsRequestDescribableLogDirTopic[] | null = v <= 1 ? ((n = r.nullableArrayCount(6)) < 0 ? null : readDescribeLogDirsRequestDescribableLogDirTopicList(r, v, n)) : ((n = r.compactNullableArrayCount(3)) < 0 ? null : readDescribeLogDirsRequestDescribableLogDirTopicList(r, v, n))
-      const unknownTags = v >= 2 ? r.unknownTags() : undefined
-      if (unknownTags !== undefined) {
-        return { topics, unknownTags }
+      let includeDisks: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      if (v >= 2) {
+        for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+          const tag = r.unsignedVarint()
+          const end = r.tagEnd()
+          switch (tag) {
+            case 10030:
+              includeDisks = r.bool()
+              break
+            default:
+              unknownTags = r.unknownTag(unknownTags, tag, end)
+          }
+          r.finishTag(end)
+        }
       }
-      return { topics }
+      if (unknownTags !== undefined) {
+        return { topics, includeDisks, unknownTags }
+      }
+      return { topics, includeDisks }
     }
 
     function writeDescribeLogDirsRequest(w: Writer, x: Encodable<DescribeLogDirsRequest>, v: number): void {
@@ -2713,8 +2730,20 @@ export const describeLogDirsRequestCodec: MessageCodec<DescribeLogDirsRequest> =
           writeDescribeLogDirsRequestDescribableLogDirTopicList(w, topics, v)
         }
       }
+      const includeDisks = x.includeDisks ?? false
       if (v >= 2) {
-        w.unknownTagsOnly(x.unknownTags)
+        const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+        let tags = unknown.length
+        if (includeDisks) tags++
+        w.unsignedVarint(tags)
+        let next = 0
+        next = w.unknownTags(unknown, next, 10030)
+        if (includeDisks) {
+          const start = w.beginTag(10030)
+          w.bool(includeDisks)
+          w.endTag(start)
+        }
+        w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       }
     }
 
@@ -2766,6 +2795,8 @@ export interface DescribeLogDirsResponse {
   readonly throttleTimeMs: number
   readonly errorCode: number
   readonly results: readonly DescribeLogDirsResponseDescribeLogDirsResult[]
+  readonly metadataLogDir: string
+  readonly metadataDevice: string
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -2777,6 +2808,8 @@ export interface DescribeLogDirsResponseDescribeLogDirsResult {
   readonly usableBytes: number
   readonly isCordoned: boolean
   readonly reclaimableBytes: number
+  readonly directoryId: string
+  readonly device: string
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -2805,6 +2838,8 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
         throttleTimeMs: 0,
         errorCode: 0,
         results: [],
+        metadataLogDir: '',
+        metadataDevice: '',
       }
     }
 
@@ -2812,11 +2847,30 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
       const throttleTimeMs: number = r.int32()
       const errorCode: number = v <= 2 ? 0 : r.int16()
       const results: readonly DescribeLogDirsResponseDescribeLogDirsResult[] = readDescribeLogDirsResponseDescribeLogDirsResultList(r, v, v <= 1 ? r.arrayCount(8) : v <= 3 ? r.compactArrayCount(5) : v <= 4 ? r.compactArrayCount(21) : r.compactArrayCount(22))
-      const unknownTags = v >= 2 ? r.unknownTags() : undefined
-      if (unknownTags !== undefined) {
-        return { throttleTimeMs, errorCode, results, unknownTags }
+      let metadataLogDir: string = ''
+      let metadataDevice: string = ''
+      let unknownTags: UnknownTag[] | undefined
+      if (v >= 2) {
+        for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+          const tag = r.unsignedVarint()
+          const end = r.tagEnd()
+          switch (tag) {
+            case 10000:
+              metadataLogDir = r.compactString()
+              break
+            case 10001:
+              metadataDevice = r.compactString()
+              break
+            default:
+              unknownTags = r.unknownTag(unknownTags, tag, end)
+          }
+          r.finishTag(end)
+        }
       }
-      return { throttleTimeMs, errorCode, results }
+      if (unknownTags !== undefined) {
+        return { throttleTimeMs, errorCode, results, metadataLogDir, metadataDevice, unknownTags }
+      }
+      return { throttleTimeMs, errorCode, results, metadataLogDir, metadataDevice }
     }
 
     function writeDescribeLogDirsResponse(w: Writer, x: Encodable<DescribeLogDirsResponse>, v: number): void {
@@ -2834,8 +2888,28 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
         w.unsignedVarint(results.length + 1)
         writeDescribeLogDirsResponseDescribeLogDirsResultList(w, results, v)
       }
+      const metadataLogDir = x.metadataLogDir ?? ''
+      const metadataDevice = x.metadataDevice ?? ''
       if (v >= 2) {
-        w.unknownTagsOnly(x.unknownTags)
+        const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+        let tags = unknown.length
+        if (metadataLogDir !== '') tags++
+        if (metadataDevice !== '') tags++
+        w.unsignedVarint(tags)
+        let next = 0
+        next = w.unknownTags(unknown, next, 10000)
+        if (metadataLogDir !== '') {
+          const start = w.beginTag(10000)
+          w.compactString(metadataLogDir)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10001)
+        if (metadataDevice !== '') {
+          const start = w.beginTag(10001)
+          w.compactString(metadataDevice)
+          w.endTag(start)
+        }
+        w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       }
     }
 
@@ -2847,6 +2921,8 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
       const usableBytes: number = v <= 3 ? -1 : r.int64()
       const isCordoned: boolean = v <= 4 ? false : r.bool()
       let reclaimableBytes: number = 0
+      let directoryId: string = ''
+      let device: string = ''
       let unknownTags: UnknownTag[] | undefined
       if (v >= 2) {
         for (let tags = r.unsignedVarint(); tags > 0; tags--) {
@@ -2855,6 +2931,12 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
           switch (tag) {
             case 10000:
               reclaimableBytes = r.int64()
+              break
+            case 10001:
+              directoryId = r.compactString()
+              break
+            case 10002:
+              device = r.compactString()
               break
             default:
               unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -2871,10 +2953,22 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
           usableBytes,
           isCordoned,
           reclaimableBytes,
+          directoryId,
+          device,
           unknownTags,
         }
       }
-      return { errorCode, logDir, topics, totalBytes, usableBytes, isCordoned, reclaimableBytes }
+      return {
+        errorCode,
+        logDir,
+        topics,
+        totalBytes,
+        usableBytes,
+        isCordoned,
+        reclaimableBytes,
+        directoryId,
+        device,
+      }
     }
 
     function readDescribeLogDirsResponseDescribeLogDirsResultList(r: Reader, v: number, count: number): DescribeLogDirsResponseDescribeLogDirsResult[] {
@@ -2913,16 +3007,32 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
         w.bool(isCordoned)
       }
       const reclaimableBytes = x.reclaimableBytes ?? 0
+      const directoryId = x.directoryId ?? ''
+      const device = x.device ?? ''
       if (v >= 2) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
         if (reclaimableBytes !== 0) tags++
+        if (directoryId !== '') tags++
+        if (device !== '') tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 10000)
         if (reclaimableBytes !== 0) {
           const start = w.beginTag(10000)
           w.int64(reclaimableBytes)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10001)
+        if (directoryId !== '') {
+          const start = w.beginTag(10001)
+          w.compactString(directoryId)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10002)
+        if (device !== '') {
+          const start = w.beginTag(10002)
+          w.compactString(device)
           w.endTag(start)
         }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -777,6 +777,7 @@ export interface BrokerHeartbeatRequest {
   readonly offlineLogDirs: readonly Uuid[]
   readonly cordonedLogDirs: readonly Uuid[] | null
   readonly peers: readonly BrokerHeartbeatRequestPeerReachability[] | null
+  readonly isNearlyFull: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -803,6 +804,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         offlineLogDirs: [],
         cordonedLogDirs: null,
         peers: null,
+        isNearlyFull: false,
       }
     }
 
@@ -816,6 +818,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       let offlineLogDirs: readonly Uuid[] = []
       let cordonedLogDirs: readonly Uuid[] | null = null
       let peers: readonly BrokerHeartbeatRequestPeerReachability[] | null = null
+      let isNearlyFull: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -832,6 +835,9 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           case 10000:
             peers = ((n = r.compactNullableArrayCount(14)) < 0 ? null : readBrokerHeartbeatRequestPeerReachabilityList(r, v, n))
             break
+          case 10030:
+            isNearlyFull = r.bool()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -847,6 +853,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           offlineLogDirs,
           cordonedLogDirs,
           peers,
+          isNearlyFull,
           unknownTags,
         }
       }
@@ -859,6 +866,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         offlineLogDirs,
         cordonedLogDirs,
         peers,
+        isNearlyFull,
       }
     }
 
@@ -882,10 +890,12 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (cordonedLogDirs !== null) w.lacks('cordonedLogDirs', v)
       }
       const peers = x.peers ?? null
+      const isNearlyFull = x.isNearlyFull ?? false
       if (v <= 0) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
         if (peers !== null) tags++
+        if (isNearlyFull) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 10000)
@@ -898,12 +908,19 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           }
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10030)
+        if (isNearlyFull) {
+          const start = w.beginTag(10030)
+          w.bool(isNearlyFull)
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else if (v <= 1) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
         if (offlineLogDirs.length !== 0) tags++
         if (peers !== null) tags++
+        if (isNearlyFull) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -923,6 +940,12 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           }
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10030)
+        if (isNearlyFull) {
+          const start = w.beginTag(10030)
+          w.bool(isNearlyFull)
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
@@ -930,6 +953,7 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (offlineLogDirs.length !== 0) tags++
         if (cordonedLogDirs !== null) tags++
         if (peers !== null) tags++
+        if (isNearlyFull) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -957,6 +981,12 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
             w.unsignedVarint(peers.length + 1)
             writeBrokerHeartbeatRequestPeerReachabilityList(w, peers, v)
           }
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10030)
+        if (isNearlyFull) {
+          const start = w.beginTag(10030)
+          w.bool(isNearlyFull)
           w.endTag(start)
         }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

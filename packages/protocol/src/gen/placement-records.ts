@@ -2,7 +2,7 @@
 //   schema/placement-records/broker-mode-record.kschema
 //   schema/placement-records/placement-move-record.kschema
 //   schema/placement-records/placement-operation-record.kschema
-import { ZERO_UUID, defineCodec } from '../wire/generated-code.ts'
+import { NO_UNKNOWN_TAGS, ZERO_UUID, defineCodec } from '../wire/generated-code.ts'
 import type { Encodable, MessageCodec, Reader, UnknownTag, Uuid, Writer } from '../wire/generated-code.ts'
 
 export interface BrokerModeRecord {
@@ -58,6 +58,7 @@ export interface PlacementMoveRecord {
   readonly replicas: readonly number[]
   readonly bytes: number
   readonly remove: boolean
+  readonly rebuiltOn: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -74,6 +75,7 @@ export const placementMoveRecordCodec: MessageCodec<PlacementMoveRecord> = defin
         replicas: [],
         bytes: 0,
         remove: false,
+        rebuiltOn: -1,
       }
     }
 
@@ -83,11 +85,24 @@ export const placementMoveRecordCodec: MessageCodec<PlacementMoveRecord> = defin
       const replicas: readonly number[] = r.int32s(r.compactArrayCount(4))
       const bytes: number = r.int64()
       const remove: boolean = r.bool()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { topicId, partition, replicas, bytes, remove, unknownTags }
+      let rebuiltOn: number = -1
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            rebuiltOn = r.int32()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { topicId, partition, replicas, bytes, remove }
+      if (unknownTags !== undefined) {
+        return { topicId, partition, replicas, bytes, remove, rebuiltOn, unknownTags }
+      }
+      return { topicId, partition, replicas, bytes, remove, rebuiltOn }
     }
 
     function writePlacementMoveRecord(w: Writer, x: Encodable<PlacementMoveRecord>, _v: number): void {
@@ -102,7 +117,19 @@ export const placementMoveRecordCodec: MessageCodec<PlacementMoveRecord> = defin
       w.int64(bytes)
       const remove = x.remove ?? false
       w.bool(remove)
-      w.unknownTagsOnly(x.unknownTags)
+      const rebuiltOn = x.rebuiltOn ?? -1
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (rebuiltOn !== -1) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (rebuiltOn !== -1) {
+        const start = w.beginTag(0)
+        w.int32(rebuiltOn)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     return { read: readPlacementMoveRecord, write: writePlacementMoveRecord, defaults: defaultPlacementMoveRecord }

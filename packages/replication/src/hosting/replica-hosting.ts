@@ -23,6 +23,8 @@ import type { PartitionDependencies } from '../partition/partition.ts'
 import type { PartitionKey } from '../ports.ts'
 import { missingDirectories } from './missing-directories.ts'
 import { ReplicaCreations } from './replica-creations.ts'
+import { isReassigned, isRebuildRequested } from './replica-departures.ts'
+import type { ReplicaChange } from './replica-departures.ts'
 import { completeRestore } from './restored-log.ts'
 import { TopicDeletions } from './topic-deletions.ts'
 import type { DeletedTopic } from './topic-deletions.ts'
@@ -190,16 +192,33 @@ export class ReplicaHosting {
       const known = this.#hosted.findById({ topicId: topic.id, partition: registration.partition })
       if (isUnchanged && known !== null) continue
       if (isAssigned) {
-        if (known === null && this.#mustWait(topic, registration)) continue
-        this.#applyPartition(known ?? this.#host(topic, registration, image), registration)
+        const kept = known !== null && this.#dropForRebuild(known, registration) ? null : known
+        if (kept === null && this.#mustWait(topic, registration)) continue
+        this.#applyPartition(kept ?? this.#host(topic, registration, image), registration)
       } else if (known !== null) {
         this.#drop(known)
-        // Only a newer partition epoch proves a reassignment. An older metadata log may not know this replica yet.
-        if (registration.partitionEpoch > known.registration.partitionEpoch)
+        if (isReassigned(this.#changeOf(known, registration)))
           this.#deleteLog(known.topicPartition, known.topicId, 'reassignment')
         else if (known.hasLog) this.#dependencies.logs.markStray(known.topicPartition)
       }
     }
+  }
+
+  #changeOf({ topicId, registration: before }: Partition, after: PartitionRegistration): ReplicaChange {
+    return { image: this.#image!, localId: this.#options.nodeId, topicId, before, after }
+  }
+
+  /** Returns true if the replica was on a failed disk and starts again with a new log. */
+  #dropForRebuild(partition: Partition, registration: PartitionRegistration): boolean {
+    const { logs, logger } = this.#dependencies
+    if (partition.role !== 'offline' || !isRebuildRequested(this.#changeOf(partition, registration))) return false
+    if (logs.forgetOffline?.(partition.topicPartition) !== true) return false
+    logger.info(
+      { event: 'replica-rebuild-started', partition: partition.name },
+      `Rebuilding the replica of partition ${partition.name} in another log directory because its disk has failed`,
+    )
+    this.#drop(partition)
+    return true
   }
 
   /** Only the creation of new logs is rate-limited. Logs that were loaded at startup are used immediately. */
@@ -270,7 +289,9 @@ export class ReplicaHosting {
     const { logs, logConfigOf, logger } = this.#dependencies
     this.#markPredecessorStray(topicPartition, topic, image)
     const assigned = assignedDirectory(registration, localId)
-    const opened = logs.getOrCreate(topicPartition, topic.id, logConfigOf(topic.name, image), assigned)
+    const { isr, elr, lastKnownElr } = registration
+    const isCatchingUp = ![...isr, ...elr, ...lastKnownElr].includes(localId)
+    const opened = logs.getOrCreate(topicPartition, topic.id, logConfigOf(topic.name, image), assigned, isCatchingUp)
     if (opened.ok) {
       completeRestore(opened.value, image)
       partition.openLog(

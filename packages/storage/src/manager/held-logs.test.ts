@@ -130,6 +130,32 @@ describe('two logs of one topic', () => {
     ])
   })
 
+  test.each([
+    [true, '/a', 3],
+    [false, '/b', 1],
+  ])(
+    'prefers the longer log of a returned disk only while catching up: %s',
+    async (isCatchingUp, taken, logEndOffset) => {
+      const manager = { logDirs: ['/a'] }
+      const fixture = new LogFixture({ manager })
+      for (const [path, records] of [
+        ['/a', 3],
+        ['/b', 1],
+      ] as const) {
+        manager.logDirs = [path]
+        await fixture.open()
+        await logOf(fixture, OLD, records)
+        await fixture.close()
+      }
+      manager.logDirs = ['/a', '/b']
+      const { directoryId } = (await fixture.open()).directories[1]!
+      expect(fixture.manager.getOrCreate(PARTITION, OLD, fixture.config, directoryId, isCatchingUp)).toMatchObject({
+        value: { directory: `${taken}/${NAME}`, logEndOffset },
+      })
+      expect(found(fixture).filter((name) => name.endsWith('-stray'))).toHaveLength(1)
+    },
+  )
+
   test('keeps the replica offline if the metadata assigns neither directory', async () => {
     const fixture = await withCopy()
     const message = `${NAME} exists in several log directories (/a/${NAME}, /b/${NAME}), and the metadata assigns none of them: keep the one with the newest segments in place, and move the others away without deleting them`

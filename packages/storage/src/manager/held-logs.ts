@@ -55,9 +55,10 @@ export class HeldLogs {
 
   /**
    * Selects the log that matches the topic ID and the `assigned` directory, and returns the logs to discard. Returns an
-   * empty list if there is no conflict, and null if the choice is ambiguous.
+   * empty list if there is no conflict, and null if the choice is ambiguous. A replica that `isCatchingUp` continues
+   * with its most complete log, because a failed disk can return before the log that replaces it has caught up.
    */
-  settle(name: string, topicId: Uuid, assigned: Uuid | null): readonly HeldLog[] | null {
+  settle(name: string, topicId: Uuid, assigned: Uuid | null, isCatchingUp = false): readonly HeldLog[] | null {
     if (!this.#contested.has(name)) return []
     const duplicates = this.#byName.get(name) ?? []
     const ofTopic = duplicates.filter(({ log }) => log.topicId === topicId && topicId !== ZERO_UUID)
@@ -65,7 +66,15 @@ export class HeldLogs {
       ofTopic.length > 1 ? ofTopic.find(({ store }) => store.directory.directoryId === assigned) : ofTopic[0]
     if (chosen === undefined && ofTopic.length > 1) return null
     this.#contested.delete(name)
-    const taken = chosen ?? duplicates.find(({ log }) => log.topicId === ZERO_UUID)
+    const best = chosen !== undefined && isCatchingUp ? ofTopic.reduce(moreComplete, chosen) : chosen
+    const taken = best ?? duplicates.find(({ log }) => log.topicId === ZERO_UUID)
     return duplicates.filter((held) => held !== taken)
   }
+}
+
+function moreComplete(best: HeldLog, other: HeldLog): HeldLog {
+  const { log, store } = other
+  if (log.corruption !== null || store.directory.state === 'offline' || log.logEndOffset === 0) return best
+  const lead = (log.latestEpoch ?? -1) - (best.log.latestEpoch ?? -1) || log.logEndOffset - best.log.logEndOffset
+  return lead > 0 ? other : best
 }

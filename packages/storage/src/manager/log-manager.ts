@@ -2,8 +2,8 @@
  * Manages all logs of a node: locks the log directories, loads the logs, and runs retention, checkpoints and
  * compaction.
  */
-import { failure, success } from '@kavka/kernel'
-import type { FileSystem, Logger, Random, Result, Scheduler, TimerHandle } from '@kavka/kernel'
+import { failure, isNearlyFull, success } from '@kavka/kernel'
+import type { DiskSpace, FileSystem, Logger, Random, Result, Scheduler, TimerHandle } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import { DelayedRemovals } from './delayed-removals.ts'
@@ -133,6 +133,7 @@ export class LogManager {
       gate,
       removals: this.#removals,
       directories: () => this.directories,
+      spaceOf: (path) => this.spaceOf(path),
       interruptedMove: (store, topicId, partition) => this.#bins.get(store)!.interruptedMove(topicId, partition),
     })
     const binPorts = { fs: room, gate, random, logger, removals: this.#removals }
@@ -195,6 +196,24 @@ export class LogManager {
     return this.#options.isCordoned(path)
   }
 
+  /** Returns null if the disk cannot be queried. */
+  spaceOf(path: string): DiskSpace | null {
+    try {
+      const { totalBytes, usableBytes } = this.#fs.space(path)
+      return { totalBytes, freeBytes: usableBytes + this.trash.space.reclaimableBytes(path) }
+    } catch {
+      return null
+    }
+  }
+
+  /** Whether every directory that accepts new replicas is on a nearly full disk. */
+  get isNearlyFull(): boolean {
+    return this.#stores.every(({ directory: { path, state } }) => {
+      const space = state === 'online' && !this.isCordoned(path) ? this.spaceOf(path) : null
+      return space === null || isNearlyFull(space)
+    })
+  }
+
   /** Sets the single listener that receives the duration of each log sync. */
   onSynced(listener: (elapsedMs: number) => void): void {
     for (const queue of this.#syncQueues) queue.onSynced(listener)
@@ -214,8 +233,14 @@ export class LogManager {
     topicId: Uuid,
     config: LogConfig,
     assigned: Uuid | null = null,
+    isCatchingUp = false,
   ): Result<PartitionLog, StorageError> {
-    return this.#logs.getOrCreate(topicPartition, topicId, config, assigned)
+    return this.#logs.getOrCreate(topicPartition, topicId, config, assigned, isCatchingUp)
+  }
+
+  /** See `PartitionLogs.forgetOffline`. */
+  forgetOffline(topicPartition: TopicPartition): boolean {
+    return this.#logs.forgetOffline(topicPartition)
   }
 
   /** Renames the directory to `-delete` and removes it after `file.delete.delay.ms`. */

@@ -3,7 +3,7 @@
  * deleted or stray.
  */
 import { failure, success } from '@kavka/kernel'
-import type { FileSystem, Logger, Random, Result } from '@kavka/kernel'
+import type { DiskSpace, FileSystem, Logger, Random, Result } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { DelayedRemovals } from './delayed-removals.ts'
@@ -13,6 +13,7 @@ import { NO_CHECKPOINTS } from '../files/log-checkpoints.ts'
 import type { LogCheckpoints } from '../files/log-checkpoints.ts'
 import { findLogs, isNodeDirectory, readTopicId } from './found-logs.ts'
 import type { FoundLog } from './found-logs.ts'
+import { chooseDirectory } from './directory-choice.ts'
 import { HeldLogs } from './held-logs.ts'
 import type { HeldLog } from './held-logs.ts'
 import type { LogConfig } from '../log-config.ts'
@@ -44,9 +45,10 @@ export interface PartitionLogsDependencies {
   readonly ports: ReadonlyMap<LogDirectoryStore, DiskLogPorts>
   readonly gate: DeletionGate
   readonly removals: DelayedRemovals
-  readonly moves: Pick<LogMoves, 'resume' | 'forget' | 'takePreferred' | 'unavailableTarget'>
+  readonly moves: Pick<LogMoves, 'resume' | 'forget' | 'strayLeftovers' | 'takePreferred' | 'unavailableTarget'>
   /** Includes directories whose disks failed before they could be identified. */
   readonly directories: () => readonly LogDirectoryStatus[]
+  readonly spaceOf: (directory: string) => DiskSpace | null
   /** Returns the checkpoints of a log that was moving into or out of the trash during a crash. */
   readonly interruptedMove: (store: LogDirectoryStore, topicId: Uuid, partition: number) => LogCheckpoints | null
 }
@@ -101,16 +103,18 @@ export class PartitionLogs {
   /**
    * Returns the existing log if its topic ID matches, or creates a new log. `assigned` is the replica's log directory
    * in the metadata. No log is created if the assigned directory may be one of the offline directories. If startup
-   * found several logs for the partition, the first call selects one and discards the others.
+   * found several logs for the partition, the first call selects one and discards the others. `isCatchingUp` means
+   * that the controller does not count on this replica to have any records.
    */
   getOrCreate(
     topicPartition: TopicPartition,
     topicId: Uuid,
     config: LogConfig,
     assigned: Uuid | null = null,
+    isCatchingUp = false,
   ): Result<PartitionLog, StorageError> {
     const name = topicPartitionName(topicPartition)
-    const duplicates = this.#logs.settle(name, topicId, assigned)
+    const duplicates = this.#logs.settle(name, topicId, assigned, isCatchingUp)
     if (duplicates === null)
       return storageError(
         `${name} exists in several log directories (${this.#placesOf(name)}), and the metadata assigns none of them: keep the one with the newest segments in place, and move the others away without deleting them`,
@@ -132,7 +136,7 @@ export class PartitionLogs {
         `${name} is assigned to log directory ${assigned}, which may be the offline directory ${offline.path}`,
       )
     }
-    const store = named ?? this.#chosen(name, online)
+    const store = named ?? this.#chosen(name, online, isCatchingUp)
     const directory = `${store.directory.path}/${name}`
     try {
       const conflict = this.#fs.exists(directory) ? this.#conflictAt(directory, store) : null
@@ -142,6 +146,18 @@ export class PartitionLogs {
       store.directory.fail(error)
       return storageError(`${name} cannot be created in ${store.directory.path}: ${(error as Error).message}`)
     }
+  }
+
+  /**
+   * Forgets the log of a failed disk, so that a new one can be created. No file is deleted. Returns false if the log is
+   * on a disk that works.
+   */
+  forgetOffline(topicPartition: TopicPartition): boolean {
+    const held = this.get(topicPartition)
+    if (held?.store.directory.state === 'online') return false
+    this.#dependencies.moves.strayLeftovers(topicPartitionName(topicPartition))
+    if (held !== undefined) this.release(held)
+    return true
   }
 
   /** Makes a log continue with its files in `store`. */
@@ -160,13 +176,19 @@ export class PartitionLogs {
   /**
    * Falls back to a cordoned directory, because a manual assignment may name a broker that has no other.
    */
-  #chosen(name: string, online: readonly LogDirectoryStore[]): LogDirectoryStore {
+  #chosen(name: string, online: readonly LogDirectoryStore[], isCatchingUp: boolean): LogDirectoryStore {
     const open = online.filter(({ directory }) => !this.#options.isCordoned(directory.path))
     const preferred = this.#dependencies.moves.takePreferred(name)
     if (preferred !== undefined && open.includes(preferred)) return preferred
-    return (open.length > 0 ? open : online).reduce((fewest, next) =>
-      next.logs.size < fewest.logs.size ? next : fewest,
-    )
+    const stores = open.length > 0 ? open : online
+    if (stores.length === 1) return stores[0]!
+    const { spaceOf } = this.#dependencies
+    const candidates = stores.map((store) => ({
+      store,
+      logCount: store.logs.size,
+      space: spaceOf(store.directory.path),
+    }))
+    return chooseDirectory(candidates, isCatchingUp).store
   }
 
   /** Returns why an existing directory cannot hold a new log, or null if it can. */
@@ -274,7 +296,7 @@ export class PartitionLogs {
     else if (duplicate.log.logEndOffset > 0)
       this.#markStray(
         duplicate,
-        'Marking a duplicate log as stray because the metadata assigns the partition to another log directory',
+        'Marking a duplicate log as stray because the replica continues in another log directory',
       )
     else this.remove(duplicate, 'empty')
   }

@@ -18,6 +18,7 @@ test('a topic may be listed twice with different partitions', async () => {
     },
   } as unknown as BrokerServices
   const request: DescribeLogDirsRequest = {
+    includeDisks: false,
     topics: [
       { topic: 'orders', partitions: [0] },
       { topic: 'orders', partitions: [2] },

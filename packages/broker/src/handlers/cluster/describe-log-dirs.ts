@@ -1,7 +1,7 @@
 /**
  * DescribeLogDirs 1–5: returns the replica sizes of this broker by log directory. Null `topics` selects all topics. v4
  * adds disk space (KIP-827) and v5 the cordoned flag. A replica that is moving also appears in its target directory, as
- * a future replica.
+ * a future replica. Kavka's own request field `IncludeDisks` adds the identities of the disks, for placement plans.
  */
 import { ApiKey, blockedDeadLetterTags, ErrorCode, uncleanableTags } from '@kavka/protocol'
 import type { DescribeLogDirsRequest, DescribeLogDirsResponse, Encodable } from '@kavka/protocol'
@@ -25,10 +25,16 @@ export const describeLogDirsHandler: ApiHandler<DescribeLogDirsRequest, Describe
   },
   handle(request, _, services) {
     const isWanted = wanted(request)
-    return {
-      kind: 'response',
-      body: { results: services.logDirectories.list().map((directory) => describe(directory, isWanted)) },
-    }
+    const directories = services.logDirectories.list()
+    const results = directories.map((directory) => describe(directory, isWanted))
+    if (!request.includeDisks) return { kind: 'response', body: { results } }
+    const { path: metadataLogDir, device: metadataDevice = '' } = services.logDirectories.metadata()
+    const identified = directories.map(({ directoryId = '', device = '' }, at) => ({
+      ...results[at]!,
+      directoryId,
+      device,
+    }))
+    return { kind: 'response', body: { results: identified, metadataLogDir, metadataDevice } }
   },
 }
 

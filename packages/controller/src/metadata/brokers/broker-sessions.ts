@@ -31,6 +31,7 @@ export class BrokerSessions {
   /** For each broker, the streams of the newest registration that has opened a stream. */
   readonly #streams = new Map<NodeId, Streams>()
   readonly #fencedAt = new Map<NodeId, number>()
+  readonly #nearlyFull = new Set<NodeId>()
   readonly #sessionTimeoutMs: number
 
   constructor(options: { readonly sessionTimeoutMs: number }) {
@@ -41,6 +42,7 @@ export class BrokerSessions {
   reset(image: MetadataImage, nowMs: number): void {
     this.#sessions.clear()
     this.#fencedAt.clear()
+    this.#nearlyFull.clear()
     for (const broker of image.brokers.values()) {
       if (broker.fenced) this.#fencedAt.set(broker.id, image.offset)
       else this.#open(broker.id, broker.epoch, nowMs)
@@ -75,6 +77,15 @@ export class BrokerSessions {
     session.lastContactMs = nowMs
     session.lastHeartbeatMs = nowMs
     session.metadataOffset = Math.max(session.metadataOffset, metadataOffset)
+  }
+
+  reportedDisks(brokerId: NodeId, isNearlyFull: boolean): void {
+    if (isNearlyFull) this.#nearlyFull.add(brokerId)
+    else this.#nearlyFull.delete(brokerId)
+  }
+
+  isNearlyFull(brokerId: NodeId): boolean {
+    return this.#nearlyFull.has(brokerId)
   }
 
   streamOpened(brokerId: NodeId, brokerEpoch: number, nowMs: number): void {

@@ -13,6 +13,7 @@ import type { PartImages, PartName } from '../image-parts.ts'
 import { isEmptyPart } from '../part-records.ts'
 import type { SupportedFeature } from '../records.ts'
 import { UNCLEAN_RECOVERY_FEATURE } from './unclean-recovery.ts'
+import { REPLICA_REBUILD_FEATURE } from './replica-rebuild.ts'
 import { SCHEMA_VALIDATION_FEATURE } from './schema-validation.ts'
 import { supportedFeatures } from './supported-features.ts'
 
@@ -23,6 +24,7 @@ export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,
   SCHEMA_VALIDATION_FEATURE,
   UNCLEAN_RECOVERY_FEATURE,
+  REPLICA_REBUILD_FEATURE,
   ...partNames.map((name) => ({ name: featureOf(name), min: 0, max: 1 })),
 ]
 

@@ -91,7 +91,7 @@ function assignmentOf(
     ...partitionDecision(context, located),
     directories: directories.with(replicas.indexOf(broker.id), directory),
   }
-  if (directory === LOST_DIRECTORY) return removeCorruptReplica(context, decision, broker.id)
+  if (directory === LOST_DIRECTORY) return removeLostReplica(context, decision, broker.id)
   const isr = registration.isr.filter((id) => id !== broker.id)
   if (!hasOnlineDirectory(broker, directory)) return decidePartition({ ...decision, isr })
   // The replica's previous directory is gone, so it starts empty and must leave the ELR and the last known ELR.
@@ -99,8 +99,8 @@ function assignmentOf(
   return decidePartition(isNew ? { ...decision, lost: broker.id } : decision)
 }
 
-/** Removes a replica with a corrupt log from the ISR and ELR, if another replica can lead. */
-function removeCorruptReplica(
+/** Removes a replica whose log will be emptied from the ISR and ELR, if another replica can lead. */
+export function removeLostReplica(
   context: DecisionContext,
   decision: PartitionDecision,
   replica: NodeId,

@@ -10,7 +10,7 @@ import { directoriesFor } from '../directories.ts'
 import { hostOf } from '../hosts.ts'
 import type { MetadataImage } from '../image.ts'
 import { isActive } from './partition-changes.ts'
-import type { PlacementRequest } from '../placement.ts'
+import type { PlacementBroker, PlacementRequest } from '../placement.ts'
 import { placeReplicas } from '../placement.ts'
 import { modeOf } from '../placement-part.ts'
 import type { PartitionRecord } from '../records.ts'
@@ -25,7 +25,7 @@ export function placed(context: DecisionContext, request: PlacementRequest): Res
     .map(({ id, rack }) => ({ id, rack, host: hostOf(image, id), active: isActive(image, id) }))
   const inService = available.map((one) => ({ ...one, active: one.active && modeOf(image, one.id) !== 'maintenance' }))
   const brokers = inService.some(({ active }) => active) ? inService : available
-  const replicas = placeReplicas(brokers, request, random)
+  const replicas = placeReplicas(withRoom(context, brokers, request), request, random)
   if (replicas.ok) return replicas
   const { replicationFactor } = request
   const cordoned = [...image.brokers.keys()].filter((id) => isBrokerCordoned(image, id))
@@ -37,6 +37,23 @@ export function placed(context: DecisionContext, request: PlacementRequest): Res
   const note = leaving.length === 0 ? '' : ` Broker(s) ${leaving.join(', ')} are being decommissioned and do not count.`
   const message = `Unable to replicate the partition ${replicationFactor} time(s): ${reason}${note}`
   return failure(apiError(ErrorCode.INVALID_REPLICATION_FACTOR, message))
+}
+
+/** Leaves out the brokers whose disks are nearly full, unless that costs a partition an active replica or a rack. */
+function withRoom(
+  { isNearlyFull }: DecisionContext,
+  brokers: readonly PlacementBroker[],
+  { replicationFactor }: PlacementRequest,
+): readonly PlacementBroker[] {
+  const roomy = brokers.filter(({ id }) => isNearlyFull?.(id) !== true)
+  const spreadOf = (among: readonly PlacementBroker[]): string => {
+    const active = among.filter((one) => one.active)
+    return [among, active]
+      .flatMap((some) => [some.map(({ id, host }) => host ?? id), some.map(({ rack }) => rack)])
+      .map((places) => Math.min(new Set<unknown>(places).size, replicationFactor))
+      .join()
+  }
+  return spreadOf(roomy) === spreadOf(brokers) ? roomy : brokers
 }
 
 /** Validates a manual assignment: one replica list per partition, starting at `firstPartition`. */

@@ -1,6 +1,6 @@
 /** Starts, settles and reverts the reassignments of a placement operation. Other reassignments are never touched. */
 import { ErrorCode } from '@kavka/protocol'
-import type { PlacementOperation, PlacementStep } from '@kavka/protocol'
+import type { NodeId, PlacementOperation, PlacementStep } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
 import type { LocatedPartition } from '../partition-index.ts'
 import { isReassigning, reassign } from '../partitions/alter-reassignments.ts'
@@ -9,6 +9,7 @@ import { moveKey, moveRecord, operationRecord } from '../placement-part.ts'
 import type { StartedMove } from '../placement-part.ts'
 import type { MetadataRecord } from '../records.ts'
 import { stateOfMove } from '../started-moves.ts'
+import { rebuildRecord } from './lost-replicas.ts'
 
 /** Each partition changes at most once, because a partition with a recorded move cannot start another one. */
 export function stepRecords(
@@ -29,7 +30,7 @@ export function stepRecords(
   ]
 }
 
-/** Reverts the moves in flight. Completed moves stay. */
+/** Reverts the moves in flight. Completed moves stay, and a rebuild continues as ordinary replication. */
 export function cancellationRecords(
   context: DecisionContext,
   operation: PlacementOperation,
@@ -50,7 +51,8 @@ function endMoves(
     const state = stateOfMove(context.image, move)
     if (state === 'copying' && !isAborted(move)) continue
     // If only new replicas are in sync, the revert is refused, and the reassignment continues as an ordinary one.
-    if (state === 'copying') records.push(...reassign(context, locate(context, move)!, null, 'any').records)
+    if (state === 'copying' && move.rebuiltOn === undefined)
+      records.push(...reassign(context, locate(context, move)!, null, 'any').records)
     if (state === 'done') {
       records.push(...electionRecords(context, [locate(context, move)!], 'preferred'))
       movesDone++
@@ -65,6 +67,11 @@ function startMove(context: DecisionContext, move: PlacementStep['start'][number
   const located = locate(context, move)
   if (located === null || context.image.placement.moves.has(moveKey(move.topicId, move.partition))) return []
   if (isReassigning(located.registration) || located.registration.replicas.join() !== move.from.join()) return []
+  if (move.rebuild !== undefined) {
+    const record = rebuildRecord(context, located, move.rebuild)
+    const rebuiltOn = move.rebuild.broker as NodeId
+    return record === null ? [] : [record, moveRecord({ ...move, replicas: move.from, rebuiltOn })]
+  }
   const { records, error } = reassign(context, located, move.to, 'any')
   return error.errorCode === ErrorCode.NONE ? [...records, moveRecord({ ...move, replicas: move.to })] : []
 }

@@ -12,6 +12,7 @@ import { isActive } from '../partitions/partition-changes.ts'
 import { modeOf, operationRecord, runningOperation } from '../placement-part.ts'
 import { recommission, setMaintenance } from './broker-modes.ts'
 import { completeOperation } from './complete-operation.ts'
+import { abandonPartitions } from './lost-replicas.ts'
 import { cancellationRecords, stepRecords } from './moves.ts'
 import { accepted, rejected } from './outcome.ts'
 import type { Outcome, PlacementContext } from './outcome.ts'
@@ -39,8 +40,8 @@ export function decidePlacementCommand(
   const { records, operationId } = outcome.value
   return {
     records,
-    // The mode comes first, and the elections that follow may be too many for one entry.
-    atomicity: command !== 'malformed' && command.kind === 'maintenance' ? 'any-prefix' : 'whole',
+    // The elections may be too many for one entry. The mode of a maintenance comes first.
+    atomicity: command !== 'malformed' && ['maintenance', 'abandon'].includes(command.kind) ? 'any-prefix' : 'whole',
     respond: () => ({ errorCode: ErrorCode.NONE, errorMessage: null, unknownTags: placementTags({ operationId }) }),
   }
 }
@@ -53,7 +54,7 @@ function decide(context: PlacementContext, command: PlacementCommand, node: Node
     case 'start':
       return startOperation(context, command.intent, { ...command, isAutomatic: node !== null })
     case 'cancel':
-      if (running === null) return accepted([])
+      if (running === null || (command.operationId ?? running.id) !== running.id) return accepted([])
       if (running.type === 'decommission') return recommission(context, running.brokers)
       return accepted(cancellationRecords(context, running, nowMs), running.id)
     case 'throttle':
@@ -66,6 +67,8 @@ function decide(context: PlacementContext, command: PlacementCommand, node: Node
       return recommission(context, command.brokers)
     case 'maintenance':
       return setMaintenance(context, command)
+    case 'abandon':
+      return abandonPartitions(context, command)
     case 'step':
     case 'complete':
     case 'forget':

@@ -9,6 +9,7 @@ import type { OperationOptions } from '../placement/operation-command.ts'
 import { brokerId } from './broker-id.ts'
 
 interface DecommissionOptions extends OperationOptions {
+  readonly acceptDataLoss?: true
   readonly allProcesses?: true
   readonly force?: true
   readonly keepController?: true
@@ -21,7 +22,14 @@ export function addDecommissionCommands(broker: Command): void {
     'move all replicas off brokers, remove them from the controller quorum and unregister them',
   )
     .option('--all-processes', 'include the other brokers of the same hosts (kavka.processes)')
-    .option('--force', 'accept that partitions end up in fewer racks')
+    .option(
+      '--accept-data-loss',
+      'restart partitions empty on other brokers if all their replicas are on these brokers and out of reach',
+    )
+    .option(
+      '--force',
+      'accept that partitions end up in fewer racks; implies --accept-data-loss for internal topics with unclean.leader.election.enable=true',
+    )
     .option('--keep-controller', 'leave the nodes in the controller quorum')
     .action((texts: readonly string[], options: DecommissionOptions) => {
       const named = [...new Set(texts.map(brokerId))]
@@ -38,6 +46,7 @@ export function addDecommissionCommands(broker: Command): void {
           }
         return runOperation(client, options, {
           intent: placementIntent({ type: 'decommission', brokers, mayLoseRacks, keepsController }),
+          dataLoss: options.acceptDataLoss === true ? 'all' : mayLoseRacks ? 'unclean-internal' : undefined,
           unchangedText,
           completedText: nextStepText(ids, await otherProcesses(client, ids), keepsController),
         })

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { placementPlan, placementStatus, sendPlacementCommand } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { visibleText } from '@kavka/kernel'
-import type { PlacementIntent, PlacementPlanReport, PlacementStatusReport } from '@kavka/protocol'
+import type { PlacementIntent, PlacementPlanReport, PlacementStatusReport, QueryOf } from '@kavka/protocol'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { print } from '../../output/print.ts'
@@ -32,6 +32,7 @@ export interface OperationRequest {
   readonly completedText?: string
   /** A directory that `prepare` cordons. */
   readonly cordon?: string
+  readonly dataLoss?: QueryOf<'placement-plan'>['dataLoss']
   /** Runs after the confirmation. */
   prepare?(): Promise<void>
 }
@@ -67,13 +68,16 @@ export async function runOperation(
   options: OperationOptions,
   request: OperationRequest,
 ): Promise<CommandResult> {
-  const { intent, cordon = null } = request
+  const { intent, cordon = null, dataLoss } = request
   const resultOf = (result: string, plan: PlacementPlanReport | null, text: string, rest = {}): CommandResult => ({
     json: { result, plan, operation: null, progress: null, ...rest },
     text,
   })
   const isJoining = options.dryRun !== true && cordon === null && isRunning(intent, await placementStatus(client))
-  const plan = isJoining ? null : await placementPlan(client, { intent, cordon })
+  const planned = isJoining && dataLoss === undefined ? null : await placementPlan(client, { intent, cordon, dataLoss })
+  const abandoned = planned?.abandoned ?? []
+  // A running operation needs a new plan only if that gives up partitions.
+  const plan = isJoining && abandoned.length === 0 ? null : planned
   if (plan !== null) {
     if (plan.problems.length > 0)
       throw new UsageError(`kavka: ${plan.problems.join('\nkavka: ')}\nkavka: nothing was changed`)
@@ -84,11 +88,15 @@ export async function runOperation(
     if (options.dryRun === true) return resultOf('planned', plan, text)
     if (options.json !== true) await print(visibleText(`${text}\n`))
     else if (options.yes !== true && process.stdin.isTTY) process.stderr.write(visibleText(text))
-    await confirm('Start?', options)
+    await confirm(
+      abandoned.length > 0 ? `Lose the data of ${abandoned.length} partition(s) and start?` : 'Start?',
+      options,
+    )
   }
   await request.prepare?.()
   const start = { kind: 'start', intent, throttleBytesPerSecond: options.throttle ?? 0 } as const
   const { operationId } = await sendPlacementCommand(client, start)
+  if (abandoned.length > 0) await sendPlacementCommand(client, { kind: 'abandon', partitions: abandoned })
   if (options.detach === true) {
     const { operation, progress } = await placementStatus(client)
     const text = 'The operation is running. Follow it with `kavka cluster rebalance --status --wait`.\n'
@@ -99,8 +107,8 @@ export async function runOperation(
       'The operation runs in the cluster and continues after Ctrl-C. To stop it: kavka cluster rebalance --cancel\n',
     )
   const followed = await follow(client, operationId!, options.timeout ?? Infinity)
-  const closing =
-    followed.result === 'completed' && request.completedText !== undefined ? `${request.completedText}\n` : ''
+  const lines = [request.completedText ?? [], plan?.reminders ?? []].flat()
+  const closing = followed.result === 'completed' ? lines.map((line) => `${line}\n`).join('') : ''
   return resultOf(followed.result, plan, conclude(followed) + closing, followed)
 }
 

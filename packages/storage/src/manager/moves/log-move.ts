@@ -10,7 +10,7 @@
  * Steps 2 to 4 are synchronous, so no record is appended in between, and two live copies never exist.
  * `interrupted-moves.ts` handles a crash at each step.
  */
-import { isDiskError, replaceFileDurably } from '@kavka/kernel'
+import { isDiskError, replaceFileDurably, roomForCopies } from '@kavka/kernel'
 import type { FileSystem } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import { leavingDirectoryName } from '../../files/log-directory-names.ts'
@@ -28,8 +28,6 @@ const LAST_BYTES_FIRST = 256 * 1024
 const LAST_BYTES_MAX = 32 * 1024 * 1024
 const POLL_MS = 50
 const SPACE_CHECK_BYTES = 16 * 1024 * 1024
-const RESERVED_BYTES_MAX = 1024 * 1024 * 1024
-const RESERVED_SHARE = 0.01
 /** These end the move, but do not indicate a failed disk. */
 export const SHORTAGES = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM']
 
@@ -205,7 +203,7 @@ export function spaceProblem(
 ): string | null {
   const { totalBytes, usableBytes: freeBytes } = ports.fs.space(directory.path)
   const usableBytes = freeBytes + ports.reclaimableBytes(directory.path)
-  const neededBytes = bytes + Math.min(RESERVED_BYTES_MAX, Math.floor(totalBytes * RESERVED_SHARE))
+  const neededBytes = bytes + usableBytes - roomForCopies({ totalBytes, freeBytes: usableBytes })
   return usableBytes >= neededBytes
     ? null
     : `${directory.path} has ${usableBytes} bytes free, but the move needs ${neededBytes}`

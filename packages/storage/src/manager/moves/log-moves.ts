@@ -162,6 +162,16 @@ export class LogMoves {
     if (directory?.directoryId === assigned && directory.state === 'online') this.#dropMoved(held!)
   }
 
+  /** Keeps the halves of an interrupted move as strays, because the replica starts again without its failed disk. */
+  strayLeftovers(name: string): void {
+    const undecided = this.#undecided.filter(({ topicPartition }) => topicPartitionName(topicPartition) === name)
+    const moved = this.#moved.get(name)
+    this.#undecided = this.#undecided.filter((one) => !undecided.includes(one))
+    this.#moved.delete(name)
+    for (const { store, path } of moved === undefined ? undecided : [moved, ...undecided])
+      this.#discard(store, path, 'stray')
+  }
+
   /** The log has been deleted or set aside. */
   forget(held: HeldLog): void {
     const move = this.#moves.get(topicPartitionName(held.log.topicPartition))

@@ -36,8 +36,8 @@ export function balancedAssignment(
   // Hosts are only inferred. If they make the assignment impossible, the controller decides when it is executed.
   const usesHosts = current.every(({ replicas }) => replicas.length <= hostCount)
   const brokers = [
-    ...usable.map((one) => ({ ...one, role: 'target', freeBytes: null }) as const),
-    ...[...others].map((id) => ({ id, rack: null, role: 'evicted', freeBytes: null }) as const),
+    ...usable.map((one) => ({ ...one, role: 'target' }) as const),
+    ...[...others].map((id) => ({ id, rack: null, role: 'evicted' }) as const),
   ].map((one) => ({ ...one, host: usesHosts ? hostOf(one.id) : one.id }))
   const partitions = current.map((one) => ({
     ...one,
