@@ -1,7 +1,7 @@
 import type { AclOperation, AclResource, MetadataImage } from '@kavka/controller'
 import type { RouteContext } from '@kavka/http'
 import type { Scheduler } from '@kavka/kernel'
-import type { NodeId, TrafficReport } from '@kavka/protocol'
+import type { ClusterEvidence, NodeId, TrafficReport } from '@kavka/protocol'
 import type { SchemaRegistry } from '@kavka/schema-registry'
 import type { NodeAction, NodeList } from './contracts/cluster.ts'
 
@@ -39,6 +39,8 @@ export interface ConsoleNode {
   readonly isInternalTopic: (topic: string) => boolean
   minIsr(topic: string): number
   accessOf(caller: Pick<RouteContext, 'principal' | 'clientHost'>): Access
+  /** The evidence for the health verdicts, limited to what `access` allows. */
+  health(access: Access): Promise<ClusterEvidence>
   /** Null unless this node runs the schema registry. */
   schemaRegistry(): SchemaRegistry | null
   /** Whether the broker responds to a request. */

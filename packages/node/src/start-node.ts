@@ -286,6 +286,7 @@ function createEndpoints(
       ...nodeQuotas,
       metadata,
       topicMeters: topicMeters!,
+      interBrokerListener: settings.layout.interBrokerListener,
       listeners: () => listeners,
     })
   const tables = createTables(settings, metadata, broker, topicMeters, { ...deps, reporter })

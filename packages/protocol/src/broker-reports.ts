@@ -3,6 +3,7 @@
  * query and the report are JSON in a tagged field, which Apache Kafka and earlier Kavka versions ignore (KIP-482).
  * Fields may only be added, because nodes of different versions exchange reports.
  */
+import type { BrokerSelfReport, ClusterEvidence } from './health-reports.ts'
 import type { TopicPartition } from './ids.ts'
 import type { PlacementIntent } from './placement-commands.ts'
 import type { PlacementPlanReport, PlacementStatusReport } from './placement-reports.ts'
@@ -14,19 +15,31 @@ import type { UnknownTag } from './wire/unknown-tags.ts'
  */
 const TAG = 10_002
 
-export type LagCause =
-  | 'no-members'
-  | 'rebalance-loop'
-  | 'open-transaction'
-  | 'quota'
-  | 'stuck-partition'
-  | 'slow-consumers'
+export const LAG_CAUSES = [
+  'awaiting-redrive',
+  'no-members',
+  'partition-unavailable',
+  'commits-failing',
+  'open-transaction',
+  'quota',
+  'rebalance-loop',
+  'stuck-partition',
+  'slow-consumers',
+  'not-subscribed',
+  'unknown',
+] as const
+
+export type LagCause = (typeof LAG_CAUSES)[number]
 
 export interface LagDiagnosis {
   readonly cause: LagCause
   readonly summary: string
   readonly advice: string
   readonly partitions: TopicPartition[]
+  /** The observations that the verdict rests on. Absent in the reports of version 0.3.0. */
+  readonly evidence?: string[]
+  /** The transaction that blocks the group. Absent in the reports of version 0.3.0. */
+  readonly transactionalId?: string | null
 }
 
 export interface PartitionLagReport extends TopicPartition {
@@ -43,7 +56,7 @@ export interface GroupReport {
   readonly type: string
   readonly state: string
   readonly memberCount: number
-  readonly topics: { readonly topic: string; readonly lag: number | null }[]
+  readonly topics: { readonly topic: string; readonly lag: number | null; readonly uncommittedPartitions?: number }[]
   /** Null if the lag of a partition is unknown. */
   readonly lag: number | null
   readonly lagSeconds: number | null
@@ -90,7 +103,7 @@ export interface ClientReport {
   readonly connections: number
 }
 
-/** `offset` is set to request the timestamp of the record at that offset. */
+/** `offset` is set to ask about the records from that offset on. */
 export type PositionQuery = readonly [
   topic: string,
   partition: number,
@@ -98,13 +111,43 @@ export type PositionQuery = readonly [
   shareGroup: string | null,
 ]
 
+/** The optional fields are absent in the reports of version 0.3.0. */
 export interface LeaderPosition {
   readonly highWatermark: number
   readonly lastStableOffset: number
+  readonly logStartOffset?: number
   /** The time since an open transaction last wrote to the partition. */
   readonly transactionAgeMs: number | null
+  /** The producer whose open transaction holds the last stable offset (LSO). */
+  readonly transactionProducerId?: number | null
+  /** Of the next record. Negative if no record is left, and null if it is not known. */
   readonly timestampMs: number | null
+  /** The offset of the next record that is neither a marker nor aborted. Null if there is none or it is not known. */
+  readonly nextRecordOffset?: number | null
+  /** The records from the offset on. In a long backlog, each offset after the next record counts as one. */
+  readonly records?: number | null
+  /** The first offset that cannot be read because of corruption. */
+  readonly corruptOffset?: number | null
   readonly inFlight: number | null
+}
+
+/** An open connection that has fetched a partition. */
+export interface PartitionReader {
+  readonly clientId: string
+  readonly host: string
+  readonly isReadCommitted: boolean
+  /** The offset of the latest fetch. */
+  readonly offset: number
+  /** The connection had received every readable record when it sent that fetch. */
+  readonly isAtEnd: boolean
+  readonly idleMs: number
+  /** Set if the connection has gone back to an offset and received its records again. */
+  readonly repeat: {
+    readonly offset: number
+    readonly count: number
+    readonly spanMs: number
+    readonly idleMs: number
+  } | null
 }
 
 export interface PositionsReport {
@@ -112,12 +155,18 @@ export interface PositionsReport {
   readonly positions: readonly (LeaderPosition | null)[]
   /** Clients that are throttled by a fetch or request quota. */
   readonly throttled: readonly { readonly clientId: string; readonly host: string }[]
+  /** By `topic-partition`, for the partitions with lag. Absent in the reports of version 0.3.0. */
+  readonly readers?: readonly (readonly [partition: string, readers: readonly PartitionReader[]])[]
 }
 
 /** A report has only the topics and groups that the principal may describe. */
 export interface BrokerReports {
   readonly groups: { readonly query: null; readonly report: readonly GroupReport[] }
   readonly group: { readonly query: string; readonly report: GroupDetailReport | null }
+  /** With `quick`, the broker does not wait for nodes that are slow to respond. */
+  readonly health: { readonly query: 'quick' | 'thorough'; readonly report: ClusterEvidence }
+  /** Requires ClusterAction. */
+  readonly self: { readonly query: null; readonly report: BrokerSelfReport }
   /** One topic, or all. */
   readonly topics: { readonly query: string | null; readonly report: readonly TopicReport[] }
   /** Requires Describe on the cluster. */
@@ -126,6 +175,11 @@ export interface BrokerReports {
   readonly traffic: { readonly query: null; readonly report: readonly TrafficReport[] }
   /** Requires ClusterAction. */
   readonly positions: { readonly query: readonly PositionQuery[]; readonly report: PositionsReport }
+  /** Requires ClusterAction. The transactional IDs of those producer IDs that the broker coordinates. */
+  readonly 'transactional-ids': {
+    readonly query: readonly number[]
+    readonly report: readonly (readonly [producerId: number, transactionalId: string])[]
+  }
   /** Requires Describe on the cluster. With `local`, the broker does not ask the runner for the progress. */
   readonly 'placement-status': { readonly query: 'local' | null; readonly report: PlacementStatusReport }
   /** Requires Alter on the cluster. `cordon` is a directory to treat as cordoned on the intent's brokers. */

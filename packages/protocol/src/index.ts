@@ -138,7 +138,7 @@ export { ConfigResourceType } from './config-resource-type.ts'
 export { TRASH_API_VERSION, trashContent, trashPieces, trashRequest } from './trash-messages.ts'
 export type { TrashedTopicSummary, TrashListing, TrashNote, TrashRequest, TrashRestored } from './trash-messages.ts'
 export { redriveGroupOf } from './redrive-group.ts'
-export { reportField, reportIn, reportRequest, reportTags } from './broker-reports.ts'
+export { LAG_CAUSES, reportField, reportIn, reportRequest, reportTags } from './broker-reports.ts'
 export type {
   ClientReport,
   GroupDetailReport,
@@ -147,6 +147,7 @@ export type {
   LagDiagnosis,
   LeaderPosition,
   PartitionLagReport,
+  PartitionReader,
   PositionQuery,
   PositionsReport,
   QueryOf,
@@ -172,6 +173,14 @@ export type {
   PlacementResult,
   PlacementStep,
 } from './placement-commands.ts'
+export type {
+  BrokerEvidence,
+  BrokerSelfReport,
+  ClusterEvidence,
+  ControllerEvidence,
+  PartitionEvidence,
+  TopicsEvidence,
+} from './health-reports.ts'
 export { STALL_REASONS } from './placement-reports.ts'
 export type {
   BrokerShare,

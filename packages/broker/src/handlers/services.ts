@@ -24,6 +24,7 @@ import type { SchemaValidation } from '../schema-validation/schema-validation.ts
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import type { TopicCreation } from '../topic-creation/topic-creation.ts'
 import type { ApiTable } from './api-table.ts'
+import type { PartitionReaders } from './records/partition-readers.ts'
 import type { RecordChecks } from './records/record-checks.ts'
 import type { WaitingProduces } from './records/waiting-produces.ts'
 import type { May } from '../security/permission.ts'
@@ -64,6 +65,7 @@ export interface NodeServices {
 export interface BrokerServices extends NodeServices {
   readonly replicas: ReplicaManager
   readonly fetchSessions: FetchSessionCache
+  readonly readers: PartitionReaders
   readonly topicCreation: TopicCreation
   readonly topicMeters: TopicMeters
   readonly logDirectories: LogDirectories
@@ -121,6 +123,7 @@ export interface LogView {
 export type ReportPermission =
   | 'Describe Topic'
   | 'Describe Group'
+  | 'Describe TransactionalId'
   | 'Describe Cluster'
   | 'Alter Cluster'
   | 'ClusterAction Cluster'

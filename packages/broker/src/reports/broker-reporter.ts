@@ -2,7 +2,15 @@
 import type { BrokerChannel } from '@kavka/coordinator'
 import type { QuotaShare } from '@kavka/kernel'
 import type { Peer } from '@kavka/network'
-import { ErrorCode, errorMessage, isPlacementIntent, reportIn, reportRequest, reportTags } from '@kavka/protocol'
+import {
+  ErrorCode,
+  errorMessage,
+  isPlacementIntent,
+  reportIn,
+  reportRequest,
+  reportTags,
+  topicPartitionName,
+} from '@kavka/protocol'
 import type {
   ClientReport,
   DescribeClusterResponse,
@@ -19,22 +27,29 @@ import type { PlacementService } from '../placement/placement-service.ts'
 import { CLUSTER } from '../security/authorizer.ts'
 import { mayAll } from '../security/permission.ts'
 import type { May } from '../security/permission.ts'
+import { ClusterObserver } from './cluster-observer.ts'
+import type { ClusterObserverDependencies } from './cluster-observer.ts'
 import { groupDetailReport, groupReport } from './group-report.ts'
 import { LagMonitor } from './lag-monitor.ts'
 import { LeaderReports } from './leader-reports.ts'
 
-export interface BrokerReporterDependencies extends Pick<
-  BrokerServices,
-  | 'nodeId'
-  | 'scheduler'
-  | 'random'
-  | 'image'
-  | 'groups'
-  | 'shareGroups'
-  | 'shareConsumption'
-  | 'replicas'
-  | 'topicMeters'
-> {
+export interface BrokerReporterDependencies
+  extends
+    ClusterObserverDependencies,
+    Pick<
+      BrokerServices,
+      | 'nodeId'
+      | 'scheduler'
+      | 'random'
+      | 'image'
+      | 'groups'
+      | 'shareGroups'
+      | 'shareConsumption'
+      | 'replicas'
+      | 'topicMeters'
+      | 'transactions'
+      | 'readers'
+    > {
   readonly links: BrokerChannel
   readonly placement: Pick<PlacementService, 'localStatus' | 'status' | 'plan'>
   peers(): Iterable<Peer>
@@ -47,6 +62,7 @@ const QUERY_BYTES_MAX = 65_536
 const DENIED = Symbol('denied')
 
 export class BrokerReporter {
+  readonly cluster: ClusterObserver
   readonly #lag: LagMonitor
   readonly #deps: BrokerReporterDependencies
   readonly #leader: LeaderReports
@@ -54,9 +70,11 @@ export class BrokerReporter {
   constructor(deps: BrokerReporterDependencies) {
     this.#deps = deps
     this.#leader = new LeaderReports(deps)
+    this.cluster = new ClusterObserver(deps)
     this.#lag = new LagMonitor({
       ...deps,
       positionsAt: (leader, queries) => this.request(leader, 'positions', queries),
+      transactionalIdsAt: (broker, producerIds) => this.request(broker, 'transactional-ids', producerIds),
     })
   }
 
@@ -86,15 +104,23 @@ export class BrokerReporter {
     const decided = new Map<string, boolean>()
     const isVisible = (topic: string): boolean =>
       decided.get(topic) ?? decided.set(topic, may('Describe Topic', topic)).get(topic)!
+    const viewer = { isVisible, mayDescribeTransaction: (id: string) => may('Describe TransactionalId', id) }
     switch (kind) {
       case 'groups':
         return (await this.#lag.all())
           .filter(({ id }) => may('Describe Group', id))
-          .map((one) => groupReport(one, isVisible))
+          .map((one) => groupReport(one, viewer))
       case 'group': {
         const group = typeof query === 'string' && may('Describe Group', query) ? await this.#lag.one(query) : null
-        return group && groupDetailReport(group, isVisible)
+        return group && groupDetailReport(group, viewer)
       }
+      case 'health':
+        return this.cluster.evidence(query === 'thorough' ? query : 'quick', {
+          isVisible,
+          mayDescribeCluster: may('Describe Cluster', CLUSTER),
+        })
+      case 'self':
+        return may('ClusterAction Cluster', CLUSTER) ? this.cluster.self : DENIED
       case 'topics':
         // As in DescribeLogDirs, sizes require Describe on the cluster.
         return this.#leader.topics(
@@ -108,7 +134,10 @@ export class BrokerReporter {
       case 'positions':
         if (!may('ClusterAction Cluster', CLUSTER)) return DENIED
         if (!Array.isArray(query) || !query.every(isPositionQuery)) return undefined
-        return { positions: await this.#leader.positions(query), throttled: this.#throttled() }
+        return this.#positions(query)
+      case 'transactional-ids':
+        if (!may('ClusterAction Cluster', CLUSTER)) return DENIED
+        return Array.isArray(query) ? this.#transactionalIds(new Set(query)) : undefined
       case 'placement-status':
         if (!may('Describe Cluster', CLUSTER)) return DENIED
         return query === 'local' ? this.#deps.placement.localStatus : this.#deps.placement.status()
@@ -118,6 +147,24 @@ export class BrokerReporter {
       default:
         return undefined
     }
+  }
+
+  async #positions(queries: readonly PositionQuery[]): Promise<PositionsReport> {
+    const positions = await this.#leader.positions(queries)
+    const lagging = new Set(
+      queries.flatMap(([topic, partition], index) =>
+        positions[index]?.records === 0 ? [] : topicPartitionName({ topic, partition }),
+      ),
+    )
+    const readers = lagging.size === 0 ? [] : [...this.#deps.readers.of((name) => lagging.has(name))]
+    return { positions, throttled: this.#throttled(), readers }
+  }
+
+  #transactionalIds(producerIds: ReadonlySet<unknown>): ReportOf<'transactional-ids'> {
+    const found: [number, string][] = []
+    for (const { producerId, transactionalId } of this.#deps.transactions.transactions())
+      if (producerIds.has(producerId)) found.push([producerId, transactionalId])
+    return found
   }
 
   #clients(): readonly ClientReport[] {
@@ -145,12 +192,15 @@ export class BrokerReporter {
     )
     if (shares.length === 0) return []
     const throttled = new Map<string, PositionsReport['throttled'][number]>()
+    const free = new Set<string>()
     for (const { session, host, clientId = '' } of this.#deps.peers()) {
       const { name } = session.principal
       if (shares.some((share) => (share.user ?? name) === name && (share.clientId ?? clientId) === clientId))
         throttled.set(`${host} ${clientId}`, { host, clientId })
+      else free.add(`${host} ${clientId}`)
     }
-    return [...throttled.values()]
+    // A group knows only the host and client ID of a member, which a user with another quota can share.
+    return Array.from(throttled).flatMap(([key, client]) => (free.has(key) ? [] : client))
   }
 }
 

@@ -1,35 +1,45 @@
+import { LagHistory } from '@kavka/client'
+import type { PartitionMeasurement } from '@kavka/client'
+import type { LeaderPosition } from '@kavka/protocol'
 import { groupReport } from './group-report.ts'
-import { LagHistory } from './lag-history.ts'
 
-const partitionOf = (topic: string, partition: number, lag: number | null) => ({
-  topic,
-  partition,
-  committedOffset: 0,
-  isCommitted: true,
-  endOffset: lag,
-  lag,
-  lagSeconds: null,
-  inFlight: null,
-  blockedAtOffset: null,
-  transactionAgeMs: null,
-  stalledMs: 0,
-  progressAgeMs: null,
-  throttledClientId: null,
-})
+function partitionOf(topic: string, partition: number, position: Partial<LeaderPosition> | null): PartitionMeasurement {
+  const usual = { highWatermark: 5, lastStableOffset: 5, transactionAgeMs: null, timestampMs: 0, inFlight: null }
+  return {
+    topic,
+    partition,
+    offset: 0,
+    isCommitted: true,
+    commitMs: 0,
+    completed: 0,
+    isSubscribed: true,
+    hasLeader: true,
+    position: position && { ...usual, ...position },
+    readers: [],
+    throttledClientId: null,
+  }
+}
+
+function groupOf(...partitions: PartitionMeasurement[]) {
+  const measurement = { id: 'g', nowMs: 60_000, memberCount: 1, acceptsCommits: true, rebalances: [], partitions }
+  const evidence = new LagHistory().observe(measurement, 4)
+  return { ...evidence, type: 'classic', state: 'Stable', rebalances: [], transactionalIds: new Map([[7, 'payer']]) }
+}
+
+const everything = { isVisible: () => true, mayDescribeTransaction: () => true }
 
 test('a total is unknown if the leader of one of its partitions does not report', () => {
-  const partitions = [partitionOf('a', 0, null), partitionOf('a', 1, 5), partitionOf('b', 0, 7)]
-  const group = {
-    id: 'g',
-    type: 'classic',
-    state: 'Stable',
-    memberCount: 1,
-    isSimple: false,
-    partitions,
-    history: new LagHistory(),
-    rebalances: [],
-    nowMs: 0,
-  }
-  expect(groupReport(group, () => true)).toMatchObject({ lag: null, topics: [{ lag: null }, { lag: 7 }] })
-  expect(groupReport(group, (topic) => topic === 'b')).toMatchObject({ lag: 7 })
+  const group = groupOf(partitionOf('a', 0, null), partitionOf('a', 1, {}), partitionOf('b', 0, { highWatermark: 7 }))
+  expect(groupReport(group, everything)).toMatchObject({ lag: null, topics: [{ lag: null }, { lag: 7 }] })
+  expect(groupReport(group, { ...everything, isVisible: (topic) => topic === 'b' })).toMatchObject({ lag: 7 })
+})
+
+test('a transactional ID is shown only to a principal that may describe it', () => {
+  const group = groupOf(partitionOf('a', 0, { lastStableOffset: 0, nextRecordOffset: 0, transactionProducerId: 7 }))
+  expect(groupReport(group, everything).diagnosis).toMatchObject({
+    cause: 'open-transaction',
+    transactionalId: 'payer',
+  })
+  const { diagnosis } = groupReport(group, { ...everything, mayDescribeTransaction: () => false })
+  expect([diagnosis?.cause, JSON.stringify(diagnosis).includes('payer')]).toEqual(['open-transaction', false])
 })

@@ -2,65 +2,72 @@
  * Builds the report of a measured group for one principal. The totals and the diagnosis cover only the topics that the
  * principal may describe.
  */
+import { diagnoseGroup, lagMsOf, lagOf } from '@kavka/client'
+import type { GroupEvidence } from '@kavka/client'
 import type { GroupCoordinator } from '@kavka/coordinator'
 import type { GroupDetailReport, GroupReport } from '@kavka/protocol'
-import { diagnoseLag } from './lag-diagnosis.ts'
-import type { PartitionFacts } from './lag-diagnosis.ts'
-import type { LagHistory } from './lag-history.ts'
 
-export interface MeasuredGroup extends Pick<GroupReport, 'id' | 'type' | 'state' | 'memberCount'> {
-  readonly isSimple: boolean
-  readonly partitions: readonly PartitionFacts[]
-  readonly history: LagHistory
+export interface MeasuredGroup extends GroupEvidence, Pick<GroupReport, 'type' | 'state'> {
   readonly rebalances: ReturnType<GroupCoordinator['rebalancesOf']>
-  readonly nowMs: number
+  /** By producer ID, for the transactions that block a group. */
+  readonly transactionalIds: ReadonlyMap<number, string>
 }
 
-export function groupReport(group: MeasuredGroup, isVisible: (topic: string) => boolean): GroupReport {
-  const { id, type, state, memberCount, isSimple, nowMs } = group
+export interface GroupViewer {
+  readonly isVisible: (topic: string) => boolean
+  readonly mayDescribeTransaction: (transactionalId: string) => boolean
+}
+
+export function groupReport(group: MeasuredGroup, { isVisible, mayDescribeTransaction }: GroupViewer): GroupReport {
+  const { id, type, state, memberCount, nowMs } = group
   const partitions = group.partitions.filter(({ topic }) => isVisible(topic))
-  const rates = group.history.rates(isVisible)
-  const rebalances = group.rebalances.map(({ startedAtMs, description }) => ({
-    ageMs: nowMs - startedAtMs,
-    description,
-  }))
-  const topics = new Map<string, number | null>()
-  let lagSeconds: number | null = null
+  const topics = new Map<string, GroupReport['topics'][number]>()
+  let lagMs: number | null = null
   for (const one of partitions) {
-    topics.set(one.topic, add(topics.get(one.topic), one.lag))
-    if (one.lagSeconds !== null) lagSeconds = Math.max(lagSeconds ?? 0, one.lagSeconds)
+    const { topic, isCommitted, position } = one
+    const { lag, uncommittedPartitions = 0 } = topics.get(topic) ?? {}
+    const isUncommitted = !isCommitted && (position === null || position.highWatermark > (position.logStartOffset ?? 0))
+    topics.set(topic, {
+      topic,
+      lag: add(lag, lagOf(one)),
+      uncommittedPartitions: uncommittedPartitions + Number(isUncommitted),
+    })
+    const ageMs = lagMsOf(one, nowMs)
+    if (ageMs !== null) lagMs = Math.max(lagMs ?? 0, ageMs)
   }
-  // A partition needs no consumer if its only unread entry is a transaction marker.
-  const unread = partitions.map((one) => (one.lagSeconds === 0 ? { ...one, lag: 0 } : one))
+  const totals = [...topics.values()]
   return {
     id,
     type,
     state,
     memberCount,
-    topics: Array.from(topics, ([topic, ofTopic]) => ({ topic, lag: ofTopic })),
-    lag: topics.size === 0 ? null : [...topics.values()].reduce((sum, lag) => add(sum, lag)),
-    lagSeconds,
-    uncommittedPartitions: partitions.filter(({ isCommitted, endOffset }) => !isCommitted && endOffset !== 0).length,
-    ...rates,
-    diagnosis: diagnoseLag({ memberCount, isSimple, rebalances, partitions: unread, ...rates }),
+    topics: totals,
+    lag: totals.length === 0 ? null : totals.reduce<number | null>((sum, { lag }) => add(sum, lag), 0),
+    lagSeconds: secondsOf(lagMs),
+    uncommittedPartitions: totals.reduce((sum, one) => sum + one.uncommittedPartitions!, 0),
+    ...group.history.rates(partitions),
+    diagnosis: diagnoseGroup({ ...group, partitions }, (producerId) => {
+      const transactionalId = group.transactionalIds.get(producerId)
+      return transactionalId !== undefined && mayDescribeTransaction(transactionalId) ? transactionalId : null
+    }),
   }
 }
 
-export function groupDetailReport(group: MeasuredGroup, isVisible: (topic: string) => boolean): GroupDetailReport {
+export function groupDetailReport(group: MeasuredGroup, viewer: GroupViewer): GroupDetailReport {
   return {
-    ...groupReport(group, isVisible),
+    ...groupReport(group, viewer),
     partitions: group.partitions
-      .filter(({ topic }) => isVisible(topic))
-      .map(({ topic, partition, committedOffset, isCommitted, endOffset, lag, lagSeconds, inFlight }) => ({
-        topic,
-        partition,
-        committedOffset: isCommitted ? committedOffset : null,
-        endOffset,
-        lag,
-        lagSeconds,
-        inFlight,
+      .filter(({ topic }) => viewer.isVisible(topic))
+      .map((one) => ({
+        topic: one.topic,
+        partition: one.partition,
+        committedOffset: one.isCommitted ? one.offset : null,
+        endOffset: one.position?.highWatermark ?? null,
+        lag: lagOf(one),
+        lagSeconds: secondsOf(lagMsOf(one, group.nowMs)),
+        inFlight: one.position?.inFlight ?? null,
       })),
-    history: group.history.lags(isVisible),
+    history: group.history.lags(viewer.isVisible),
     rebalances: group.rebalances.map(({ startedAtMs, durationMs, epoch, reason, description, clientId }) => ({
       startedAtMs,
       durationMs,
@@ -70,6 +77,10 @@ export function groupDetailReport(group: MeasuredGroup, isVisible: (topic: strin
       clientId,
     })),
   }
+}
+
+function secondsOf(ms: number | null): number | null {
+  return ms === null ? null : ms / 1_000
 }
 
 /** A sum without the partitions of an unavailable leader would understate the lag. */

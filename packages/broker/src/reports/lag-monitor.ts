@@ -2,29 +2,36 @@
  * Measures the lag of the groups that this broker coordinates. The monitor has no timer. It runs only when a metrics
  * scrape, the console or a command requests the lag.
  */
+import { isWaitingForTransaction, LAG_HISTORY_MS, LagHistory } from '@kavka/client'
+import type { PartitionMeasurement } from '@kavka/client'
 import type { GroupView } from '@kavka/coordinator'
-import type { TimerHandle } from '@kavka/kernel'
-import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { LeaderPosition, NodeId, PositionQuery, PositionsReport, TopicPartition } from '@kavka/protocol'
+import { ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
+import type { LeaderPosition, NodeId, PartitionReader, PositionQuery, PositionsReport, ReportOf } from '@kavka/protocol'
 import type { BrokerServices } from '../handlers/services.ts'
 import { TimeSlicer } from '../handlers/time-slicer.ts'
-import type { PartitionFacts } from './lag-diagnosis.ts'
-import { HISTORY_MS, LagHistory } from './lag-history.ts'
 import type { MeasuredGroup } from './group-report.ts'
+import { settledWithin } from './settled-within.ts'
 
-export interface LagMonitorDependencies extends Pick<BrokerServices, 'scheduler' | 'image' | 'groups' | 'shareGroups'> {
+export interface LagMonitorDependencies extends Pick<
+  BrokerServices,
+  'scheduler' | 'image' | 'groups' | 'shareGroups' | 'replicas'
+> {
   /** Null if the leader does not respond. */
   positionsAt(leader: NodeId, queries: readonly PositionQuery[]): Promise<PositionsReport | null>
+  transactionalIdsAt(broker: NodeId, producerIds: readonly number[]): Promise<ReportOf<'transactional-ids'> | null>
 }
 
-interface Committed extends TopicPartition {
-  /** See `PartitionLag.committedOffset`. */
+interface Committed extends Pick<
+  PartitionMeasurement,
+  'topic' | 'partition' | 'isCommitted' | 'commitMs' | 'completed'
+> {
   offset: number
-  readonly isCommitted: boolean
-  /** The number of records after the start offset that a share group has already completed. */
-  readonly completed: number
   /** Filled in from the leader's report. */
-  leader?: { readonly position: LeaderPosition; readonly throttled: PositionsReport['throttled'] }
+  leader?: {
+    readonly position: LeaderPosition
+    readonly throttled: PositionsReport['throttled']
+    readonly readers: readonly PartitionReader[]
+  }
 }
 
 interface Pending {
@@ -35,7 +42,7 @@ interface Pending {
 
 const UNKNOWN_OFFSET = -1
 const REFRESH_INTERVAL_MS = 1_000
-/** The timeout for each of the two rounds of requests. An unresponsive broker must not delay a metrics scrape. */
+/** The timeout for each round of requests. An unresponsive broker must not delay a metrics scrape. */
 const TIMEOUT_MS = 500
 /** Groups that exceed this partition limit are reported without their lag. */
 const PARTITIONS_MAX = 100_000
@@ -74,17 +81,19 @@ export class LagMonitor {
     const views = Array.from(groups.groups())
     const ids = new Set(views.map(({ groupId }) => groupId))
     for (const [id, { observedMs }] of this.#histories)
-      if (!ids.has(id) || scheduler.wallMs() - observedMs > HISTORY_MS) this.#histories.delete(id)
+      if (!ids.has(id) || scheduler.wallMs() - observedMs > LAG_HISTORY_MS) this.#histories.delete(id)
     const pending = await this.#committed(views.filter(({ groupId }) => isWanted(groupId)))
     await this.#requestFromLeaders(pending)
     const series = pending.reduce((sum, { partitions }) => sum + new Set(partitions.map(({ topic }) => topic)).size, 0)
     this.#seriesCount = Math.max(series, views.length, pending.length < views.length ? this.#seriesCount : 1)
     const slicer = new TimeSlicer(scheduler)
     const measured: MeasuredGroup[] = []
+    const transactionalIds = new Map<number, string>()
     for (const one of pending) {
       await slicer.yieldIfExpired()
-      measured.push(this.#complete(one))
+      measured.push({ ...this.#complete(one), transactionalIds })
     }
+    await this.#nameTransactions(measured, transactionalIds)
     return measured
   }
 
@@ -102,11 +111,12 @@ export class LagMonitor {
       const offsets = count < PARTITIONS_MAX ? view.offsets : []
       const stored =
         shares.get(view.groupId) ??
-        Array.from(offsets, ({ topic, partition, committedOffset }) => ({
+        Array.from(offsets, ({ topic, partition, committedOffset, commitTimestampMs }) => ({
           topic,
           partition,
           offset: committedOffset,
           isCommitted: true,
+          commitMs: commitTimestampMs,
           completed: 0,
         }))
       const history = this.#histories.get(view.groupId) ?? new LagHistory()
@@ -131,7 +141,7 @@ export class LagMonitor {
         if (known.has(topicPartitionName({ topic, partition }))) return []
         const progress = history.progressOf({ topic, partition })
         const offset = progress?.isCommitted === false ? progress.offset : UNKNOWN_OFFSET
-        return [{ topic, partition, offset, isCommitted: false, completed: 0 }]
+        return [{ topic, partition, offset, isCommitted: false, commitMs: null, completed: 0 }]
       }),
     )
   }
@@ -150,6 +160,7 @@ export class LagMonitor {
                 partition,
                 offset: startOffset,
                 isCommitted: true,
+                commitMs: null,
                 completed: Math.max(0, deliveryCompleteCount),
               },
             ],
@@ -160,12 +171,12 @@ export class LagMonitor {
   async #requestFromLeaders(pending: readonly Pending[]): Promise<void> {
     const { byName } = this.#deps.image().topics
     const byLeader = new Map<NodeId, { readonly asked: Committed[]; readonly queries: PositionQuery[] }>()
-    for (const { view, history, partitions } of pending) {
+    for (const { view, partitions } of pending) {
       for (const one of partitions) {
         const leader = byName.get(one.topic)?.partitions[one.partition]?.leader ?? null
         if (leader === null) continue
         if (!byLeader.has(leader)) byLeader.set(leader, { asked: [], queries: [] })
-        const offset = one.offset !== UNKNOWN_OFFSET && knownTimestamp(history, one) === null ? one.offset : null
+        const offset = one.offset === UNKNOWN_OFFSET ? null : one.offset
         byLeader.get(leader)!.asked.push(one)
         byLeader
           .get(leader)!
@@ -174,96 +185,72 @@ export class LagMonitor {
     }
     await this.#withinTimeout(
       Array.from(byLeader, async ([leader, { asked, queries }]) => {
-        const { positions = [], throttled = [] } = (await this.#deps.positionsAt(leader, queries)) ?? {}
+        const { positions = [], throttled = [], readers } = (await this.#deps.positionsAt(leader, queries)) ?? {}
+        const readersOf = new Map(readers)
         for (const [index, position] of positions.entries()) {
           if (position === null) continue
           const one = asked[index]!
-          one.leader = { position, throttled }
+          one.leader = { position, throttled, readers: readersOf.get(topicPartitionName(one)) ?? [] }
           if (one.offset === UNKNOWN_OFFSET) one.offset = position.lastStableOffset
         }
       }),
     )
   }
 
-  #complete({ view, history, partitions }: Pending): MeasuredGroup {
-    const nowMs = this.#deps.scheduler.wallMs()
-    const lags = partitions.map((one) => lagOf(one, knownTimestamp(history, one), nowMs))
-    const samplesMax = Math.min(SAMPLES_PER_GROUP.max, Math.floor(SAMPLES_TOTAL_MAX / this.#seriesCount))
-    history.observe(lags, nowMs, Math.max(SAMPLES_PER_GROUP.min, samplesMax))
-    this.#histories.set(view.groupId, history)
+  #complete({ view, history, partitions }: Pending): Omit<MeasuredGroup, 'transactionalIds'> {
+    const { scheduler, groups, replicas } = this.#deps
+    const { groupId: id, type, state, memberCount } = view
+    const { byName } = this.#deps.image().topics
     const clients = new Set(
       Array.from(view.clients(), ({ clientId, clientHost }) => `${clientHost.replace(/^\//, '')} ${clientId}`),
     )
-    const facts = partitions.map(({ offset, leader }, index): PartitionFacts => {
-      const { stalledSinceMs, movedMs, advances } = history.progressOf(lags[index]!)!
-      // In a group without members, a single move is an offset reset. Consumers that assign partitions keep moving.
-      const isReset = view.memberCount === 0 && advances < 2
-      const { lastStableOffset = 0, highWatermark = 0, transactionAgeMs = null } = leader?.position ?? {}
-      // A commit marker can lie between the committed offset and the LSO. A group whose offset is beyond the LSO is not
-      // limited by the LSO.
-      const isBlocked = lastStableOffset < highWatermark && offset <= lastStableOffset && offset >= lastStableOffset - 1
-      return {
-        ...lags[index]!,
-        blockedAtOffset: isBlocked ? lastStableOffset : null,
-        transactionAgeMs,
-        stalledMs: nowMs - (stalledSinceMs ?? nowMs),
-        progressAgeMs: movedMs === null || isReset ? null : nowMs - movedMs,
-        throttledClientId:
-          leader?.throttled.find(({ host, clientId }) => clients.has(`${host} ${clientId}`))?.clientId ?? null,
-      }
+    const isMember = ({ host, clientId }: PositionsReport['throttled'][number]) => clients.has(`${host} ${clientId}`)
+    const subscribed = new Set(view.subscribedTopics())
+    const measurements = partitions.flatMap(({ leader, ...one }): PartitionMeasurement[] => {
+      const registration = byName.get(one.topic)?.partitions[one.partition]
+      // The coordinator is about to remove the offsets of a deleted topic.
+      if (registration === undefined) return []
+      const { position = null, readers = [], throttled = [] } = leader ?? {}
+      return [
+        {
+          ...one,
+          isSubscribed: subscribed.size === 0 || subscribed.has(one.topic),
+          hasLeader: registration.leader !== null,
+          position,
+          readers: type === 'share' ? [] : memberCount === 0 ? readers : readers.filter(isMember),
+          throttledClientId: throttled.find(isMember)?.clientId ?? null,
+        },
+      ]
     })
-    const { groupId: id, type, state, memberCount, protocolType } = view
-    const rebalances = this.#deps.groups.rebalancesOf(id)
-    return {
-      id,
-      type,
-      state,
-      memberCount,
-      isSimple: protocolType === '',
-      partitions: facts,
-      history,
-      rebalances,
-      nowMs,
-    }
+    const rebalances = groups.rebalancesOf(id)
+    const offsetsLog = replicas.partition({ topic: GROUP_METADATA_TOPIC, partition: groups.partitionOf(id) })
+    const acceptsCommits = type === 'share' || offsetsLog?.isUnderMinIsr !== true
+    const samplesMax = Math.min(SAMPLES_PER_GROUP.max, Math.floor(SAMPLES_TOTAL_MAX / this.#seriesCount))
+    const evidence = history.observe(
+      { id, nowMs: scheduler.wallMs(), memberCount, acceptsCommits, rebalances, partitions: measurements },
+      Math.max(SAMPLES_PER_GROUP.min, samplesMax),
+    )
+    this.#histories.set(id, history)
+    return { ...evidence, type, state, rebalances }
   }
 
-  async #withinTimeout(requests: readonly Promise<void>[]): Promise<void> {
-    if (requests.length === 0) return
-    let timer: TimerHandle | undefined
-    const expired = new Promise<void>((resolve) => {
-      timer = this.#deps.scheduler.after(TIMEOUT_MS, resolve)
-    })
-    await Promise.race([Promise.all(requests), expired]).finally(() => timer?.cancel())
+  /** A leader knows only the producer ID of a transaction. Any broker can be its coordinator. */
+  async #nameTransactions(measured: readonly MeasuredGroup[], names: Map<number, string>): Promise<void> {
+    const producerIds = measured.flatMap(({ partitions, nowMs }) =>
+      partitions.flatMap((one) =>
+        isWaitingForTransaction(one, nowMs) ? (one.position!.transactionProducerId ?? []) : [],
+      ),
+    )
+    if (producerIds.length === 0) return
+    await this.#withinTimeout(
+      Array.from(this.#deps.image().brokers.keys(), async (broker) => {
+        const found = await this.#deps.transactionalIdsAt(broker, [...new Set(producerIds)])
+        for (const [producerId, transactionalId] of found ?? []) names.set(producerId, transactionalId)
+      }),
+    )
   }
-}
 
-function knownTimestamp(history: LagHistory, committed: Committed): number | null {
-  const progress = history.progressOf(committed)
-  return progress?.offset === committed.offset ? progress.timestampMs : null
-}
-
-function lagOf(
-  { topic, partition, offset, isCommitted, completed, leader }: Committed,
-  knownMs: number | null,
-  nowMs: number,
-) {
-  const { highWatermark: endOffset = null, inFlight = null } = leader?.position ?? {}
-  const timestampMs = knownMs ?? leader?.position.timestampMs ?? null
-  const lag = endOffset === null ? null : Math.max(0, endOffset - offset - completed)
-  // A negative timestamp means that only transaction markers or deleted records are left.
-  const ageSeconds =
-    timestampMs === null ? null : timestampMs < 0 ? 0 : Math.max(0, Math.round(nowMs - timestampMs)) / 1_000
-  const lagSeconds = lag === 0 || lag === null ? lag : ageSeconds
-  const cachedMs = timestampMs !== null && timestampMs >= 0 ? timestampMs : null
-  return {
-    topic,
-    partition,
-    committedOffset: offset,
-    isCommitted,
-    endOffset,
-    lag,
-    lagSeconds,
-    inFlight,
-    timestampMs: cachedMs,
+  #withinTimeout(requests: readonly Promise<void>[]): Promise<void> {
+    return settledWithin(this.#deps.scheduler, TIMEOUT_MS, requests)
   }
 }

@@ -1,27 +1,19 @@
 /** Reports on the partitions that this broker leads. Reads from logs have a time budget per request. */
-import {
-  batchBaseOffset,
-  batchBaseTimestamp,
-  batchDeleteHorizonMs,
-  batchIsControl,
-  batchLastOffset,
-  batchLastOffsetDelta,
-  batchMaxTimestamp,
-  batchTimestampType,
-} from '@kavka/protocol'
+import { batchMaxTimestamp } from '@kavka/protocol'
 import type { LeaderPosition, Offset, PositionQuery, TopicReport } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { BrokerServices } from '../handlers/services.ts'
 import { TimeSlicer } from '../handlers/time-slicer.ts'
+import { UnreadRecords } from './unread-records.ts'
 
 type Dependencies = Pick<BrokerServices, 'scheduler' | 'random' | 'replicas' | 'image' | 'shareConsumption'>
 
 const READ_BUDGET_MS = 100
-const MARKERS_SKIPPED_MAX = 64
 const NO_RECORD = -1
 
 export class LeaderReports {
   readonly #deps: Dependencies
+  readonly #unread = new UnreadRecords()
   readonly #lastRecords = new WeakMap<PartitionView['log'], { readonly end: number; readonly timeMs: number | null }>()
 
   constructor(deps: Dependencies) {
@@ -34,8 +26,8 @@ export class LeaderReports {
     )
     const topics = new Map<string, TopicReport>()
     await this.#each(led, async ({ topicPartition: { topic }, log, highWatermark: end }, _, mayRead) => {
-      if (mayRead && end > log.logStartOffset && this.#lastRecords.get(log)?.end !== end)
-        this.#lastRecords.set(log, { end, timeMs: (await batchAt(log, end - 1, end))?.timeMs ?? null })
+      if (mayRead() && end > log.logStartOffset && this.#lastRecords.get(log)?.end !== end)
+        this.#lastRecords.set(log, { end, timeMs: await lastRecordMs(log, end) })
       const [, records = 0, sizeBytes, lastMs, count = 0] = topics.get(topic) ?? []
       const newestMs = Math.max(lastMs ?? NO_RECORD, this.#lastRecords.get(log)?.timeMs ?? NO_RECORD)
       const size = withSizes ? (sizeBytes ?? 0) + log.sizeBytes : null
@@ -63,12 +55,24 @@ export class LeaderReports {
       const view = replicas.partition({ topic, partition })
       if (view?.role !== 'leader') return
       const { log, highWatermark, topicId } = view
-      const { lastStableOffset, quietestTransactionMs } = log
+      const { lastStableOffset, logStartOffset, quietestTransactionMs, corruption } = log
+      const unread =
+        offset === null ? null : await this.#unread.after(log, offset, highWatermark, scheduler.monotonicMs(), mayRead)
+      const { first = null, records = null } = unread ?? {}
+      const isBlocked = first !== null && first.offset >= lastStableOffset
+      const holder = isBlocked
+        ? log.activeProducers.find((one) => one.currentTransactionStartOffset === lastStableOffset)
+        : null
       positions[index] = {
         highWatermark,
         lastStableOffset,
+        logStartOffset,
         transactionAgeMs: quietestTransactionMs === null ? null : scheduler.wallMs() - quietestTransactionMs,
-        timestampMs: offset === null || !mayRead ? null : await nextRecordMs(log, offset, highWatermark),
+        transactionProducerId: holder?.producerId ?? null,
+        timestampMs: records === 0 ? NO_RECORD : first === null || first.timestampMs < 0 ? null : first.timestampMs,
+        nextRecordOffset: first?.offset ?? null,
+        records,
+        corruptOffset: corruption === null || corruption.found === 'missing-tail' ? null : corruption.offset,
         inFlight: shareGroup === null ? null : (inFlight.get(`${topicId} ${partition} ${shareGroup}`)?.unsettled ?? 0),
       }
     })
@@ -78,7 +82,7 @@ export class LeaderReports {
   /** Starts at a random item, so that the same items are not skipped every time the time budget runs out. */
   async #each<Item>(
     items: readonly Item[],
-    visit: (item: Item, index: number, mayRead: boolean) => Promise<void>,
+    visit: (item: Item, index: number, mayRead: () => boolean) => Promise<void>,
   ): Promise<void> {
     if (items.length === 0) return
     const { scheduler, random } = this.#deps
@@ -88,43 +92,20 @@ export class LeaderReports {
     for (let step = 0; step < items.length; step++) {
       const index = (first + step) % items.length
       await slicer.yieldIfExpired()
-      await visit(items[index]!, index, scheduler.monotonicMs() < deadlineMs)
+      await visit(items[index]!, index, () => scheduler.monotonicMs() < deadlineMs)
     }
   }
 }
 
-/**
- * Returns the timestamp of the first data record at or after `offset`. Returns `NO_RECORD` if there is no such record,
- * and null if the timestamp is unknown.
- */
-async function nextRecordMs(log: PartitionView['log'], offset: number, end: number): Promise<number | null> {
-  let next = Math.max(offset, log.logStartOffset)
-  for (let skipped = 0; next < end; skipped++) {
-    const batch = await batchAt(log, next, end)
-    if (batch === null || skipped > MARKERS_SKIPPED_MAX) return null
-    if (!batch.isMarker) return batch.timeMs < 0 ? null : batch.timeMs
-    next = batch.nextOffset
-  }
-  return NO_RECORD
-}
-
-/** Interpolates the record's timestamp from the batch header, which avoids decompressing the batch. */
-async function batchAt(log: PartitionView['log'], offset: number, end: number) {
+async function lastRecordMs(log: PartitionView['log'], end: Offset): Promise<number | null> {
   const read = await log.read({
-    startOffset: offset as Offset,
-    endOffsetMax: end as Offset,
+    startOffset: (end - 1) as Offset,
+    endOffsetMax: end,
     bytesMax: 1,
     minimum: 'at-least-one-batch',
   })
-  const batch = read.kind === 'read' ? read.records[0] : undefined
-  if (batch === undefined) return null
-  const lastMs = batchMaxTimestamp(batch, 0)
-  const hasBase = batchTimestampType(batch, 0) === 'CreateTime' && batchDeleteHorizonMs(batch, 0) === null
-  const firstMs = hasBase ? batchBaseTimestamp(batch, 0) : lastMs
-  const share = Math.max(0, offset - batchBaseOffset(batch, 0)) / Math.max(1, batchLastOffsetDelta(batch, 0))
-  return {
-    timeMs: Math.round(firstMs + (lastMs - firstMs) * share),
-    isMarker: batchIsControl(batch, 0),
-    nextOffset: batchLastOffset(batch, 0) + 1,
-  }
+  if (read.kind !== 'read') return null
+  const timeMs = read.records[0] === undefined ? null : batchMaxTimestamp(read.records[0], 0)
+  read.memory?.giveBack()
+  return timeMs
 }

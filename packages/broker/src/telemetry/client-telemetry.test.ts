@@ -96,6 +96,21 @@ test('the series limit holds across clients, and a silent client frees its share
   expect(series()).toHaveLength(2)
 })
 
+test('totals are kept before the series of partitions, also those of other clients', () => {
+  const { connect, series } = setUp()
+  const gauge = (name: string, ...attributes: Buffer[]) =>
+    field(
+      1,
+      field(2, field(2, field(1, name), field(5, field(1, Buffer.from([0x21, ...Buffer.alloc(8)]), ...attributes)))),
+    )
+  const lagOf = (id: string) => gauge('app.lag', field(7, field(1, 'partition'), field(2, field(1, id))))
+  const names = () => series().map(({ labels }) => labels[0] + labels[2])
+  connect().push([lagOf('0'), lagOf('1'), lagOf('2'), gauge('app.first')])
+  expect(names()).toEqual(['app.first', 'app.lag0', 'app.lag1'])
+  connect().push([lagOf('3'), gauge('app.second')])
+  expect(names()).toEqual(['app.first', 'app.lag0', 'app.second'])
+})
+
 test('invalid pushes get the errors of Kafka', () => {
   const { telemetry, subscribe, connect } = setUp()
   const { push } = connect()

@@ -9,7 +9,7 @@ import { principalNamesOf } from '@kavka/network'
 import type { RequestContext } from '@kavka/network'
 import { decompress, ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { Encodable, GetTelemetrySubscriptionsResponse, PushTelemetryRequest, Uuid } from '@kavka/protocol'
-import { LABEL_LENGTH_MAX, seriesOf } from './client-series.ts'
+import { isOfPartition, LABEL_LENGTH_MAX, seriesOf, withoutPartitionSeries } from './client-series.ts'
 import type { ClientSeries } from './client-series.ts'
 import { MalformedMetricsError, pointsIn } from './otlp-points.ts'
 import { isSubscriptionKey, subscriptionsIn, wantedOf } from './subscriptions.ts'
@@ -107,9 +107,10 @@ export class ClientTelemetry implements MetadataPublisher {
     // Clients add up to half an interval of jitter.
     const isEarly = known?.subscriptionId === subscriptionId && nowMs - known.pushedAtMs < wanted.intervalMs / 2
     if (isEarly && !terminating) return ErrorCode.THROTTLING_QUOTA_EXCEEDED
-    const series = this.#seriesIn(request, wanted, known)
-    if (typeof series === 'number') return series
+    const pushed = this.#seriesIn(request, wanted, known)
+    if (typeof pushed === 'number') return pushed
     this.#forget(key)
+    const series = this.#fit(pushed)
     if (series.size === 0) return ErrorCode.NONE
     const labels = [context.clientId.slice(0, LABEL_LENGTH_MAX), clientInstanceId, principal] as const
     const expiresAtMs = nowMs + Math.max(KEPT_MS_MIN, terminating ? 0 : KEPT_INTERVALS * wanted.intervalMs)
@@ -142,7 +143,7 @@ export class ClientTelemetry implements MetadataPublisher {
     if (!plain.ok) return plain.error.kind === 'too-large' ? ErrorCode.TELEMETRY_TOO_LARGE : ErrorCode.INVALID_RECORD
     const previous = known?.series ?? NO_SERIES
     const hasRoom = known !== undefined || this.#clients.size < CLIENTS_MAX
-    const room = hasRoom ? kavkaTelemetryMaxSeries - this.#seriesCount + previous.size : 0
+    const room = hasRoom ? kavkaTelemetryMaxSeries : 0
     try {
       const update = seriesOf(pointsIn(plain.value), wanted.metrics, previous, Math.min(room, SERIES_PER_CLIENT_MAX))
       this.droppedPointsTotal += update.droppedCount
@@ -151,6 +152,22 @@ export class ClientTelemetry implements MetadataPublisher {
       if (error instanceof MalformedMetricsError) return ErrorCode.INVALID_RECORD
       throw error
     }
+  }
+
+  /** Applies the broker's limit. The totals of a client displace the series that others have for partitions. */
+  #fit(series: ReadonlyMap<string, ClientSeries>): ReadonlyMap<string, ClientSeries> {
+    const room = (): number => Math.max(0, this.#deps.config().kavkaTelemetryMaxSeries - this.#seriesCount)
+    if (series.size <= room()) return series
+    const totals = [...series.values()].filter((one) => !isOfPartition(one)).length
+    for (const [key, client] of this.#clients) {
+      if (totals <= room()) break
+      const kept = withoutPartitionSeries(client.series, totals - room())
+      this.#clients.set(key, { ...client, series: kept })
+      this.#seriesCount -= client.series.size - kept.size
+      this.droppedPointsTotal += client.series.size - kept.size
+    }
+    this.droppedPointsTotal += Math.max(0, series.size - room())
+    return new Map([...series].slice(0, room()))
   }
 
   #wantedOf(clientInstanceId: Uuid, context: RequestContext): WantedMetrics {

@@ -4,7 +4,7 @@ import type { QueryOf, ReportKind, ReportOf } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
 
-const TIMEOUT = { timeoutMs: 3_000 } as const
+const TIMEOUT_MS = 3_000
 
 /**
  * Requests the report once, without retries. Returns null if the broker is Apache Kafka or an earlier version of Kavka.
@@ -14,10 +14,11 @@ export async function brokerReport<Kind extends ReportKind>(
   nodeId: number,
   kind: Kind,
   query: QueryOf<Kind>,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<ReportOf<Kind> | null> {
   try {
-    const connection = await client.connectTo(nodeId, TIMEOUT)
-    const response = await connection.request('DescribeCluster', reportRequest(kind, query), TIMEOUT)
+    const connection = await client.connectTo(nodeId, { timeoutMs: TIMEOUT_MS })
+    const response = await connection.request('DescribeCluster', reportRequest(kind, query), { timeoutMs })
     throwUnlessNone(response.errorCode, response.errorMessage)
     return reportIn(kind, response)
   } catch (error) {

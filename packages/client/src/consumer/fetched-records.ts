@@ -82,7 +82,7 @@ function corruptRecordError({ topic, partition }: TopicPartition, offset: number
 }
 
 /** Tracks aborted transactions while batches are processed in offset order. */
-class AbortedTransactions {
+export class AbortedTransactions {
   readonly #coming: { readonly producerId: number; readonly firstOffset: number }[]
   readonly #open = new Set<number>()
 

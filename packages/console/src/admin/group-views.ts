@@ -36,7 +36,7 @@ function summaryOf({
     lagSeconds,
     uncommittedPartitions,
     trend,
-    diagnosis,
+    diagnosis: diagnosis && { evidence: [], transactionalId: null, ...diagnosis },
   }
 }
 

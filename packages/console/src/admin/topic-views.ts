@@ -121,7 +121,9 @@ export async function groupsOfTopic(kafka: KafkaClient, topic: string): Promise<
   const results = await reportsOf(kafka, 'groups', null)
   const reports = results.flatMap(({ value }) => value ?? [])
   const groups = reports.flatMap(({ id, type, state, topics }) =>
-    topics.filter((one) => one.topic === topic).map(({ lag }) => ({ id, type, state, lag })),
+    topics
+      .filter((one) => one.topic === topic)
+      .map(({ lag, uncommittedPartitions = 0 }) => ({ id, type, state, lag, uncommittedPartitions })),
   )
   return {
     groups: groups.toSorted((a, b) => (a.id < b.id ? -1 : 1)),

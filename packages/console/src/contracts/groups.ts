@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { LAG_CAUSES } from '@kavka/protocol'
 import {
   authorizedOperations,
   configChanges,
@@ -12,9 +13,11 @@ import {
 import { topicParams } from './topics.ts'
 
 const diagnosis = z.object({
-  cause: z.enum(['no-members', 'rebalance-loop', 'open-transaction', 'quota', 'stuck-partition', 'slow-consumers']),
+  cause: z.enum(LAG_CAUSES).describe('unknown if the group lags and the evidence does not show why'),
   summary: z.string(),
   advice: z.string(),
+  evidence: z.array(z.string()),
+  transactionalId: z.string().nullable().describe('The open transaction that blocks the group'),
   partitions: z.array(topicPartition),
 })
 

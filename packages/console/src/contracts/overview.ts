@@ -1,21 +1,18 @@
 import * as z from 'zod'
+import { VERDICT_KINDS, VERDICT_REASONS } from '@kavka/client'
 import { authorizedOperations, count } from './fields.ts'
 
 const problem = z.object({
-  kind: z.enum([
-    'no-controller',
-    'brokers-down',
-    'controllers-down',
-    'offline-partitions',
-    'under-min-isr',
-    'under-replicated',
-    'unpreferred-leaders',
-  ]),
+  kind: z.enum(VERDICT_KINDS),
+  reason: z.enum(VERDICT_REASONS).describe('The cause as a code; unknown if the evidence does not show it'),
   severity: z.enum(['critical', 'warning', 'info']),
   cause: z.string(),
   fix: z.string(),
   command: z.string().nullable(),
+  evidence: z.array(z.string()),
+  count: z.number().describe('The affected partitions, topics or nodes, depending on the kind'),
   nodes: z.array(z.number()),
+  topics: z.array(z.string()).describe('Up to 20 of the affected topics'),
 })
 
 const overview = z.object({
@@ -30,7 +27,7 @@ const overview = z.object({
   nodes: z.array(
     z.object({
       id: z.number(),
-      state: z.enum(['up', 'down']),
+      state: z.enum(['up', 'down', 'unknown']),
       isBroker: z.boolean(),
       isVoter: z.boolean(),
       leaders: z.number(),

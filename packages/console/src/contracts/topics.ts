@@ -43,7 +43,15 @@ const partition = z.object({
 const topicList = z.object({ topics: z.array(topicSummary) })
 const topicDetail = topicSummary.extend({ partitionDetails: z.array(partition), authorizedOperations })
 const topicGroups = z.object({
-  groups: z.array(z.object({ id: z.string(), type: z.string(), state: z.string(), lag: count })),
+  groups: z.array(
+    z.object({
+      id: z.string(),
+      type: z.string(),
+      state: z.string(),
+      lag: count,
+      uncommittedPartitions: z.number().describe('They make the lag a lower bound'),
+    }),
+  ),
   /** A broker did not report its groups. */
   incomplete: z.boolean(),
 })

@@ -1,24 +1,18 @@
-import { activeController, addressText } from '@kavka/client'
-import type { ActiveController, KafkaClient } from '@kavka/client'
+import { addressText, controllerIdOf, diagnoseCluster } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
+import type { NodeId } from '@kavka/protocol'
 import { authorizedOperations } from '../authorized-operations.ts'
-import type { Access, ConsoleNode } from '../console-node.ts'
+import type { ConsoleNode } from '../console-node.ts'
+import { commands } from '../contracts/commands.ts'
 import { getOverview, getTimeline } from '../contracts/overview.ts'
 import type { Overview } from '../contracts/overview.ts'
-import { healthOf } from './health.ts'
-import type { HealthFacts } from './health.ts'
-import { OverviewCache } from './overview-cache.ts'
 import type { TimelineRecorder } from './timeline-recorder.ts'
 import { timelineFor } from './timeline-view.ts'
 
-/** The overview must stay live while the controller fails over. */
-const CONTROLLER_TIMEOUT_MS = 1_000
-
 export function overviewRoutes(node: ConsoleNode, recorder: TimelineRecorder): readonly Route[] {
-  const cache = new OverviewCache()
   return [
-    route({ ...getOverview, handle: (context) => cachedOverview(node, recorder, cache, context) }),
+    route({ ...getOverview, handle: (context) => overviewOf(node, recorder, context) }),
     route({
       ...getTimeline,
       handle: (context) => {
@@ -31,59 +25,39 @@ export function overviewRoutes(node: ConsoleNode, recorder: TimelineRecorder): r
   ]
 }
 
-async function controllerOf(node: ConsoleNode, kafka: KafkaClient): Promise<ActiveController> {
-  if (!node.hasActiveController()) return { kind: 'none' }
-  const controller = await activeController(kafka, CONTROLLER_TIMEOUT_MS)
-  // A slow response does not mean that the quorum is lost.
-  return controller.kind === 'none' && node.hasActiveController() ? { kind: 'unauthorized' } : controller
-}
-
-async function cachedOverview(
-  node: ConsoleNode,
-  recorder: TimelineRecorder,
-  cache: OverviewCache,
-  context: RouteContext,
-): Promise<Overview> {
-  const { kafka, principal, clientHost } = context
-  const controller = await controllerOf(node, kafka)
-  if (kafka.cluster.brokers.length === 0) await kafka.refresh()
+async function overviewOf(node: ConsoleNode, recorder: TimelineRecorder, context: RouteContext): Promise<Overview> {
+  const { kafka } = context
+  const access = node.accessOf(context)
+  const reported = await node.health(access)
+  // The timeline pings the brokers continuously, so it notices an unresponsive one sooner than a report does.
+  const { unreachable } = recorder.probes
+  const brokers = reported.brokers.map((one) =>
+    one.responds === null && unreachable.includes(one.id as NodeId) ? { ...one, responds: false } : one,
+  )
+  const { status, summary, verdicts, nodes, offline, underMinIsr, underReplicated } = diagnoseCluster({
+    ...reported,
+    brokers,
+  })
+  if (kafka.cluster.brokers.length === 0 && verdicts.some(({ kind }) => kind === 'unpreferred-leaders'))
+    await kafka.refresh()
   const own = kafka.cluster.broker(node.nodeId) ?? kafka.cluster.brokers[0]
   const bootstrap = own === undefined ? 'localhost:9092' : addressText(own)
-  const facts = { controller, bootstrap, unreachable: recorder.probes.unreachable }
-  const key = JSON.stringify([principal, clientHost, facts])
-  return cache.get(node.image(), key, () => overviewOf(node, node.accessOf(context), facts))
-}
-
-/** Reads this node's metadata image: a Metadata response for 10,000 topics is too expensive to poll. */
-function overviewOf(
-  node: ConsoleNode,
-  access: Access,
-  facts: Pick<HealthFacts, 'controller' | 'bootstrap' | 'unreachable'>,
-): Overview {
-  const image = node.image()
-  const topics = [...image.topics.byName.values()].filter(({ name }) => access.mayDescribeTopic(name))
-  const brokers = [...image.brokers.values()]
-  const health = healthOf({
-    ...facts,
-    brokers: brokers.filter(({ fenced }) => !fenced).map(({ id }) => id),
-    fenced: brokers.filter(({ fenced }) => fenced).map(({ id }) => id),
-    partitions: topics.flatMap(({ name, partitions }) =>
-      partitions.map(({ partition, leader, replicas, isr }) => ({
-        id: `${name}-${partition}`,
-        leaderId: leader ?? -1,
-        replicas,
-        isr,
-        isUnderMinIsr: isr.length < replicas.length && isr.length < node.minIsr(name),
-      })),
-    ),
-  })
-  const canControlNodes = node.supervisor !== null && access.may('Alter')
   return {
-    ...health,
     clusterId: node.clusterId,
     nodeId: node.nodeId,
-    topics: topics.length,
-    canControlNodes,
+    status,
+    summary,
+    problems: verdicts.map((one) =>
+      one.kind === 'unpreferred-leaders' ? { ...one, command: commands.electLeaders(bootstrap) } : one,
+    ),
+    controllerId: controllerIdOf(reported.controller),
+    nodes,
+    topics: reported.topics,
+    partitions: reported.partitions,
+    offlinePartitions: offline.length,
+    underMinIsrPartitions: underMinIsr.length,
+    underReplicatedPartitions: underReplicated.length,
+    canControlNodes: node.supervisor !== null && access.may('Alter'),
     authorizedOperations: authorizedOperations(access),
   }
 }

@@ -41,14 +41,3 @@ function changesOf(before: Partition, after: Partition): (readonly [TimelineEven
     ...after.isr.filter((id) => !before.isr.includes(id)).map((id) => ['isr-expand', id] as const),
   ]
 }
-
-/** Counts the partitions for which `isCounted` returns true. */
-export function countPartitions(
-  image: MetadataImage,
-  isCounted: (partition: Partition, topic: string) => boolean,
-): PartitionCounts {
-  const counts: PartitionCounts = new Map()
-  for (const { name, partitions } of image.topics.byName.values())
-    for (const partition of partitions) if (isCounted(partition, name)) counts.set(name, (counts.get(name) ?? 0) + 1)
-  return counts
-}

@@ -1,12 +1,14 @@
 /** Records the last 15 minutes of the cluster's history as seen by this node. Memory use is bounded. */
-import type { MetadataImage } from '@kavka/controller'
+import type { MetadataImage, PartitionRegistration } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import type { TimelineSample } from '../contracts/overview.ts'
 import { BrokerProbes } from './broker-probes.ts'
-import { countPartitions, eventsBetween } from './partition-events.ts'
-import type { PartitionCounts, RecordedEvent } from './partition-events.ts'
+import { Outages } from './outages.ts'
+import type { Blocked, OutageCause, RecordedOutage } from './outages.ts'
+import { eventsBetween } from './partition-events.ts'
+import type { RecordedEvent } from './partition-events.ts'
 import { addTraffic, TrafficMeter } from './traffic-meter.ts'
 import type { Traffic } from './traffic-meter.ts'
 
@@ -26,16 +28,9 @@ export interface Leaders {
   byTopic: ReadonlyMap<string, readonly number[]> | null
 }
 
-export interface RecordedOutage {
-  readonly startMs: number
-  endMs: number | null
-  readonly nodeId: number | null
-  readonly topics: PartitionCounts
-}
-
 export type TimelineSource = Pick<
   ConsoleNode,
-  'nodeId' | 'scheduler' | 'stopped' | 'image' | 'onImage' | 'minIsr' | 'ping' | 'traffic'
+  'nodeId' | 'scheduler' | 'stopped' | 'image' | 'onImage' | 'hasActiveController' | 'minIsr' | 'ping' | 'traffic'
 >
 
 const HISTORY_MS = 15 * 60_000
@@ -47,20 +42,25 @@ const EVENTS_MAX = 500
 const ENTRIES_MAX = 50_000
 const TOPICS_PER_SECOND = 2_000
 const RATE_SAMPLES = 5
+/** After a longer gap between ticks, this node was stalled, and its probes say nothing about that time. */
+const OWN_STALL_MS = 2_000
+const CUT_OFF: OutageCause = { kind: 'cut-off', nodeId: null }
 
 export class TimelineRecorder {
   readonly probes: BrokerProbes
   samples: readonly RecordedSample[] = []
   events: readonly RecordedEvent[] = []
-  outages: readonly RecordedOutage[] = []
+  readonly #outages = new Outages()
   readonly #node: TimelineSource
   readonly #traffic: TrafficMeter
   #image: MetadataImage
   #leaders: { readonly of: MetadataImage['topics']; readonly counts: Leaders } | null = null
   /** Until this node is unfenced, the metadata images are a replay of past changes. */
   #isLive = false
-  #checked: { readonly image: MetadataImage; readonly unreachable: string } | null = null
+  #checked: { readonly image: MetadataImage; readonly reach: string } | null = null
   #nextSampleMs = 0
+  #tickDueMs = Infinity
+  #watchingSinceMs = -Infinity
   #timer: TimerHandle
 
   constructor(node: TimelineSource) {
@@ -74,6 +74,14 @@ export class TimelineRecorder {
       unsubscribe()
       this.#timer.cancel()
     })
+  }
+
+  get nodeId(): number {
+    return this.#node.nodeId
+  }
+
+  get outages(): readonly RecordedOutage[] {
+    return this.#outages.all
   }
 
   /** The interval grows with the number of topics, because each sample iterates over all topics. */
@@ -97,24 +105,33 @@ export class TimelineRecorder {
     const events = eventsBetween(before, image, nowMs)
     if (events.length === 0) return
     this.events = newest([...this.events, ...events], ({ topics }) => topics?.size ?? 0)
+    this.#noteOwnStall()
     for (const { kind, nodeId } of events) {
       const id = nodeId as NodeId
-      if (kind !== 'node-down' || before.brokers.get(id)?.inControlledShutdown !== false) continue
+      if (kind !== 'node-down' || id === this.nodeId || before.brokers.get(id)?.inControlledShutdown !== false) continue
+      const cause = { kind: 'failed', nodeId: id } as const
+      this.#outages.reattribute((known) => known.nodeId === id, cause)
+      const sinceMs = this.probes.lastSeenMs(id) ?? nowMs
+      if (sinceMs < this.#watchingSinceMs) continue
       // This broker is the leader or a follower in the ISR, so writes with acks=all have been waiting for it since its
       // last response.
-      this.#block(
-        countPartitions(before, ({ isr }) => isr.includes(id)),
-        id,
-        this.probes.lastSeenMs(id) ?? nowMs,
-      )
+      this.#outages.block(blockedIn(before, ({ isr }) => (isr.includes(id) ? { cause, sinceMs } : null)))
     }
-    if (this.outages.at(-1)?.endMs === null) this.#checkWrites()
+    if (this.#outages.isOngoing) this.#checkWrites()
+  }
+
+  #noteOwnStall(): void {
+    const { scheduler } = this.#node
+    if (scheduler.monotonicMs() - this.#tickDueMs > OWN_STALL_MS) this.#watchingSinceMs = scheduler.wallMs()
   }
 
   #tick(): void {
     const { scheduler, nodeId } = this.#node
     const { brokers } = this.#image
-    this.#timer = scheduler.after(Math.max(TICK_MS, brokers.size * TICK_MS_PER_BROKER), () => this.#tick())
+    this.#noteOwnStall()
+    const delayMs = Math.max(TICK_MS, brokers.size * TICK_MS_PER_BROKER)
+    this.#tickDueMs = scheduler.monotonicMs() + delayMs
+    this.#timer = scheduler.after(delayMs, () => this.#tick())
     this.#isLive ||= brokers.get(nodeId as NodeId)?.fenced === false
     if (!this.#isLive) return
     this.probes.tick()
@@ -127,30 +144,25 @@ export class TimelineRecorder {
   #checkWrites(): void {
     const { unreachable } = this.probes
     const image = this.#image
-    if (this.#checked?.image === image && this.#checked.unreachable === unreachable.join()) return
-    this.#checked = { image, unreachable: unreachable.join() }
+    const peers = [...image.brokers.values()].filter(({ id, fenced }) => id !== this.nodeId && !fenced).length
+    // With one other broker, a controller that this node still reaches shows that the other broker is the absent one.
+    const isCutOff = peers > 0 && unreachable.length === peers && (peers > 1 || !this.#node.hasActiveController())
+    const reach = `${unreachable.join()} ${isCutOff}`
+    if (this.#checked?.image === image && this.#checked.reach === reach) return
+    this.#checked = { image, reach }
     const nowMs = this.#node.scheduler.wallMs()
-    const blocked = countPartitions(
-      image,
-      ({ leader, isr, replicas }, topic) =>
-        leader === null ||
-        unreachable.some((id) => isr.includes(id)) ||
-        (isr.length < replicas.length && isr.length < this.#node.minIsr(topic)),
-    )
-    const [cause] = unreachable
-    const open = this.outages.at(-1)
-    if (blocked.size > 0)
-      this.#block(blocked, cause ?? null, cause === undefined ? nowMs : this.probes.lastSeenMs(cause)!)
-    else if (open?.endMs === null) open.endMs = nowMs
-  }
-
-  /** Starts an outage, or adds partitions to the ongoing outage. */
-  #block(topics: PartitionCounts, nodeId: number | null, startMs: number): void {
-    const last = this.outages.at(-1)
-    if (last?.endMs === null)
-      for (const [topic, count] of topics) last.topics.set(topic, Math.max(count, last.topics.get(topic) ?? 0))
-    else if (topics.size > 0)
-      this.outages = newest([...this.outages, { startMs, endMs: null, nodeId, topics }], (one) => one.topics.size)
+    if (isCutOff) this.#outages.reattribute(({ kind }) => kind === 'unreachable', CUT_OFF)
+    const blocked = blockedIn(image, ({ leader, isr, replicas }, topic) => {
+      const silent = unreachable.find((id) => isr.includes(id))
+      if (silent !== undefined) {
+        const sinceMs = Math.max(this.probes.lastSeenMs(silent)!, this.#watchingSinceMs)
+        return { cause: isCutOff ? CUT_OFF : { kind: 'unreachable', nodeId: silent }, sinceMs }
+      }
+      const isUnderMinIsr = isr.length < replicas.length && isr.length < this.#node.minIsr(topic)
+      return leader === null || isUnderMinIsr ? { cause: { kind: 'other', nodeId: null }, sinceMs: nowMs } : null
+    })
+    this.#outages.update(blocked, nowMs)
+    this.#outages.ended = newest(this.#outages.ended, ({ topics }) => topics.size)
   }
 
   #sample(timeMs: number): void {
@@ -169,9 +181,23 @@ export class TimelineRecorder {
       { timeMs, total, topics, nodes, leaders: this.#leaders.counts },
     ]
     this.events = this.events.filter((one) => isRecent(one.timeMs))
-    this.outages = this.outages.filter(({ endMs }) => isRecent(endMs))
+    this.#outages.ended = this.#outages.ended.filter(({ endMs }) => isRecent(endMs))
     dropOldDetails(this.samples)
   }
+}
+
+function blockedIn(
+  image: MetadataImage,
+  whyBlocked: (partition: PartitionRegistration, topic: string) => Pick<Blocked, 'cause' | 'sinceMs'> | null,
+): Blocked[] {
+  const blocked: Blocked[] = []
+  for (const { name: topic, partitions } of image.topics.byName.values()) {
+    for (const one of partitions) {
+      const why = whyBlocked(one, topic)
+      if (why !== null) blocked.push({ topic, partition: one.partition, ...why })
+    }
+  }
+  return blocked
 }
 
 function leadersIn(image: MetadataImage): Leaders {

@@ -1,10 +1,11 @@
 /** The timeline for one principal. It includes only the topics that the principal may describe. */
+import { counted } from '@kavka/client'
 import type { Outage, Timeline, TimelineEvent, TimelineSample } from '../contracts/overview.ts'
+import type { RecordedOutage } from './outages.ts'
 import type { PartitionCounts, RecordedEvent } from './partition-events.ts'
-import type { Leaders, RecordedOutage, RecordedSample, TimelineRecorder } from './timeline-recorder.ts'
+import type { Leaders, RecordedSample, TimelineRecorder } from './timeline-recorder.ts'
 import { addTraffic } from './traffic-meter.ts'
 import type { Traffic } from './traffic-meter.ts'
-import { counted } from './wording.ts'
 
 export interface Viewer {
   readonly isVisible: (topic: string) => boolean
@@ -13,7 +14,7 @@ export interface Viewer {
 }
 
 const EVENT_TEXTS: Readonly<Record<TimelineEvent['kind'], (node: number | null, partitions: string) => string>> = {
-  'node-down': (node) => `Broker ${node} went down and was fenced`,
+  'node-down': (node) => `Broker ${node} was fenced`,
   'node-up': (node) => `Broker ${node} joined the cluster`,
   'leader-change': (node, partitions) => `Broker ${node} became the leader of ${partitions}`,
   'isr-shrink': (node, partitions) => `Broker ${node} left the ISR of ${partitions}`,
@@ -32,7 +33,7 @@ export function timelineFor(recorder: TimelineRecorder, viewer: Viewer, sinceMs:
       return sampleFor(sample, leaders.get(sample.leaders)!, viewer)
     }),
     events: recorder.events.filter(isNew).flatMap((event) => eventFor(event, viewer)),
-    outages: recorder.outages.flatMap((outage) => outageFor(outage, viewer, nowMs)),
+    outages: recorder.outages.flatMap((outage) => outageFor(outage, viewer, recorder.nodeId, nowMs)),
   }
 }
 
@@ -71,13 +72,26 @@ function eventFor({ timeMs, kind, nodeId, topics }: RecordedEvent, viewer: Viewe
   return [{ timeMs, kind, nodeId, partitions, text: EVENT_TEXTS[kind](nodeId, counted(partitions, 'partition')) }]
 }
 
-function outageFor({ startMs, endMs, nodeId, topics }: RecordedOutage, viewer: Viewer, nowMs: number): Outage[] {
+function outageFor(
+  { startMs, endMs, cause, topics }: RecordedOutage,
+  viewer: Viewer,
+  observer: number,
+  nowMs: number,
+): Outage[] {
   const partitions = visibleCount(topics, viewer)
   if (partitions === 0) return []
   const durationMs = Math.round((endMs ?? nowMs) - startMs)
   const duration = durationMs < 1_000 ? `${durationMs} ms` : `${(durationMs / 1_000).toFixed(1)} s`
-  const cause = nodeId === null ? '' : ` after broker ${nodeId} failed`
-  const text = `Writes to up to ${counted(partitions, 'partition')} ${endMs === null ? 'have been' : 'were'} unavailable for ${duration}${cause}`
+  const { kind, nodeId } = cause
+  const writes = `Writes to ${counted(partitions, 'partition')}`
+  const certain = `${writes} ${endMs === null ? 'have been' : 'were'} unavailable for ${duration}`
+  const possible = `${writes} may have been unavailable for ${duration}`
+  const text = {
+    failed: `${certain} after broker ${nodeId} failed`,
+    unreachable: `${possible}, while broker ${nodeId} did not respond to broker ${observer}`,
+    'cut-off': `${possible}, while broker ${observer} reached no other broker`,
+    other: certain,
+  }[kind]
   return [{ startMs, endMs, durationMs, nodeId, partitions, text }]
 }
 

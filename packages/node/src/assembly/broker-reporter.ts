@@ -1,6 +1,7 @@
 /** Connects the broker reports to the parts of the node that they describe. */
 import { BrokerReporter } from '@kavka/broker'
-import type { RequestQuotas, TopicMeters } from '@kavka/broker'
+import type { DynamicConfig, RequestQuotas, TopicMeters } from '@kavka/broker'
+import { minInsyncReplicas } from '@kavka/controller'
 import type { Random, Scheduler } from '@kavka/kernel'
 import type { Listener } from '@kavka/network'
 import type { NodeId } from '@kavka/protocol'
@@ -13,20 +14,32 @@ interface ReporterDependencies {
   readonly metadata: MetadataSide
   readonly topicMeters: TopicMeters
   readonly quotas: RequestQuotas
+  readonly dynamicConfig: DynamicConfig
+  readonly interBrokerListener: string
   readonly listeners: () => readonly Listener[]
 }
 
 export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: ReporterDependencies): BrokerReporter {
-  const { scheduler, random, topicMeters, quotas } = deps
+  const { scheduler, random, topicMeters, quotas, interBrokerListener } = deps
+  const image = () => deps.metadata.loader.publishedImage
   return new BrokerReporter({
     nodeId,
     scheduler,
     random,
     topicMeters,
-    image: () => deps.metadata.loader.publishedImage,
+    image,
+    interBrokerListener,
+    replicationProblems: () => broker.replicationCheck?.problems ?? [],
+    minIsr: (topic) => minInsyncReplicas(image(), { config: deps.dynamicConfig.current }, topic),
+    offlineDirectories: () =>
+      broker.logs.directories.filter(({ state }) => state === 'offline').map(({ path }) => path),
+    controller: broker.gateway,
+    probes: broker.links.channel('probes'),
     replicas: broker.replicas,
     placement: broker.placement,
     groups: broker.groups,
+    transactions: broker.transactions.coordinator,
+    readers: broker.readers,
     shareGroups: broker.share.groups,
     shareConsumption: broker.share.consumption,
     links: broker.links.channel('reports'),

@@ -59,6 +59,11 @@ export function consoleNodeOf({ config, clusterId }: NodeSettings, deps: Console
           permissions?.may(operation, resource) ?? true,
       }
     },
+    health: (access) =>
+      deps.reporter.cluster.evidence('quick', {
+        isVisible: access.mayDescribeTopic,
+        mayDescribeCluster: access.may('Describe'),
+      }),
     schemaRegistry: () => deps.schemaRegistry.current,
     ping: async (broker) => (await probes.request(broker, 'DescribeCluster', {})) !== null,
     traffic: (broker) => deps.reporter.request(broker, 'traffic', null),

@@ -1,4 +1,6 @@
 /** Registers a node's metrics. Values are read from its components on each scrape. */
+import { diagnoseCluster } from '@kavka/client'
+import type { ClusterDiagnosis } from '@kavka/client'
 import type { Metrics } from '@kavka/kernel'
 import type { MetadataImage } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
@@ -7,6 +9,7 @@ import type { PartitionView } from '@kavka/replication'
 import type { Listener } from '@kavka/network'
 import { brokerStateNumber, EndOffsets } from '@kavka/broker'
 import type { BrokerReporter } from '@kavka/broker'
+import { registerClusterVerdictMetrics } from '../metrics/cluster-verdict-metrics.ts'
 import { registerControllerMetrics } from '../metrics/controller-metrics.ts'
 import { registerSpace, registerSyncTimes } from '../metrics/disk-metrics.ts'
 import { registerGroupMetrics } from '../metrics/group-metrics.ts'
@@ -174,14 +177,18 @@ function registerLag(
   })
   let reports: readonly GroupReport[] = []
   registerLagDiagnosisMetrics(deps.metrics, () => reports)
+  let diagnosis: ClusterDiagnosis | null = null
+  registerClusterVerdictMetrics(deps.metrics, () => diagnosis)
   return {
     contentType: deps.metrics.contentType,
     text: async () => {
-      const [groups] = await Promise.all([
+      const [groups, evidence] = await Promise.all([
         deps.reporter.request(nodeId, 'groups', null),
+        deps.reporter.request(nodeId, 'health', 'quick'),
         remote.refresh(committedPartitions(broker)),
       ])
       reports = groups ?? []
+      diagnosis = evidence && diagnoseCluster(evidence)
       return deps.metrics.text()
     },
   }

@@ -12,6 +12,7 @@ import { TopicMeters } from '../../meters/topic-meters.ts'
 import { mayAll } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
 import { fetchHandler } from './fetch.ts'
+import { PartitionReaders } from './partition-readers.ts'
 import { produceHandler } from './produce.ts'
 import { WaitingProduces } from './waiting-produces.ts'
 
@@ -35,6 +36,7 @@ function answeringWith(errorCode: number, meanwhile: (meters: TopicMeters) => vo
     config: { fetchMaxBytes: 1 << 20 },
     scheduler: new VirtualScheduler(),
     fetchSessions: new FetchSessionCache({ sessionsMax: 0, evictionMs: 0 }, { random: seededRandom(1) }),
+    readers: new PartitionReaders(new VirtualScheduler()),
     image: () => ({ ...emptyImage, topics: { byId: new Map(), byName: new Map([['orders', orders]]) } }),
     replicas: { append: answer, fetch: answer },
     transactionAdmission: { isIdle: true },

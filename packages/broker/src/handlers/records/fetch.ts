@@ -183,7 +183,11 @@ class Fetch {
   #answer(results: readonly FetchPartitionResult[]): HandlerResult<FetchResponse> {
     let at = 0
     const all = this.#rejections.map((rejection) => (rejection === null ? results[at++]! : errorResult(rejection)))
-    if (this.#isClientTraffic) this.#meterResults(results)
+    if (this.#isClientTraffic) {
+      this.#meterResults(results)
+      const isReadCommitted = this.#request.isolationLevel === READ_COMMITTED
+      this.#services.readers.fetched(this.#context, isReadCommitted, this.#wanted, results)
+    }
     const filtered = this.#session.filterResponse(all, this.#services.scheduler.monotonicMs())
     const endpoints = new NodeEndpoints(this.#image, this.#context.listener)
     const responses = this.#grouped(filtered.partitions, endpoints)

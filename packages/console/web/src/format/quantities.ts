@@ -47,3 +47,11 @@ export function plural(count: number, noun: string): string {
 export function formatSeconds(seconds: Maybe<number>): string {
   return seconds === null || seconds === undefined ? MISSING : formatDuration(seconds * 1000)
 }
+
+export function formatLag(
+  { uncommittedPartitions }: { readonly uncommittedPartitions: number },
+  value: number | null,
+  format: (value: number | null) => string = formatCount,
+): string {
+  return `${value !== null && uncommittedPartitions > 0 ? '≥ ' : ''}${format(value)}`
+}

@@ -1,71 +1,48 @@
 /** The findings of `kavka cluster health` that do not affect its exit code. */
-import { brokersByHost, ClientError, placementStatusIfKnown } from '@kavka/client'
-import type { ActiveController, KafkaClient } from '@kavka/client'
+import { brokersByHost, ClientError, listed } from '@kavka/client'
+import type { KafkaClient, Verdict } from '@kavka/client'
 import { PROCESS_ID_STEP } from '@kavka/kernel'
-import { ConfigResourceType } from '@kavka/protocol'
-import { titleOf } from '../placement/texts.ts'
-import { faultToleranceWarnings, sharedHostWarnings } from './fault-tolerance.ts'
 
-const CONFIGS_TIMEOUT_MS = 5_000
-
-/** A failure to gather the facts yields no warnings, so that it cannot fail the health check. */
 export async function healthWarnings(
   client: KafkaClient,
+  verdicts: readonly Verdict[],
   brokers: readonly number[],
-  controller: ActiveController,
 ): Promise<string[]> {
+  // The controller elects the preferred leaders by itself, and a reassignment is no reason for a warning.
+  const notices = verdicts.filter(
+    ({ severity, kind }) => severity === 'info' && kind !== 'unpreferred-leaders' && kind !== 'reassignment',
+  )
+  const isSettled = !verdicts.some(({ kind }) => kind === 'no-controller' || kind === 'reassignment')
+  const mayShareHosts = isSettled && brokers.some((id) => id >= PROCESS_ID_STEP)
+  return [...notices.map(({ cause, fix }) => `${cause} ${fix}`), ...(mayShareHosts ? await checkHosts(client) : [])]
+}
+
+/** A failure to gather the facts yields no warning, so that it cannot fail the health check. */
+async function checkHosts(client: KafkaClient): Promise<string[]> {
   try {
-    return controller.kind === 'none' ? [] : await findWarnings(client, brokers, controller)
+    const [hosts, { topics }] = await Promise.all([brokersByHost(client), client.refresh('all')])
+    const assignments = topics.map(({ name, partitions }) => ({
+      name: name ?? '',
+      assignments: partitions.map(({ replicaNodes }) => replicaNodes),
+    }))
+    return sharedHostWarnings(hosts, assignments)
   } catch (error) {
     if (error instanceof ClientError) return []
     throw error
   }
 }
 
-async function findWarnings(
-  client: KafkaClient,
-  brokers: readonly number[],
-  controller: ActiveController,
-): Promise<string[]> {
-  const voters = controller.kind === 'active' ? controller.voters : []
-  if (new Set([...brokers, ...voters]).size < 2) return []
-  const { topics: described } = await client.refresh('all')
-  const names = described.map(({ name }) => name ?? '')
-  const [minIsrs, status] = await Promise.all([minIsrsOf(client, names), placementStatusIfKnown(client)])
-  const topics = described.map(({ name, partitions }) => ({
-    name: name ?? '',
-    replicas: partitions.reduce((least, { replicaNodes }) => Math.min(least, replicaNodes.length), Infinity),
-    assignments: partitions.map(({ replicaNodes }) => replicaNodes),
-    minIsr: minIsrs.get(name ?? '') ?? null,
-  }))
-  const { operation = null, progress = null, modes = [] } = status ?? {}
-  // Only another host can take another replica, so each host counts as one broker.
-  const hosts = brokers.some((id) => id >= PROCESS_ID_STEP) ? await brokersByHost(client) : []
-  const firsts = brokers.map((id) => hosts.find((members) => members.includes(id))?.[0] ?? id)
+/** A controller before 0.3.0 ignores hosts, and brokers can be moved to one host after their replicas were placed. */
+export function sharedHostWarnings(
+  hosts: readonly (readonly number[])[],
+  topics: readonly { readonly name: string; readonly assignments: readonly (readonly number[])[] }[],
+): string[] {
+  const hostOf = new Map(hosts.flatMap((members) => members.map((id) => [id, members[0]!])))
+  const sharesHost = (replicas: readonly number[]): boolean =>
+    new Set(replicas.map((id) => hostOf.get(id) ?? id)).size < replicas.length
+  const exposed = topics.filter(({ assignments }) => assignments.some(sharesHost))
+  if (exposed.length === 0) return []
   return [
-    ...faultToleranceWarnings({ brokers: [...new Set(firsts)], voters, topics }),
-    ...(hosts.length === 0 || operation?.state === 'running' ? [] : sharedHostWarnings(hosts, topics)),
-    ...modes.filter(({ mode }) => mode === 'maintenance').map(({ broker }) => `Broker ${broker} is in maintenance.`),
-    ...(operation !== null && progress?.stall
-      ? [`The ${titleOf(operation)} is stalled: ${progress.stall.message}`]
-      : []),
+    `${exposed.length} topic(s) have several replicas of a partition on one host: ${listed(exposed.map(({ name }) => name).toSorted())}. Unless they are being reassigned, run \`kavka cluster rebalance\`.`,
   ]
-}
-
-/** Leaves out the topics whose settings the user may not describe. */
-async function minIsrsOf(client: KafkaClient, topics: readonly string[]): Promise<ReadonlyMap<string, number>> {
-  const resources = topics.map((resourceName) => ({
-    resourceType: ConfigResourceType.TOPIC,
-    resourceName,
-    configurationKeys: ['min.insync.replicas'],
-  }))
-  try {
-    const { results } = await client.toAnyBroker('DescribeConfigs', { resources }, { timeoutMs: CONFIGS_TIMEOUT_MS })
-    return new Map(
-      results.flatMap(({ resourceName, configs }) => configs.map(({ value }) => [resourceName, Number(value)])),
-    )
-  } catch (error) {
-    if (error instanceof ClientError) return new Map()
-    throw error
-  }
 }

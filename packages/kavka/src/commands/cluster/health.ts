@@ -1,13 +1,12 @@
 import type { Command } from 'commander'
-import { activeController, clusterFaults, controllerIdOf } from '@kavka/client'
-import type { ActiveController, KafkaClient } from '@kavka/client'
+import { clusterEvidence, controllerIdOf, diagnoseCluster } from '@kavka/client'
+import type { ActiveController, KafkaClient, Verdict, VerdictKind } from '@kavka/client'
 import { section, table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { parseTimeout } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
-import { fencedBrokers } from './fenced-brokers.ts'
 import { healthWarnings } from './health-warnings.ts'
 import { logProblems } from './log-problems.ts'
 import type { LogProblem, LogProblems } from './log-problems.ts'
@@ -35,13 +34,30 @@ interface Health {
   readonly brokersDown: readonly number[]
   readonly leaderless: readonly string[]
   readonly underReplicated: readonly string[]
+  /** Most severe first. Those of severity `info` do not make the cluster unhealthy. */
+  readonly verdicts: readonly Verdict[]
 }
 
 /** Longer lists are truncated. */
 const SHOWN_MAX = 10
 const CONTROLLER_WORDS: Readonly<Partial<Record<ActiveController['kind'], string>>> = {
-  none: 'none: the controller quorum has no majority',
+  none: 'none that responds',
+  unknown: 'unknown: no response yet',
   unauthorized: 'unknown: not authorized',
+}
+
+/** The short form of a fault. It is followed by the IDs of the nodes if it ends in a colon. */
+const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
+  'no-controller': 'no active controller',
+  'controllers-down': 'controllers down:',
+  'controllers-replaced': 'controllers with a new disk:',
+  'brokers-down': 'brokers down:',
+  'brokers-unreachable': 'unreachable brokers',
+  'log-directories-offline': 'offline log directories on brokers:',
+  'corrupt-logs': 'corrupt logs',
+  'offline-partitions': 'offline partitions',
+  'under-min-isr': 'partitions under min ISR',
+  'under-replicated': 'under-replicated partitions',
 }
 
 export function addHealthCommand(cluster: Command): void {
@@ -67,7 +83,7 @@ export function addHealthCommand(cluster: Command): void {
         if (!health.healthy) process.exitCode = 1
         const [logs, warnings] = await Promise.all([
           logProblems(client, health.brokers),
-          healthWarnings(client, [...health.brokers, ...health.brokersDown], health.controller),
+          healthWarnings(client, health.verdicts, [...health.brokers, ...health.brokersDown]),
         ])
         return {
           json: { ...health, controller: controllerIdOf(health.controller), ...logs, warnings },
@@ -79,38 +95,26 @@ export function addHealthCommand(cluster: Command): void {
 }
 
 async function healthOf(client: KafkaClient, minBrokers: number): Promise<Health> {
-  const [{ topics }, controller, fenced] = await Promise.all([
-    client.refresh('all'),
-    activeController(client),
-    fencedBrokers(client),
-  ])
-  const partitions = topics.flatMap(({ name }) =>
-    (client.cluster.topic(name ?? '')?.partitions ?? []).map((one) => ({ ...one, id: `${name}-${one.partition}` })),
-  )
-  const brokers = client.cluster.brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
-  const { controllersDown, brokersDown, neededDown, leaderless, underReplicated } = clusterFaults({
-    controller,
-    brokers,
-    fenced,
-    partitions,
+  const [evidence] = await Promise.all([clusterEvidence(client), client.refresh([])])
+  const { controller } = evidence
+  const { verdicts, brokersDown, offline, underReplicated } = diagnoseCluster(evidence)
+  const brokers = evidence.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
+  const nodesOf = (faults: readonly Verdict[]) => faults.flatMap(({ nodes }) => nodes).toSorted((a, b) => a - b)
+  const problems = Object.entries(PROBLEMS).flatMap(([kind, text]) => {
+    const faults = verdicts.filter((one) => one.kind === kind && one.severity !== 'info')
+    return faults.length === 0 ? [] : [text.endsWith(':') ? `${text} ${nodesOf(faults).join(',')}` : text]
   })
-  const problems = [
-    controller.kind === 'none' && 'no active controller',
-    controllersDown.length > 0 && `controllers down: ${controllersDown.join(',')}`,
-    neededDown.length > 0 && `brokers down: ${neededDown.join(',')}`,
-    brokers.length < minBrokers && `${brokers.length} of ${minBrokers} brokers running`,
-    leaderless.length > 0 && 'offline partitions',
-    underReplicated.length > 0 && 'under-replicated partitions',
-  ].filter((problem) => problem !== false)
+  if (brokers.length < minBrokers) problems.push(`${brokers.length} of ${minBrokers} brokers running`)
   return {
     healthy: problems.length === 0,
     problems,
     controller,
-    controllersDown,
+    controllersDown: nodesOf(verdicts.filter(({ kind }) => kind === 'controllers-down')),
     brokers,
     brokersDown,
-    leaderless,
+    leaderless: offline,
     underReplicated,
+    verdicts,
   }
 }
 
@@ -136,9 +140,22 @@ function textOf(
   )
   return (
     summary +
+    parts.verdicts
+      .filter(({ severity, kind }) => severity !== 'info' || kind === 'reassignment')
+      .map(verdictText)
+      .join('') +
     problemSection('UNCLEANABLE LOGS', uncleanable) +
     problemSection('BLOCKED DEAD-LETTER QUEUES', blockedDeadLetters)
   )
+}
+
+function verdictText({ severity, cause, evidence, fix }: Verdict): string {
+  const lines = [
+    `${{ critical: 'Critical', warning: 'Problem', info: 'Note' }[severity]}: ${cause}`,
+    ...evidence.map((fact) => `  Evidence: ${fact}`),
+    `  ${severity === 'info' ? '' : 'Fix: '}${fix}`,
+  ]
+  return `\n${lines.join('\n')}\n`
 }
 
 function problemSection(title: string, problems: readonly LogProblem[]): string {

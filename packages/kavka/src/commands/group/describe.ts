@@ -45,6 +45,7 @@ function textOf(group: GroupLag): string {
     ...(lagSeconds === null ? {} : { 'lag in seconds': Math.round(lagSeconds) }),
     ...(diagnosis === null ? {} : { diagnosis: diagnosis.summary, advice: diagnosis.advice }),
   }
+  const evidence = (diagnosis?.evidence ?? []).map((fact, index) => [index === 0 ? 'evidence' : '', fact])
   const rows = partitions.map(({ topic, partition, committed, end, lag, member }) => [
     topic,
     partition,
@@ -55,7 +56,7 @@ function textOf(group: GroupLag): string {
   ])
   const uncommitted = partitions.filter(({ committed }) => committed === null).length
   return [
-    table([summary.group, ''], Object.entries(summary).slice(1)),
+    table([summary.group, ''], [...Object.entries(summary).slice(1), ...evidence]),
     ...(members.length === 0
       ? []
       : [

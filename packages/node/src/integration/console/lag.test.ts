@@ -1,5 +1,5 @@
 /** Lag and records around missing commits and transactions. */
-import { commitOffsets, Consumer, KafkaClient, Producer } from '@kavka/client'
+import { commitOffsets, Consumer, deleteRecords, KafkaClient, Producer } from '@kavka/client'
 import { ConsoleClient, eventually } from '../../testing/console-client.ts'
 import { TestNodes } from '../../testing/test-nodes.ts'
 
@@ -44,11 +44,12 @@ test('a subscribed partition without a commit is reported, and its new records c
   await matches('/groups/fresh', {
     lag: 1,
     partitions: [{ committedOffset: null, endOffset: 2 }],
-    diagnosis: { cause: 'slow-consumers' },
+    uncommittedPartitions: 1,
+    diagnosis: null,
   })
 }, 20_000)
 
-test('trailing transaction markers cause no lag in seconds and no diagnosis', async () => {
+test('trailing transaction markers cause no lag and no diagnosis', async () => {
   await create('marked')
   const producers = [0, 1, 2, 3, 4, 5].map((id) => opened(new Producer(properties({ 'transactional.id': `m${id}` }))))
   await Promise.all(
@@ -60,7 +61,31 @@ test('trailing transaction markers cause no lag in seconds and no diagnosis', as
   )
   await Promise.all(producers.map((producer) => producer.commitTransaction()))
   await commitOffsets(kafka, 'done', [{ topic: 'marked', partition: 0, offset: 6 }])
-  await matches('/groups/done', { lag: 6, lagSeconds: 0, diagnosis: null })
+  await matches('/groups/done', { lag: 0, lagSeconds: 0, diagnosis: null, partitions: [{ endOffset: 12 }] })
+}, 20_000)
+
+test('aborted and deleted records are not lag', async () => {
+  await create('mixed')
+  const producer = opened(new Producer(properties({ 'transactional.id': 'mixer' })))
+  await producer.initTransactions()
+  // Each transaction takes three offsets.
+  for (const isKept of [true, false, true, false]) {
+    producer.beginTransaction()
+    for (const value of ['a', 'b']) await producer.send({ topic: 'mixed', value: Buffer.from(value) })
+    await (isKept ? producer.commitTransaction() : producer.abortTransaction())
+  }
+  for (const [offset, lag] of [
+    [0, 4],
+    [1, 3],
+    [4, 2],
+    [8, 0],
+  ] as const) {
+    await commitOffsets(kafka, `at-${offset}`, [{ topic: 'mixed', partition: 0, offset }])
+    await matches(`/groups/at-${offset}`, { lag, partitions: [{ endOffset: 12 }] })
+  }
+  await matches('/groups/at-8', { lagSeconds: 0, diagnosis: null })
+  await deleteRecords(kafka, [{ topic: 'mixed', partition: 0, beforeOffset: 7 }])
+  await matches('/groups/at-0', { lag: 1 })
 }, 20_000)
 
 test('an open transaction is named as the cause of lag before the first commit', async () => {
@@ -77,7 +102,7 @@ test('an open transaction is named as the cause of lag before the first commit',
   consumer.subscribe(['payments'])
   while (consumer.assignment.length === 0) await consumer.poll(50)
   await matches('/groups/ledger', {
-    diagnosis: { cause: 'open-transaction' },
+    diagnosis: { cause: 'open-transaction', transactionalId: 'payer' },
     members: [{}],
     rebalances: [{ reason: 'member-joined' }],
   })

@@ -8,7 +8,7 @@ import { Notice } from '../../components/notice.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { StateBadge } from '../../components/state-badge.tsx'
 import { Stats } from '../../components/stats.tsx'
-import { formatCount, formatRate, formatSeconds } from '../../format/quantities.ts'
+import { formatCount, formatLag, formatRate, formatSeconds } from '../../format/quantities.ts'
 import { Tabs } from '../../navigation/tabs.tsx'
 import { SettingsCard } from '../settings/settings-card.tsx'
 import { DeadLetterCard } from './dead-letter-card.tsx'
@@ -45,6 +45,11 @@ export function GroupScreen() {
               <section aria-label="Why it lags">
                 <Notice tone="warning" title={group.diagnosis.summary}>
                   <p>{group.diagnosis.advice}</p>
+                  {group.diagnosis.evidence.map((fact) => (
+                    <p key={fact} className="muted">
+                      {fact}
+                    </p>
+                  ))}
                 </Notice>
               </section>
             )}
@@ -53,10 +58,14 @@ export function GroupScreen() {
               items={[
                 {
                   label: 'Lag',
-                  value: `${group.lag !== null && group.uncommittedPartitions > 0 ? '≥ ' : ''}${formatCount(group.lag)}`,
+                  value: formatLag(group, group.lag),
                   detail: group.trend ? <Trend trend={group.trend} /> : 'Records',
                 },
-                { label: 'Time lag', value: formatSeconds(group.lagSeconds), detail: 'Oldest unconsumed record' },
+                {
+                  label: 'Time lag',
+                  value: formatLag(group, group.lagSeconds, formatSeconds),
+                  detail: 'Oldest unconsumed record',
+                },
                 {
                   label: 'Consumed',
                   value: formatRate(group.consumedPerSec),

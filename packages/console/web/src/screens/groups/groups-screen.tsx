@@ -8,7 +8,7 @@ import { PageHeader } from '../../components/page-header.tsx'
 import { StateBadge } from '../../components/state-badge.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
-import { numberColumn } from '../../components/table/number-column.ts'
+import { lagColumn, numberColumn } from '../../components/table/number-column.ts'
 import { formatSeconds, plural } from '../../format/quantities.ts'
 import { GroupLink } from '../../navigation/group-link.tsx'
 import { useFilter } from '../../navigation/use-filter.ts'
@@ -22,6 +22,11 @@ const CAUSES = {
   quota: 'Throttled by quota',
   'stuck-partition': 'Stuck partition',
   'slow-consumers': 'Slow consumers',
+  'partition-unavailable': 'Unreadable partition',
+  'commits-failing': 'Commits fail',
+  'not-subscribed': 'Not subscribed',
+  'awaiting-redrive': 'Awaiting redrive',
+  unknown: 'Cause not known',
 }
 
 const COLUMNS: Column<GroupSummary>[] = [
@@ -35,8 +40,8 @@ const COLUMNS: Column<GroupSummary>[] = [
     cell: (group) => <StateBadge state={group.state} />,
   },
   numberColumn('Members', (group) => group.memberCount, { width: 90, priority: 3 }),
-  numberColumn('Lag', (group) => group.lag, { width: 100 }),
-  numberColumn('Time lag', (group) => group.lagSeconds, { width: 100, format: formatSeconds }),
+  lagColumn('Lag', (group) => group.lag, { width: 100 }),
+  lagColumn('Time lag', (group) => group.lagSeconds, { width: 100, format: formatSeconds }),
   {
     title: 'Trend',
     width: 120,
@@ -52,7 +57,7 @@ const COLUMNS: Column<GroupSummary>[] = [
     cell: ({ diagnosis }) =>
       diagnosis && (
         <span title={diagnosis.summary}>
-          <Badge tone="warning">{CAUSES[diagnosis.cause]}</Badge>
+          <Badge tone={diagnosis.cause === 'unknown' ? 'neutral' : 'warning'}>{CAUSES[diagnosis.cause]}</Badge>
         </span>
       ),
   },

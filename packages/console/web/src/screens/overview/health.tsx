@@ -24,7 +24,7 @@ export function Health({ overview: { status, summary, problems } }: { overview: 
             first.command !== null && <Command text={first.command} />
           )}
           {others.map((problem) => (
-            <p key={problem.kind} className="muted">
+            <p key={problem.cause} className="muted">
               {problem.cause}
             </p>
           ))}

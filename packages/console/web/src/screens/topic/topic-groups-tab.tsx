@@ -5,7 +5,7 @@ import { Loaded } from '../../components/loaded.tsx'
 import { StateBadge } from '../../components/state-badge.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
-import { numberColumn } from '../../components/table/number-column.ts'
+import { lagColumn } from '../../components/table/number-column.ts'
 import { GroupLink } from '../../navigation/group-link.tsx'
 
 const COLUMNS: Column<TopicGroups['groups'][number]>[] = [
@@ -18,7 +18,7 @@ const COLUMNS: Column<TopicGroups['groups'][number]>[] = [
     value: (group) => group.state,
     cell: (group) => <StateBadge state={group.state} />,
   },
-  numberColumn('Lag', (group) => group.lag, { width: 120 }),
+  lagColumn('Lag', (group) => group.lag, { width: 120 }),
 ]
 
 export function TopicGroupsTab({ topic }: { topic: string }) {

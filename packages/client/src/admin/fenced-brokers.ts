@@ -1,5 +1,5 @@
-import { UnsupportedVersionError } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
+import type { KafkaClient } from '../cluster/kafka-client.ts'
+import { UnsupportedVersionError } from '../errors.ts'
 
 const FENCED_SINCE = 2
 

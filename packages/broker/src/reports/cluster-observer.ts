@@ -1,0 +1,195 @@
+/** Gathers the evidence for the cluster's health from this broker's metadata, the controller and the other brokers. */
+import { controllerIn, DESCRIBE_QUORUM_REQUEST, surveyTopics } from '@kavka/client'
+import { directoryOf, hasOnlineDirectory, hostOf, LOST_DIRECTORY, modeOf, runningOperation } from '@kavka/controller'
+import type { MetadataImage, TopicImage } from '@kavka/controller'
+import type { BrokerChannel } from '@kavka/coordinator'
+import { sleep } from '@kavka/kernel'
+import { ApiKey, reportIn, reportRequest } from '@kavka/protocol'
+import type {
+  BrokerSelfReport,
+  ClusterEvidence,
+  ControllerEvidence,
+  DescribeQuorumResponse,
+  NodeId,
+  QueryOf,
+  TopicsEvidence,
+} from '@kavka/protocol'
+import { contextOfNode } from '../controller-gateway/controller-gateway.ts'
+import type { BrokerServices } from '../handlers/services.ts'
+import type { PlacementService } from '../placement/placement-service.ts'
+import { settledWithin } from './settled-within.ts'
+
+export interface ClusterObserverDependencies extends Pick<
+  BrokerServices,
+  'nodeId' | 'scheduler' | 'image' | 'replicas' | 'controller'
+> {
+  /** A channel whose responses are never queued behind slow requests. */
+  readonly probes: BrokerChannel
+  readonly placement: Pick<PlacementService, 'localStatus'>
+  readonly interBrokerListener: string
+  minIsr(topic: string): number
+  offlineDirectories(): readonly string[]
+  replicationProblems(): readonly string[]
+}
+
+export interface Viewer {
+  readonly isVisible: (topic: string) => boolean
+  readonly mayDescribeCluster: boolean
+}
+
+/** `isSilent` is false while the node has been failing to respond for too short a time to call it unresponsive. */
+type Outcome<Value> = { readonly value: Value } | { readonly value?: undefined; readonly isSilent: boolean }
+
+interface Round {
+  readonly controller: ControllerEvidence
+  readonly peers: ReadonlyMap<number, Outcome<BrokerSelfReport | null>>
+}
+
+/** A scrape or the console must not wait for an unresponsive node. They find it in a later round. */
+const WAIT_MS = { quick: 500, thorough: 4_000 } as const
+const SILENT_MS = 2_000
+const RETRY_MS = 200
+const SURVEYED = ['topics', 'brokers', 'configs', 'placement'] as const
+
+export class ClusterObserver {
+  readonly #deps: ClusterObserverDependencies
+  readonly #startedMs: number
+  readonly #rounds = new Map<QueryOf<'health'>, Promise<Round>>()
+  /** The time of the first unanswered request to each process. */
+  readonly #askedSinceMs = new Map<string, number>()
+  #survey: { readonly image: MetadataImage; readonly topics: TopicsEvidence } | null = null
+
+  constructor(deps: ClusterObserverDependencies) {
+    this.#deps = deps
+    this.#startedMs = deps.scheduler.monotonicMs()
+  }
+
+  get self(): BrokerSelfReport {
+    const { scheduler, controller, replicas, placement } = this.#deps
+    const corruptLogs = []
+    for (const { role, log, topicPartition } of replicas.partitions()) {
+      if (role === 'leader' && log.corruption !== null && log.corruption.found !== 'missing-tail')
+        corruptLogs.push({ ...topicPartition, offset: log.corruption.offset })
+    }
+    return {
+      controllerId: controller.activeControllerId(),
+      uptimeMs: Math.round(scheduler.monotonicMs() - this.#startedMs),
+      offlineDirectories: this.#deps.offlineDirectories(),
+      corruptLogs,
+      replicationProblems: this.#deps.replicationProblems(),
+      placementStall: placement.localStatus.progress?.stall?.message ?? null,
+    }
+  }
+
+  async evidence(depth: QueryOf<'health'>, viewer: Viewer): Promise<ClusterEvidence> {
+    const { nodeId } = this.#deps
+    // Concurrent callers share one round of requests.
+    const round = this.#rounds.get(depth) ?? this.#ask(WAIT_MS[depth]).finally(() => this.#rounds.delete(depth))
+    this.#rounds.set(depth, round)
+    const { controller, peers } = await round
+    const image = this.#deps.image()
+    const brokers = Array.from(image.brokers.values(), ({ id, fenced, inControlledShutdown }) => {
+      const outcome = id === nodeId ? { value: this.self } : fenced ? undefined : peers.get(id)
+      return {
+        id,
+        host: hostOf(image, id),
+        isFenced: fenced,
+        isStopping: inControlledShutdown,
+        mode: modeOf(image, id),
+        responds: outcome === undefined ? null : 'isSilent' in outcome ? (outcome.isSilent ? false : null) : true,
+        self: outcome?.value ? visibleTo(viewer, outcome.value) : null,
+      }
+    })
+    return {
+      ...this.#topics(image, viewer),
+      observer: nodeId,
+      controller: viewer.mayDescribeCluster || controller.kind !== 'active' ? controller : { kind: 'unauthorized' },
+      brokers: brokers.toSorted((a, b) => a.id - b.id),
+      operation: viewer.mayDescribeCluster ? (runningOperation(image)?.type ?? null) : null,
+    }
+  }
+
+  async #ask(waitMs: number): Promise<Round> {
+    const { nodeId, controller, probes } = this.#deps
+    const others = () => [...this.#deps.image().brokers.values()].filter(({ id, fenced }) => id !== nodeId && !fenced)
+    const keys = new Map(others().map(({ id, epoch }) => [id, `${id} ${epoch}`]))
+    const current = new Set(['controller', ...keys.values()])
+    for (const key of this.#askedSinceMs.keys()) if (!current.has(key)) this.#askedSinceMs.delete(key)
+    const askPeer = async (id: NodeId): Promise<BrokerSelfReport | null | undefined> => {
+      // A broker that is fenced during the round is not asked again.
+      if (this.#deps.image().brokers.get(id)?.fenced !== false) return null
+      const response = await probes.request(id, 'DescribeCluster', reportRequest('self', null))
+      return response === null ? undefined : reportIn('self', response)
+    }
+    const [quorum, peers] = await Promise.all([
+      this.#outcomeOf('controller', waitMs, () => this.#describeQuorum(waitMs)),
+      Promise.all(
+        Array.from(keys, async ([id, key]) => [id, await this.#outcomeOf(key, waitMs, () => askPeer(id))] as const),
+      ),
+    ])
+    const isLost = 'isSilent' in quorum && (quorum.isSilent || controller.activeControllerId() === null)
+    return { controller: quorum.value ?? { kind: isLost ? 'none' : 'unknown' }, peers: new Map(peers) }
+  }
+
+  /** Repeats a request that fails, which it signals with undefined, until `waitMs` have passed. */
+  async #outcomeOf<Value>(key: string, waitMs: number, ask: () => Promise<Value | undefined>): Promise<Outcome<Value>> {
+    const { scheduler } = this.#deps
+    const startedMs = scheduler.monotonicMs()
+    const sinceMs = this.#askedSinceMs.get(key) ?? startedMs
+    this.#askedSinceMs.set(key, sinceMs)
+    let value: Value | undefined
+    const repeat = async (): Promise<void> => {
+      while ((value = await ask()) === undefined) {
+        await sleep(scheduler, RETRY_MS)
+        if (scheduler.monotonicMs() - startedMs >= waitMs) return
+      }
+      this.#askedSinceMs.delete(key)
+    }
+    await settledWithin(scheduler, waitMs, [repeat()])
+    return value === undefined ? { isSilent: scheduler.monotonicMs() - sinceMs >= SILENT_MS } : { value }
+  }
+
+  async #describeQuorum(timeoutMs: number): Promise<ControllerEvidence | undefined> {
+    const { controller, interBrokerListener } = this.#deps
+    // A response after `timeoutMs` still shows that the controller is not silent.
+    const request = { apiKey: ApiKey.DescribeQuorum, apiVersion: 2, body: DESCRIBE_QUORUM_REQUEST }
+    const context = contextOfNode(interBrokerListener)
+    const result = await controller.request({ ...request, timeoutMs: Math.max(timeoutMs, SILENT_MS) }, context)
+    const found = result.kind === 'answered' ? controllerIn(result.body as DescribeQuorumResponse) : null
+    return found?.kind === 'active' ? found : undefined
+  }
+
+  /** A survey visits every partition, so that of the whole cluster is kept until the metadata changes. */
+  #topics(image: MetadataImage, { isVisible }: Viewer): TopicsEvidence {
+    const visible = [...image.topics.byName.values()].filter(({ name }) => isVisible(name))
+    if (visible.length < image.topics.byName.size) return this.#surveyOf(image, visible)
+    const kept = this.#survey
+    if (kept !== null && SURVEYED.every((part) => kept.image[part] === image[part])) return kept.topics
+    this.#survey = { image, topics: this.#surveyOf(image, visible) }
+    return this.#survey.topics
+  }
+
+  #surveyOf(image: MetadataImage, topics: readonly TopicImage[]): TopicsEvidence {
+    return surveyTopics(topics, {
+      minIsrOf: (topic) => this.#deps.minIsr(topic),
+      shouldLead: (id) => modeOf(image, id) === null && image.brokers.get(id as NodeId)?.inControlledShutdown === false,
+      detailsOf(partition) {
+        const { replicas, elr } = partition
+        const lost = replicas.filter((id) => directoryOf(partition, id) === LOST_DIRECTORY)
+        const withoutDirectory = replicas.filter((id) => {
+          const broker = image.brokers.get(id)
+          return broker !== undefined && !lost.includes(id) && !hasOnlineDirectory(broker, directoryOf(partition, id))
+        })
+        return { elr, withoutDirectory, lost }
+      },
+    })
+  }
+}
+
+/** Paths, addresses and placement operations require Describe on the cluster. */
+function visibleTo({ isVisible, mayDescribeCluster }: Viewer, self: BrokerSelfReport): BrokerSelfReport {
+  const corruptLogs = self.corruptLogs.filter(({ topic }) => isVisible(topic))
+  if (mayDescribeCluster) return { ...self, corruptLogs }
+  const offlineDirectories = self.offlineDirectories.map(() => 'a log directory')
+  return { ...self, corruptLogs, offlineDirectories, replicationProblems: [], placementStall: null }
+}

@@ -1,0 +1,106 @@
+/** Gathers the evidence for `diagnoseCluster`. */
+import { ConfigResourceType, reportIn, reportRequest, topicPartitionName } from '@kavka/protocol'
+import type { ClusterEvidence } from '@kavka/protocol'
+import type { KafkaClient } from '../cluster/kafka-client.ts'
+import { surveyTopics } from '../diagnosis/cluster/topic-survey.ts'
+import { ClientError, UnsupportedVersionError } from '../errors.ts'
+import { activeController } from './active-controller.ts'
+import { brokerReport } from './broker-report.ts'
+import { fencedBrokers } from './fenced-brokers.ts'
+import { brokersByHost } from './host-brokers.ts'
+
+/** Longer than a broker waits for other nodes. */
+const REPORT_TIMEOUT_MS = 7_000
+const OPTIONAL_TIMEOUT = { timeoutMs: 5_000 } as const
+
+/** Prefers the view of a broker that reaches the active controller, because an isolated broker has stale metadata. */
+export async function clusterEvidence(client: KafkaClient): Promise<ClusterEvidence> {
+  const first = await client.toAnyBroker('DescribeCluster', reportRequest('health', 'thorough')).then(
+    (response) => reportIn('health', response),
+    (error: unknown) => {
+      if (error instanceof UnsupportedVersionError) return null
+      throw error
+    },
+  )
+  if (first === null) return evidenceFromKafkaApis(client)
+  if (first.controller.kind !== 'none') return first
+  const others = await Promise.all(
+    first.brokers
+      .filter(({ id, isFenced }) => id !== first.observer && !isFenced)
+      .map(({ id }) => brokerReport(client, id, 'health', 'thorough', REPORT_TIMEOUT_MS).catch(nullIfFailed)),
+  )
+  return others.find((other) => other !== null && other.controller.kind !== 'none') ?? first
+}
+
+/** For Apache Kafka and earlier versions of Kavka. */
+async function evidenceFromKafkaApis(client: KafkaClient): Promise<ClusterEvidence> {
+  const [metadata, controller, fenced] = await Promise.all([
+    client.refresh('all'),
+    activeController(client),
+    fencedBrokers(client),
+  ])
+  const names = metadata.topics.map(({ name }) => name ?? '')
+  const running = client.cluster.brokers.map(({ nodeId }) => nodeId)
+  const [hosts, minIsrs, adding] = await Promise.all([
+    brokersByHost(client).catch(nullIfFailed),
+    minIsrsOf(client, names).catch(nullIfFailed),
+    controller.kind === 'active' ? addingReplicas(client).catch(nullIfFailed) : null,
+  ])
+  const topics = names.map((name) => ({
+    name,
+    partitions: (client.cluster.topic(name)?.partitions ?? []).map((one) => ({
+      ...one,
+      leader: one.leaderId < 0 ? null : one.leaderId,
+      addingReplicas: adding?.get(topicPartitionName({ topic: name, partition: one.partition })) ?? [],
+    })),
+  }))
+  return {
+    ...surveyTopics(topics, {
+      minIsrOf: (topic) => minIsrs?.get(topic) ?? null,
+      shouldLead: () => true,
+      detailsOf: ({ offlineReplicas }) => ({ elr: [], withoutDirectory: offlineReplicas, lost: [] }),
+    }),
+    observer: null,
+    controller,
+    brokers: [...new Set([...running, ...fenced])]
+      .toSorted((a, b) => a - b)
+      .map((id) => ({
+        id,
+        host: hosts?.find((members) => members.includes(id))?.[0] ?? id,
+        isFenced: !running.includes(id),
+        isStopping: false,
+        mode: null,
+        responds: null,
+        self: null,
+      })),
+    operation: null,
+  }
+}
+
+/** Leaves out the topics whose settings the user may not describe. */
+async function minIsrsOf(client: KafkaClient, topics: readonly string[]): Promise<ReadonlyMap<string, number>> {
+  const resources = topics.map((resourceName) => ({
+    resourceType: ConfigResourceType.TOPIC,
+    resourceName,
+    configurationKeys: ['min.insync.replicas'],
+  }))
+  const { results } = await client.toAnyBroker('DescribeConfigs', { resources }, OPTIONAL_TIMEOUT)
+  return new Map(
+    results.flatMap(({ resourceName, configs }) => configs.map(({ value }) => [resourceName, Number(value)])),
+  )
+}
+
+async function addingReplicas(client: KafkaClient): Promise<ReadonlyMap<string, readonly number[]>> {
+  const request = { ...OPTIONAL_TIMEOUT, topics: null }
+  const { topics } = await client.toController('ListPartitionReassignments', request, OPTIONAL_TIMEOUT)
+  return new Map(
+    topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map((one) => [topicPartitionName({ topic, partition: one.partitionIndex }), one.addingReplicas]),
+    ),
+  )
+}
+
+function nullIfFailed(error: unknown): null {
+  if (error instanceof ClientError) return null
+  throw error
+}

@@ -1,0 +1,31 @@
+/** Phrases that the verdicts share. */
+
+const NAMES_MAX = 5
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`
+}
+
+/** `broker 1`, or `brokers 1, 2`. */
+export function numbered(noun: string, ids: readonly number[]): string {
+  return `${noun}${ids.length === 1 ? '' : 's'} ${ids.join(', ')}`
+}
+
+/** `Broker 1 is`, or `Brokers 1, 2 are`. */
+export function subject(noun: string, ids: readonly number[], singular = 'is', plural = 'are'): string {
+  return `${numbered(noun, ids)} ${ids.length === 1 ? singular : plural}`
+}
+
+export function listed(names: readonly string[]): string {
+  return `${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ', …' : ''}`
+}
+
+export function durationText(ms: number): string {
+  const seconds = ms / 1_000
+  if (seconds < 120) return `${Math.round(seconds)} s`
+  return seconds < 7_200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3_600)} h`
+}
+
+export function rateText(perSecond: number): string {
+  return `${perSecond < 10 ? Number(perSecond.toFixed(1)) : Math.round(perSecond)} records/s`
+}

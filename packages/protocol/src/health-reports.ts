@@ -1,0 +1,91 @@
+/** The broker reports with the evidence for the cluster's health verdicts. See `broker-reports.ts`. */
+import type { TopicPartition } from './ids.ts'
+import type { BrokerMode, PlacementIntent } from './placement-commands.ts'
+
+export type ControllerEvidence =
+  | {
+      readonly kind: 'active'
+      readonly id: number
+      readonly voters: readonly number[]
+      /** Voters that have not fetched the metadata log recently. */
+      readonly votersDown: readonly number[]
+      /** Those of `votersDown` whose node runs as a controller again, with another metadata directory. */
+      readonly votersReplaced: readonly number[]
+    }
+  /** No active controller responds, so metadata cannot change and there is no failover. */
+  | { readonly kind: 'none' }
+  /** The user is not authorized to describe the quorum. */
+  | { readonly kind: 'unauthorized' }
+  /** The active controller has not responded yet. */
+  | { readonly kind: 'unknown' }
+
+/** The facts that only the broker itself knows. */
+export interface BrokerSelfReport {
+  /** The active controller that this broker follows. */
+  readonly controllerId: number | null
+  readonly uptimeMs: number
+  readonly offlineDirectories: readonly string[]
+  /** The partitions that this broker leads with a corrupt log, and the first unreadable offset. */
+  readonly corruptLogs: readonly (TopicPartition & { readonly offset: number })[]
+  /** The reasons why this broker cannot replicate from others. */
+  readonly replicationProblems: readonly string[]
+  /** Set on the broker that runs a stalled placement operation. */
+  readonly placementStall: string | null
+}
+
+export interface BrokerEvidence {
+  readonly id: number
+  /** The same for all processes of a host (`kavka.processes`). */
+  readonly host: number
+  readonly isFenced: boolean
+  readonly isStopping: boolean
+  readonly mode: BrokerMode | null
+  /** Whether the broker responds to the observer. Null if that is not known. */
+  readonly responds: boolean | null
+  /** Null if the broker did not respond or runs an earlier version. */
+  readonly self: BrokerSelfReport | null
+}
+
+export interface PartitionEvidence extends TopicPartition {
+  readonly leader: number | null
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+  /** The replicas that a reassignment adds. */
+  readonly adding: readonly number[]
+  /** Null if it is not known. */
+  readonly minIsr: number | null
+  /** The eligible leader replicas (ELR). */
+  readonly elr: readonly number[]
+  /** Replicas whose log directory is offline or missing. */
+  readonly withoutDirectory: readonly number[]
+  /** Replicas that their broker has reported as corrupt or lost. */
+  readonly lost: readonly number[]
+}
+
+export interface TopicsEvidence {
+  readonly topics: number
+  readonly partitions: number
+  readonly hosted: readonly {
+    readonly broker: number
+    readonly leaders: number
+    readonly replicas: number
+    readonly inSync: number
+  }[]
+  /** The partitions without a leader, or with a replica outside the ISR. */
+  readonly irregular: readonly PartitionEvidence[]
+  /** Partitions that their preferred replica could lead but does not. */
+  readonly unpreferredLeaders: number
+  readonly singleReplicaTopics: readonly string[]
+  /** Replicated topics whose `min.insync.replicas` needs every replica. */
+  readonly strictTopics: readonly string[]
+}
+
+export interface ClusterEvidence extends TopicsEvidence {
+  /** The broker that gathered the evidence. Null if a client gathered it with Kafka's APIs. */
+  readonly observer: number | null
+  readonly controller: ControllerEvidence
+  /** The registered brokers. */
+  readonly brokers: readonly BrokerEvidence[]
+  /** The running placement operation. */
+  readonly operation: PlacementIntent['type'] | null
+}
