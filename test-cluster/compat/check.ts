@@ -20,6 +20,8 @@ export interface CompatSuite {
   readonly hasOwnClusters?: true
   /** Installs the client. Throws an error that names any missing prerequisite. */
   install(): Promise<void>
+  /** Stops the processes that `install` has started. */
+  dispose?(): Promise<void>
   readonly checks: readonly CompatCheck[]
 }
 

@@ -1,5 +1,5 @@
 // `npm run compat [-- --quick] [-- --bootstrap HOST:PORT,…] [-- NAME …]`: runs third-party clients against a real
-// cluster and prints one line per check.
+// cluster and prints one line per check. `--check WORD`, which may be repeated, runs the checks that start with WORD.
 // `npm run compat -- --differential [--recorded] [WORD …]`: see differential/README.md.
 import { spawn } from 'node:child_process'
 import { inspect, parseArgs } from 'node:util'
@@ -15,13 +15,12 @@ import { runDifferential } from './differential/run.ts'
 import { recordedResponsesSuite } from './differential/suite.ts'
 import { dumpLogSuite } from './dump-log/suite.ts'
 import { fullDiskSuite } from './full-disk/suite.ts'
-import { apiServerSuite } from './helm/api-server-suite.ts'
-import { chartScalingSuite } from './helm/scaling-suite.ts'
 import { helmSuite } from './helm/suite.ts'
 import { javaSuite } from './java/suite.ts'
 import { debianKafkaPythonSuite, newestKafkaPythonSuite } from './kafka-python/suite.ts'
 import { kafkajsSuite } from './kafkajs/suite.ts'
 import { kcatSuite } from './kcat/suite.ts'
+import { kubernetesSuite } from './kubernetes/suite.ts'
 import { layoutsSuite } from './layouts/suite.ts'
 import { logDirectoriesSuite } from './log-directories/suite.ts'
 import { monitoringSuite } from './monitoring/suite.ts'
@@ -57,7 +56,6 @@ const suites: readonly CompatSuite[] = [
   securedSuite,
   containersSuite,
   helmSuite,
-  chartScalingSuite,
   shareGroupsSuite,
   shareConsumersSuite,
   briefStreamsSuite,
@@ -69,7 +67,7 @@ const suites: readonly CompatSuite[] = [
   avroSuite,
   schemaRegistrySuite,
   allRegistryClientsSuite,
-  apiServerSuite,
+  kubernetesSuite,
 ]
 
 const { values, positionals } = parseArgs({
@@ -77,6 +75,7 @@ const { values, positionals } = parseArgs({
   options: {
     quick: { type: 'boolean', default: false },
     apart: { type: 'boolean' },
+    check: { type: 'string', multiple: true },
     bootstrap: { type: 'string' },
     differential: { type: 'boolean', default: false },
     recorded: { type: 'boolean', default: false },
@@ -106,7 +105,8 @@ const cluster = needsCluster ? await ProcessCluster.start({ properties: { 'min.i
 let failed = 0
 let passed = 0
 try {
-  for (const suite of chosen) await runSuite(suite, values.bootstrap ?? cluster?.bootstrap ?? '')
+  for (const suite of chosen)
+    await runSuite(suite, values.bootstrap ?? cluster?.bootstrap ?? '').finally(() => suite.dispose?.())
 } finally {
   await cluster?.dispose()
 }
@@ -119,8 +119,11 @@ function endOf(program: readonly string[], ...more: readonly string[]): Promise<
 }
 
 async function runSuite(suite: CompatSuite, bootstrap: string): Promise<void> {
+  const checks = suite.checks.filter(({ name }) => values.check?.some((word) => name.startsWith(word)) ?? true)
+  if (checks.length === 0)
+    throw new Error(`${suite.name} has no such check; there are:\n${suite.checks.map(({ name }) => name).join('\n')}`)
   await suite.install()
-  for (const check of suite.checks) {
+  for (const check of checks) {
     const startedMs = performance.now()
     try {
       await check.run(bootstrap)

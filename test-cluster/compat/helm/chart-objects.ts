@@ -1,14 +1,10 @@
-/** The parts of the rendered chart objects that are needed to run pods. */
+/** The parts of the rendered chart objects that the checks read. */
 import { installedModule } from './helm.ts'
 
 export interface KubernetesObject {
   readonly apiVersion: string
   readonly kind: string
-  readonly metadata: {
-    readonly name: string
-    readonly namespace?: string
-    readonly annotations?: Readonly<Record<string, string>>
-  }
+  readonly metadata: { readonly name: string }
 }
 
 export interface ConfigMap extends KubernetesObject {
@@ -17,35 +13,14 @@ export interface ConfigMap extends KubernetesObject {
 
 export interface StatefulSet extends KubernetesObject {
   readonly spec: {
-    readonly replicas: number
-    readonly serviceName: string
-    readonly template: { readonly spec: PodSpec }
+    readonly template: {
+      readonly spec: { readonly containers: readonly { readonly ports: readonly { readonly name: string }[] }[] }
+    }
   }
 }
 
-export interface Job extends KubernetesObject {
-  readonly spec: { readonly template: { readonly metadata: object; readonly spec: PodSpec } }
-}
-
-export interface PodSpec {
-  readonly terminationGracePeriodSeconds: number
-  readonly securityContext: { readonly runAsUser: number; readonly runAsGroup: number }
-  readonly initContainers?: readonly ContainerSpec[]
-  readonly containers: readonly ContainerSpec[]
-  readonly volumes: readonly { readonly name: string; readonly configMap?: { readonly name: string } }[]
-}
-
-export interface ContainerSpec {
-  readonly name: string
-  readonly image: string
-  readonly command: readonly string[]
-  readonly env?: readonly {
-    readonly name: string
-    readonly value?: string
-    readonly valueFrom?: { readonly fieldRef: { readonly fieldPath: string } }
-  }[]
-  readonly resources?: { readonly limits?: { readonly memory?: string } }
-  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[]
+export interface NetworkPolicy extends KubernetesObject {
+  readonly spec: { readonly ingress: readonly { readonly ports: readonly { readonly port: string }[] }[] }
 }
 
 interface Yaml {
@@ -59,13 +34,12 @@ export async function objectsIn(text: string): Promise<readonly KubernetesObject
     .filter((one) => one !== null)
 }
 
-/** Without `name`, returns the first object of this kind. */
 export function objectOf<T extends KubernetesObject>(
   objects: readonly KubernetesObject[],
   kind: string,
-  name?: string,
+  name: string,
 ): T {
-  const found = objects.find((one) => one.kind === kind && (name === undefined || one.metadata.name === name))
+  const found = objects.find((one) => one.kind === kind && one.metadata.name === name)
   if (found === undefined) throw new Error(`the chart has no ${kind}`)
   return found as T
 }

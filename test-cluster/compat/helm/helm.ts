@@ -25,11 +25,7 @@ export function helm(...args: string[]): HelmResult {
 
 /** Sets the Kubernetes version explicitly, because a Helm binary built with `go install` defaults to an old one. */
 export function template(release: string, ...args: string[]): HelmResult {
-  return templateOf(chart, release, ...args)
-}
-
-export function templateOf(directory: string, release: string, ...args: string[]): HelmResult {
-  return helm('template', release, directory, '--kube-version', '1.31.0', ...args)
+  return helm('template', release, chart, '--kube-version', '1.31.0', ...args)
 }
 
 /** Uses the host's Helm or builds it with Go. */
@@ -43,8 +39,7 @@ export function installHelm(): void {
 }
 
 /** Installs the Kubernetes object schemas and a YAML parser from npm. */
-export function installModels(): void {
-  mkdirSync(cache, { recursive: true })
+function installModels(): void {
   if (!existsSync(join(cache, 'node_modules')))
     run('npm', ['install', '--prefix', cache, '--no-audit', '--no-fund', '--loglevel=error', ...MODELS])
 }

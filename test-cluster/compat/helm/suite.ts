@@ -1,14 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { parseProperties } from '@kavka/kernel'
 import { same } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
-import { installEngine, removeAll } from '../containers/container-engine.ts'
-import { buildImage } from '../containers/images.ts'
-import type { KubernetesObject } from './chart-objects.ts'
-import { objectsIn } from './chart-objects.ts'
+import type { ConfigMap, KubernetesObject, NetworkPolicy, StatefulSet } from './chart-objects.ts'
+import { objectOf, objectsIn } from './chart-objects.ts'
 import { chart, helm, installHelm, installedModule, template } from './helm.ts'
-import { updateUnderLoad } from './running-chart.ts'
 
 const testdata = fileURLToPath(new URL('testdata', import.meta.url))
 
@@ -38,17 +36,12 @@ const WRONG_VALUES = [
   ['schemaRegistry.enabled=true', 'schemaRegistry.allowAnonymous'],
 ]
 
-/** Validates the chart with Helm and the Kubernetes schemas, and runs a cluster from it. */
+/** Validates the chart with Helm and the Kubernetes schemas. ../kubernetes runs it. */
 export const helmSuite: CompatSuite = {
   name: 'Helm',
   pace: 'long',
-  install: () => {
-    installHelm()
-    installEngine()
-    removeAll()
-    buildImage()
-    return Promise.resolve()
-  },
+  hasOwnClusters: true,
+  install: () => Promise.resolve(installHelm()),
   checks: [
     { name: 'lint finds nothing', run: () => each([[], everything], lint) },
     {
@@ -57,7 +50,8 @@ export const helmSuite: CompatSuite = {
     },
     { name: 'every object is valid', run: () => each([[], everything], validate) },
     { name: 'invalid values are rejected with an error that names them', run: () => each(WRONG_VALUES, refuse) },
-    { name: 'three nodes know their zones, and a rolling update rejects no write', run: updateUnderLoad },
+    { name: 'values with line breaks survive the properties file', run: checkMultiLineValues },
+    { name: 'the NetworkPolicy lists every port of the nodes', run: checkPolicy },
   ],
 }
 
@@ -88,6 +82,24 @@ async function validate(values: readonly string[]): Promise<void> {
     const Model = await modelOf(object)
     new Model(object).validate()
   }
+}
+
+async function checkMultiLineValues(): Promise<void> {
+  const { data } = objectOf<ConfigMap>(await objectsIn(render(everything)), 'ConfigMap', 'shop-kavka')
+  const properties = parseProperties(data['server.properties']!)
+  same(
+    ['ssl.truststore.certificates', 'sasl.jaas.config'].map((key) => properties.get(key)),
+    ['-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----', 'PlainLoginModule required user_ada="secret";'],
+    'a PEM value, and a value with a continuation line',
+  )
+}
+
+async function checkPolicy(): Promise<void> {
+  const objects = await objectsIn(render(everything))
+  const { ports } = objectOf<StatefulSet>(objects, 'StatefulSet', 'shop-kavka').spec.template.spec.containers[0]!
+  const { ingress } = objectOf<NetworkPolicy>(objects, 'NetworkPolicy', 'shop-kavka').spec
+  const listed = ingress.flatMap((rule) => rule.ports.map(({ port }) => port))
+  same(listed.toSorted(), ports.map(({ name }) => name).toSorted(), 'ports')
 }
 
 type Model = new (object: KubernetesObject) => { validate(): void }
