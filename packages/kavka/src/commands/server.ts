@@ -31,7 +31,7 @@ export function addServerCommand(program: Command): void {
 }
 
 async function check(settings: LoadedNodeSettings): Promise<void> {
-  const { problemsOf } = await import('../node/check-settings.ts')
+  const { problemsOf } = await import('./check-settings.ts')
   const problems = await problemsOf(settings)
   if (problems.length > 0) throw new UsageError(problems.map((problem) => `kavka: ${problem}`).join('\n'))
   for (const warning of settings.warnings) process.stderr.write(`kavka: warning: ${warning}\n`)

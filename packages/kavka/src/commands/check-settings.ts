@@ -5,7 +5,7 @@ import { createMetrics, describeConfigError, misspelledKeys, silentLogger } from
 import { credentialsError, machineWorld } from '@kavka/node'
 import { planProcesses } from '../processes/process-properties.ts'
 import { KAVKA_VERSION } from '../version.ts'
-import type { LoadedNodeSettings } from './node-settings.ts'
+import type { LoadedNodeSettings } from '../node/node-settings.ts'
 
 /** Returns one line per problem. A misspelled key counts as one, although a node would only log a warning. */
 export async function problemsOf(settings: LoadedNodeSettings): Promise<readonly string[]> {

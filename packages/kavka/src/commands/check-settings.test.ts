@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { problemsOf } from './check-settings.ts'
-import { readNodeSettings } from './node-settings.ts'
+import { readNodeSettings } from '../node/node-settings.ts'
 
 let directory: string
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'kavka-check-'))))
