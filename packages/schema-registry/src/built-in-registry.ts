@@ -1,6 +1,7 @@
 /** Assembles the registry of one node. */
 import type { HttpService } from '@kavka/http'
 import { RejectionLog } from '@kavka/kernel'
+import { complete } from '@kavka/schemas'
 import { callerRegistryOf, parsedSchemaOf } from './access/caller-registry.ts'
 import { CallerSession } from './access/caller-session.ts'
 import type { SessionDeps } from './access/caller-session.ts'
@@ -42,11 +43,21 @@ export class BuiltInRegistry implements SchemaRegistry {
   }
 
   knownById(id: number, subject = ''): RegistryResult<ParsedSchema> | null {
-    return this.#parsed(usersOfId(this.#state, id, resolveAlias(this.#state, qualified(subject))))
+    return this.#parsed(this.#known(id, subject))
   }
 
   knownByGuid(guid: string): RegistryResult<ParsedSchema> | null {
-    return this.#parsed(this.#state.withGuid(guid.toLowerCase()))
+    return this.#parsed(this.#known(guid))
+  }
+
+  isSlowToParse(idOrGuid: number | string, subject = ''): boolean {
+    const stored = this.#known(idOrGuid, subject)
+    return stored !== undefined && this.#store.follower.current.parsed.isSlowToParse(stored)
+  }
+
+  async parse(idOrGuid: number | string): Promise<void> {
+    const stored = this.#known(idOrGuid)
+    if (stored !== undefined) await this.#store.parse(stored)
   }
 
   isRegistered(idOrGuid: number | string, name: string): boolean {
@@ -69,7 +80,14 @@ export class BuiltInRegistry implements SchemaRegistry {
     return this.#store.follower.current.state
   }
 
-  #parsed([stored]: readonly StoredVersion[]): RegistryResult<ParsedSchema> | null {
-    return stored === undefined ? null : parsedSchemaOf(this.#store.follower.current, stored)
+  #known(idOrGuid: number | string, subject = ''): StoredVersion | undefined {
+    const state = this.#state
+    if (typeof idOrGuid === 'string') return state.withGuid(idOrGuid.toLowerCase())[0]
+    return usersOfId(state, idOrGuid, resolveAlias(state, qualified(subject)))[0]
+  }
+
+  #parsed(stored: StoredVersion | undefined): RegistryResult<ParsedSchema> | null {
+    if (stored === undefined) return null
+    return parsedSchemaOf(stored, complete(this.#store.follower.current.parsed.stored(stored)))
   }
 }

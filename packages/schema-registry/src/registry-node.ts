@@ -75,6 +75,8 @@ export interface RegistryNode {
   topic(): SchemasTopic | null
   /** Whether a deleted topic with the name of the schemas topic can be restored. */
   isTopicInTrash(): boolean
+  /** The value of `kavka.schema.registry.reserved.ids`. */
+  reservedIds(): string
   /** Resolves with true once this node has all metadata that was committed before the call. */
   confirmMetadata(): Promise<boolean>
   /** The brokers that accept new replicas. */

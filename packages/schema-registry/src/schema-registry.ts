@@ -41,7 +41,7 @@ export interface SubjectVersion {
   readonly references: readonly SchemaReference[]
   readonly isDeleted: boolean
   /** Parses the text once. This fails only for an imported schema that is invalid or has lost a reference. */
-  parse(): RegistryResult<Schema>
+  parse(): Promise<RegistryResult<Schema>>
 }
 
 export interface RegistryCaller {
@@ -81,6 +81,10 @@ export interface SchemaRegistry {
   /** Returns null for an unknown ID. `subject` selects the context. */
   knownById(id: number, subject?: string): RegistryResult<ParsedSchema> | null
   knownByGuid(guid: string): RegistryResult<ParsedSchema> | null
+  /** Whether `knownById` or `knownByGuid` could block the event loop, because `parse` has not prepared the schema. */
+  isSlowToParse(idOrGuid: number | string, subject?: string): boolean
+  /** Parses a known schema in time slices. Never rejects. */
+  parse(idOrGuid: number | string): Promise<void>
   /** Whether a version of the subject, live or soft-deleted, has this ID (a number) or guid (a string). */
   isRegistered(idOrGuid: number | string, subject: string): boolean
   /** Changes whenever this node applies a record, so that callers can cache what they derive. */

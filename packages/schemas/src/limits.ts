@@ -12,6 +12,8 @@ export const SCHEMA_LIMITS = {
   subschemas: 100_000,
   /** Characters of all patterns of a JSON Schema, with counted repetitions such as `a{10}` expanded. */
   patternSize: 200_000,
+  /** The same for one pattern of a new schema, because compiling a pattern cannot pause. */
+  singlePatternSize: 10_000,
   /** Levels of nested values in a payload. */
   payloadNesting: 256,
   /** Values in one JSON text. Each takes far more memory than its characters do. */

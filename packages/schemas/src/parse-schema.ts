@@ -1,34 +1,40 @@
 /** The entry point for untrusted schema text: it applies the common limits and selects the parser. */
-import { failure, type Result } from '@kavka/kernel'
-import { parseAvro } from './avro/avro-schema.ts'
-import { parseJsonSchema } from './json-schema/json-schema.ts'
+import { failure } from '@kavka/kernel'
+import { readAvro } from './avro/avro-schema.ts'
+import { readJsonSchema } from './json-schema/json-schema.ts'
 import { SCHEMA_LIMITS } from './limits.ts'
-import { parseProtobuf } from './protobuf/protobuf-schema.ts'
-import { excerpt } from './rejection.ts'
-import type { ParseOptions, ResolvedReference, Schema, SchemaParser, SchemaType } from './schema.ts'
+import { readProtobuf } from './protobuf/protobuf-schema.ts'
+import { type Attempt, attemptInSteps, excerpt } from './rejection.ts'
+import type { ParseOptions, ResolvedReference, Schema, SchemaType } from './schema.ts'
+import { complete, type Steps } from './steps.ts'
 
-const PARSERS: Record<SchemaType, SchemaParser> = { AVRO: parseAvro, JSON: parseJsonSchema, PROTOBUF: parseProtobuf }
+const READERS = { AVRO: readAvro, JSON: readJsonSchema, PROTOBUF: readProtobuf }
 
-export function parseSchema(
+/** The error says what is invalid and where. `isUnsupported` means that another registry may accept the schema. */
+export function parseSchema(...given: Parameters<typeof parseSchemaInSteps>): Attempt<Schema> {
+  return complete(parseSchemaInSteps(...given))
+}
+
+export function* parseSchemaInSteps(
   type: SchemaType,
   text: string,
   references: readonly ResolvedReference[] = [],
   options: ParseOptions = {},
-): Result<Schema, string> {
+): Steps<Attempt<Schema>> {
   const bytes = Buffer.byteLength(text)
   if (bytes > SCHEMA_LIMITS.textBytes && !options.isStored) {
     return failure(`The schema has ${bytes} bytes, and the limit is ${SCHEMA_LIMITS.textBytes}`)
   }
-  const problem = problemInReferences(type, references)
-  if (problem !== null) return failure(problem)
-  return PARSERS[type](text, references, options)
-}
-
-function problemInReferences(type: SchemaType, references: readonly ResolvedReference[]): string | null {
   const foreign = references.find(({ schema }) => schema.type !== type)
   if (foreign !== undefined) {
-    return `The reference ${excerpt(foreign.name)} has the schema type ${foreign.schema.type}, not ${type}`
+    return failure(`The reference ${excerpt(foreign.name)} has the schema type ${foreign.schema.type}, not ${type}`)
   }
+  const exceeded = exceededReferenceLimit(references)
+  if (exceeded !== null) return { ...failure(exceeded), isUnsupported: true }
+  return yield* attemptInSteps(READERS[type](text, references, options))
+}
+
+function exceededReferenceLimit(references: readonly ResolvedReference[]): string | null {
   const all = new Set<Schema>()
   let level = new Set(references.map(({ schema }) => schema))
   for (let depth = 1; level.size > 0; depth++) {

@@ -3,6 +3,7 @@
  * round 64-bit numbers.
  */
 import type { Result } from '@kavka/kernel'
+import type { Steps } from './steps.ts'
 
 export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON'
 
@@ -18,14 +19,30 @@ export interface ParseOptions {
    * schemas must pass: the size limit, Avro's names and defaults, and the form of JSON Schema's keywords.
    */
   readonly isStored?: boolean
+  /**
+   * The sender asked for normalization. Confluent's Java serializer then leaves map entries out of its message indexes,
+   * although its .proto text declares them.
+   */
+  readonly senderNormalizes?: boolean
 }
 
-/** Parses untrusted text. The error says what is invalid and where. */
-export type SchemaParser = (
-  text: string,
-  references: readonly ResolvedReference[],
-  options?: ParseOptions,
-) => Result<Schema, string>
+/** A record or a field, in the form of Confluent's API. */
+export interface SchemaEntity {
+  readonly entityPath: string
+  readonly entityType: 'sr_record' | 'sr_field'
+}
+
+export interface TaggedEntity {
+  readonly schemaEntity: SchemaEntity
+  readonly tags: readonly string[]
+}
+
+export interface TagChanges {
+  readonly add: readonly TaggedEntity[]
+  readonly remove: readonly TaggedEntity[]
+  /** Without this, an entity that the schema does not define is an error. */
+  readonly skipsMissing?: boolean
+}
 
 /** A difference between two schemas that breaks a reader or changes its values. */
 export interface Finding {
@@ -63,6 +80,7 @@ export interface CodecOptions {
   readonly logicalTypes?: 'readable' | 'underlying'
 }
 
+/** Code on a node's event loop uses the methods that return `Steps`. */
 export interface Schema {
   readonly type: SchemaType
   readonly references: readonly ResolvedReference[]
@@ -70,12 +88,25 @@ export interface Schema {
   readonly canonicalText: string
   /** The text that `normalize=true` stores and compares. */
   normalizedText(): string
+  normalizedTextInSteps(): Steps<string>
+  /** The canonical or normalized text that earlier releases stored for this schema. */
+  formerText(isNormalized: boolean): Steps<string>
+  /** Schemas with the same references may share an ID if this text is equal. Avro inlines the references. */
+  equivalenceText(): Steps<string>
   /** The text for a `format` parameter (`serialized`, `resolved`). An unknown format gives the canonical text. */
   formattedText(format: string): string
+  formattedTextInSteps(format: string): Steps<string>
   /** The name that the RecordName subject strategies use, or null if the schema has none. */
   recordName(messageIndexes?: readonly number[]): string | null
   /** Checks whether this schema can read data that was written with `writer`, which has the same type. */
   checkReads(writer: Schema, options?: CompatibilityOptions): Compatibility
+  checkReadsInSteps(writer: Schema, options?: CompatibilityOptions): Steps<Compatibility>
+  /** The names of the fields of the top-level record, object or messages. */
+  topLevelFields(): string[]
+  /** The entities that have inline tags. */
+  taggedEntities(): Steps<TaggedEntity[]>
+  /** The canonical text with other inline tags. */
+  retaggedText(changes: TagChanges): Steps<Result<string, string>>
   /** Checks a payload (without the wire format's prefix). Returns the reason if the payload is invalid. */
   validate(payload: Uint8Array, options?: CodecOptions): string | null
   /** Decodes a payload to JSON text. */

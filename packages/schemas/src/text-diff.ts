@@ -1,9 +1,10 @@
 /** Shows schemas to people: indented text, and the lines that differ between two texts. */
 import { type Json, printJson, quoted } from './json/json-value.ts'
-import { parseJson } from './json/parse-json.ts'
+import { parseJsonInSteps } from './json/parse-json.ts'
 import { SCHEMA_LIMITS } from './limits.ts'
-import { attempt } from './rejection.ts'
+import { attemptInSteps } from './rejection.ts'
 import type { SchemaType } from './schema.ts'
+import { complete, type Steps, walkAll } from './steps.ts'
 
 export interface DiffLine {
   readonly change: 'same' | 'removed' | 'added'
@@ -16,25 +17,29 @@ const INDENT_MAX = 32
 
 /** Indents the JSON of Avro and JSON Schema. Other text is returned unchanged, without its last line break. */
 export function readableText(type: SchemaType, text: string): string {
-  const json = type === 'PROTOBUF' ? null : attempt(() => parseJson(text, { nestingMax: SCHEMA_LIMITS.nesting }))
-  return json?.ok ? indented(json.value, 0) : text.trimEnd()
+  return complete(readableTextInSteps(type, text))
 }
 
-function indented(json: Json, depth: number): string {
+export function* readableTextInSteps(type: SchemaType, text: string): Steps<string> {
+  if (type === 'PROTOBUF') return text.trimEnd()
+  const json = yield* attemptInSteps(parseJsonInSteps(text, { nestingMax: SCHEMA_LIMITS.nesting }))
+  return json.ok ? yield* indented(json.value, 0) : text.trimEnd()
+}
+
+function* indented(json: Json, depth: number): Steps<string> {
   const isNested = (item: Json): boolean => item instanceof Map || Array.isArray(item)
   const lines = (open: string, items: readonly string[], close: string): string => {
     const margin = `\n${'  '.repeat(Math.min(depth, INDENT_MAX))}`
     return `${open}${items.map((item) => `${margin}  ${item}`).join(',')}${margin}${close}`
   }
   if (json instanceof Map && json.size > 0) {
-    return lines(
-      '{',
-      [...json].map(([key, item]) => `${quoted(key)}: ${indented(item, depth + 1)}`),
-      '}',
-    )
+    const members = yield* walkAll(json, function* ([key, item]) {
+      return `${quoted(key)}: ${yield* indented(item, depth + 1)}`
+    })
+    return lines('{', members, '}')
   }
   if (!Array.isArray(json)) return printJson(json)
-  const items = json.map((item) => indented(item, depth + 1))
+  const items = yield* walkAll(json, (item) => indented(item, depth + 1))
   return items.length <= 3 && !json.some(isNested) ? `[${items.join(', ')}]` : lines('[', items, ']')
 }
 

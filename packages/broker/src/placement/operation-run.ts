@@ -3,6 +3,7 @@
  * The plan is held only in memory. Another runner plans again from the stored intent and the current assignment.
  */
 import type { IndexedImage } from '@kavka/controller'
+import { inSlices } from '@kavka/kernel'
 import type { NodeId, PlacementOperation, PlacementProgress, PlacementStall, PlacementStep } from '@kavka/protocol'
 import { rolesOf } from './broker-roles.ts'
 import type { Downtimes, Roles } from './broker-roles.ts'
@@ -13,7 +14,6 @@ import { prepareMoves } from './destinations.ts'
 import { DirectoryMoves } from './directory-moves.ts'
 import { planDirectoryMoves } from './directory-plan.ts'
 import { drainObstacle } from './drain-check.ts'
-import { inSlices } from './in-slices.ts'
 import { copyingIn, isPending, nextMoves } from './next-moves.ts'
 import { bottleneckBytesOf, planReassignments } from './operation-plan.ts'
 import type { PlanInput, QueuedMove } from './operation-plan.ts'

@@ -10,13 +10,12 @@ import {
   runningOperation,
   settingsForReplicationFactor,
 } from '@kavka/controller'
-import { isLogDirectoryIn, withoutTrailingSlash } from '@kavka/kernel'
+import { inSlices, isLogDirectoryIn, withoutTrailingSlash } from '@kavka/kernel'
 import type { BrokerShare, NodeId, PlacementPlanReport, QueryOf } from '@kavka/protocol'
 import { brokerIdsOf, rolesOf } from './broker-roles.ts'
 import { isLossAccepted, lossTexts } from './data-loss.ts'
 import type { PlacementDependencies } from './dependencies.ts'
 import { planDirectoryMoves } from './directory-plan.ts'
-import { inSlices } from './in-slices.ts'
 import { bottleneckBytesOf, planReassignments } from './operation-plan.ts'
 import type { DiskMove, PlanInput, ReassignmentPlan } from './operation-plan.ts'
 import { metadataLogWarnings, quorumProblems, warningsOf } from './plan-warnings.ts'

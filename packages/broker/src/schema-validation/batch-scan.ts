@@ -50,8 +50,8 @@ export class BatchScan {
   ) {
     this.#records = records
     this.#options = options
-    this.#checkKey = rules.key && schemas.checkFor(topic, 'key', rules.key)
-    this.#checkValue = rules.value && schemas.checkFor(topic, 'value', rules.value)
+    this.#checkKey = rules.key && schemas.checkFor(topic, 'key', rules.key, options.isCaughtUp)
+    this.#checkValue = rules.value && schemas.checkFor(topic, 'value', rules.value, options.isCaughtUp)
   }
 
   resume(decompressed: Uint8Array): void {

@@ -12,8 +12,8 @@ export interface SchemaViolation {
 export type SchemaCheck = (bytes: Buffer, headers: readonly RecordHeader[]) => SchemaViolation | null
 
 export interface RecordSchemas {
-  /** The check caches its lookups, so it serves only one batch. */
-  checkFor(topic: string, part: 'key' | 'value', rule: SchemaRule): SchemaCheck
+  /** The check caches its lookups, so it serves only one batch. Before a catch-up, it may leave work to `catchUp`. */
+  checkFor(topic: string, part: 'key' | 'value', rule: SchemaRule, isCaughtUp: boolean): SchemaCheck
   /** Applies every registration that was acknowledged before the call. Resolves to null, or to the cause of failure. */
   catchUp(): Promise<string | null>
 }

@@ -57,7 +57,9 @@ export class RecordDecoder {
     const key = `${subject} ${name}`
     const cached = this.#schemas.get(key)
     if (cached !== undefined) return cached
-    if ((typeof name === 'number' ? registry.knownById(name, subject) : registry.knownByGuid(name)) !== null) {
+    const known = (): unknown =>
+      typeof name === 'number' ? registry.knownById(name, subject) : registry.knownByGuid(name)
+    if (registry.isSlowToParse(name, subject) || known() !== null) {
       const allowed = typeof name === 'number' ? asCaller.schemaById(name, subject) : asCaller.schemaByGuid(name)
       return allowed.then((result) => this.#schemas.set(key, result))
     }

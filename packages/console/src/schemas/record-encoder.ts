@@ -11,7 +11,7 @@ export async function encodeWithSchema(
   { data, subject, version, message }: SchemaPayload,
 ): Promise<Buffer> {
   const found = valueOf(await asCaller.version(subject, version ?? 'latest'))
-  const schema = valueOf(found.parse())
+  const schema = valueOf(await found.parse())
   const name = `version ${found.version} of subject ${subject}`
   const messageIndexes = message === undefined ? [0] : formats.protobufMessages(schema).get(message)
   if (messageIndexes === undefined)

@@ -1,6 +1,7 @@
 /** Browses and registers schemas. The registry checks the caller's ACLs on each subject. */
 import { route } from '@kavka/http'
 import type { Route } from '@kavka/http'
+import { inSlices } from '@kavka/kernel'
 import type { SchemaInput, SubjectVersion } from '@kavka/schema-registry'
 import type { ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/schemas.ts'
@@ -14,10 +15,14 @@ function inputOf({ schemaType, text, references = [] }: contract.NewSchema): Sch
   return { schemaType, schema: text, references }
 }
 
-function compatibilityOf(reader: SubjectVersion, writer: SubjectVersion): contract.SchemaDiff['backward'] {
-  const [reading, writing] = [reader.parse(), writer.parse()]
+async function compatibilityOf(
+  { scheduler }: ConsoleNode,
+  reader: SubjectVersion,
+  writer: SubjectVersion,
+): Promise<contract.SchemaDiff['backward']> {
+  const [reading, writing] = [await reader.parse(), await writer.parse()]
   if (!reading.ok || !writing.ok || reader.schemaType !== writer.schemaType) return null
-  const { incompatibilities, warnings } = reading.value.checkReads(writing.value)
+  const { incompatibilities, warnings } = await inSlices(scheduler, reading.value.checkReadsInSteps(writing.value))
   return { incompatibilities: [...incompatibilities], warnings: [...warnings] }
 }
 
@@ -42,13 +47,13 @@ export function schemaRoutes(node: ConsoleNode): readonly Route[] {
         const { subject } = context.params
         const found = valueOf(await asCaller.version(subject, context.query.version ?? 'latest'))
         const [versions, level] = await Promise.all([asCaller.versions(subject), asCaller.compatibilityLevel(subject)])
-        const parsed = found.parse()
+        const parsed = await found.parse()
         return {
           ...summaryOf(found),
           versions: [...valueOf(versions)],
           compatibilityLevel: level.ok ? level.value : null,
           guid: found.guid,
-          text: formats.readableText(found.schemaType, found.text),
+          text: await inSlices(node.scheduler, formats.readableTextInSteps(found.schemaType, found.text)),
           references: [...found.references],
           messages: parsed.ok ? [...formats.protobufMessages(parsed.value).keys()] : [],
         }
@@ -78,9 +83,14 @@ export function schemaRoutes(node: ConsoleNode): readonly Route[] {
         const { asCaller, formats } = await enabledRegistryAccess(node, context)
         const from = valueOf(await asCaller.version(context.params.subject, context.query.from))
         const to = valueOf(await asCaller.version(context.params.subject, context.query.to))
-        const textOf = ({ schemaType, text }: SubjectVersion): string => formats.readableText(schemaType, text)
-        const lines = formats.diffLines(textOf(from), textOf(to))
-        return { lines, backward: compatibilityOf(to, from), forward: compatibilityOf(from, to) }
+        const textOf = ({ schemaType, text }: SubjectVersion): Promise<string> =>
+          inSlices(node.scheduler, formats.readableTextInSteps(schemaType, text))
+        const lines = formats.diffLines(await textOf(from), await textOf(to))
+        return {
+          lines,
+          backward: await compatibilityOf(node, to, from),
+          forward: await compatibilityOf(node, from, to),
+        }
       },
     }),
   ]

@@ -29,6 +29,11 @@ export const schemaRegistryKeys = {
     min: 1,
     doc: 'The replication factor of the schemas topic. In a smaller cluster, the topic starts with one replica per broker and gains replicas as brokers join.',
   }),
+  kavkaSchemaRegistryReservedIds: string('kavka.schema.registry.reserved.ids', {
+    default: '',
+    scope: 'cluster-wide',
+    doc: 'The range of schema IDs that the current schemas topic may use. The registry maintains it, so that a new topic never repeats an ID. Delete it only to start again with ID 1 after a purge.',
+  }),
   kavkaSchemaRegistryMaxRequestBytes: int('kavka.schema.registry.max.request.bytes', {
     default: 2 * 1024 * 1024,
     min: 1_024,

@@ -5,20 +5,32 @@ import type { SchemaRegistry } from '@kavka/schema-registry'
 import { payloadOf, readFramed, subjectName } from '@kavka/schemas'
 import type { Framed, RecordPart, Schema } from '@kavka/schemas'
 
-type Registry = Pick<SchemaRegistry, 'knownById' | 'knownByGuid' | 'isRegistered' | 'catchUp'>
+type Registry = Pick<
+  SchemaRegistry,
+  'knownById' | 'knownByGuid' | 'isRegistered' | 'isSlowToParse' | 'parse' | 'catchUp'
+>
 type FramedCheck = (framed: Framed) => SchemaViolation | null
 
 interface Scope extends SchemaRule {
   readonly registry: Registry
   readonly topic: string
   readonly part: RecordPart
+  /** Collects the schemas that the next catch-up parses. Null after a catch-up. */
+  readonly awaited: Set<number | string> | null
 }
 
 export function recordSchemasOf(registry: Registry): RecordSchemas {
+  const awaited = new Set<number | string>()
   return {
-    checkFor: (topic, part, rule) => checkFor({ ...rule, registry, topic, part }),
+    checkFor: (topic, part, rule, isCaughtUp) =>
+      checkFor({ ...rule, registry, topic, part, awaited: isCaughtUp ? null : awaited }),
     async catchUp() {
+      const ids = [...awaited]
       const result = await registry.catchUp()
+      for (const id of ids) {
+        await registry.parse(id)
+        awaited.delete(id)
+      }
       return result.ok ? null : result.error.message
     },
   }
@@ -38,17 +50,23 @@ function checkFor(scope: Scope): SchemaCheck {
 }
 
 function checkOfSchema(scope: Scope, id: number | string): FramedCheck {
-  const { registry, topic, part, strategy, checksPayload } = scope
+  const { registry, topic, part, strategy, checksPayload, awaited } = scope
   const fixedSubject = subjectName(strategy, topic, part, null)
   // The message does not reveal whether the ID exists, or its record name, because the producer may lack that ACL.
   const unregistered: SchemaViolation = {
     reason: 'unregistered_schema',
     message: `Schema ID ${id} of the ${part} is not registered under ${fixedSubject === null ? `the subject that ${strategy} selects` : `subject ${fixedSubject}`}.`,
   }
-  if (fixedSubject !== null && !registry.isRegistered(id, fixedSubject)) return () => unregistered
-  if (fixedSubject !== null && !checksPayload) return () => null
+  const isIdEnough = fixedSubject !== null && !checksPayload
+  const missed = (): SchemaViolation => {
+    if (!isIdEnough) awaited?.add(id)
+    return unregistered
+  }
+  if (fixedSubject !== null && !registry.isRegistered(id, fixedSubject)) return missed
+  if (isIdEnough) return () => null
+  if (awaited !== null && registry.isSlowToParse(id)) return missed
   const known = typeof id === 'number' ? registry.knownById(id) : registry.knownByGuid(id)
-  if (known === null) return () => unregistered
+  if (known === null) return missed
   const invalid = (problem: string): SchemaViolation => ({
     reason: 'invalid_payload',
     message: `The ${part} is not valid for schema ID ${id}: ${problem}`,

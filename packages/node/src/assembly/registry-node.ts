@@ -46,6 +46,7 @@ export function registryNodeOf({ config }: NodeSettings, deps: ServiceDependenci
     metadataChanges: deps.metadata.imageChanges,
     topic: () => topicOf(name, deps),
     isTopicInTrash: () => [...image().trash.keys()].some((id) => restorableTopic(image(), id)?.topic.name === name),
+    reservedIds: () => deps.dynamicConfig.current.kavkaSchemaRegistryReservedIds,
     confirmMetadata: async () => (await broker.catchUp.catchUp()) === 'current',
     availableBrokers: () => availableBrokers(name, deps),
     groupCoordinators: () => [

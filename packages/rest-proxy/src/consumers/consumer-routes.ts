@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { groupBy, OffsetTime } from '@kavka/client'
-import { publicUrlOf } from '@kavka/http'
+import { publicUrlOf, quotable } from '@kavka/http'
 import type { ServiceContext, ServiceRoute } from '@kavka/http'
 import type { TopicPartition } from '@kavka/protocol'
 import * as z from 'zod'
@@ -20,7 +20,6 @@ import {
   NO_CONTENT,
   integer,
   limit,
-  quotable,
   time,
   partitionNumber,
   queryOf,

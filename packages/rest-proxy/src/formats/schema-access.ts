@@ -63,9 +63,9 @@ export async function schemaWithId(
   throw new RestError(RestCode.INVALID_SCHEMA, `Schema ${id} has no record name, which ${strategy} requires`)
 }
 
-export function writerSchemaOf(found: RegistryResult<SubjectVersion>): WriterSchema {
+export async function writerSchemaOf(found: RegistryResult<SubjectVersion>): Promise<WriterSchema> {
   const version = valueOf(found)
-  return { id: version.id, subject: version.subject, version: version.version, schema: valueOf(version.parse()) }
+  return { id: version.id, subject: version.subject, version: version.version, schema: valueOf(await version.parse()) }
 }
 
 export function valueOf<Value>(result: RegistryResult<Value>): Value {

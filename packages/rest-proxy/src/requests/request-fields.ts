@@ -1,5 +1,5 @@
 /** Reads and validates the body and the query of a request, and builds JSON responses. */
-import { HttpError, validated } from '@kavka/http'
+import { HttpError, validated, quotable } from '@kavka/http'
 import type { HttpAnswer, ServiceContext } from '@kavka/http'
 import * as z from 'zod'
 import { RestCode, RestError } from './rest-error.ts'
@@ -11,14 +11,6 @@ export const NO_CONTENT: HttpAnswer = { status: 204, type: V2_TYPE, body: '' }
 export const WAIT_MS_MAX = 30_000
 
 export const topicName = z.string().regex(/^[\w.-]{1,249}$/, 'expected a topic name')
-/** Like Confluent's REST Proxy, accepts numbers and booleans in quotes, as shell templates and PHP send them. */
-export function quotable<Value>(schema: z.ZodType<Value>): z.ZodType<Value> {
-  return z.preprocess((value) => {
-    const text = typeof value === 'string' ? value.trim().toLowerCase() : ''
-    return /^[+-]?\d+$/.test(text) ? Number(text) : text === 'true' || text === 'false' ? text === 'true' : value
-  }, schema)
-}
-
 export const integer = (min: number, max = Number.MAX_SAFE_INTEGER): z.ZodType<number> =>
   quotable(z.int().min(min).max(max))
 export const partitionNumber = integer(0, 2 ** 31 - 1)

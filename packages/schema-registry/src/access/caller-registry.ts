@@ -1,9 +1,9 @@
 /** `CallerRegistry`, the in-process counterpart of the REST API. */
 import { success } from '@kavka/kernel'
+import type { Schema } from '@kavka/schemas'
 import type { Submission } from '../decisions/command.ts'
 import type { CallerRegistry, ParsedSchema, RegistryResult, SchemaInput, SubjectVersion } from '../schema-registry.ts'
 import { findVersions } from '../state/queries.ts'
-import type { Contents } from '../state/queries.ts'
 import type { StoredVersion } from '../state/registry-state.ts'
 import { effectiveConfig } from '../state/settings.ts'
 import { qualified } from '../state/subject-name.ts'
@@ -14,11 +14,11 @@ export function callerRegistryOf(session: CallerSession): CallerRegistry {
   const versionOf = (found: RegistryResult<StoredVersion>): RegistryResult<SubjectVersion> => {
     if (!found.ok) return found
     const { subject, version, id, guid, schemaType, schema: text, references, deleted: isDeleted } = found.value
-    const parse: SubjectVersion['parse'] = () => store.follower.current.parsed.stored(found.value)
+    const parse: SubjectVersion['parse'] = () => store.parse(found.value)
     return success({ subject, version, id, guid, schemaType, text, references, isDeleted, parse })
   }
-  const schemaOf = (users: RegistryResult<readonly StoredVersion[]>): RegistryResult<ParsedSchema> =>
-    users.ok ? parsedSchemaOf(store.follower.current, users.value[0]!) : users
+  const schemaOf = async (users: RegistryResult<readonly StoredVersion[]>): Promise<RegistryResult<ParsedSchema>> =>
+    users.ok ? parsedSchemaOf(users.value[0]!, await store.parse(users.value[0]!)) : users
   return {
     subjects: () =>
       store.read(({ state }) =>
@@ -48,8 +48,7 @@ export function callerRegistryOf(session: CallerSession): CallerRegistry {
   }
 }
 
-export function parsedSchemaOf({ parsed }: Contents, stored: StoredVersion): RegistryResult<ParsedSchema> {
-  const schema = parsed.stored(stored)
+export function parsedSchemaOf(stored: StoredVersion, schema: RegistryResult<Schema>): RegistryResult<ParsedSchema> {
   return schema.ok ? success({ id: stored.id, guid: stored.guid, schema: schema.value }) : schema
 }
 

@@ -2,16 +2,17 @@
 import { success } from '@kavka/kernel'
 import type { CounterFamily, Logger, RejectionLog } from '@kavka/kernel'
 import type { ArgumentsOf, CommandName, Registered, ResultOf, Submission } from '../decisions/command.ts'
-import { checkCompatibility, versionsToCheck } from '../decisions/compatibility.ts'
 import type { Verdict } from '../decisions/compatibility.ts'
-import { candidateOf, lookUp } from '../decisions/lookup.ts'
-import { register, withContract } from '../decisions/registration.ts'
+import { verdictOn } from '../decisions/dry-run.ts'
+import { lookUp } from '../decisions/lookup.ts'
+import { changesTags, retagged, tagged } from '../decisions/tagging.ts'
+import type { Retagging, Tagging } from '../decisions/tagging.ts'
 import type { SchemaStore } from '../log/schema-store.ts'
 import type { CallerPermissions, Operation } from '../registry-node.ts'
 import type { RegistryCaller, RegistryResult } from '../schema-registry.ts'
-import { rejected, schemaNotFound, versionNotFound } from '../state/errors.ts'
+import { rejected, schemaNotFound } from '../state/errors.ts'
 import { findVersion, usersOfId } from '../state/queries.ts'
-import type { Contents, VersionNumber } from '../state/queries.ts'
+import type { Contents, Outcome, VersionNumber } from '../state/queries.ts'
 import type { StoredVersion } from '../state/registry-state.ts'
 import { resolveAlias } from '../state/settings.ts'
 import { contextOf, qualified, splitSubject } from '../state/subject-name.ts'
@@ -26,7 +27,7 @@ export interface SessionDeps {
   permissionsOf(caller: RegistryCaller): CallerPermissions
 }
 
-type SubjectQuery<Value> = (contents: Contents, subject: string) => RegistryResult<Value>
+type SubjectQuery<Value> = (contents: Contents, subject: string) => Outcome<Value>
 
 export class CallerSession {
   readonly access: SubjectAccess
@@ -50,7 +51,7 @@ export class CallerSession {
   }
 
   version(name: string, version: VersionNumber, includesDeleted: boolean): Promise<RegistryResult<StoredVersion>> {
-    const query = (contents: Contents): RegistryResult<StoredVersion> =>
+    const query = (contents: Contents): Outcome<StoredVersion> =>
       this.#onSubject(contents, name, ({ state }, subject) => findVersion(state, subject, version, includesDeleted))
     // A deserializer reads the versions that a schema references.
     return version === 'latest' ? this.store.read(query) : this.store.readKnown(query)
@@ -96,22 +97,27 @@ export class CallerSession {
   /** Without a version, the check is the one that a registration would make. */
   checkCompatibility(given: Submission, version: VersionNumber | null): Promise<RegistryResult<Verdict>> {
     return this.readSubject(given.subject, (contents, subject) => {
-      const { state } = contents
       const submission = { ...given, subject }
       const allowed = this.#checkReferences(submission)
-      if (!allowed.ok) return allowed
-      const candidate = candidateOf(contents, submission, false)
-      if (!candidate.ok) return candidate
-      if (version !== null) {
-        const stored = state.liveVersions(subject).findLast((one) => version === 'latest' || one.version === version)
-        if (stored === undefined && version !== 'latest') return versionNotFound(version)
-        return success(checkCompatibility(contents, candidate.value, stored === undefined ? [] : [stored]))
-      }
-      const registered = register(contents, submission)
-      if (registered.ok) return success({ problems: [], warnings: registered.value.result.warnings })
-      const { metadata } = withContract(state, candidate.value)
-      return success(checkCompatibility(contents, candidate.value, versionsToCheck(contents, subject, metadata)))
+      return allowed.ok ? verdictOn(contents, submission, version) : allowed
     })
+  }
+
+  /** Applies the tag fields of a request to its schema. */
+  async withTags(given: Submission, tagging: Tagging): Promise<RegistryResult<Submission>> {
+    if (!changesTags(tagging)) return success(given)
+    const result = await this.readSubject(given.subject, (contents, subject) => {
+      const allowed = this.#checkReferences({ ...given, subject })
+      return allowed.ok ? tagged(contents, { ...given, subject }, tagging) : allowed
+    })
+    return result.ok ? success({ ...result.value, subject: given.subject }) : result
+  }
+
+  async retag(name: string, version: VersionNumber, request: Retagging): Promise<RegistryResult<Registered>> {
+    const submission = await this.readSubject(name, (contents, subject) =>
+      retagged(contents, subject, version, request),
+    )
+    return submission.ok ? this.register({ ...submission.value, subject: name }) : submission
   }
 
   async register(given: Submission): Promise<RegistryResult<Registered>> {
@@ -170,7 +176,7 @@ export class CallerSession {
     return operation === 'Describe' ? success(undefined) : this.access.checkCluster()
   }
 
-  #onSubject<Value>(contents: Contents, name: string, query: SubjectQuery<Value>): RegistryResult<Value> {
+  #onSubject<Value>(contents: Contents, name: string, query: SubjectQuery<Value>): Outcome<Value> {
     const subject = resolveAlias(contents.state, name)
     const allowed = this.access.check('Describe', subject)
     return allowed.ok ? query(contents, subject) : allowed

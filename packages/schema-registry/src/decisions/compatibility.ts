@@ -1,10 +1,12 @@
 /** Applies a subject's compatibility level to a new schema, and explains the verdict. */
-import type { Finding, Schema } from '@kavka/schemas'
+import { assertPresent } from '@kavka/kernel'
+import type { Finding, Schema, Steps } from '@kavka/schemas'
 import type { Metadata } from '../state/data-contract.ts'
 import type { Contents } from '../state/queries.ts'
 import type { StoredVersion } from '../state/registry-state.ts'
 import { effectiveConfig } from '../state/settings.ts'
 import type { Candidate } from './lookup.ts'
+import { reservedFieldProblems } from './reserved-fields.ts'
 
 export interface Verdict {
   /** Empty if the schema is compatible. */
@@ -24,30 +26,36 @@ export function versionsToCheck({ state }: Contents, subject: string, metadata: 
   return compatibilityLevel.endsWith('_TRANSITIVE') ? versions : versions.slice(0, 1)
 }
 
-/** Stops at the first version that is incompatible. */
-export function checkCompatibility(
+/** Stops at the first version that is incompatible. The candidate has its inherited metadata. */
+export function* checkCompatibility(
   contents: Contents,
   candidate: Candidate,
   versions: readonly StoredVersion[],
-): Verdict {
-  const { compatibilityLevel: level, compatibilityPolicy } = effectiveConfig(contents.state, candidate.subject)
+  previous = contents.state.liveVersions(candidate.subject).at(-1),
+): Steps<Verdict> {
+  const schema = assertPresent(candidate.parsed, 'only an imported schema can be unparsed')
+  const {
+    compatibilityLevel: level,
+    compatibilityPolicy,
+    validateFields,
+  } = effectiveConfig(contents.state, candidate.subject)
   const options = { isLenient: compatibilityPolicy === 'LENIENT' }
-  const problems: string[] = []
+  const problems = validateFields ? reservedFieldProblems(schema, candidate.content.metadata, previous) : []
   const warnings: string[] = []
-  const check = (reader: Schema, writer: Schema, roles: string): void => {
-    const found = reader.checkReads(writer, options)
+  function* check(reader: Schema, writer: Schema, roles: string): Steps<void> {
+    const found = yield* reader.checkReadsInSteps(writer, options)
     for (const finding of found.incompatibilities) problems.push(explain(finding, roles))
     for (const finding of found.warnings) warnings.push(`Warning: ${explain(finding, roles)}`)
   }
   for (const stored of level === 'NONE' ? [] : versions) {
     const name = `version ${stored.version}`
-    const old = contents.parsed.stored(stored)
+    const old = yield* contents.parsed.stored(stored)
     if (!old.ok) problems.push(`Cannot compare with ${name} (${old.error.message}). Delete that version.`)
-    else if (old.value.type !== candidate.parsed.type)
+    else if (old.value.type !== schema.type)
       problems.push(`Incompatible because of different schema type: ${name} is ${old.value.type}. Use another subject.`)
     else {
-      if (!level.startsWith('FORWARD')) check(candidate.parsed, old.value, `reader: the new schema, writer: ${name}`)
-      if (!level.startsWith('BACKWARD')) check(old.value, candidate.parsed, `reader: ${name}, writer: the new schema`)
+      if (!level.startsWith('FORWARD')) yield* check(schema, old.value, `reader: the new schema, writer: ${name}`)
+      if (!level.startsWith('BACKWARD')) yield* check(old.value, schema, `reader: ${name}, writer: the new schema`)
     }
     if (problems.length > 0) break
   }

@@ -1,13 +1,14 @@
 /** Parses a submitted schema and finds the versions of its subject that have it. */
 import { success } from '@kavka/kernel'
-import type { Schema } from '@kavka/schemas'
+import type { Schema, Steps } from '@kavka/schemas'
 import type { RegistryResult, SchemaReference } from '../schema-registry.ts'
 import { rejected, schemaNotFound } from '../state/errors.ts'
-import { textIn } from '../state/parsed-schemas.ts'
+import { digestIn } from '../state/parsed-schemas.ts'
+import type { TextForm } from '../state/parsed-schemas.ts'
 import { findVersions } from '../state/queries.ts'
 import type { Contents } from '../state/queries.ts'
 import type { StoredVersion } from '../state/registry-state.ts'
-import { contractText, digestOf } from '../state/schema-content.ts'
+import { contractText } from '../state/schema-content.ts'
 import type { SchemaContent } from '../state/schema-content.ts'
 import { effectiveConfig } from '../state/settings.ts'
 import { contextOf, qualified } from '../state/subject-name.ts'
@@ -15,18 +16,22 @@ import type { Submission } from './command.ts'
 
 export interface Candidate {
   readonly subject: string
-  readonly parsed: Schema
+  /** Null for a schema that only another registry can parse. It matches only its own text. */
+  readonly parsed: Schema | null
   /** Has the text that would be stored, and the metadata and rules as submitted. */
   readonly content: SchemaContent
   readonly isNormalized: boolean
 }
 
+type VersionTest = (stored: StoredVersion) => boolean
+type Match = (stored: StoredVersion) => boolean | Steps<boolean>
+
 /** `isStored` accepts a schema that an earlier or another registry accepted, although a new one would be rejected. */
-export function candidateOf(
+export function* candidateOf(
   { state, parsed }: Contents,
   submission: Submission,
   isStored: boolean,
-): RegistryResult<Candidate> {
+): Steps<RegistryResult<Candidate>> {
   const { subject, metadata, ruleSet } = submission
   const context = contextOf(subject)
   const inherits = submission.schema.trim() === ''
@@ -39,61 +44,88 @@ export function candidateOf(
     subject: target,
     version: version === -1 ? (state.liveVersions(qualified(target, context)).at(-1)?.version ?? -1) : version,
   }))
-  const read = parsed.submitted({ schemaType, schema, references }, context, isStored || inherits)
-  if (!read.ok) return read
-  const content = {
-    schemaType,
-    references: isNormalized ? sorted(references) : references,
-    metadata,
-    ruleSet,
-    schema: textIn(isNormalized ? 'normalized' : 'canonical', read.value),
-  }
-  return success({ subject, parsed: read.value, content, isNormalized })
+  const options = { isStored: isStored || inherits, senderNormalizes: submission.normalize && !inherits }
+  const read = yield* parsed.submitted({ schemaType, schema, references }, context, options)
+  const content = { schemaType, references: isNormalized ? sorted(references) : references, metadata, ruleSet, schema }
+  if (!read.ok) return isStored && read.isUnsupported ? success({ subject, parsed: null, content, isNormalized }) : read
+  const text = isNormalized ? yield* read.value.normalizedTextInSteps() : read.value.canonicalText
+  return success({ subject, parsed: read.value, content: { ...content, schema: text }, isNormalized })
 }
 
-/** The versions with the candidate's text and references, whatever their metadata. The best match is first. */
-export function versionsWithSchema(
+/** The texts under which the candidate may be stored. That of earlier releases is first, so that it keeps its ID. */
+export function* textsOf({ parsed, content, isNormalized }: Candidate): Steps<string[]> {
+  return [...new Set([parsed === null ? content.schema : yield* parsed.formerText(isNormalized), content.schema])]
+}
+
+/**
+ * Finds the newest version that has the candidate's schema and passes a test. An earlier test and a closer match win.
+ * With `isExact`, an Avro schema does not match its inlined or reordered form.
+ */
+export function* versionWithSchema(
   { state, parsed }: Contents,
   candidate: Candidate,
   versions: readonly StoredVersion[],
-): StoredVersion[] {
+  tests: readonly VersionTest[],
+  isExact = false,
+): Steps<StoredVersion | undefined> {
   const { content, isNormalized } = candidate
+  const comparable = versions.filter((stored) => stored.schemaType === content.schemaType && !state.isShadowed(stored))
+  if (comparable.length === 0) return undefined
   const references = referencesText(content.references)
-  const comparable = versions
-    .filter((stored) => stored.schemaType === content.schemaType && referencesText(stored.references) === references)
-    .filter((stored) => !state.isShadowed(stored))
-    .toReversed()
-  const exact = comparable.filter(({ schema }) => schema === content.schema)
-  const digests: { canonical?: string; normalized?: string } = {}
-  const equivalent = comparable.filter((stored) => {
-    if (stored.schema === content.schema) return false
-    // A Protobuf serializer sends a descriptor with qualified names, and another registry may have sorted JSON keys.
-    const form = isNormalized || stored.isForeign || content.schemaType === 'PROTOBUF' ? 'normalized' : 'canonical'
-    return parsed.digest(stored, form) === (digests[form] ??= digestOf(textIn(form, candidate.parsed)))
-  })
-  return [...exact, ...equivalent]
+  const hasReferences: VersionTest = (stored) => referencesText(stored.references) === references
+  const digests: Partial<Record<TextForm, string>> = {}
+  function* isEqualIn(form: TextForm, stored: StoredVersion): Steps<boolean> {
+    if (candidate.parsed === null) return false
+    return (yield* parsed.digest(stored, form)) === (digests[form] ??= yield* digestIn(form, candidate.parsed))
+  }
+  // A Protobuf serializer sends a descriptor with qualified names, and another registry may have sorted JSON keys.
+  const formOf = ({ isForeign }: StoredVersion): TextForm =>
+    isNormalized || isForeign || content.schemaType === 'PROTOBUF' ? 'equivalence' : 'canonical'
+  const close: Match[] = [
+    ...(yield* textsOf(candidate)).map(
+      (text): Match =>
+        (stored) =>
+          stored.schema === text && hasReferences(stored),
+    ),
+    (stored) => hasReferences(stored) && isEqualIn(formOf(stored), stored),
+  ]
+  // A generated Java class holds its schema with the referenced types inline.
+  const loose: Match = (stored) =>
+    (hasReferences(stored) || content.references.length === 0) && isEqualIn('equivalence', stored)
+  for (const matches of content.schemaType === 'AVRO' && !isExact ? [close, [loose]] : [close]) {
+    for (const test of tests) {
+      for (const match of matches) {
+        for (const stored of comparable.toReversed()) {
+          const matched = match(stored)
+          if ((typeof matched === 'boolean' ? matched : yield* matched) && test(stored)) return stored
+          yield
+        }
+      }
+    }
+  }
+  return undefined
 }
 
 /** A submission without metadata and rules also matches a version that has them. */
-export function lookUp(
+export function* lookUp(
   contents: Contents,
   submission: Submission,
   includesDeleted: boolean,
-): RegistryResult<StoredVersion> {
+): Steps<RegistryResult<StoredVersion>> {
   const versions = findVersions(contents.state, submission.subject, includesDeleted)
   if (!versions.ok) return versions
-  const candidate = candidateOf(contents, submission, true)
+  const candidate = yield* candidateOf(contents, submission, true)
   if (!candidate.ok) return candidate
-  const matches = versionsWithSchema(contents, candidate.value, versions.value)
   const { metadata, ruleSet } = submission
-  const found =
-    matches.find((stored) => contractText(stored) === contractText(submission)) ??
-    matches.find(
-      (stored) =>
-        contractText(stored) ===
-        contractText({ metadata: metadata ?? stored.metadata, ruleSet: ruleSet ?? stored.ruleSet }),
-    )
-  return found === undefined ? schemaNotFound() : success(found)
+  const found = yield* versionWithSchema(contents, candidate.value, versions.value, [
+    (stored) => contractText(stored) === contractText(submission),
+    (stored) =>
+      contractText(stored) ===
+      contractText({ metadata: metadata ?? stored.metadata, ruleSet: ruleSet ?? stored.ruleSet }),
+  ])
+  if (found !== undefined) return success(found)
+  const strict = candidate.value.parsed === null ? yield* candidateOf(contents, submission, false) : candidate
+  return strict.ok ? schemaNotFound() : strict
 }
 
 function sorted(references: readonly SchemaReference[]): SchemaReference[] {

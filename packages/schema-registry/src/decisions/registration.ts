@@ -1,5 +1,6 @@
 /** Decides the ID and the version of a submitted schema. */
 import { success } from '@kavka/kernel'
+import type { Steps } from '@kavka/schemas'
 import type { RegistryResult } from '../schema-registry.ts'
 import { mergeMetadata, mergeRuleSets, ruleSetProblem } from '../state/data-contract.ts'
 import { rejected } from '../state/errors.ts'
@@ -13,40 +14,39 @@ import { checkName, contextOf, DEFAULT_CONTEXT, qualified } from '../state/subje
 import { checkWritable } from './command.ts'
 import type { Decision, Submission } from './command.ts'
 import { checkCompatibility, versionsToCheck } from './compatibility.ts'
-import { candidateOf, versionsWithSchema } from './lookup.ts'
+import { candidateOf, textsOf, versionWithSchema } from './lookup.ts'
 import type { Candidate } from './lookup.ts'
+import { checkFieldNames } from './reserved-fields.ts'
 
 const INT32_MAX = 2 ** 31 - 1
 /** The record must fit into a batch under the default `message.max.bytes`. */
 const SCHEMA_BYTES_MAX = 1_000_000
 /** A metadata property that holds the version's own number. */
-const VERSION_PROPERTY = 'confluent:version'
+export const VERSION_PROPERTY = 'confluent:version'
 
-export function register(contents: Contents, submission: Submission): Decision<'register'> {
+export function* register(contents: Contents, submission: Submission): Steps<Decision<'register'>> {
   const { state } = contents
   const { subject, id, version } = submission
-  const named = checkName(subject, 'subject')
-  if (!named.ok) return named
-  const problem = ruleSetProblem(submission.ruleSet)
-  if (problem !== null) return rejected('INVALID_RULES', problem)
-  const sized = checkSize(submission)
-  if (!sized.ok) return sized
   const isImport = effectiveMode(state, subject) === 'IMPORT'
-  const strict = candidateOf(contents, submission, isImport)
+  const named = checkName(subject, 'subject', isImport || state.versions(subject).length > 0)
+  if (!named.ok) return named
+  const acceptable = isImport ? success(undefined) : checkNew(submission)
+  const strict = acceptable.ok ? yield* candidateOf(contents, submission, isImport) : acceptable
   // A serializer must still find its schema if only the previous registry accepted it.
-  const candidate = strict.ok || isImport ? strict : candidateOf(contents, submission, true)
-  if (!candidate.ok) return candidate
-  if (isImport && id !== undefined) return importSchema(contents, submission, candidate.value, id)
+  const isFinal = strict.ok || isImport || state.versions(subject).length === 0
+  const candidate = isFinal ? strict : yield* candidateOf(contents, submission, true)
+  if (!candidate.ok) return strict.ok ? candidate : strict
+  if (isImport && id !== undefined) return yield* importSchema(contents, submission, candidate.value, id)
 
   const content = withContract(state, candidate.value)
-  const existing = versionsWithSchema(contents, candidate.value, state.liveVersions(subject)).find(
+  const existing = yield* versionWithSchema(contents, candidate.value, state.liveVersions(subject), [
     (stored) =>
       (id ?? stored.id) === stored.id &&
       (version ?? stored.version) === stored.version &&
       [submission, numbered(content, submission, stored.version)].some(
         (one) => contractText(one) === contractText(stored),
       ),
-  )
+  ])
   if (existing !== undefined) return success({ changes: [], result: { stored: existing, warnings: [] } })
   if (!strict.ok) return strict
   const writable = checkWritable(state, subject)
@@ -54,7 +54,19 @@ export function register(contents: Contents, submission: Submission): Decision<'
   if (isImport) return rejected('NOT_PERMITTED', `Subject ${subject} is in import mode, so the request must have an id`)
   if (id !== undefined)
     return rejected('NOT_PERMITTED', `Subject ${subject} is not in import mode, so the request cannot have an id`)
-  return addVersion(contents, submission, { ...candidate.value, content })
+  return yield* addVersion(contents, submission, { ...candidate.value, content })
+}
+
+/** The checks that an imported schema need not pass, besides those of the parser. */
+function checkNew(submission: Submission): RegistryResult<void> {
+  const problem = ruleSetProblem(submission.ruleSet)
+  return problem === null ? checkSize(submission) : rejected('INVALID_RULES', problem)
+}
+
+export function checkFields(state: RegistryState, { subject, parsed }: Candidate): RegistryResult<void> {
+  return parsed !== null && effectiveConfig(state, subject).validateFields
+    ? checkFieldNames(parsed)
+    : success(undefined)
 }
 
 /** Adds the metadata and rules that the schema inherits from the latest version and from the config. */
@@ -68,7 +80,7 @@ export function withContract(state: RegistryState, { subject, content }: Candida
   }
 }
 
-function addVersion(contents: Contents, submission: Submission, candidate: Candidate): Decision<'register'> {
+function* addVersion(contents: Contents, submission: Submission, candidate: Candidate): Steps<Decision<'register'>> {
   const { state } = contents
   const { subject } = submission
   const context = contextOf(subject)
@@ -86,7 +98,9 @@ function addVersion(contents: Contents, submission: Submission, candidate: Candi
       'INVALID_SCHEMA',
       `Invalid schema: version ${lost.version} of referenced subject '${lost.subject}' is deleted`,
     )
-  const { problems, warnings } = checkCompatibility(
+  const fields = checkFields(state, candidate)
+  if (!fields.ok) return fields
+  const { problems, warnings } = yield* checkCompatibility(
     contents,
     candidate,
     versionsToCheck(contents, subject, content.metadata),
@@ -96,29 +110,31 @@ function addVersion(contents: Contents, submission: Submission, candidate: Candi
       'INCOMPATIBLE',
       `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: ${problems.join(' ')}`,
     )
-  const same = state.withIdentity(identityOf(content))
+  const sized = checkSize(content)
+  if (!sized.ok) return sized
+  const same = (yield* textsOf(candidate)).flatMap((schema) => state.withIdentity(identityOf({ ...content, schema })))
   const known = same.find((stored) => contextOf(stored.subject) === context && !state.isShadowed(stored))
-  const id = known?.id ?? state.highestId(context) + 1
-  return store(state, { ...content, subject, version, id, deleted: false }, warnings)
+  const id = known?.id ?? Math.max(state.highestId(context), contents.idFloor ?? 0) + 1
+  const schema = known?.schema ?? content.schema
+  return store(state, { ...content, schema, subject, version, id, deleted: false }, warnings)
 }
 
 /** Keeps the text byte for byte, because the guid depends on it. */
-function importSchema(
+function* importSchema(
   contents: Contents,
   submission: Submission,
   candidate: Candidate,
   id: number,
-): Decision<'register'> {
+): Steps<Decision<'register'>> {
   const { state } = contents
   const { subject, schema } = submission
   const isDescriptor = submission.schemaType === 'PROTOBUF' && !/[;{]/.test(schema)
   const keepsText = !submission.normalize && !isDescriptor && schema.trim() !== ''
   const submitted = keepsText ? { ...candidate.content, schema } : candidate.content
   const [owner] = state.withId(contextOf(subject), id)
-  const isSame = (stored: StoredVersion): boolean =>
-    stored.identity === identityOf(submitted) ||
-    (contractText(stored) === contractText(submitted) && versionsWithSchema(contents, candidate, [stored]).length > 0)
-  if (owner !== undefined && !isSame(owner))
+  const hasContract = (stored: StoredVersion): boolean => contractText(stored) === contractText(submitted)
+  const isOther = owner !== undefined && owner.identity !== identityOf(submitted)
+  if (isOther && !(yield* versionWithSchema(contents, candidate, [owner], [hasContract], true)))
     return rejected(
       'NOT_PERMITTED',
       `Overwrite new schema with id ${id} is not permitted: the ID belongs to a different schema`,
@@ -138,8 +154,6 @@ function store(state: RegistryState, value: VersionValue, warnings: readonly str
   if (id > INT32_MAX)
     return rejected('NOT_PERMITTED', `Context ${context} has used all schema IDs. Use another context`)
   if (version > INT32_MAX) return rejected('NOT_PERMITTED', `Subject ${subject} has used all version numbers`)
-  const sized = checkSize(value)
-  if (!sized.ok) return sized
   const changes: Change[] = [{ type: 'SCHEMA', subject, version, value }]
   if (context !== DEFAULT_CONTEXT && !state.declaredContexts.has(context))
     changes.unshift({ type: 'CONTEXT', context, value: true })
@@ -147,7 +161,7 @@ function store(state: RegistryState, value: VersionValue, warnings: readonly str
   return success({ changes, result: { stored, warnings } })
 }
 
-function nextVersion(state: RegistryState, subject: string): number {
+export function nextVersion(state: RegistryState, subject: string): number {
   return (state.versions(subject).at(-1)?.version ?? 0) + 1
 }
 

@@ -11,7 +11,7 @@ import type { ArgumentsOf, Decision } from './command.ts'
 
 /** Fields that the request omits keep their values. */
 export function setConfig({ state }: Contents, { subject, config }: ArgumentsOf<'setConfig'>): Decision<'setConfig'> {
-  const named = checkName(subject, 'subject-or-context')
+  const named = checkName(subject, 'subject-or-context', state.versions(subject).length > 0)
   if (!named.ok) return named
   const writable = checkWritable(state, subject)
   if (!writable.ok) return writable
@@ -34,7 +34,7 @@ export function deleteConfig({ state }: Contents, { subject }: ArgumentsOf<'dele
 }
 
 export function setMode({ state }: Contents, { subject, mode, force }: ArgumentsOf<'setMode'>): Decision<'setMode'> {
-  const named = checkName(subject, 'subject-or-context')
+  const named = checkName(subject, 'subject-or-context', mode === 'IMPORT' || state.versions(subject).length > 0)
   if (!named.ok) return named
   if (mode === 'IMPORT' && !force && effectiveMode(state, subject) !== 'IMPORT') {
     if (state.subjects().some((other) => covers(subject, other) && state.liveVersions(other).length > 0))

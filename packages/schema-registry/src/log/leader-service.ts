@@ -2,13 +2,14 @@
  * Runs on the leader of the schemas topic, which is the registry's only writer. It decides one command at a time and
  * appends only if the log still ends where the decision was made. A former leader cannot commit, so it is fenced.
  */
-import { success } from '@kavka/kernel'
+import { inSlices, success } from '@kavka/kernel'
 import { ErrorCode, errorName } from '@kavka/protocol'
 import { decide, isCommand } from '../decisions/decide.ts'
 import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
 import type { RegistryResult } from '../schema-registry.ts'
 import { rejected } from '../state/errors.ts'
 import type { RecordText } from '../state/records.ts'
+import type { IdReservation } from './id-reservation.ts'
 import { unavailable } from './leader-link.ts'
 import type { LeaderReply, LeaderRequest, LogSlice, ReadRequest, WriteRequest, Written } from './leader-link.ts'
 import type { LogFollower } from './log-follower.ts'
@@ -23,10 +24,12 @@ export class LeaderService {
   readonly #options: RegistryOptions
   readonly #node: RegistryNode
   readonly #follower: LogFollower
+  readonly #reservation: IdReservation
   #lastWrite: Promise<unknown> = Promise.resolve()
   #pendingWrites = 0
 
-  constructor(options: RegistryOptions, node: RegistryNode, follower: LogFollower) {
+  constructor(options: RegistryOptions, node: RegistryNode, follower: LogFollower, reservation: IdReservation) {
+    this.#reservation = reservation
     this.#options = options
     this.#node = node
     this.#follower = follower
@@ -75,7 +78,8 @@ export class LeaderService {
     // Other catch-ups advance the replay during the waits below.
     const replay = { ...this.#follower.current }
     if (topic === null || topic.id !== replay.topicId) return this.#notLeader()
-    const decision = decide(replay, command)
+    const contents = { ...replay, idFloor: this.#reservation.floorOf(topic.id) }
+    const decision = await inSlices(this.#node.scheduler, decide(contents, command))
     if (!decision.ok) return success(decision)
     const { changes, result } = decision.value
     if (changes.length === 0) return success(success({ result, hasChanged: false }))
@@ -84,6 +88,12 @@ export class LeaderService {
     if (!sole.ok) return sole
     const allowed = sole.value.ok ? this.#checkTopic(topic) : sole.value
     if (!allowed.ok) return success(allowed)
+    const ids = changes.map((change) => (change.type === 'SCHEMA' ? (change.value?.id ?? 0) : 0))
+    const reserved = await this.#reservation.cover(
+      topic.id,
+      ids.reduce((highest, id) => Math.max(highest, id)),
+    )
+    if (!reserved.ok) return reserved
     const appended = await this.#append(topic, replay.offset, records, deadlineMs)
     if (!appended.ok) return appended
     if (!appended.value.ok) return success(appended.value)

@@ -1,12 +1,15 @@
 /** The registry's storage, as every node sees it: consistent reads, and writes that reach the topic's leader. */
-import { every, failure, success } from '@kavka/kernel'
+import { every, failure, inSlices, success } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
+import type { Schema, Steps } from '@kavka/schemas'
 import type { Command, CommandName } from '../decisions/command.ts'
 import { decide } from '../decisions/decide.ts'
 import type { RegistryNode, RegistryOptions } from '../registry-node.ts'
 import type { RegistryResult } from '../schema-registry.ts'
 import { rejected } from '../state/errors.ts'
-import type { Contents } from '../state/queries.ts'
+import type { Contents, Outcome } from '../state/queries.ts'
+import type { StoredVersion } from '../state/registry-state.ts'
+import { IdReservation } from './id-reservation.ts'
 import { LeaderLink, unavailable } from './leader-link.ts'
 import type { LeaderReply, LeaderRequest, Written } from './leader-link.ts'
 import { LeaderService } from './leader-service.ts'
@@ -33,18 +36,20 @@ export class SchemaStore {
     this.#node = node
     this.#link = new LeaderLink(options, node, (request) => this.#leader.serve(request))
     this.follower = new LogFollower(options, node, this.#link)
-    this.#leader = new LeaderService(options, node, this.follower)
+    const reservation = new IdReservation(options, node, this.follower)
+    this.#leader = new LeaderService(options, node, this.follower, reservation)
     this.#keeper = new TopicKeeper(options, node, this.follower)
     this.#timer = every(node.scheduler, TICK_MS, () => {
       this.follower.refresh()
       void this.#keeper.keepReplicated()
+      void reservation.keepCurrent()
     })
   }
 
   /** The query sees every write that was acknowledged before the call. */
-  async read<Value>(query: (contents: Contents) => RegistryResult<Value>): Promise<RegistryResult<Value>> {
+  async read<Value>(query: (contents: Contents) => Outcome<Value>): Promise<RegistryResult<Value>> {
     const caughtUp = await this.follower.catchUp()
-    return caughtUp.ok ? query(this.follower.current) : caughtUp
+    return caughtUp.ok ? this.#evaluate(query) : caughtUp
   }
 
   /**
@@ -52,7 +57,7 @@ export class SchemaStore {
    * ID never changes its meaning, so the only possible staleness is a missed deletion.
    */
   async readKnown<Value>(
-    query: (contents: Contents) => RegistryResult<Value>,
+    query: (contents: Contents) => Outcome<Value>,
     isKnown: (value: Value) => boolean = () => true,
   ): Promise<RegistryResult<Value>> {
     const catchingUp = this.follower.catchUp()
@@ -60,10 +65,19 @@ export class SchemaStore {
       const timer = this.#node.scheduler.after(FALLBACK_MS, () => resolve(null))
       catchingUp.finally(() => timer.cancel()).then(resolve, reject)
     })
-    const result = query(this.follower.current)
+    const result = await this.#evaluate(query)
     if (early?.ok === true || (result.ok && isKnown(result.value))) return result
     const caughtUp = await catchingUp
-    return caughtUp.ok ? query(this.follower.current) : caughtUp
+    return caughtUp.ok ? this.#evaluate(query) : caughtUp
+  }
+
+  /** Runs work on a schema in time slices. */
+  run<Value>(steps: Steps<Value>): Promise<Value> {
+    return inSlices(this.#node.scheduler, steps)
+  }
+
+  parse(stored: StoredVersion): Promise<RegistryResult<Schema>> {
+    return this.run(this.follower.current.parsed.stored(stored))
   }
 
   async write<Name extends CommandName>(command: Command<Name>): Promise<RegistryResult<Written<Name>>> {
@@ -101,6 +115,14 @@ export class SchemaStore {
   close(): void {
     this.#timer.cancel()
     this.#link.close()
+  }
+
+  /** Records can be applied between the slices of a query. The writer notices that, because its append then fails. */
+  #evaluate<Value>(
+    query: (contents: Contents) => Outcome<Value>,
+  ): RegistryResult<Value> | Promise<RegistryResult<Value>> {
+    const outcome = query(this.follower.current)
+    return 'ok' in outcome ? outcome : this.run(outcome)
   }
 
   async #attempt(command: Command, deadlineMs: number): Promise<LeaderReply<RegistryResult<Written>>> {

@@ -4,8 +4,9 @@ import type { ServiceContext } from '@kavka/http'
 import * as z from 'zod'
 import type { CallerSession } from '../access/caller-session.ts'
 import type { Submission } from '../decisions/command.ts'
+import type { Retagging } from '../decisions/tagging.ts'
 import type { RegistryResult } from '../schema-registry.ts'
-import { metadataSchema, optional, ruleSetSchema } from '../state/data-contract.ts'
+import { flag, int32, metadataSchema, optional, ruleSetSchema } from '../state/data-contract.ts'
 import { rejected, statusOf } from '../state/errors.ts'
 import type { RegistryCode } from '../state/errors.ts'
 import type { Contents, VersionNumber } from '../state/queries.ts'
@@ -15,14 +16,42 @@ import { contextNamed, DEFAULT_CONTEXT, prefixMatcher, qualified } from '../stat
 
 const INT32_MAX = 2 ** 31 - 1
 
+const taggedEntities = optional(
+  z.array(
+    z.object({
+      schemaEntity: z.object({
+        entityPath: z.string(),
+        entityType: z
+          .string()
+          .toLowerCase()
+          .pipe(z.enum(['sr_record', 'sr_field'])),
+      }),
+      tags: z.array(z.string()),
+    }),
+  ),
+).transform((entities) => entities ?? [])
+
+const retaggingSchema = z.object({
+  newVersion: optional(int32),
+  tagsToAdd: taggedEntities,
+  tagsToRemove: taggedEntities,
+  metadata: optional(metadataSchema),
+  ruleSet: optional(ruleSetSchema),
+  rulesToMerge: optional(ruleSetSchema),
+  rulesToRemove: optional(z.array(z.string())),
+})
+
 const submissionSchema = z.object({
   schema: optional(z.string()),
   schemaType: optional(z.preprocess((type) => (type === '' ? 'AVRO' : type), z.enum(SCHEMA_TYPES))),
   references: referencesSchema,
   metadata: optional(metadataSchema),
   ruleSet: optional(ruleSetSchema),
-  id: optional(z.int32()),
-  version: optional(z.int32()),
+  id: optional(int32),
+  version: optional(int32),
+  schemaTagsToAdd: taggedEntities,
+  schemaTagsToRemove: taggedEntities,
+  propagateSchemaTags: flag,
 })
 
 export function unwrap<Value>(result: RegistryResult<Value>): Value {
@@ -97,7 +126,7 @@ export class RestRequest {
   async body<Body>(schema: z.ZodType<Body>, code: keyof typeof RegistryCode): Promise<Body> {
     const parsed = schema.safeParse(await this.#http.readJson())
     if (parsed.success) return parsed.data
-    const isOfRules = /RuleSet$/i.test(String(parsed.error.issues[0]?.path[0]))
+    const isOfRules = /RuleSet$|^rulesTo/i.test(String(parsed.error.issues[0]?.path[0]))
     return fail(isOfRules ? 'INVALID_RULES' : code, `Invalid request body: ${problemOf(parsed.error)}`)
   }
 
@@ -107,9 +136,12 @@ export class RestRequest {
       schemaType = 'AVRO',
       id = 0,
       version = 0,
+      schemaTagsToAdd: add,
+      schemaTagsToRemove: remove,
+      propagateSchemaTags: propagates = false,
       ...rest
     } = await this.body(submissionSchema, 'INVALID_SCHEMA')
-    return {
+    const submission = {
       ...rest,
       schema,
       schemaType,
@@ -119,6 +151,12 @@ export class RestRequest {
       id: id > 0 ? id : undefined,
       version: version > 0 ? version : undefined,
     }
+    return unwrap(await this.session.withTags(submission, { add, remove, propagates }))
+  }
+
+  async retagging(): Promise<Retagging> {
+    const { tagsToAdd, tagsToRemove, newVersion = 0, ...rest } = await this.body(retaggingSchema, 'INVALID_SCHEMA')
+    return { ...rest, add: tagsToAdd, remove: tagsToRemove, newVersion: newVersion > 0 ? newVersion : undefined }
   }
 
   #integer(name: string): number | null {

@@ -18,7 +18,7 @@ export const schemaRoutes: readonly RestRoute[] = [
   {
     method: 'GET',
     path: '/schemas/ids/:id/schema',
-    handle: async (request) => new BareText(textOf(request, (await usersOfId(request))[0]!)),
+    handle: async (request) => new BareText(await textOf(request, (await usersOfId(request))[0]!)),
   },
   {
     method: 'GET',
@@ -36,7 +36,7 @@ export const schemaRoutes: readonly RestRoute[] = [
     path: '/schemas/guids/:guid',
     handle: async (request) => {
       const [stored] = unwrap(await request.session.usersOf(request.params['guid']!))
-      return { ...versionView(request, stored!), id: undefined }
+      return { ...(await versionView(request, stored!)), id: undefined }
     },
   },
   {
@@ -65,7 +65,7 @@ async function schemaById(request: RestRequest): Promise<unknown> {
   const users = await usersOfId(request)
   const stored = users.findLast(({ subject }) => subject === request.subject) ?? users[0]!
   const state = request.flag('fetchMaxId') ? (await request.contents()).state : null
-  return { ...versionView(request, stored), id: undefined, maxId: state?.highestId(contextOf(stored.subject)) }
+  return { ...(await versionView(request, stored)), id: undefined, maxId: state?.highestId(contextOf(stored.subject)) }
 }
 
 async function listSchemas(request: RestRequest): Promise<unknown[]> {
@@ -88,7 +88,8 @@ async function listSchemas(request: RestRequest): Promise<unknown[]> {
       return request.flag('latestOnly') ? all.slice(-1) : all
     })
     .filter(({ ruleSet }) => ruleType === '' || rulesOf(ruleSet).some(({ type }) => type === ruleType))
-  return request
-    .page(versions, LISTED_SCHEMAS_MAX)
-    .map((stored) => ({ ...versionView(request, stored), aliases: aliases.get(stored.subject) }))
+  const views: unknown[] = []
+  for (const stored of request.page(versions, LISTED_SCHEMAS_MAX))
+    views.push({ ...(await versionView(request, stored)), aliases: aliases.get(stored.subject) })
+  return views
 }

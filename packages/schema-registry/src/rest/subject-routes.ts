@@ -1,5 +1,6 @@
 /** `/subjects` and `/compatibility`. */
 import { success } from '@kavka/kernel'
+import type { Registered } from '../decisions/command.ts'
 import { schemaNotFound, subjectNotFound } from '../state/errors.ts'
 import { findVersions } from '../state/queries.ts'
 import type { VersionNumber } from '../state/queries.ts'
@@ -14,7 +15,19 @@ const WARNING_LENGTH_MAX = 2_000
 export const subjectRoutes: readonly RestRoute[] = [
   { method: 'GET', path: '/subjects', handle: listSubjects },
   { method: 'GET', path: '/subjects/:subject/versions', handle: listVersions },
-  { method: 'POST', path: '/subjects/:subject/versions', handle: register },
+  {
+    method: 'POST',
+    path: '/subjects/:subject/versions',
+    handle: async (request) => registered(request, unwrap(await request.session.register(await request.submission()))),
+  },
+  {
+    method: 'POST',
+    path: '/subjects/:subject/versions/:version/tags',
+    handle: async (request) => {
+      const { session, subject, version } = request
+      return registered(request, unwrap(await session.retag(subject, version, await request.retagging())))
+    },
+  },
   {
     method: 'POST',
     path: '/subjects/:subject',
@@ -31,7 +44,7 @@ export const subjectRoutes: readonly RestRoute[] = [
   {
     method: 'GET',
     path: '/subjects/:subject/versions/:version/schema',
-    handle: async (request) => new BareText(textOf(request, await versionOf(request))),
+    handle: async (request) => new BareText(await textOf(request, await versionOf(request))),
   },
   { method: 'GET', path: '/subjects/:subject/versions/:version/referencedby', handle: listReferrers },
   { method: 'GET', path: '/subjects/:subject/metadata', handle: findByMetadata },
@@ -83,8 +96,7 @@ async function listVersions(request: RestRequest): Promise<number[]> {
   return request.page(unwrap(versions).map(({ version, deleted }) => (deleted && negates ? -version : version)))
 }
 
-async function register(request: RestRequest): Promise<unknown> {
-  const { stored, warnings } = unwrap(await request.session.register(await request.submission()))
+function registered(request: RestRequest, { stored, warnings }: Registered): Promise<unknown> {
   if (warnings.length > 0)
     request.responseHeaders[WARNING_HEADER] = warnings
       .join(' ')

@@ -1,4 +1,5 @@
 /** Metadata and rule sets. The registry stores, merges and returns them; clients run the rules. */
+import { quotable } from '@kavka/http'
 import * as z from 'zod'
 
 const byKey = ([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number => (one < other ? -1 : 1)
@@ -14,6 +15,9 @@ export function optional<Value>(value: z.ZodType<Value>): z.ZodOptional<z.ZodTyp
     .transform((given) => given ?? undefined)
     .optional()
 }
+
+export const flag = optional(quotable(z.boolean()))
+export const int32 = quotable(z.int32())
 
 const names = z.array(z.string()).transform((given) => [...new Set(given)].sort())
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String)
@@ -35,7 +39,7 @@ const ruleSchema = z.object({
   expr: optional(z.string()),
   onSuccess: optional(z.string()),
   onFailure: optional(z.string()),
-  disabled: optional(z.boolean()).transform((disabled) => disabled ?? false),
+  disabled: flag.transform((disabled) => disabled ?? false),
 })
 
 export const ruleSetSchema = z.object({

@@ -1,5 +1,6 @@
 /** Finds stored versions, with the error that Confluent's API returns for a miss. */
 import { success } from '@kavka/kernel'
+import type { Steps } from '@kavka/schemas'
 import type { RegistryResult } from '../schema-registry.ts'
 import { subjectNotFound, versionNotFound } from './errors.ts'
 import type { ParsedSchemas } from './parsed-schemas.ts'
@@ -9,6 +10,15 @@ import { contextOf, DEFAULT_CONTEXT, qualified } from './subject-name.ts'
 export interface Contents {
   readonly state: RegistryState
   readonly parsed: ParsedSchemas
+  /** A purged topic may have assigned the IDs up to this one. Only the writer knows it. */
+  readonly idFloor?: number
+}
+
+/** A query that parses or compares schemas returns steps, which run in time slices. */
+export type Outcome<Value> = RegistryResult<Value> | Steps<RegistryResult<Value>>
+
+export function* stepsOf<Value>(outcome: Outcome<Value>): Steps<RegistryResult<Value>> {
+  return 'ok' in outcome ? outcome : yield* outcome
 }
 
 export type VersionNumber = number | 'latest'

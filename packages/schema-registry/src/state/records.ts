@@ -2,7 +2,7 @@
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import * as z from 'zod'
-import { metadataSchema, optional, ruleSetSchema } from './data-contract.ts'
+import { flag, int32, metadataSchema, optional, ruleSetSchema } from './data-contract.ts'
 import { SCHEMA_TYPES } from './schema-content.ts'
 import type { SchemaContent } from './schema-content.ts'
 import { qualified } from './subject-name.ts'
@@ -22,9 +22,9 @@ export type Mode = (typeof MODES)[number]
 
 export const configSchema = z.object({
   alias: optional(z.string()),
-  normalize: optional(z.boolean()),
-  validateFields: optional(z.boolean()),
-  validateRules: optional(z.boolean()),
+  normalize: flag,
+  validateFields: flag,
+  validateRules: flag,
   compatibilityLevel: optional(z.enum(COMPATIBILITY_LEVELS)),
   compatibilityPolicy: optional(z.enum(['STRICT', 'LENIENT'])),
   compatibilityGroup: optional(z.string()),
@@ -36,7 +36,7 @@ export const configSchema = z.object({
 export type Config = z.infer<typeof configSchema>
 
 export const referencesSchema = optional(
-  z.array(z.object({ name: z.string(), subject: z.string(), version: z.int32() })),
+  z.array(z.object({ name: z.string(), subject: z.string(), version: int32 })),
 ).transform((references) => references ?? [])
 
 export interface VersionValue extends SchemaContent {

@@ -114,6 +114,10 @@ export class RegistryState {
     return this.#highestIds.get(context) ?? 0
   }
 
+  highestIdOfAllContexts(): number {
+    return [...this.#highestIds.values()].reduce((highest, id) => Math.max(highest, id), 0)
+  }
+
   clearedVersions(subject: string): Iterable<number> {
     return this.#cleared.get(subject) ?? []
   }

@@ -46,12 +46,17 @@ export function prefixMatcher(prefix = ALL_CONTEXTS): (subject: string) => boole
   }
 }
 
-/** Checks the name of a subject or context that is about to be stored. */
-export function checkName(subject: string, kind: 'subject' | 'subject-or-context'): RegistryResult<void> {
+/** Checks the name of a subject or context that is about to be stored. Other registries do not limit its length. */
+export function checkName(
+  subject: string,
+  kind: 'subject' | 'subject-or-context',
+  anyLength = false,
+): RegistryResult<void> {
   const { context, name } = splitSubject(subject)
   const invalid = (reason: string): RegistryResult<never> =>
     rejected('INVALID_SUBJECT', `The specified subject '${subject.slice(0, 200)}' is not valid: ${reason}`)
-  if (subject.length > SUBJECT_LENGTH_MAX) return invalid(`it is longer than ${SUBJECT_LENGTH_MAX} characters`)
+  if (subject.length > SUBJECT_LENGTH_MAX && !anyLength)
+    return invalid(`it is longer than ${SUBJECT_LENGTH_MAX} characters`)
   if (/[\p{Cc}\p{Cs}]/u.test(subject)) return invalid('it contains a control character')
   if (name === '' && kind === 'subject') return invalid('the name is empty')
   if (name === '__GLOBAL' || name === '__EMPTY' || name.startsWith(ALL_CONTEXTS) || name.startsWith(':.'))

@@ -1,4 +1,5 @@
 /** The registry's core on a log in memory, with compaction. */
+import { complete } from '@kavka/schemas'
 import type { ArgumentsOf, CommandName, ResultOf, Submission } from '../decisions/command.ts'
 import { decide } from '../decisions/decide.ts'
 import type { RegistryResult } from '../schema-registry.ts'
@@ -18,7 +19,7 @@ export class MemoryRegistry {
   }
 
   run<Name extends CommandName>(name: Name, given: ArgumentsOf<Name>): RegistryResult<ResultOf<Name>> {
-    const decision = decide(this.contents, { name, arguments: given })
+    const decision = complete(decide(this.contents, { name, arguments: given }))
     if (!decision.ok) return decision
     const { changes, result } = decision.value
     if (changes.length > 0)

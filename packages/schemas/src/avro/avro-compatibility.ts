@@ -4,6 +4,7 @@
  */
 import { Findings } from '../findings.ts'
 import type { Compatibility } from '../schema.ts'
+import { holdsForAll, holdsForSome, isPauseDue, mapAll, type Steps, walkAll } from '../steps.ts'
 import { branchName, describeType, isNamed } from './avro-type.ts'
 import type { AvroType, EnumType, Field, NamedType, RecordType, UnionType } from './avro-type.ts'
 import { probableRename, silentChange } from './silent-changes.ts'
@@ -17,7 +18,7 @@ const PROMOTIONS: Partial<Record<AvroType['kind'], readonly string[]>> = {
   bytes: ['string'],
 }
 
-export function checkAvroReads(reader: AvroType, writer: AvroType): Compatibility {
+export function checkAvroReads(reader: AvroType, writer: AvroType): Steps<Compatibility> {
   const root = isNamed(reader) ? reader.name : '(root)'
   return Findings.of(root, (findings) => new Resolution(findings).explain(reader, writer, root, 0))
 }
@@ -49,7 +50,7 @@ class Resolution {
     this.#findings = findings
   }
 
-  #reads(reader: AvroType, writer: AvroType, depth: number): boolean {
+  *#reads(reader: AvroType, writer: AvroType, depth: number): Steps<boolean> {
     this.#findings.spend(depth, isNamed(reader) ? 1 + reader.aliases.length : 1)
     if (reader.kind !== 'union' && writer.kind !== 'union' && !corresponds(reader, writer)) return false
     const verdicts = this.#verdicts.get(reader) ?? new Map<AvroType, boolean>()
@@ -58,41 +59,46 @@ class Resolution {
     if (verdict === undefined) {
       // A recursive type is compatible unless another part of it is not.
       verdicts.set(writer, true)
-      verdict = this.#decide(reader, writer, depth + 1)
+      verdict = yield* this.#decide(reader, writer, depth + 1)
       verdicts.set(writer, verdict)
     }
     return verdict
   }
 
-  #decide(reader: AvroType, writer: AvroType, depth: number): boolean {
-    if (writer.kind === 'union') return writer.branches.every((branch) => this.#reads(reader, branch, depth))
-    if (reader.kind === 'union') return reader.branches.some((branch) => this.#reads(branch, writer, depth))
-    if ('element' in reader && 'element' in writer) return this.#reads(reader.element, writer.element, depth)
+  *#decide(reader: AvroType, writer: AvroType, depth: number): Steps<boolean> {
+    if (writer.kind === 'union')
+      return yield* holdsForAll(writer.branches, (branch) => this.#reads(reader, branch, depth))
+    if (reader.kind === 'union')
+      return yield* holdsForSome(reader.branches, (branch) => this.#reads(branch, writer, depth))
+    if ('element' in reader && 'element' in writer) return yield* this.#reads(reader.element, writer.element, depth)
     if (reader.kind === 'fixed' && writer.kind === 'fixed') return reader.size === writer.size
     if (reader.kind === 'enum' && writer.kind === 'enum') {
       this.#findings.spend(depth, writer.symbols.length)
       return reader.default !== undefined || missingSymbols(reader, writer).length === 0
     }
     if (reader.kind !== 'record' || writer.kind !== 'record') return true
-    return reader.fields.every((field) => {
+    for (const field of reader.fields) {
+      if (isPauseDue()) yield
       this.#findings.spend(depth, 1 + field.aliases.length)
       const [written, second] = writerFieldsOf(field, writer)
-      if (written === undefined) return field.default !== undefined
-      return second === undefined && this.#reads(field.type, written.type, depth)
-    })
+      if (written === undefined && field.default !== undefined) continue
+      if (written === undefined || second !== undefined) return false
+      if (!(yield* this.#reads(field.type, written.type, depth))) return false
+    }
+    return true
   }
 
-  explain(reader: AvroType, writer: AvroType, path: string, depth: number): void {
+  *explain(reader: AvroType, writer: AvroType, path: string, depth: number): Steps<void> {
     this.#findings.spend(depth)
     const explained = this.#explained.get(reader) ?? new Set()
     if (explained.has(writer)) return
     this.#explained.set(reader, explained.add(writer))
     if (writer.kind === 'union') {
-      for (const branch of writer.branches) this.explain(reader, branch, path, depth + 1)
+      for (const branch of writer.branches) yield* this.explain(reader, branch, path, depth + 1)
     } else if (reader.kind === 'union') {
-      this.#explainUnion(reader, writer, path, depth + 1)
+      yield* this.#explainUnion(reader, writer, path, depth + 1)
     } else if (corresponds(reader, writer)) {
-      this.#explainContent(reader, writer, path, depth + 1)
+      yield* this.#explainContent(reader, writer, path, depth + 1)
     } else if (isNamed(reader) && isNamed(writer) && reader.kind === writer.kind) {
       this.#findings.incompatible({
         rule: 'NAME_MISMATCH',
@@ -111,13 +117,14 @@ class Resolution {
     }
   }
 
-  #explainUnion(reader: UnionType, writer: AvroType, path: string, depth: number): void {
+  *#explainUnion(reader: UnionType, writer: AvroType, path: string, depth: number): Steps<void> {
     this.#findings.spend(depth, reader.branches.length)
-    const candidates = reader.branches.filter((branch) => corresponds(branch, writer))
-    const readable = candidates.filter((branch) => this.#reads(branch, writer, depth))
+    const candidates = (yield* mapAll(reader.branches, (each) => (corresponds(each, writer) ? [each] : []))).flat()
+    const verdicts = yield* walkAll(candidates, (each) => this.#reads(each, writer, depth))
+    const readable = candidates.filter((_, index) => verdicts[index])
     const choices = readable.length > 0 ? readable : candidates
     const branch = choices.find((each) => branchName(each) === branchName(writer)) ?? choices[0]
-    if (branch !== undefined) return this.explain(branch, writer, path, depth)
+    if (branch !== undefined) return yield* this.explain(branch, writer, path, depth)
     this.#findings.incompatible({
       rule: 'MISSING_UNION_BRANCH',
       path,
@@ -126,13 +133,13 @@ class Resolution {
     })
   }
 
-  #explainContent(reader: AvroType, writer: AvroType, path: string, depth: number): void {
+  *#explainContent(reader: AvroType, writer: AvroType, path: string, depth: number): Steps<void> {
     const warning = silentChange(reader, writer, path)
     if (warning !== null) this.#findings.warn(warning)
     if ('element' in reader && 'element' in writer) {
-      this.explain(reader.element, writer.element, `${path}${reader.kind === 'array' ? '[]' : '{}'}`, depth)
+      yield* this.explain(reader.element, writer.element, `${path}${reader.kind === 'array' ? '[]' : '{}'}`, depth)
     } else if (reader.kind === 'record' && writer.kind === 'record') {
-      this.#explainFields(reader, writer, path, depth)
+      yield* this.#explainFields(reader, writer, path, depth)
     } else if (reader.kind === 'enum' && writer.kind === 'enum') {
       this.#findings.spend(depth, writer.symbols.length)
       this.#explainSymbols(reader, writer, path)
@@ -163,9 +170,10 @@ class Resolution {
     }
   }
 
-  #explainFields(reader: RecordType, writer: RecordType, recordPath: string, depth: number): void {
+  *#explainFields(reader: RecordType, writer: RecordType, recordPath: string, depth: number): Steps<void> {
     for (const [index, field] of reader.fields.entries()) {
       this.#findings.spend(depth, 1 + field.aliases.length)
+      if (isPauseDue()) yield
       const path = `${recordPath}.${field.name}`
       const [written, second] = writerFieldsOf(field, writer)
       if (written !== undefined && second !== undefined) {
@@ -176,7 +184,7 @@ class Resolution {
           remedy: `Remove the alias ${second.name}.`,
         })
       } else if (written !== undefined) {
-        this.explain(field.type, written.type, path, depth)
+        yield* this.explain(field.type, written.type, path, depth)
       } else if (field.default === undefined) {
         const isNullable = field.type.kind === 'union' && field.type.branches.some(({ kind }) => kind === 'null')
         this.#findings.incompatible({

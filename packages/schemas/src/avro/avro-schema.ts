@@ -1,69 +1,93 @@
 /** Avro behind the `Schema` interface. */
 import { assert, type Result } from '@kavka/kernel'
-import { parseJson } from '../json/parse-json.ts'
+import { parseJson, parseJsonInSteps } from '../json/parse-json.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { attempt } from '../rejection.ts'
+import { SchemaBase } from '../schema-base.ts'
 import type { CodecOptions, Compatibility, ParseOptions, ResolvedReference, Schema } from '../schema.ts'
+import { mapAll, type Steps } from '../steps.ts'
+import type { TagTargets } from '../tags.ts'
 import { checkAvroReads } from './avro-compatibility.ts'
 import { decodeAvro } from './avro-decoder.ts'
 import { encodeAvro } from './avro-encoder.ts'
+import { avroTagTargets } from './avro-tags.ts'
 import { isNamed, type AvroType, type NamedType } from './avro-type.ts'
-import { parseAvroTypes } from './parse-avro.ts'
+import { type ParsedAvro, parseAvroTypes } from './parse-avro.ts'
 import { printAvro } from './print-avro.ts'
 
-export function parseAvro(
+const NOTHING: ReadonlySet<string> = new Set()
+
+export function* readAvro(
   text: string,
   references: readonly ResolvedReference[],
-  options: ParseOptions = {},
-): Result<Schema, string> {
-  return attempt(() => new AvroSchema(text, references, options))
+  { isStored = false }: ParseOptions,
+): Steps<Schema> {
+  const known = yield* importedTypes(references)
+  const json = yield* parseJsonInSteps(text, { nestingMax: SCHEMA_LIMITS.nesting, allowsComments: true })
+  const parsed = yield* parseAvroTypes(json, known, isStored)
+  const schema = new AvroSchema(parsed, references, yield* printAvro(parsed.root, { known, isNormalized: false }))
+  // The resolved text is the deepest form. Printing it now shows that no later print can exceed the limit.
+  if (references.length > 0) yield* schema.formattedTextInSteps('resolved')
+  return schema
 }
 
-class AvroSchema implements Schema {
+/** The named types of all direct and indirect references. The first definition of a name wins. */
+function* importedTypes(references: readonly ResolvedReference[]): Steps<Map<string, NamedType>> {
+  const types = new Map<string, NamedType>()
+  const schemas = new Set(references.map(({ schema }) => schema))
+  for (const schema of schemas) {
+    assert(schema instanceof AvroSchema, 'an Avro schema references only Avro schemas')
+    yield* mapAll(schema.defined, ([name, type]) => types.has(name) || types.set(name, type))
+    for (const reference of schema.references) schemas.add(reference.schema)
+  }
+  return types
+}
+
+class AvroSchema extends SchemaBase implements Schema {
   readonly type = 'AVRO'
   readonly references: readonly ResolvedReference[]
   readonly canonicalText: string
+  readonly defined: ReadonlyMap<string, NamedType>
   readonly #root: AvroType
-  readonly #defined: ReadonlyMap<string, NamedType>
 
-  constructor(text: string, references: readonly ResolvedReference[], { isStored = false }: ParseOptions) {
+  constructor({ root, defined }: ParsedAvro, references: readonly ResolvedReference[], canonicalText: string) {
+    super()
     this.references = references
-    const imported = this.#imported()
-    const json = parseJson(text, { nestingMax: SCHEMA_LIMITS.nesting, allowsComments: true })
-    const { root, defined } = parseAvroTypes(json, imported, isStored)
+    this.canonicalText = canonicalText
+    this.defined = defined
     this.#root = root
-    this.#defined = defined
-    this.canonicalText = printAvro(root, { known: new Set(imported.keys()), isNormalized: false })
-    // The resolved text is the deepest form. Printing it now shows that `formattedText` cannot exceed the limit.
-    if (references.length > 0) this.formattedText('resolved')
   }
 
-  /** The named types of all direct and indirect references. The first definition of a name wins. */
-  #imported(): Map<string, NamedType> {
-    const types = new Map<string, NamedType>()
-    const schemas = new Set(this.references.map(({ schema }) => schema))
-    for (const schema of schemas) {
-      assert(schema instanceof AvroSchema, 'an Avro schema references only Avro schemas')
-      for (const [name, type] of schema.#defined) if (!types.has(name)) types.set(name, type)
-      for (const reference of schema.references) schemas.add(reference.schema)
-    }
-    return types
+  *normalizedTextInSteps(): Steps<string> {
+    return yield* printAvro(this.#root, { known: yield* importedTypes(this.references), isNormalized: true })
   }
 
-  normalizedText(): string {
-    return printAvro(this.#root, { known: new Set(this.#imported().keys()), isNormalized: true })
+  *formerText(isNormalized: boolean): Steps<string> {
+    return isNormalized ? yield* this.normalizedTextInSteps() : this.canonicalText
   }
 
-  formattedText(format: string): string {
+  equivalenceText(): Steps<string> {
+    return printAvro(this.#root, { known: NOTHING, isNormalized: true })
+  }
+
+  *formattedTextInSteps(format: string): Steps<string> {
     if (format.toLowerCase() !== 'resolved') return this.canonicalText
-    return printAvro(this.#root, { known: new Set(), isNormalized: false })
+    return yield* printAvro(this.#root, { known: NOTHING, isNormalized: false })
   }
 
   recordName(): string | null {
     return isNamed(this.#root) ? this.#root.fullName : null
   }
 
-  checkReads(writer: Schema): Compatibility {
+  topLevelFields(): string[] {
+    return this.#root.kind === 'record' ? [...this.#root.fieldsByName.keys()] : []
+  }
+
+  protected *tagTargets(): Steps<TagTargets> {
+    return yield* avroTagTargets(this.#root, yield* importedTypes(this.references))
+  }
+
+  checkReadsInSteps(writer: Schema): Steps<Compatibility> {
     assert(writer instanceof AvroSchema, 'the writer is an Avro schema')
     return checkAvroReads(this.#root, writer.#root)
   }

@@ -1,6 +1,7 @@
 /** Checks field defaults as Apache Avro does. The default of a union may fit any branch. */
 import { describeJson, JsonNumber, type Json } from '../json/json-value.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
+import { holdsForAll, holdsForSome, isPauseDue, type Steps } from '../steps.ts'
 import { describeType, type AvroType, type NamedType } from './avro-type.ts'
 
 /** Unions of records make the check backtrack, and a default can expand to the defaults of other records. */
@@ -17,14 +18,18 @@ export function fitsInteger(value: Json | undefined, kind: 'int' | 'long'): valu
   return BigInt.asIntN(kind === 'int' ? 32 : 64, integer) === integer
 }
 
-export function checkDefaults(types: Iterable<NamedType>, invalid: (path: string, reason: string) => never): void {
+export function* checkDefaults(
+  types: Iterable<NamedType>,
+  invalid: (path: string, reason: string) => never,
+): Steps<void> {
   let steps = 0
   let path = ''
 
-  function fits(type: AvroType, value: Json | undefined, depth: number): boolean {
+  function* fits(type: AvroType, value: Json | undefined, depth: number): Steps<boolean> {
     if (++steps > STEPS_MAX || depth > SCHEMA_LIMITS.nesting) invalid(path, 'the default is recursive or too complex')
     if (value === undefined) return false
-    const fitsAll = (element: AvroType, items: Json[]): boolean => items.every((item) => fits(element, item, depth + 1))
+    const fitsAll = (element: AvroType, items: Iterable<Json>): Steps<boolean> =>
+      holdsForAll(items, (item) => fits(element, item, depth + 1))
     switch (type.kind) {
       case 'null':
         return value === null
@@ -42,17 +47,17 @@ export function checkDefaults(types: Iterable<NamedType>, invalid: (path: string
       case 'fixed':
         return typeof value === 'string'
       case 'array':
-        return Array.isArray(value) && fitsAll(type.element, value)
+        return Array.isArray(value) && (yield* fitsAll(type.element, value))
       case 'map':
-        return value instanceof Map && fitsAll(type.element, [...value.values()])
+        return value instanceof Map && (yield* fitsAll(type.element, value.values()))
       case 'union':
-        return type.branches.some((branch) => fits(branch, value, depth + 1))
+        return yield* holdsForSome(type.branches, (branch) => fits(branch, value, depth + 1))
       case 'record':
         return (
           value instanceof Map &&
-          type.fields.every(({ name, type, default: fallback }) =>
+          (yield* holdsForAll(type.fields, ({ name, type, default: fallback }) =>
             fits(type, value.has(name) ? value.get(name) : fallback, depth + 1),
-          )
+          ))
         )
     }
   }
@@ -60,8 +65,9 @@ export function checkDefaults(types: Iterable<NamedType>, invalid: (path: string
   for (const type of types) {
     if (type.kind !== 'record') continue
     for (const field of type.fields) {
+      if (isPauseDue()) yield
       path = `${type.name}.${field.name}`
-      if (field.default === undefined || fits(field.type, field.default, 0)) continue
+      if (field.default === undefined || (yield* fits(field.type, field.default, 0))) continue
       const hint = field.default === null ? '. For an optional field, use a union with "null"' : ''
       invalid(path, `the default (${describeJson(field.default)}) is not a valid ${describeType(field.type)}${hint}`)
     }

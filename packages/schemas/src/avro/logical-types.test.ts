@@ -1,5 +1,5 @@
 import { assert } from '@kavka/kernel'
-import { parseAvro } from './avro-schema.ts'
+import { parseSchema } from '../parse-schema.ts'
 
 const READABLE = { logicalTypes: 'readable' } as const
 const decimal = { type: 'bytes', logicalType: 'decimal', precision: 10, scale: 2 }
@@ -7,7 +7,7 @@ const fixed = (size: number, logicalType: string) => ({ type: 'fixed', name: 'F'
 const long = (logicalType: string) => ({ type: 'long', logicalType })
 
 function schemaOf(type: unknown) {
-  const parsed = parseAvro(JSON.stringify(type), [])
+  const parsed = parseSchema('AVRO', JSON.stringify(type))
   assert(parsed.ok, 'the schema is valid')
   return parsed.value
 }

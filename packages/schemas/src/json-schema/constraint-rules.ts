@@ -1,23 +1,8 @@
 /** Compatibility of the keywords that restrict a value: a reader may loosen them, but not tighten them. */
 import { describeJson, JsonNumber } from '../json/json-value.ts'
-import { compareNumbers, equalityKey, isMultiple } from './decimal.ts'
+import { compareNumbers, isMultiple } from './decimal.ts'
 import { difference, type Difference, type Nested } from './differences.ts'
 import type { BoundKeyword, CountKeyword, Subschema } from './subschema.ts'
-
-/** Confluent's check ignores these keywords, although a change can make the reader reject the writer's data. */
-const UNCHECKED = [
-  'if',
-  'then',
-  'else',
-  'patternProperties',
-  'propertyNames',
-  'contains',
-  'minContains',
-  'maxContains',
-  'unevaluatedItems',
-  'unevaluatedProperties',
-  'format',
-]
 
 function tightened(
   rule: string,
@@ -72,18 +57,4 @@ export function compareEnums(reader: Subschema, writer: Subschema, nested: Neste
   const rule = written.length - missing.length === reader.allowed?.size ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED'
   const message = `The reader does not allow the writer's values ${missing.slice(0, 10).map(describeJson).join(', ')}.`
   return [difference(rule, reader, message, 'Keep these values in the reader\'s "enum".')]
-}
-
-export function uncheckedChanges(reader: Subschema, writer: Subschema, nested: Nested): Difference[] {
-  const { json } = reader
-  if (!(json instanceof Map)) return []
-  return UNCHECKED.filter((keyword) => json.has(keyword)).flatMap((keyword) => {
-    const written = writer.json instanceof Map ? writer.json.get(keyword) : undefined
-    const [a, b] = [equalityKey(json.get(keyword) ?? null), equalityKey(written ?? null)]
-    nested.spend((a.length + b.length) >> 4)
-    if (a === b) return []
-    const message = `The reader ${written === undefined ? 'adds' : 'changes'} "${keyword}", which the compatibility check does not compare.`
-    const remedy = 'Confirm that the existing data satisfies the keyword.'
-    return { ...difference('UNCHECKED_KEYWORD_CHANGED', reader, message, remedy), isWarning: true as const }
-  })
 }

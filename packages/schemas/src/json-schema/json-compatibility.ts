@@ -1,24 +1,52 @@
-/** Compares two JSON Schemas structurally, with the verdicts and rule names of Confluent's registry. */
+/**
+ * Compares two JSON Schemas structurally, with the rules and rule names of Confluent's registry. Where those rules
+ * would pass a change without showing that the reader accepts the writer's values, the change is incompatible.
+ */
 import { Findings } from '../findings.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import type { Compatibility } from '../schema.ts'
-import { compareBounds, compareEnums, compareMultiples, comparePatterns, uncheckedChanges } from './constraint-rules.ts'
+import { isPauseDue, type Steps } from '../steps.ts'
+import { compareCombinations, compareOneCombination, type ShapeComparison, typeChanged } from './combination-rules.ts'
+import type { CompiledSchema } from './compile-subschemas.ts'
+import { conjunctsOf, possibleTypes } from './conjuncts.ts'
+import { compareBounds, compareEnums, compareMultiples, comparePatterns } from './constraint-rules.ts'
 import { compareArrays, compareObjects } from './content-rules.ts'
-import { difference, isCompatible, type Difference, type Nested } from './differences.ts'
-import { describeShape, isCombination, shapeOf, type Shape } from './shapes.ts'
-import { BOUND_KEYWORDS, type Subschema } from './subschema.ts'
+import { difference, isCompatible, type Difference } from './differences.ts'
+import { compareFurtherKeywords } from './further-keywords.ts'
+import type { Pattern } from './pattern.ts'
+import { areSame } from './same-subschemas.ts'
+import { family, isCombination, shapeOf, type Shape } from './shapes.ts'
+import { BOUND_KEYWORDS, hasFurtherKeywords, type Subschema } from './subschema.ts'
 
-export function checkJsonReads(reader: Subschema, writer: Subschema, isLenient: boolean): Compatibility {
-  return Findings.of('#', (findings) => {
+type Differences = readonly Difference[]
+
+/** Each reading is a way in which validators interpret the two schemas. The reader must accept the writer in all. */
+export function checkJsonReads(
+  readings: Steps<[reader: CompiledSchema, writer: CompiledSchema][]>,
+  isLenient: boolean,
+): Steps<Compatibility> {
+  return Findings.of('#', function* (findings) {
     const reported = new Set<string>()
-    for (const found of new Comparison(findings, isLenient).compare(reader, writer)) {
-      const key = `${found.path} ${found.message}`
-      if (reported.has(key)) continue
-      reported.add(key)
-      if (found.isWarning) findings.warn(found)
-      else findings.incompatible(found)
+    for (const [reader, writer] of yield* readings) {
+      const comparison = new Comparison(findings, isLenient, new Comparison(findings, false, null))
+      for (const found of yield* compareRoots(reader, writer, comparison)) {
+        const key = `${found.path} ${found.message}`
+        if (reported.has(key)) continue
+        reported.add(key)
+        if (found.isWarning) findings.warn(found)
+        else findings.incompatible(found)
+      }
     }
   })
+}
+
+function* compareRoots(reader: CompiledSchema, writer: CompiledSchema, comparison: Comparison): Steps<Differences> {
+  if (!reader.isDynamic && !writer.isDynamic) return yield* comparison.compare(reader.root, writer.root)
+  if (yield* areSame(reader.root, writer.root, comparison, true)) return []
+  const message =
+    'The target of a dynamic reference depends on the path to it, so the check cannot compare the schemas.'
+  const remedy = 'Change only annotations, or set the compatibility level of the subject to NONE.'
+  return [difference('UNCHECKED_KEYWORD_CHANGED', reader.root, message, remedy)]
 }
 
 interface Pair {
@@ -26,10 +54,7 @@ interface Pair {
   differences: readonly Difference[] | null
   /** A recursive schema has assumed that the pair is compatible. */
   isAssumed: boolean
-}
-
-function family({ kind }: Shape): string {
-  return kind === 'integer' ? 'number' : kind
+  readonly valueDepth: number
 }
 
 /** Keeps the lists short without dropping the incompatibilities that decide the verdict. */
@@ -41,55 +66,88 @@ function limited(differences: readonly Difference[]): readonly Difference[] {
   )
 }
 
-class Comparison implements Nested {
+class Comparison implements ShapeComparison {
   readonly isLenient: boolean
+  readonly fillsDefaults: boolean
   readonly #findings: Findings
+  readonly #exact: Comparison
   readonly #pairs = new Map<Shape, Map<Shape, Pair>>()
   /** The pairs that were found compatible, in order. */
   readonly #compatible: [reader: Shape, writer: Shape][] = []
   #depth = 0
+  #valueDepth = 0
 
-  constructor(findings: Findings, isLenient: boolean) {
+  /** `exact` compares without allowances. It is null for that comparison itself. */
+  constructor(findings: Findings, isLenient: boolean, exact: Comparison | null) {
     this.#findings = findings
     this.isLenient = isLenient
+    this.fillsDefaults = exact !== null
+    this.#exact = exact ?? this
   }
 
-  compare(reader: Subschema, writer: Subschema): readonly Difference[] {
-    return this.#shapes(shapeOf(reader), shapeOf(writer))
+  *compare(reader: Subschema, writer: Subschema): Steps<Differences> {
+    this.#valueDepth++
+    const differences = yield* this.shapes(shapeOf(reader), shapeOf(writer))
+    this.#valueDepth--
+    return differences
+  }
+
+  *includes(outer: Subschema, inner: Subschema): Steps<boolean> {
+    return isCompatible(yield* this.#exact.compare(outer, inner))
+  }
+
+  *includesShape(outer: Shape, inner: Shape): Steps<boolean> {
+    return isCompatible(yield* this.#exact.shapes(outer, inner))
   }
 
   acceptsAnything(schema: Subschema): boolean {
-    return this.#dereferenced(shapeOf(schema)).kind === 'any'
+    const shape = this.dereferenced(shapeOf(schema))
+    return shape.kind === 'any' && !hasFurtherKeywords(shape.schema)
   }
 
-  spend(comparisons: number): void {
-    this.#findings.spend(this.#depth, comparisons)
+  matches(pattern: Pattern, name: string): boolean | null {
+    this.spend(1 + (name.length * pattern.size) / 256)
+    return pattern.matches(name)
   }
 
-  #dereferenced(shape: Shape): Shape {
+  spend(comparisons: number, extraDepth = 0): void {
+    this.#findings.spend(this.#depth + extraDepth, comparisons)
+  }
+
+  dereferenced(shape: Shape): Shape {
     let target = shape
-    for (; target.kind === 'ref'; target = target.members()[0] as Shape) this.spend(1)
+    // A `ref` with further keywords is more than its target.
+    while (target.kind === 'ref' && !(target === shapeOf(target.schema) && hasFurtherKeywords(target.schema))) {
+      this.spend(1)
+      target = target.members()[0] as Shape
+    }
     return target
   }
 
-  #shapes(readerShape: Shape, writerShape: Shape): readonly Difference[] {
+  *shapes(readerShape: Shape, writerShape: Shape): Steps<Differences> {
     this.spend(1)
-    const [reader, writer] = [this.#dereferenced(readerShape), this.#dereferenced(writerShape)]
+    if (isPauseDue()) yield
+    const [reader, writer] = [this.dereferenced(readerShape), this.dereferenced(writerShape)]
     const pairs = this.#pairs.get(reader) ?? new Map<Shape, Pair>()
     this.#pairs.set(reader, pairs)
     const known = pairs.get(writer)
+    if (known?.differences === null && known.valueDepth === this.#valueDepth) {
+      // A schema that applies itself to the same value has no defined meaning.
+      return (yield* areSame(reader.schema, writer.schema, this)) ? [] : [typeChanged(reader, writer)]
+    }
     if (known !== undefined) {
       known.isAssumed ||= known.differences === null
       this.spend((known.differences?.length ?? 0) >> 3)
       return known.differences ?? []
     }
-    const pair: Pair = { differences: null, isAssumed: false }
+    const pair: Pair = { differences: null, isAssumed: false, valueDepth: this.#valueDepth }
     pairs.set(writer, pair)
     const earlier = this.#compatible.length
     this.#depth++
+    const isWhole = reader === shapeOf(reader.schema) && writer.kind !== 'never'
     pair.differences = limited([
-      ...this.#decide(reader, writer),
-      ...uncheckedChanges(reader.schema, writer.schema, this),
+      ...(yield* this.#decide(reader, writer)),
+      ...(isWhole ? yield* compareFurtherKeywords(reader.schema, writer.schema, this) : []),
     ])
     this.#depth--
     if (isCompatible(pair.differences)) this.#compatible.push([reader, writer])
@@ -98,102 +156,43 @@ class Comparison implements Nested {
     return pair.differences
   }
 
-  #decide(reader: Shape, writer: Shape): readonly Difference[] {
+  *#decide(reader: Shape, writer: Shape): Steps<Differences> {
     if (reader.kind === 'any' || writer.kind === 'never') return []
-    if (isCombination(reader) && isCombination(writer)) return this.#combinations(reader, writer)
-    if (isCombination(reader) || isCombination(writer)) return this.#oneCombination(reader, writer)
+    if (reader.kind === 'ref') return yield* this.shapes(reader.members()[0] as Shape, writer)
+    if (writer.kind === 'ref') {
+      const asWhole = isCombination(reader) ? yield* compareOneCombination(reader, writer, this) : null
+      return asWhole && isCompatible(asWhole) ? asWhole : yield* this.shapes(reader, writer.members()[0] as Shape)
+    }
+    if (isCombination(reader) && isCombination(writer)) return yield* compareCombinations(reader, writer, this)
+    if (isCombination(reader) || isCombination(writer)) return yield* compareOneCombination(reader, writer, this)
     if (family(reader) !== family(writer)) return [typeChanged(reader, writer)]
     const [read, written] = [reader.schema, writer.schema]
-    if (reader.kind === 'integer' && writer.kind === 'number')
-      return [{ ...typeChanged(reader, writer), rule: 'TYPE_NARROWED' }]
+    if (reader.kind === 'enum') return compareEnums(read, written, this)
+    if (reader.kind === 'not') {
+      if (yield* this.includes(written.not as Subschema, read.not as Subschema)) return []
+      const message = 'The reader\'s "not" excludes values that the writer\'s "not" allows.'
+      return [difference('NOT_TYPE_EXTENDED', read, message, 'Exclude no more than the writer does.')]
+    }
+    const narrowed = this.#narrowedType(reader, writer)
+    if (narrowed !== null) return [narrowed]
     if (family(reader) === 'number')
       return [...compareBounds(read, written, BOUND_KEYWORDS), ...compareMultiples(read, written)]
     if (reader.kind === 'string')
       return [...compareBounds(read, written, ['minLength', 'maxLength']), ...comparePatterns(read, written)]
-    if (reader.kind === 'enum') return compareEnums(read, written, this)
-    if (reader.kind === 'object') return compareObjects(read, written, this)
-    if (reader.kind === 'array') return compareArrays(read, written, this)
-    if (reader.kind !== 'not' || isCompatible(this.#shapes(writer.members()[0] as Shape, reader.members()[0] as Shape)))
-      return []
-    const message = 'The reader\'s "not" excludes values that the writer\'s "not" allows.'
-    return [difference('NOT_TYPE_EXTENDED', read, message, 'Exclude no more than the writer does.')]
+    if (reader.kind === 'object') return yield* compareObjects(read, written, this)
+    return reader.kind === 'array' ? yield* compareArrays(read, written, this) : []
   }
 
-  /** One member is enough: an alternative of the reader, or a part of the writer's `allOf`. */
-  #oneCombination(reader: Shape, writer: Shape): readonly Difference[] {
-    const inReader = isCombination(reader)
-    const members = (inReader ? reader : writer).members()
-    const isEnough = members.length === 1 || (inReader ? reader.kind !== 'allOf' : writer.kind === 'allOf')
-    this.spend(members.length)
-    let closest: readonly Difference[] | undefined
-    for (const member of isEnough ? members : []) {
-      const differences = inReader ? this.#shapes(member, writer) : this.#shapes(reader, member)
-      if (isCompatible(differences)) return differences
-      if (family(this.#dereferenced(member)) === family(inReader ? writer : reader)) closest ??= differences
+  #narrowedType(reader: Shape, writer: Shape): Difference | null {
+    const [read, written] = [reader.schema, writer.schema]
+    const narrowed = (message: string, remedy: string): Difference => difference('TYPE_NARROWED', read, message, remedy)
+    if (reader.kind === 'integer' && writer.kind === 'number')
+      return { ...typeChanged(reader, writer), rule: 'TYPE_NARROWED' }
+    if (reader.kind === 'integer' && read.needsIntegerLiteral && !written.needsIntegerLiteral) {
+      return narrowed("The reader's draft 4 rejects an integer such as 1.0.", 'Use draft 6 or later in the reader.')
     }
-    return closest ?? [typeChanged(reader, writer)]
+    if (read.types === undefined || written.types !== undefined) return null
+    if (possibleTypes(conjunctsOf([written], this)).every((type) => type === family(reader))) return null
+    return narrowed('The writer has no "type", so it allows values of other types.', 'Remove "type" from the reader.')
   }
-
-  #combinations(reader: Shape, writer: Shape): readonly Difference[] {
-    const [read, written] = [reader.members(), writer.members()]
-    this.spend(read.length + written.length)
-    const changed = (rule: string, remedy: string): Difference => ({ ...typeChanged(reader, writer), rule, remedy })
-    const isWidened =
-      reader.kind === 'anyOf' ||
-      (written.length === 1 && (read.length === 1 || reader.kind === 'oneOf')) ||
-      (read.length === 1 && writer.kind === 'allOf')
-    if (reader.kind !== writer.kind && !isWidened)
-      return [changed('COMBINED_TYPE_CHANGED', `Keep ${writer.kind}, or use anyOf.`)]
-    if (read.length > written.length && reader.kind === 'allOf') {
-      return [changed('PRODUCT_TYPE_EXTENDED', 'Remove the added restriction from the reader.')]
-    }
-    if (read.length < written.length && writer.kind !== 'allOf') {
-      return [changed('SUM_TYPE_NARROWED', "Keep all of the writer's alternatives in the reader.")]
-    }
-    const partners = this.#matching(read, written)
-    const matched = [...partners].flatMap(([r, w]) => this.#shapes(read[r] as Shape, written[w] as Shape))
-    if (partners.size >= Math.min(read.length, written.length)) return matched
-    // Unmatched members of the same kind are probably two versions of one member, and their differences are the cause.
-    const taken = new Set(partners.values())
-    const spare = read.filter((_, index) => !partners.has(index))
-    const causes = written.flatMap((member, index) => {
-      if (taken.has(index)) return []
-      this.spend(spare.length)
-      const at = spare.findIndex((each) => family(this.#dereferenced(each)) === family(this.#dereferenced(member)))
-      return at < 0 ? [] : this.#shapes(spare.splice(at, 1)[0] as Shape, member)
-    })
-    const remedy = "Give each of the writer's subschemas a compatible counterpart in the reader."
-    return [...causes, changed('COMBINED_TYPE_SUBSCHEMAS_CHANGED', remedy)]
-  }
-
-  /** A maximum matching of compatible members, from the reader's index to the writer's. */
-  #matching(read: readonly Shape[], written: readonly Shape[]): Map<number, number> {
-    const partners = new Map<number, number>()
-    const assign = (writer: number, tried: Set<number>): boolean => {
-      // The search starts at the same position, because most members do not move.
-      for (let step = 0; step < read.length; step++) {
-        const reader = (writer + step) % read.length
-        this.spend(1)
-        if (tried.has(reader) || !isCompatible(this.#shapes(read[reader] as Shape, written[writer] as Shape))) continue
-        const rival = partners.get(reader)
-        this.#depth++
-        const isFree = rival === undefined || assign(rival, tried.add(reader))
-        this.#depth--
-        if (isFree) return Boolean(partners.set(reader, writer))
-      }
-      return false
-    }
-    for (let writer = 0; writer < written.length; writer++) assign(writer, new Set())
-    return partners
-  }
-}
-
-function typeChanged(reader: Shape, writer: Shape): Difference {
-  const message = `The reader (${describeShape(reader)}) does not accept everything that the writer (${describeShape(writer)}) allows.`
-  return difference(
-    'TYPE_CHANGED',
-    reader.schema,
-    message,
-    'Keep the writer\'s schema, or make it one alternative of an "anyOf".',
-  )
 }

@@ -2,6 +2,7 @@ import { seededRandom, type Random } from '@kavka/kernel'
 import { chosenSeeds } from '@kavka/testkit'
 import { parseSchema } from '../parse-schema.ts'
 import type { Schema } from '../schema.ts'
+import { jsonSchemaPair } from '../testing/index.ts'
 
 const DRAFT_4 = { $schema: 'http://json-schema.org/draft-04/schema#' }
 const DRAFT_2020 = { $schema: 'https://json-schema.org/draft/2020-12/schema' }
@@ -40,6 +41,7 @@ describe('JSON Schema text', () => {
     [{ pattern: '(' }, 'not a valid regular expression'],
     [{ pattern: 'a{1000}'.repeat(600) }, 'patterns expand to more than'],
     [{ pattern: `(?i)${'[a-\\x{10FFFF}]'.repeat(200)}` }, 'patterns expand to more than'],
+    [{ pattern: 'a{1000}'.repeat(11) }, 'the pattern expands to more than 10000'],
     [{ multipleOf: 0 }, 'greater than 0'],
     ['5', 'expected an object or a boolean'],
   ])('rejects invalid schema %#', (schema, reason) => expect(() => json(schema)).toThrow(reason))
@@ -190,77 +192,69 @@ describe('JSON Schema compatibility', () => {
     })
   })
 
-  test('a keyword that is not compared gives a warning', () => {
-    expect(json({ ...string, format: 'uuid' }).checkReads(json(string))).toMatchObject({
-      incompatibilities: [],
-      warnings: [{ rule: 'UNCHECKED_KEYWORD_CHANGED' }],
+  const sealed = (properties: object, more = {}): object => open(properties, { unevaluatedProperties: false, ...more })
+  const extending = (properties: object): object => sealed(properties, { allOf: [open({ base: string })] })
+  const conditional = (then: object): object => JSON.parse(`{"if":{"required":["a"]},"then":${JSON.stringify(then)}}`)
+  const tagged = (kind: string): object => open({ kind: { const: kind } }, { required: ['kind'] })
+  const array = { type: 'array' }
+
+  test.each([
+    [sealed({}), sealed({ a: string }), 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL'],
+    [extending({}), extending({ a: string }), 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL'],
+    [sealed({}), open({}), 'ADDITIONAL_PROPERTIES_REMOVED'],
+    [
+      { ...array, unevaluatedItems: false },
+      { ...array, prefixItems: [string], unevaluatedItems: false },
+      'ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL',
+    ],
+    [open({}, conditional({ required: ['b'] })), open({}), 'UNCHECKED_KEYWORD_CHANGED'],
+    [conditional({ minProperties: 2 }), conditional({ minProperties: 1 }), 'UNCHECKED_KEYWORD_CHANGED'],
+    [{ contains: string, minContains: 2 }, { contains: string }, 'MIN_CONTAINS_INCREASED'],
+    [{ contains: string, maxContains: 2 }, { contains: string, maxContains: 3 }, 'MAX_CONTAINS_DECREASED'],
+    [{ propertyNames: { maxLength: 1 } }, { propertyNames: { maxLength: 2 } }, 'UNCHECKED_KEYWORD_CHANGED'],
+    [{ patternProperties: { a: integer } }, { patternProperties: { a: { type: 'number' } } }, 'TYPE_NARROWED'],
+    [closed({}), closed({}, { patternProperties: { a: string } }), 'PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL'],
+    [{ ...string, format: 'uuid' }, string, 'UNCHECKED_KEYWORD_CHANGED'],
+    [open({}), { properties: {} }, 'TYPE_NARROWED'],
+    [{ oneOf: [tagged('a')] }, { oneOf: [tagged('a'), tagged('b')] }, 'SUM_TYPE_NARROWED'],
+  ])('in draft 2020-12, change %# passes, and its reverse fails', (narrow, wide, rule) => {
+    const [one, other] = [narrow, wide].map((schema) => ({ ...DRAFT_2020, ...schema }))
+    expect([rules(one, other), rules(other, one)]).toEqual(['', rule])
+  })
+
+  test('a branch of oneOf must not match the values of another', () => {
+    const [a, b] = ['a', 'b'].map((name) => open({ [name]: string }, { required: [name] }))
+    expect(rules({ oneOf: [a] }, { oneOf: [a, b] })).toBe('ONE_OF_BRANCHES_OVERLAP')
+    expect(rules({ oneOf: [a] }, { oneOf: [a, b] }, true)).toBe('')
+    expect(rules({ oneOf: [a, b] }, { oneOf: [b, a, { type: 'null' }] })).toBe('')
+  })
+
+  test('without $schema, a change must also pass with the keywords of later drafts', () => {
+    expect(rules(sealed({ a: string }), sealed({}))).toBe('PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL')
+  })
+
+  test('a schema with a dynamic reference may change only its annotations', () => {
+    const tree = (more: object): object => ({
+      ...DRAFT_2020,
+      ...more,
+      $dynamicAnchor: 'n',
+      $ref: 'tree',
+      $defs: { tree: { $id: 'tree', $dynamicAnchor: 'n', items: { $dynamicRef: '#n' } } },
     })
+    expect([rules(tree({}), tree({ title: 'T' })), rules(tree({}), tree({ maxItems: 1 }))]).toEqual([
+      '',
+      'UNCHECKED_KEYWORD_CHANGED',
+    ])
   })
 })
 
 describe('generated JSON Schemas', () => {
   const pick = <T>(random: Random, choices: readonly T[]): T => choices[random.below(choices.length)] as T
-  const VALUES = [
-    'null',
-    '0',
-    '1',
-    '2.5',
-    '""',
-    '"ab"',
-    '[]',
-    '[1]',
-    '["a",1]',
-    '{}',
-    '{"a":1}',
-    '{"a":"","b":2}',
-    '{"b":{"a":null}}',
-  ]
-
-  /** Leaves out the keywords for which Confluent's rules are unsound: `oneOf`, `default` and the unchecked ones. */
-  function generate(random: Random, depth: number): unknown {
-    const inner = (): unknown => generate(random, depth - 1)
-    const leaves = [
-      true,
-      false,
-      string,
-      integer,
-      { type: ['null', 'number'] },
-      { type: 'number', maximum: 1 },
-      { enum: [1, 'ab'] },
-    ]
-    if (depth === 0) return pick(random, leaves)
-    return pick<() => unknown>(random, [
-      inner,
-      () => ({ type: 'array', items: pick(random, [inner(), [inner()], { $ref: '#' }]) }),
-      () => ({ anyOf: [inner(), inner()] }),
-      () =>
-        open(
-          { [pick(random, ['a', 'b'])]: inner() },
-          { additionalProperties: inner(), required: pick(random, [[], ['a']]) },
-        ),
-    ])()
-  }
-
-  test('a compatible reader accepts every value that the writer accepts', () => {
-    for (const seed of chosenSeeds(15)) {
-      const random = seededRandom(seed)
-      const schemas = Array.from({ length: 12 }, () => json(generate(random, 1 + random.below(2))))
-      const accepted = new Map(
-        schemas.map((schema) => [schema, VALUES.filter((value) => check(schema, value) === null)]),
-      )
-      for (const reader of schemas) {
-        expect(reader.checkReads(json(reader.normalizedText())).incompatibilities).toEqual([])
-        const writers = schemas.filter((writer) => reader.checkReads(writer).incompatibilities.length === 0)
-        const lost = writers.filter((writer) => accepted.get(writer)?.some((value) => check(reader, value) !== null))
-        expect(lost.map((writer) => [seed, reader.canonicalText, writer.canonicalText])).toEqual([])
-      }
-    }
-  })
 
   test('mutated text is invalid JSON exactly if JSON.parse says so, and never throws', () => {
     for (const seed of chosenSeeds(400)) {
       const random = seededRandom(seed)
-      const original = JSON.stringify(generate(random, 2))
+      const original = JSON.stringify(jsonSchemaPair(seed)[0])
       const at = random.below(original.length)
       const text =
         original.slice(0, at) +

@@ -1,24 +1,37 @@
 /** JSON Schema behind the `Schema` interface. */
 import { isUtf8 } from 'node:buffer'
 import { assert, type Result } from '@kavka/kernel'
-import { printJson, type Json } from '../json/json-value.ts'
-import { parseJson } from '../json/parse-json.ts'
+import { printJson, printJsonInSteps, type Json } from '../json/json-value.ts'
+import { parseJson, parseJsonInSteps } from '../json/parse-json.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import { attempt, reject } from '../rejection.ts'
+import { SchemaBase } from '../schema-base.ts'
 import type { Compatibility, CompatibilityOptions, ParseOptions, ResolvedReference, Schema } from '../schema.ts'
-import { compileSubschemas } from './compile-subschemas.ts'
+import type { Steps } from '../steps.ts'
+import type { TagTargets } from '../tags.ts'
+import { type CompiledSchema, compileSubschemas } from './compile-subschemas.ts'
 import { javaDecimal } from './decimal.ts'
 import { checkValue } from './evaluation.ts'
 import { checkJsonReads } from './json-compatibility.ts'
+import { jsonTagTargets } from './json-schema-tags.ts'
 import { SchemaDocument } from './schema-document.ts'
 import type { Subschema } from './subschema.ts'
 
-export function parseJsonSchema(
+const SYNTAX = { nestingMax: SCHEMA_LIMITS.nesting }
+
+export function* readJsonSchema(
   text: string,
   references: readonly ResolvedReference[],
-  options: ParseOptions = {},
-): Result<Schema, string> {
-  return attempt(() => new JsonSchema(text, references, options))
+  { isStored = false }: ParseOptions,
+): Steps<Schema> {
+  const documents = references.map(({ name, schema }) => {
+    assert(schema instanceof JsonSchema, 'a JSON Schema references only JSON Schemas')
+    return [name, schema.document] as const
+  })
+  const json = yield* parseJsonInSteps(text, SYNTAX)
+  const document = yield* SchemaDocument.of(json, new Map(documents))
+  const compiled = yield* compileSubschemas(document, { isStored })
+  return new JsonSchema(document, compiled, references, yield* printJsonInSteps(json, { number: javaDecimal }))
 }
 
 function valueOf(text: string): Json {
@@ -31,31 +44,52 @@ function textOf(payload: Uint8Array): string {
   return Buffer.from(payload.buffer, payload.byteOffset, payload.length).toString()
 }
 
-class JsonSchema implements Schema {
+class JsonSchema extends SchemaBase implements Schema {
   readonly type = 'JSON'
   readonly references: readonly ResolvedReference[]
   readonly canonicalText: string
-  readonly #document: SchemaDocument
+  readonly document: SchemaDocument
+  readonly #compiled: CompiledSchema
   readonly #root: Subschema
 
-  constructor(text: string, references: readonly ResolvedReference[], { isStored = false }: ParseOptions) {
+  constructor(
+    document: SchemaDocument,
+    compiled: CompiledSchema,
+    references: readonly ResolvedReference[],
+    canonicalText: string,
+  ) {
+    super()
     this.references = references
-    const documents = references.map(({ name, schema }) => {
-      assert(schema instanceof JsonSchema, 'a JSON Schema references only JSON Schemas')
-      return [name, schema.#document] as const
-    })
-    const json = parseJson(text, { nestingMax: SCHEMA_LIMITS.nesting })
-    this.#document = new SchemaDocument(json, new Map(documents))
-    this.#root = compileSubschemas(this.#document, isStored)
-    this.canonicalText = printJson(json, { number: javaDecimal })
+    this.canonicalText = canonicalText
+    this.document = document
+    this.#compiled = compiled
+    this.#root = compiled.root
   }
 
-  normalizedText(): string {
-    return printJson(this.#root.json, { number: javaDecimal, sortKeys: true })
+  normalizedTextInSteps(): Steps<string> {
+    return printJsonInSteps(this.#root.json, { number: javaDecimal, sortKeys: true })
   }
 
-  formattedText(): string {
-    return this.canonicalText
+  *formerText(isNormalized: boolean): Steps<string> {
+    return isNormalized ? yield* this.normalizedTextInSteps() : this.canonicalText
+  }
+
+  equivalenceText(): Steps<string> {
+    return this.normalizedTextInSteps()
+  }
+
+  formattedTextInSteps(): Steps<string> {
+    return this.formerText(false)
+  }
+
+  topLevelFields(): string[] {
+    const properties = this.#root.json instanceof Map ? this.#root.json.get('properties') : undefined
+    return properties instanceof Map ? [...properties.keys()] : []
+  }
+
+  protected *tagTargets(): Steps<TagTargets> {
+    const copy = yield* parseJsonInSteps(this.canonicalText, SYNTAX)
+    return { targets: yield* jsonTagTargets(copy), print: () => printJsonInSteps(copy) }
   }
 
   recordName(): string | null {
@@ -63,9 +97,20 @@ class JsonSchema implements Schema {
     return typeof title === 'string' ? title : null
   }
 
-  checkReads(writer: Schema, options?: CompatibilityOptions): Compatibility {
+  *checkReadsInSteps(writer: Schema, options?: CompatibilityOptions): Steps<Compatibility> {
     assert(writer instanceof JsonSchema, 'the writer is a JSON Schema')
-    return checkJsonReads(this.#root, writer.#root, options?.isLenient ?? false)
+    return yield* checkJsonReads(this.#readings(writer), options?.isLenient ?? false)
+  }
+
+  *#readings(writer: JsonSchema): Steps<[CompiledSchema, CompiledSchema][]> {
+    const readings: [CompiledSchema, CompiledSchema][] = [[this.#compiled, writer.#compiled]]
+    if (!this.#compiled.hasLaterKeywords) return readings
+    const options = { isStored: true, appliesLaterKeywords: true }
+    readings.push([
+      yield* compileSubschemas(this.document, options),
+      yield* compileSubschemas(writer.document, options),
+    ])
+    return readings
   }
 
   validate(payload: Uint8Array): string | null {

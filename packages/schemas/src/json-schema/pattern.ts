@@ -45,6 +45,14 @@ export class Pattern {
     return this.#compiled()?.every(({ expression, mustMatch }) => expression.test(text) === mustMatch) ?? null
   }
 
+  /** False if both patterns start with `^` and with literal text that differs. */
+  mayOverlap(other: Pattern): boolean {
+    const [one, two] = [this, other].map(({ source }) =>
+      source.includes('|') ? '' : (/^\^((?:[\w-](?![*?{]))*)/.exec(source)?.[1] ?? ''),
+    ) as [string, string]
+    return one.startsWith(two) || two.startsWith(one)
+  }
+
   #compiled(): readonly Condition[] | null {
     if (this.#conditions !== undefined) return this.#conditions
     try {

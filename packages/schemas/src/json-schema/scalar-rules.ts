@@ -3,7 +3,7 @@ import { describeJson, JsonNumber, type Json } from '../json/json-value.ts'
 import { compareNumbers, isMultiple, isWhole } from './decimal.ts'
 import type { JsonType, Subschema } from './subschema.ts'
 
-function typeOf(value: Json): JsonType {
+export function typeOf(value: Json): JsonType {
   if (typeof value === 'string') return 'string'
   if (typeof value === 'boolean') return 'boolean'
   if (value === null) return 'null'

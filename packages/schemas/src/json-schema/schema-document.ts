@@ -1,6 +1,7 @@
 /** The text of one JSON Schema, indexed by `$id` and anchor. `$ref` is resolved in memory, and nothing is fetched. */
 import type { Json, JsonObject } from '../json/json-value.ts'
-import { reject } from '../rejection.ts'
+import { unsupported } from '../rejection.ts'
+import { isPauseDue, type Steps } from '../steps.ts'
 
 export type Draft = 4 | 6 | 7 | 2019 | 2020
 
@@ -9,6 +10,8 @@ export interface Resource {
   readonly document: SchemaDocument
   readonly uri: string
   readonly root: Json
+  /** Null if `$schema` is missing or unknown. */
+  readonly statedDraft: Draft | null
   readonly draft: Draft
   readonly anchors: Map<string, JsonObject>
   /** `$recursiveAnchor` has the empty name. */
@@ -37,7 +40,7 @@ const SCHEMA_MAPS = new Set([
   'properties',
 ])
 
-function draftOf(json: Json, fallback: Draft): Draft {
+function draftOf(json: Json, fallback: Draft | null): Draft | null {
   const uri = json instanceof Map ? json.get('$schema') : undefined
   const match = typeof uri === 'string' ? META_SCHEMA.exec(uri) : null
   return match === null ? fallback : (Number(match[1] ?? match[2] ?? match[3]) as Draft)
@@ -61,17 +64,22 @@ function percentDecoded(text: string): string {
 }
 
 export class SchemaDocument {
-  readonly root: Resource
+  root: Resource
   readonly #references: ReadonlyMap<string, SchemaDocument>
   readonly #resources = new Map<string, Resource>()
   readonly #resourceOf = new Map<Json, Resource>()
-  #external: Map<string, Resource> | undefined
+  #external: Map<string, Resource> | undefined;
 
-  constructor(json: Json, references: ReadonlyMap<string, SchemaDocument>) {
+  static *of(json: Json, references: ReadonlyMap<string, SchemaDocument>): Steps<SchemaDocument> {
+    const document = new SchemaDocument(json, references)
+    yield* document.#index(json, document.root)
+    document.root = document.#resourceOf.get(json) ?? document.root
+    return document
+  }
+
+  private constructor(json: Json, references: ReadonlyMap<string, SchemaDocument>) {
     this.#references = references
-    const outer = this.#addResource(json, DEFAULT_BASE, draftOf(json, 7))
-    this.#index(json, outer)
-    this.root = this.#resourceOf.get(json) ?? outer
+    this.root = this.#addResource(json, DEFAULT_BASE, draftOf(json, null))
   }
 
   /** The resource that a subschema belongs to, given the resource of its parent. */
@@ -120,16 +128,18 @@ export class SchemaDocument {
     return this.#external.get(address) ?? this.#external.get(uri)
   }
 
-  #addResource(root: Json, uri: string, draft: Draft): Resource {
-    if (uri.length > URI_LENGTH_MAX) reject(`Invalid JSON Schema: an $id exceeds ${URI_LENGTH_MAX} characters`)
-    const resource = { document: this, uri, root, draft, anchors: new Map(), dynamicAnchors: new Map() }
+  #addResource(root: Json, uri: string, statedDraft: Draft | null): Resource {
+    if (uri.length > URI_LENGTH_MAX) unsupported(`Invalid JSON Schema: an $id exceeds ${URI_LENGTH_MAX} characters`)
+    const draft = statedDraft ?? 7
+    const resource = { document: this, uri, root, statedDraft, draft, anchors: new Map(), dynamicAnchors: new Map() }
     if (!this.#resources.has(uri) || this.#resources.get(uri)?.root === root) this.#resources.set(uri, resource)
     if (root instanceof Map) this.#resourceOf.set(root, resource)
     return resource
   }
 
-  #index(json: Json, enclosing: Resource): void {
-    if (Array.isArray(json)) for (const item of json) this.#index(item, enclosing)
+  *#index(json: Json, enclosing: Resource): Steps<void> {
+    if (isPauseDue()) yield
+    if (Array.isArray(json)) for (const item of json) yield* this.#index(item, enclosing)
     if (!(json instanceof Map)) return
     let resource = enclosing
     const id = json.get(enclosing.draft === 4 ? 'id' : '$id')
@@ -137,7 +147,7 @@ export class SchemaDocument {
     if (typeof id === 'string' && (enclosing.draft > 7 || !json.has('$ref') || json === enclosing.root)) {
       const [address, fragment] = splitFragment(id)
       if (address !== '') {
-        resource = this.#addResource(json, absolute(address, enclosing.uri), draftOf(json, enclosing.draft))
+        resource = this.#addResource(json, absolute(address, enclosing.uri), draftOf(json, enclosing.statedDraft))
       }
       if (fragment !== '') resource.anchors.set(fragment, json)
     }
@@ -149,8 +159,8 @@ export class SchemaDocument {
     }
     if (json.get('$recursiveAnchor') === true && json === resource.root) resource.dynamicAnchors.set('', json)
     for (const [keyword, value] of json) {
-      if (SCHEMA_MAPS.has(keyword) && value instanceof Map) this.#index([...value.values()], resource)
-      else if (!DATA_KEYWORDS.has(keyword)) this.#index(value, resource)
+      if (SCHEMA_MAPS.has(keyword) && value instanceof Map) yield* this.#index([...value.values()], resource)
+      else if (!DATA_KEYWORDS.has(keyword)) yield* this.#index(value, resource)
     }
   }
 }

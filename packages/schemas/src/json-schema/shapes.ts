@@ -13,7 +13,7 @@ export interface Shape {
 
 /** Without `type`, these keywords imply one. */
 const IMPLIED: readonly (readonly [JsonType, readonly (keyof Subschema)[]])[] = [
-  ['array', ['items', 'tuple', 'minItems', 'maxItems', 'uniqueItems', 'contains']],
+  ['array', ['items', 'tuple', 'minItems', 'maxItems', 'uniqueItems']],
   [
     'object',
     [
@@ -25,7 +25,6 @@ const IMPLIED: readonly (readonly [JsonType, readonly (keyof Subschema)[]])[] = 
       'dependentSchemas',
       'patternProperties',
       'additionalProperties',
-      'propertyNames',
     ],
   ],
   ['number', [...BOUND_KEYWORDS, 'multipleOf']],
@@ -42,22 +41,26 @@ export function shapeOf(schema: Subschema): Shape {
 
 function build(schema: Subschema): Shape {
   const leaf = (kind: Shape['kind']): Shape => ({ kind, schema, members: () => [] })
-  const over = (kind: Shape['kind'], operands: readonly Subschema[]): Shape => ({
-    kind,
-    schema,
-    members: () => operands.map(shapeOf),
-  })
+  const over = (kind: Shape['kind'], operands: readonly Subschema[]): Shape => {
+    let members: Shape[] | undefined
+    return { kind, schema, members: () => (members ??= operands.map(shapeOf)) }
+  }
   const group = (kind: Combiner, members: Shape[]): Shape => ({ kind, schema, members: () => members })
-  if (schema.json === false) return leaf('never')
+  if (schema.json === false || [schema.types, schema.anyOf, schema.oneOf].some((list) => list?.length === 0))
+    return leaf('never')
   const parts: Shape[] = []
   if (schema.allowed) parts.push(leaf('enum'))
-  for (const keyword of COMBINERS) if (schema[keyword]) parts.push(over(keyword, schema[keyword]))
+  for (const keyword of COMBINERS) if (schema[keyword]?.length) parts.push(over(keyword, schema[keyword]))
   if (schema.not) parts.push(over('not', [schema.not]))
   for (const target of [schema.ref, schema.dynamicRef?.target]) if (target) parts.push(over('ref', [target]))
   if (schema.types)
     parts.push(schema.types.length === 1 ? leaf(schema.types[0] as JsonType) : group('anyOf', schema.types.map(leaf)))
   else for (const [type, keywords] of IMPLIED) if (keywords.some((key) => key in schema)) parts.push(leaf(type))
   return parts.length > 1 ? group('allOf', parts) : (parts[0] ?? leaf('any'))
+}
+
+export function family({ kind }: Shape): string {
+  return kind === 'integer' ? 'number' : kind
 }
 
 export function isCombination({ kind }: Shape): boolean {

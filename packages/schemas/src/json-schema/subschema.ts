@@ -55,6 +55,10 @@ export interface Subschema
   /** The values that `enum` and `const` allow, by their equality keys. */
   allowed?: ReadonlyMap<string, Json>
   pattern?: Pattern
+  /** Kavka does not enforce it, but the validators of some clients do. */
+  format?: string
+  /** `contentEncoding` and `contentMediaType`, which reject no value. */
+  content?: string
   /** `prefixItems`, or the array form of `items`. */
   tuple?: readonly Subschema[]
   /** The items after the tuple: `items` or `additionalItems`. */
@@ -67,6 +71,22 @@ export interface Subschema
   required?: ReadonlySet<string>
   dependentRequired?: ReadonlyMap<string, ReadonlySet<string>>
   dependentSchemas?: ReadonlyMap<string, Subschema>
+}
+
+/** Whether a subschema has a keyword that `further-keywords.ts` compares. */
+export function hasFurtherKeywords(schema: Subschema): boolean {
+  const { format, content, unresolvedRef, propertyNames, contains, unevaluatedItems, unevaluatedProperties } = schema
+  const found = format ?? content ?? unresolvedRef ?? propertyNames ?? contains ?? schema.if
+  return (found ?? unevaluatedItems ?? unevaluatedProperties) !== undefined
+}
+
+/** The subschema for the properties that no name or pattern selects, or for the items after the tuple. */
+export function restOf(schema: Subschema, kind: 'PROPERTY' | 'ITEM' = 'PROPERTY'): Subschema | undefined {
+  const { ref, dynamicRef, unresolvedRef, allOf, anyOf, oneOf, dependentSchemas } = schema
+  const isAlone =
+    (ref ?? dynamicRef ?? unresolvedRef ?? allOf ?? anyOf ?? oneOf ?? schema.if ?? dependentSchemas) === undefined
+  if (kind === 'PROPERTY') return schema.additionalProperties ?? (isAlone ? schema.unevaluatedProperties : undefined)
+  return schema.items ?? (isAlone && schema.contains === undefined ? schema.unevaluatedItems : undefined)
 }
 
 export function pointerToken(key: string): string {

@@ -1,5 +1,6 @@
 /** JSON values that keep the digits of numbers and the order of keys, both of which `JSON.parse` loses. */
 import { excerpt } from '../rejection.ts'
+import { isPauseDue, sortedBy, type Steps } from '../steps.ts'
 
 export class JsonNumber {
   readonly text: string
@@ -41,6 +42,23 @@ export function printJson(value: Json, options: PrintOptions = {}): string {
   const entries = [...value]
   if (options.sortKeys) entries.sort(([a], [b]) => (a < b ? -1 : 1))
   return `{${entries.map(([key, item]) => `${quoted(key)}:${printJson(item, options)}`).join(',')}}`
+}
+
+/** For the text of a schema. Payloads use `printJson`, which is faster. */
+export function* printJsonInSteps(value: Json, options: PrintOptions = {}): Steps<string> {
+  if (!isContainer(value)) return printJson(value, options)
+  const isSorted = options.sortKeys && value instanceof Map && value.size > 1
+  const members: string[] = []
+  for (const [key, item] of isSorted ? yield* sortedBy([...value], ([name]) => name) : value.entries()) {
+    const text = isContainer(item) ? yield* printJsonInSteps(item, options) : printJson(item, options)
+    members.push(typeof key === 'string' ? `${quoted(key)}:${text}` : text)
+    if (isPauseDue(1 + text.length / 1024)) yield
+  }
+  return value instanceof Map ? `{${members.join(',')}}` : `[${members.join(',')}]`
+}
+
+function isContainer(value: Json): value is JsonObject | Json[] {
+  return value instanceof Map || Array.isArray(value)
 }
 
 /** Names a value in a message. Its cost does not depend on the size of the value. */

@@ -1,11 +1,13 @@
 /** A JSON parser with a nesting limit. Of two equal keys in an object, the last value wins. */
 import { SCHEMA_LIMITS } from '../limits.ts'
-import { reject } from '../rejection.ts'
+import { reject, unsupported } from '../rejection.ts'
+import { charge, type Steps } from '../steps.ts'
 import { JsonNumber, type Json, type JsonObject } from './json-value.ts'
 
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 /** Exact arithmetic on a number takes more than linear time in its length. Jackson has the same limit. */
 const NUMBER_LENGTH_MAX = 1000
+const VALUES_PER_STEP = 1000
 
 export interface JsonSyntax {
   readonly nestingMax: number
@@ -15,12 +17,25 @@ export interface JsonSyntax {
 
 /** Throws a `Rejection` that gives the line and column. */
 export function parseJson(text: string, syntax: JsonSyntax): Json {
-  return new JsonParser(text, syntax).document()
+  return new JsonParser(text, syntax).read(Infinity) as Json
+}
+
+export function* parseJsonInSteps(text: string, syntax: JsonSyntax): Steps<Json> {
+  const parser = new JsonParser(text, syntax)
+  for (;;) {
+    const json = parser.read(VALUES_PER_STEP)
+    charge(text.length / 256)
+    if (json !== undefined) return json
+    yield
+  }
 }
 
 class JsonParser {
   readonly #text: string
   readonly #syntax: JsonSyntax
+  /** The objects and arrays that are not closed yet, outermost first. */
+  readonly #open: (JsonObject | Json[])[] = []
+  #root: Json = null
   #at = 0
   #values = 0
 
@@ -29,21 +44,53 @@ class JsonParser {
     this.#syntax = syntax
   }
 
-  document(): Json {
-    const value = this.#value(0)
-    if (this.#peek() !== undefined) this.#expected('the end of the text')
+  /** Reads at most `count` more values. Returns undefined if the text has more. */
+  read(count: number): Json | undefined {
+    const open = this.#open
+    for (let left = count; left > 0; left--) {
+      const value = this.#member(open.at(-1))
+      if (value instanceof Map || Array.isArray(value)) {
+        if (!this.#take(value instanceof Map ? '}' : ']')) {
+          open.push(value)
+          continue
+        }
+      }
+      while (open.length > 0 && !this.#take(',')) {
+        const closing = open.pop() instanceof Map ? '}' : ']'
+        if (!this.#take(closing)) this.#expected(`',' or '${closing}'`)
+      }
+      if (open.length > 0) continue
+      if (this.#peek() !== undefined) this.#expected('the end of the text')
+      return this.#root
+    }
+    return undefined
+  }
+
+  #member(parent: JsonObject | Json[] | undefined): Json {
+    if (parent === undefined) return (this.#root = this.#value())
+    let key = ''
+    if (parent instanceof Map) {
+      if (this.#peek() !== '"') this.#expected('a key in double quotes')
+      key = this.#string()
+      if (!this.#take(':')) this.#expected("':'")
+    }
+    const value = this.#value()
+    if (parent instanceof Map) parent.set(key, value)
+    else parent.push(value)
     return value
   }
 
-  #value(depth: number): Json {
+  /** Reads a scalar, or the start of an object or an array. */
+  #value(): Json {
     if (++this.#values > SCHEMA_LIMITS.jsonValues)
       this.#fail(`the text has more than ${SCHEMA_LIMITS.jsonValues} values`)
     const first = this.#peek()
     if (first === '"') return this.#string()
     if (first === '{' || first === '[') {
-      if (depth >= this.#syntax.nestingMax) this.#fail(`the nesting exceeds ${this.#syntax.nestingMax} levels`)
+      const { nestingMax } = this.#syntax
+      if (this.#open.length >= nestingMax) this.#fail(`the nesting exceeds ${nestingMax} levels`, unsupported)
       this.#at++
-      return first === '{' ? this.#object(depth + 1) : this.#array(depth + 1)
+      return first === '{' ? new Map() : []
     }
     if (first === 't') return this.#word('true', true)
     if (first === 'f') return this.#word('false', false)
@@ -60,28 +107,6 @@ class JsonParser {
     if (!this.#text.startsWith(word, this.#at)) this.#expected('a value')
     this.#at += word.length
     return value
-  }
-
-  #object(depth: number): JsonObject {
-    const object: JsonObject = new Map()
-    if (this.#take('}')) return object
-    do {
-      if (this.#peek() !== '"') this.#expected('a key in double quotes')
-      const key = this.#string()
-      if (!this.#take(':')) this.#expected("':'")
-      object.set(key, this.#value(depth))
-    } while (this.#take(','))
-    if (!this.#take('}')) this.#expected("',' or '}'")
-    return object
-  }
-
-  #array(depth: number): Json[] {
-    const array: Json[] = []
-    if (this.#take(']')) return array
-    do array.push(this.#value(depth))
-    while (this.#take(','))
-    if (!this.#take(']')) this.#expected("',' or ']'")
-    return array
   }
 
   #string(): string {
@@ -137,13 +162,13 @@ class JsonParser {
     this.#fail(`expected ${what}, found ${found === undefined ? 'the end of the text' : JSON.stringify(found)}`)
   }
 
-  #fail(reason: string): never {
+  #fail(reason: string, raise: (message: string) => never = reject): never {
     let line = 1
     let lineStart = 0
     for (let at = this.#text.indexOf('\n'); at >= 0 && at < this.#at; at = this.#text.indexOf('\n', at + 1)) {
       line++
       lineStart = at + 1
     }
-    reject(`Invalid JSON at line ${line}, column ${this.#at - lineStart + 1}: ${reason}`)
+    raise(`Invalid JSON at line ${line}, column ${this.#at - lineStart + 1}: ${reason}`)
   }
 }

@@ -1,7 +1,10 @@
 /** Confluent's compatibility rules for Protobuf, and warnings about compatible changes that alter values. */
 import { Findings } from '../findings.ts'
 import type { Compatibility } from '../schema.ts'
+import { charge, isPauseDue, type Steps } from '../steps.ts'
 import { defaultText } from './descriptor/to-descriptor.ts'
+import { groupOfPlaceholder } from './message-indexes.ts'
+import { oneofChanges } from './oneof-rules.ts'
 import { type EnumType, type Field, isMap, type LinkedFile, type MessageType } from './types/linked-types.ts'
 
 /** The types in a group have the same encoding. */
@@ -27,8 +30,8 @@ const WIDER_TYPES: Readonly<Record<string, readonly string[]>> = {
 
 const NEW_NUMBER = 'add a field with a new number and reserve the old number'
 
-export function checkProtobufReads(reader: LinkedFile, writer: LinkedFile): Compatibility {
-  return Findings.of(reader.messages[0]?.fullName ?? '', (findings) => new Comparison(findings).files(reader, writer))
+export function checkProtobufReads(reader: LinkedFile, writer: LinkedFile): Steps<Compatibility> {
+  return Findings.of(reader.messages[0]?.fullName ?? '', (findings) => new Comparison(findings, reader, writer).files())
 }
 
 function shape(field: Field): 'map' | 'group' | 'message' | 'scalar' {
@@ -44,17 +47,32 @@ function typeText(field: Field): string {
   return `map<${parts.join(', ')}>`
 }
 
+/** The package is not part of the encoding, so an imported message may move to another one. */
+function localName(type: MessageType): string {
+  return type.package === '' ? type.fullName : type.fullName.slice(type.package.length + 1)
+}
+
+function extensionsOf(file: LinkedFile, type: MessageType): ReadonlyMap<number, Field> {
+  return file.extensionsOf.get(type.fullName) ?? new Map()
+}
+
 class Comparison {
   readonly #findings: Findings
-  /** The reader's message for each of the writer's. Imported messages are added when a field uses them. */
-  readonly #pairs = new Map<MessageType, MessageType>()
+  readonly #reader: LinkedFile
+  readonly #writer: LinkedFile
+  /** The messages to compare. Imported messages are added when a field uses them. */
+  readonly #pairs: [read: MessageType, written: MessageType][] = []
+  readonly #readersOf = new Map<MessageType, Set<MessageType>>()
   readonly #comparedEnums = new Set<EnumType>()
 
-  constructor(findings: Findings) {
+  constructor(findings: Findings, reader: LinkedFile, writer: LinkedFile) {
+    this.#reader = reader
+    this.#writer = writer
     this.#findings = findings
   }
 
-  files(reader: LinkedFile, writer: LinkedFile): void {
+  *files(): Steps<void> {
+    const [reader, writer] = [this.#reader, this.#writer]
     const [now, before] = [reader.node.package, writer.node.package]
     if (now !== before) {
       const message = `The reader's package is "${now}", but the writer's is "${before}".`
@@ -66,28 +84,39 @@ class Comparison {
       )
     }
     for (const [name, written] of writer.own.types) {
+      if (isPauseDue()) yield
       if (written.sort !== 'message' || written.isMapEntry) continue
       const read = reader.visible.types.get(name)
-      if (read?.sort === 'message') this.#pairs.set(written, read)
-      else {
+      if (read?.sort === 'message') this.#pair(read, written)
+      else if (groupOfPlaceholder(name) === null) {
         const remedy = 'Keep the message in both schemas. It can be marked with option deprecated = true.'
         this.#fail('MESSAGE_REMOVED', name, `The writer defines the message ${name}, but the reader does not.`, remedy)
       }
     }
-    for (const [written, read] of this.#pairs) if (written !== read) this.#messages(read, written)
+    for (const [read, written] of this.#pairs) yield* this.#messages(read, written)
   }
 
-  #messages(reader: MessageType, writer: MessageType): void {
-    this.#findings.spend(0, reader.fields.size + writer.fields.size)
-    for (const written of writer.fields.values()) {
-      const read = reader.fields.get(written.number)
+  #pair(read: MessageType, written: MessageType): void {
+    const readers = this.#readersOf.get(written) ?? new Set()
+    if (read !== written && !readers.has(read)) this.#pairs.push([read, written])
+    this.#readersOf.set(written, readers.add(read))
+  }
+
+  *#messages(reader: MessageType, writer: MessageType): Steps<void> {
+    const readerExtensions = extensionsOf(this.#reader, reader)
+    const writtenFields = [...writer.fields.values(), ...extensionsOf(this.#writer, writer).values()]
+    this.#findings.spend(0, 1 + reader.fields.size + writtenFields.length)
+    if (isPauseDue()) yield
+    for (const written of writtenFields) {
+      if (isPauseDue()) yield
+      const read = reader.fields.get(written.number) ?? readerExtensions.get(written.number)
       if (read !== undefined) this.#fields(read, written)
       else if (written.isRequired) {
         const message = `The writer's required field ${written.name} = ${written.number} is missing in the reader.`
         this.#fail('REQUIRED_FIELD_REMOVED', written.fullName, message, 'Keep required fields in both schemas.')
       }
       const namesake = reader.fieldsByName.get(written.name)
-      if (namesake?.name === written.name && namesake.number !== written.number) {
+      if (written.extendee === null && namesake?.name === written.name && namesake.number !== written.number) {
         const message = `The field has number ${written.number} in the writer and ${namesake.number} in the reader, so its values are lost.`
         this.#warn('FIELD_NUMBER_CHANGED', written.fullName, message, 'Keep the field number.')
       }
@@ -97,7 +126,7 @@ class Comparison {
       const message = `The reader requires the field ${read.name} = ${read.number}, which the writer does not have.`
       this.#fail('REQUIRED_FIELD_ADDED', read.fullName, message, 'Make the field optional.')
     }
-    this.#oneofs(reader, writer)
+    for (const finding of yield* oneofChanges(reader, writer)) this.#findings.incompatible(finding)
   }
 
   #fields(read: Field, written: Field): void {
@@ -122,8 +151,8 @@ class Comparison {
         const parts = [...written.message.fields.values()]
         return parts.every((part) => this.#types(fields.get(part.number) as Field, part, `${path}.${part.name}`, true))
       }
-      if (read.message.fullName !== written.message.fullName) return fail('FIELD_NAMED_TYPE_CHANGED')
-      if (!this.#pairs.has(written.message)) this.#pairs.set(written.message, read.message)
+      if (localName(read.message) !== localName(written.message)) return fail('FIELD_NAMED_TYPE_CHANGED')
+      this.#pair(read.message, written.message)
       return true
     }
     const group = SCALAR_GROUPS.find((kinds) => kinds.includes(written.kind)) ?? []
@@ -146,47 +175,29 @@ class Comparison {
     const isNumeric = read.message === null && read.kind !== 'string' && read.kind !== 'bytes'
     if (isNumeric && now !== 'singular' && before !== 'singular') {
       this.#fail('FIELD_NUMERIC_LABEL_CHANGED', read.fullName, message, remedy)
-    } else if (written.isRepeated) {
-      const effect = written.isPacked ? 'The reader cannot read the packed values.' : 'The reader sees only one value.'
-      this.#warn('FIELD_LABEL_CHANGED', read.fullName, `${message} ${effect}`, remedy)
+    } else if (written.isPacked) {
+      this.#fail(
+        'FIELD_NUMERIC_LABEL_CHANGED',
+        read.fullName,
+        `${message} The reader cannot read packed values.`,
+        remedy,
+      )
     } else if (read.isRequired) {
-      this.#warn('FIELD_LABEL_CHANGED', read.fullName, `${message} Records without it cannot be read.`, remedy)
+      this.#fail('REQUIRED_FIELD_ADDED', read.fullName, `${message} Records without it cannot be read.`, remedy)
+    } else if (written.isRepeated) {
+      this.#warn('FIELD_LABEL_CHANGED', read.fullName, `${message} The reader sees only one value.`, remedy)
     }
   }
 
   #enums(reader: EnumType, writer: EnumType): void {
     if (this.#comparedEnums.has(writer)) return
     this.#comparedEnums.add(writer)
+    charge(writer.numbers.size)
     for (const [name, before] of writer.numbers) {
       const now = reader.numbers.get(name) ?? before
       if (now === before) continue
       const message = `${name} is ${before} in the writer, but ${now} in the reader, so stored values change their meaning.`
       this.#warn('ENUM_CONST_CHANGED', `${reader.fullName}.${name}`, message, 'Keep the numbers of enum values.')
-    }
-  }
-
-  #oneofs(reader: MessageType, writer: MessageType): void {
-    const [readerOneofs, writerOneofs] = [oneofsOf(reader), oneofsOf(writer)]
-    for (const [name, members] of readerOneofs) {
-      const path = `${reader.fullName}.${name}`
-      const former = writerOneofs.get(name)
-      const moved = members
-        .flatMap(({ number }) => writer.fields.get(number) ?? [])
-        .filter(({ oneof }) => oneof !== name)
-      const names = moved.map((field) => field.name).join(', ')
-      const remedy = 'Leave existing fields outside the oneof, and add fields with new numbers to it.'
-      if (former !== undefined && moved.length > 0) {
-        const message = `The reader has ${names} in the oneof ${name}, but the writer can set that together with another member.`
-        this.#fail('FIELD_MOVED_TO_EXISTING_ONEOF', path, message, remedy)
-      } else if (new Set(moved.map((field) => field.oneof ?? field.number)).size > 1) {
-        const message = `The writer can set ${names} together, but the reader's oneof ${name} keeps only one of them.`
-        this.#fail('MULTIPLE_FIELDS_MOVED_TO_ONEOF', path, message, remedy)
-      }
-      for (const field of former ?? []) {
-        if (reader.fields.get(field.number)?.oneof === name) continue
-        const message = `The writer's oneof ${name} has the field ${field.name} = ${field.number}, but the reader's does not.`
-        this.#fail('ONEOF_FIELD_REMOVED', field.fullName, message, 'Keep the field in the oneof in both schemas.')
-      }
     }
   }
 
@@ -197,15 +208,4 @@ class Comparison {
   #warn(rule: string, path: string, message: string, remedy: string): void {
     this.#findings.warn({ rule, path, message, remedy })
   }
-}
-
-function oneofsOf(type: MessageType): Map<string, Field[]> {
-  const oneofs = new Map<string, Field[]>()
-  for (const field of type.fields.values()) {
-    if (field.oneof === null) continue
-    const members = oneofs.get(field.oneof) ?? []
-    members.push(field)
-    oneofs.set(field.oneof, members)
-  }
-  return oneofs
 }

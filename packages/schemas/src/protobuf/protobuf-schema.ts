@@ -1,32 +1,55 @@
 /** Protobuf behind the `Schema` interface. A schema arrives as .proto text or as a base64 FileDescriptorProto. */
 import { assert, type Result } from '@kavka/kernel'
-import { attempt, excerpt, reject } from '../rejection.ts'
+import { attempt, excerpt, reject, unsupported } from '../rejection.ts'
+import { SchemaBase } from '../schema-base.ts'
 import type { CodecOptions, Compatibility, ParseOptions, ResolvedReference, Schema } from '../schema.ts'
+import { complete, type Steps } from '../steps.ts'
+import type { TagTargets } from '../tags.ts'
 import { readContext, readMessage } from './codec/binary-reader.ts'
 import { encodeFromJson } from './codec/json-reader.ts'
 import { decodeToJson } from './codec/json-writer.ts'
 import { checkProtobufReads } from './compatibility.ts'
 import { fromDescriptor } from './descriptor/from-descriptor.ts'
 import { toDescriptor } from './descriptor/to-descriptor.ts'
+import { groupOfPlaceholder, indexLayout } from './message-indexes.ts'
 import { normalize } from './normalize.ts'
+import { protobufTagTargets } from './protobuf-tags.ts'
 import { parseFile } from './syntax/parse-file.ts'
 import { printFile } from './syntax/print-file.ts'
+import type { FileNode } from './syntax/syntax-tree.ts'
 import { builtInFile, isBuiltInImport } from './types/built-in-files.ts'
 import { type FindImport, linkFile } from './types/link-file.ts'
 import type { LinkedFile, MessageType } from './types/linked-types.ts'
 
-export function parseProtobuf(
+export function parseProtobuf(...given: Parameters<typeof readProtobuf>): Result<Schema, string> {
+  return attempt(() => complete(readProtobuf(...given)))
+}
+
+export function* readProtobuf(
   text: string,
   references: readonly ResolvedReference[],
-  options: ParseOptions = {},
-): Result<Schema, string> {
-  return attempt(() => new ProtobufSchema(text, references, options.isStored ?? false))
+  { isStored = false, senderNormalizes = false }: ParseOptions = {},
+): Steps<Schema> {
+  const files = referencedFiles(references)
+  const findImport: FindImport = (path) => files.get(path) ?? builtInFile(path)
+  const trimmed = text.trim()
+  const isDescriptor = isBase64(trimmed)
+  const node = isDescriptor
+    ? yield* describedFile(Buffer.from(trimmed, 'base64'), findImport)
+    : yield* parseFile(text, isStored)
+  let file = yield* linkFile(node, findImport, isStored)
+  if (senderNormalizes && !isDescriptor) {
+    const folded = yield* normalize(file, false)
+    if (!(yield* haveSameIndexes(folded, node))) file = yield* linkFile(folded, findImport, isStored)
+  }
+  // A file without statements prints as nothing, which would not parse again.
+  return new ProtobufSchema(file, references, (yield* printFile(file.node)) || unsupported('The schema is empty'))
 }
 
 /** The imports of a .proto file that need a reference. */
 export function protobufImports(text: string): Result<string[], string> {
   return attempt(() =>
-    parseFile(text)
+    complete(parseFile(text))
       .imports.map(({ path }) => path)
       .filter((path) => !isBuiltInImport(path)),
   )
@@ -37,7 +60,7 @@ export function protobufMessages(schema: Schema): Map<string, number[]> {
   const paths = new Map<string, number[]>()
   const visit = (messages: readonly MessageType[], outer: readonly number[]): void => {
     for (const [index, { fullName, isMapEntry, nested }] of messages.entries()) {
-      if (!isMapEntry) paths.set(fullName, [...outer, index])
+      if (!isMapEntry && groupOfPlaceholder(fullName) === null) paths.set(fullName, [...outer, index])
       visit(nested, [...outer, index])
     }
   }
@@ -50,60 +73,87 @@ function isBase64(text: string): boolean {
   return /^[A-Za-z\d+/]+={0,2}$/.test(text) && text.length % 4 === 0 && !text.startsWith('//')
 }
 
-function descriptorText(bytes: Uint8Array, findImport: FindImport): string {
-  const plain = fromDescriptor(bytes, new Map())
+function* describedFile(bytes: Uint8Array, findImport: FindImport): Steps<FileNode> {
+  const plain = yield* fromDescriptor(bytes, new Map())
   // Custom options can be read only after the extensions are linked, and the file itself can define them.
-  const { extensionsOf } = linkFile(plain, findImport, true)
-  return printFile(extensionsOf.size === 0 ? plain : fromDescriptor(bytes, extensionsOf))
+  const { extensionsOf } = yield* linkFile(plain, findImport, true)
+  const node = extensionsOf.size === 0 ? plain : yield* fromDescriptor(bytes, extensionsOf)
+  // A descriptor can hold names that are invalid in the text, which the registry stores and parses again.
+  yield* parseFile(yield* printFile(node))
+  return node
 }
 
-class ProtobufSchema implements Schema {
+/** Direct references take precedence over indirect ones. */
+function referencedFiles(direct: readonly ResolvedReference[]): Map<string, LinkedFile> {
+  const files = new Map<string, LinkedFile>()
+  const lists = new Set([direct])
+  for (const references of lists) {
+    for (const { name, schema } of references) {
+      assert(schema instanceof ProtobufSchema, 'a Protobuf schema references only Protobuf schemas')
+      if (!files.has(name)) files.set(name, schema.file)
+      lists.add(schema.references)
+    }
+  }
+  return files
+}
+
+function* haveSameIndexes(one: FileNode, other: FileNode): Steps<boolean> {
+  return (yield* indexLayout(one)) === (yield* indexLayout(other))
+}
+
+class ProtobufSchema extends SchemaBase implements Schema {
   readonly type = 'PROTOBUF'
   readonly references: readonly ResolvedReference[]
   readonly canonicalText: string
   readonly file: LinkedFile
-  #normalized: string | null = null
   #serialized: string | null = null
 
-  constructor(text: string, references: readonly ResolvedReference[], isStored: boolean) {
+  constructor(file: LinkedFile, references: readonly ResolvedReference[], canonicalText: string) {
+    super()
+    this.file = file
     this.references = references
-    const files = this.#referencedFiles()
-    const findImport: FindImport = (path) => files.get(path) ?? builtInFile(path)
-    const trimmed = text.trim()
-    const node = parseFile(isBase64(trimmed) ? descriptorText(Buffer.from(trimmed, 'base64'), findImport) : text)
-    this.file = linkFile(node, findImport, isStored)
-    // A file without statements prints as nothing, which would not parse again.
-    this.canonicalText = printFile(node) || reject('The schema is empty')
+    this.canonicalText = canonicalText
   }
 
-  /** Direct references take precedence over indirect ones. */
-  #referencedFiles(): Map<string, LinkedFile> {
-    const files = new Map<string, LinkedFile>()
-    const schemas = new Set<Schema>([this])
-    for (const { references } of schemas) {
-      for (const { name, schema } of references) {
-        assert(schema instanceof ProtobufSchema, 'a Protobuf schema references only Protobuf schemas')
-        if (!files.has(name)) files.set(name, schema.file)
-        schemas.add(schema)
-      }
-    }
-    return files
+  *normalizedTextInSteps(): Steps<string> {
+    return (yield* printFile(yield* this.#normalized())) || this.canonicalText
   }
 
-  normalizedText(): string {
-    return (this.#normalized ??= printFile(normalize(this.file)) || this.canonicalText)
+  *formerText(isNormalized: boolean): Steps<string> {
+    return yield* printFile(isNormalized ? yield* this.#normalized() : this.file.node, true)
   }
 
-  formattedText(format: string): string {
+  /** A serializer sends a descriptor with qualified names, which must find the .proto file that a build registered. */
+  *equivalenceText(): Steps<string> {
+    return (yield* printFile(yield* normalize(this.file, false))) + (yield* indexLayout(this.file.node))
+  }
+
+  *#normalized(): Steps<FileNode> {
+    const folded = yield* normalize(this.file, false)
+    if (yield* haveSameIndexes(folded, this.file.node)) return folded
+    const kept = yield* normalize(this.file, true)
+    // Merging `extend` blocks can still reorder their groups.
+    return (yield* haveSameIndexes(kept, this.file.node)) ? kept : this.file.node
+  }
+
+  *formattedTextInSteps(format: string): Steps<string> {
     if (format.toLowerCase() !== 'serialized') return this.canonicalText
-    return (this.#serialized ??= toDescriptor(this.file).toString('base64'))
+    return (this.#serialized ??= (yield* toDescriptor(this.file)).toString('base64'))
   }
 
   recordName(messageIndexes?: readonly number[]): string | null {
     return this.#find(messageIndexes)?.fullName ?? null
   }
 
-  checkReads(writer: Schema): Compatibility {
+  topLevelFields(): string[] {
+    return this.file.node.messages.flatMap(({ fields }) => fields.map(({ name }) => name))
+  }
+
+  protected tagTargets(): Steps<TagTargets> {
+    return protobufTagTargets(this.canonicalText)
+  }
+
+  checkReadsInSteps(writer: Schema): Steps<Compatibility> {
     assert(writer instanceof ProtobufSchema, 'the writer is a Protobuf schema')
     return checkProtobufReads(this.file, writer.file)
   }
@@ -129,8 +179,10 @@ class ProtobufSchema implements Schema {
     for (const index of indexes) {
       const siblings: readonly MessageType[] = type?.nested ?? this.file.messages
       type = siblings[index]
+      const group = type && groupOfPlaceholder(type.fullName)
+      if (group) type = siblings.find(({ fullName }) => fullName === group) ?? type
       if (type?.isMapEntry) {
-        // protoc numbers map entries among the nested messages. With only one other message, the intent is clear.
+        // Some serializers count map entries although their text does not. With one other message, the intent is clear.
         const others = siblings.filter(({ isMapEntry }) => !isMapEntry)
         type = others.length === 1 ? others[0] : undefined
       }

@@ -1,5 +1,5 @@
 /** Generates two related Avro schemas from a seed. */
-import { seededRandom, type Random } from '@kavka/kernel'
+import { type Choices, relatedPair } from './related-pair.ts'
 
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string']
 const DEFAULTS: Readonly<Record<string, unknown>> = {
@@ -22,34 +22,16 @@ interface Generated {
   readonly default: unknown
 }
 
-/**
- * Both schemas follow the same decisions, and the second deviates from a few of them. A decision depends on its path
- * instead of its order, so one deviation leaves the rest of the schema alike.
- */
 export function avroPair(seed: number): [string, string] {
-  return [0, 0.06].map((deviation) => JSON.stringify(new Generator(seed, deviation).type('', 3).json)) as [
-    string,
-    string,
-  ]
+  return relatedPair(seed, 0.06, (choices) => JSON.stringify(new Generator(choices).type('', 3).json))
 }
 
 class Generator {
-  readonly #seed: number
-  readonly #deviation: number
-  readonly #deviations: Random
+  readonly #pick: Choices
   readonly #names: string[] = []
 
-  constructor(seed: number, deviation: number) {
-    this.#seed = seed
-    this.#deviation = deviation
-    this.#deviations = seededRandom(seed)
-  }
-
-  #pick<T>(path: string, choices: readonly T[]): T {
-    let hash = this.#seed
-    for (const character of path) hash = Math.imul(hash ^ character.charCodeAt(0), 0x01000193)
-    const random = this.#deviations.unit() < this.#deviation ? this.#deviations : seededRandom(hash)
-    return choices[random.below(choices.length)] as T
+  constructor(pick: Choices) {
+    this.#pick = pick
   }
 
   type(path: string, depth: number): Generated {

@@ -1,3 +1,4 @@
-/** Generated Avro schemas, for the unit tests and for the comparison with Apache Avro. */
+/** Generated schemas, for the unit tests and for the comparisons with independent implementations. */
 export { avroPair } from './avro-pairs.ts'
 export { differencesFromApacheAvro } from './apache-avro.ts'
+export { JSON_VALUES, jsonSchemaPair } from './json-schema-pairs.ts'

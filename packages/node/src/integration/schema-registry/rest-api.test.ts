@@ -155,7 +155,7 @@ test('the contents survive a restart, and the metrics count them', async () => {
   expect(metrics).toContain('kavka_schema_registry_versions{type="PROTOBUF"} 1')
 }, 30_000)
 
-test('no ID is assigned again while the deleted topic can be restored', async () => {
+test('no ID is assigned again after the topic is deleted, restored or purged', async () => {
   const kafka = new KafkaClient({ 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(1)!.port}` })
   const deleteTopic = async () => {
     const request = { topics: [{ name: '_schemas' }], timeoutMs: 10_000 }
@@ -175,7 +175,8 @@ test('no ID is assigned again while the deleted topic can be restored', async ()
     await eventually(async () => expect(await registry.register('new', avro('New'))).toBe(id + 1))
 
     await requestTrash(kafka, { kind: 'purge', topicId: await deleteTopic() })
-    await eventually(async () => expect(await registry.register('new', avro('New'))).toBe(1))
+    await eventually(async () => expect(await registry.register('new', avro('New'))).toBe(1_001))
+    expect(await registry.register(':.other:new', avro('New'))).toBe(1_001)
   } finally {
     kafka.close()
   }

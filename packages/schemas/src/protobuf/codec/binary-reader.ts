@@ -12,7 +12,9 @@ export interface ReadContext {
   readonly extensionsOf: LinkedFile['extensionsOf']
   readonly path: FieldPath
   /** Null if the payload is only validated. Repeated fields and strings are then not kept. */
-  readonly budget: { values: number } | null
+  readonly budget: { values: number; readonly max: number } | null
+  /** Keeps the fields of type message as bytes, so that the caller can read them one at a time. */
+  readonly isShallow?: boolean
 }
 
 export function readContext(
@@ -20,7 +22,7 @@ export function readContext(
   extensionsOf: LinkedFile['extensionsOf'],
   purpose: 'decode' | 'validate',
 ): ReadContext {
-  const budget = purpose === 'decode' ? { values: PROTOBUF_LIMITS.payloadValues } : null
+  const budget = purpose === 'decode' ? { values: 0, max: PROTOBUF_LIMITS.payloadValues } : null
   return { extensionsOf, path: new FieldPath(type.fullName), budget }
 }
 
@@ -87,6 +89,9 @@ class BinaryReader {
     }
     if (wireType !== expected) this.#path.fail(`a field of type ${field.kind} cannot have wire type ${wireType}`)
     if (field.message === null) return this.#store(field, this.#scalar(field), message)
+    if (this.#context.isShallow) {
+      return this.#store(field, this.#bytes.subarray(this.#take(this.#length()), this.#at), message)
+    }
     const earlier = message.get(field)
     const inner: MessageValue = earlier instanceof Map ? earlier : new Map()
     const outer = field.kind === 'group' ? this.#limit : this.#narrow()
@@ -98,8 +103,8 @@ class BinaryReader {
 
   #store(field: Field, value: Value, message: MessageValue): void {
     const { budget } = this.#context
-    if (budget !== null && --budget.values < 0) {
-      this.#path.fail(`the payload has more than ${PROTOBUF_LIMITS.payloadValues} values`)
+    if (budget !== null && ++budget.values > budget.max) {
+      this.#path.fail(`the payload has more than ${budget.max} values`)
     }
     if (field.isRepeated) {
       const items = message.get(field)

@@ -1,5 +1,6 @@
 /** Converts between options as written and the `*Options` messages of descriptor.proto. */
 import type { OptionNode, OptionValue } from '../syntax/syntax-tree.ts'
+import { isPauseDue, type Steps, walkAll } from '../../steps.ts'
 import { descriptorType } from '../types/built-in-files.ts'
 import {
   type Field,
@@ -28,12 +29,12 @@ export interface InterpretedOptions {
   readonly unknown: OptionNode[]
 }
 
-export function interpretOptions(
+export function* interpretOptions(
   options: readonly OptionNode[],
   owner: OptionsOwner,
   file: LinkedFile,
   scope: string,
-): InterpretedOptions {
+): Steps<InterpretedOptions> {
   const result: InterpretedOptions = { message: new Map(), unknown: [] }
   for (const option of options) {
     // `(a).b = 1` means `{ [a]: { b: 1 } }`.
@@ -41,14 +42,20 @@ export function interpretOptions(
       (inner, part) => ({ kind: 'message', entries: new Map([[part.replace(/^\((.*)\)$/, '[$1]'), inner]]) }),
       option.value,
     )
-    const message = interpret(descriptorType(`${owner}Options`), value, file, scope)
+    const message = yield* interpret(descriptorType(`${owner}Options`), value, file, scope)
     if (message === null) result.unknown.push(option)
     else merge(result.message, message)
+    if (isPauseDue()) yield
   }
   return result
 }
 
-function interpret(type: MessageType, value: OptionValue, file: LinkedFile, scope: string): MessageValue | null {
+function* interpret(
+  type: MessageType,
+  value: OptionValue,
+  file: LinkedFile,
+  scope: string,
+): Steps<MessageValue | null> {
   if (value.kind !== 'message') return null
   const message: MessageValue = new Map()
   for (const [key, entry] of value.entries) {
@@ -57,8 +64,10 @@ function interpret(type: MessageType, value: OptionValue, file: LinkedFile, scop
     if (field === undefined || (isExtension && field.extendee !== type.fullName)) return null
     const values: Value[] = []
     for (const item of entry.kind === 'list' && field.isRepeated ? entry.items : [entry]) {
-      const read = field.message === null ? readLiteral(field, item) : interpret(field.message, item, file, scope)
+      const read =
+        field.message === null ? readLiteral(field, item) : yield* interpret(field.message, item, file, scope)
       if (read === null) return null
+      if (isPauseDue()) yield
       values.push(read)
     }
     if (values[0] !== undefined) message.set(field, field.isRepeated ? values : values[0])
@@ -75,20 +84,24 @@ function merge(target: MessageValue, source: MessageValue): void {
   }
 }
 
-export function optionNodes(message: MessageValue): OptionNode[] {
-  return [...message].flatMap(([field, value]): OptionNode[] => {
+export function* optionNodes(message: MessageValue): Steps<OptionNode[]> {
+  const nodes: OptionNode[] = []
+  for (const [field, value] of message) {
     const name = field.extendee === null ? field.name : `(${field.fullName})`
     // protoc accepts a repeated option only as repeated statements.
-    return (Array.isArray(value) ? value : [value]).map((item) => ({ path: [name], value: optionValue(field, item) }))
-  })
+    for (const item of Array.isArray(value) ? value : [value])
+      nodes.push({ path: [name], value: yield* optionValue(field, item) })
+  }
+  return nodes
 }
 
-function optionValue(field: Field, value: Value | Value[]): OptionValue {
-  if (Array.isArray(value)) return { kind: 'list', items: value.map((item) => optionValue(field, item)) }
+function* optionValue(field: Field, value: Value | Value[]): Steps<OptionValue> {
+  if (isPauseDue()) yield
+  if (Array.isArray(value)) return { kind: 'list', items: yield* walkAll(value, (item) => optionValue(field, item)) }
   if (!(value instanceof Map)) return writeLiteral(field, value)
-  const entries = [...value].map(([inner, item]): [string, OptionValue] => [
-    inner.extendee === null ? inner.name : `[${inner.fullName}]`,
-    optionValue(inner, item),
-  ])
-  return { kind: 'message', entries: new Map(entries) }
+  const entries = new Map<string, OptionValue>()
+  for (const [inner, item] of value) {
+    entries.set(inner.extendee === null ? inner.name : `[${inner.fullName}]`, yield* optionValue(inner, item))
+  }
+  return { kind: 'message', entries }
 }

@@ -13,6 +13,10 @@ export const PROTOBUF_LIMITS = {
   /** Values in all options of one file, including those in lists and messages. */
   optionValues: 50_000,
   imports: 1000,
+  /** Adjacent string literals that form one value. */
+  stringParts: 10_000,
+  /** Values directly in one message of a descriptor. */
+  descriptorValues: 100_000,
   fullNameCharacters: 512,
   /** Nesting of messages in a payload. The Java and C++ libraries have the same limit. */
   payloadDepth: 100,

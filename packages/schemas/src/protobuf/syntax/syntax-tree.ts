@@ -13,6 +13,8 @@ export interface OptionNode {
   /** The parts of the name. The name of an extension is in parentheses: `['(confluent.field_meta)', 'tags']`. */
   readonly path: readonly string[]
   readonly value: OptionValue
+  /** A descriptor's `json_name` that only repeats the default. */
+  readonly isRedundant?: boolean
 }
 
 /** Both ends are inclusive. `to` is null for a single number. */

@@ -1,5 +1,6 @@
 /** Splits .proto text into tokens, one at a time. */
-import { excerpt, reject } from '../../rejection.ts'
+import { excerpt, reject, unsupported } from '../../rejection.ts'
+import { charge } from '../../steps.ts'
 import { PROTOBUF_LIMITS } from './limits.ts'
 
 const SPACE = /\s+|\/\/[^\n]*/y
@@ -15,17 +16,21 @@ export class Tokens {
   text = ''
   /** The number of option values so far. */
   optionValues = 0
+  /** Whether the text is already registered. */
+  readonly isStored: boolean
   readonly #source: string
   #start = 0
   #end = 0
 
-  constructor(source: string) {
+  constructor(source: string, isStored: boolean) {
+    this.isStored = isStored
     this.#source = source
     this.next()
   }
 
   /** Returns the current token and moves to the next. */
   next(): string {
+    charge(0.25)
     const taken = this.text
     this.#skipSpace()
     const first = this.#source[this.#start]
@@ -36,7 +41,7 @@ export class Tokens {
     else [this.kind, this.#end] = ['symbol', this.#start + 1]
     this.text = this.#source.slice(this.#start, this.#end)
     if (this.kind !== 'string' && this.text.length > PROTOBUF_LIMITS.fullNameCharacters) {
-      this.fail(`a name or number has more than ${PROTOBUF_LIMITS.fullNameCharacters} characters`)
+      this.exceed(`a name or number has more than ${PROTOBUF_LIMITS.fullNameCharacters} characters`)
     }
     return taken
   }
@@ -71,9 +76,9 @@ export class Tokens {
   /** A name with dots, which may start with one. */
   dottedName(what: string): string {
     let name = (this.accept('.') ? '.' : '') + this.word(what)
-    while (this.accept('.')) name += `.${this.word(what)}`
+    while (name.length <= PROTOBUF_LIMITS.fullNameCharacters && this.accept('.')) name += `.${this.word(what)}`
     if (name.length > PROTOBUF_LIMITS.fullNameCharacters) {
-      this.fail(`a name has more than ${PROTOBUF_LIMITS.fullNameCharacters} characters`)
+      this.exceed(`a name has more than ${PROTOBUF_LIMITS.fullNameCharacters} characters`)
     }
     return name
   }
@@ -91,6 +96,8 @@ export class Tokens {
     const parts: Buffer[] = []
     while (this.is('string')) {
       parts.push(unescaped(this.text.slice(1, -1)) ?? this.fail('a string contains an invalid escape sequence'))
+      if (parts.length > PROTOBUF_LIMITS.stringParts)
+        this.exceed(`more than ${PROTOBUF_LIMITS.stringParts} adjacent strings`)
       this.next()
     }
     return Buffer.concat(parts)
@@ -100,9 +107,14 @@ export class Tokens {
     this.fail(`expected ${what}, but found ${this.kind === 'end' ? 'the end of the file' : excerpt(this.text)}`)
   }
 
-  fail(reason: string): never {
+  /** Fails because of a limit. */
+  exceed(reason: string): never {
+    this.fail(reason, unsupported)
+  }
+
+  fail(reason: string, raise: (message: string) => never = reject): never {
     const lines = this.#source.slice(0, this.#start).split('\n')
-    reject(`Invalid Protobuf at line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${reason}`)
+    raise(`Invalid Protobuf at line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${reason}`)
   }
 
   #match(pattern: RegExp): boolean {

@@ -1,5 +1,6 @@
 /** The files that a schema can import without a reference. Each is parsed on first use. */
 import { assert } from '@kavka/kernel'
+import { complete } from '../../steps.ts'
 import { parseFile } from '../syntax/parse-file.ts'
 import { BUILT_IN_SOURCES } from './built-in-sources.ts'
 import { linkFile } from './link-file.ts'
@@ -13,7 +14,7 @@ export function isBuiltInImport(path: string): boolean {
 
 export function builtInFile(path: string): LinkedFile | undefined {
   if (!isBuiltInImport(path)) return undefined
-  const file = linked.get(path) ?? linkFile(parseFile(BUILT_IN_SOURCES[path] ?? ''), builtInFile)
+  const file = linked.get(path) ?? complete(linkFile(complete(parseFile(BUILT_IN_SOURCES[path] ?? '')), builtInFile))
   linked.set(path, file)
   return file
 }

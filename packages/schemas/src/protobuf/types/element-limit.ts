@@ -1,5 +1,5 @@
 /** Bounds the work of linking, normalizing and serializing a file, which all run on the event loop. */
-import { reject } from '../../rejection.ts'
+import { unsupported } from '../../rejection.ts'
 import { PROTOBUF_LIMITS } from '../syntax/limits.ts'
 import {
   type Container,
@@ -21,7 +21,7 @@ export function checkElementLimit(file: FileNode): void {
   for (const service of file.services)
     count += weighted(qualified(scope, service.name), declarationElements([service, ...service.methods]))
   if (count > ELEMENTS_MAX)
-    reject(
+    unsupported(
       `the file has ${count} elements, and the limit is ${ELEMENTS_MAX}. Split it with imports, or shorten the names of its package and messages`,
     )
 }

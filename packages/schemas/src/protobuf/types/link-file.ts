@@ -1,5 +1,7 @@
 /** Resolves the type names of a parsed file and checks its declarations. */
-import { reject } from '../../rejection.ts'
+import { unsupported } from '../../rejection.ts'
+import { charge, isPauseDue, mapAll, sortedBy, type Steps, walkAll } from '../../steps.ts'
+import { implyingFields, isMapEntryNode } from '../message-indexes.ts'
 import { PROTOBUF_LIMITS } from '../syntax/limits.ts'
 import { emptyMessage } from '../syntax/parse-file.ts'
 import {
@@ -49,17 +51,18 @@ const PROTO2_FEATURES = {
 /**
  * An import that `findImport` does not know is an error only if the file needs one of its types. Confluent accepts such
  * files, which usually import only the definitions of custom options. `isStored` skips the rules that the codec does
- * not depend on, because other registries accept files that break them.
+ * not depend on, because other registries accept files that break them. They may accept any file that parses, so every
+ * failure here is `Unsupported`.
  */
-export function linkFile(node: FileNode, findImport: FindImport, isStored = false): LinkedFile {
+export function* linkFile(node: FileNode, findImport: FindImport, isStored = false): Steps<LinkedFile> {
   checkElementLimit(node)
-  return new Linker(node, findImport, isStored).link()
+  if (isPauseDue(node.messages.length)) yield
+  return yield* new Linker(node, findImport, isStored).link()
 }
 
 /** The messages that the map and group fields of a file or message declare implicitly. */
-export function impliedMessages(container: Container & { readonly fields?: readonly FieldNode[] }): MessageNode[] {
-  const fields = [...(container.fields ?? []), ...container.extends.flatMap((block) => block.fields)]
-  return fields.flatMap((field) => field.group ?? (field.mapKey === null ? [] : mapEntryOf(field, field.mapKey)))
+export function impliedMessages(container: Container): Steps<MessageNode[]> {
+  return mapAll(implyingFields(container), (field) => field.group ?? mapEntryOf(field, field.mapKey ?? ''))
 }
 
 /** Returns the same node on every call, because `LinkedFile.fieldOf` is keyed by node. */
@@ -96,20 +99,23 @@ class Linker {
   readonly #fieldOf = new Map<FieldNode, Field>()
   readonly #names = new Set<string>()
   /** Fields are linked after all types are declared, because a type can be used before its declaration. */
-  readonly #pending: (() => void)[] = []
+  readonly #pending: Steps<void>[] = []
 
   constructor(node: FileNode, findImport: FindImport, isStored: boolean) {
     this.#isStored = isStored
     this.#node = node
     for (const { path } of node.imports) {
-      if (this.#imports.has(path) && !isStored) reject(`"${path}" is imported twice`)
+      if (this.#imports.has(path) && !isStored) unsupported(`"${path}" is imported twice`)
       const file = findImport(path)
       if (file !== undefined) this.#imports.set(path, file)
     }
+  }
+
+  *#addImported(): Steps<void> {
     const files = new Set(this.#imports.values())
     for (const file of files) {
-      for (const [name, type] of file.own.types) this.#visible.types.set(name, type)
-      for (const [name, field] of file.own.extensions) this.#visible.extensions.set(name, field)
+      yield* mapAll(file.own.types, ([name, type]) => this.#visible.types.set(name, type))
+      yield* mapAll(file.own.extensions, ([name, field]) => this.#visible.extensions.set(name, field))
       for (const { path, kind } of file.node.imports) {
         const exported = kind === 'public' ? file.imports.get(path) : undefined
         if (exported !== undefined) files.add(exported)
@@ -117,20 +123,28 @@ class Linker {
     }
   }
 
-  link(): LinkedFile {
+  *link(): Steps<LinkedFile> {
+    yield* this.#addImported()
     const node = this.#node
     const base = { proto2: PROTO2_FEATURES, proto3: PROTO3_FEATURES, 2023: EDITION_FEATURES, 2024: EDITION_FEATURES }
-    const messages = this.#declareAll(node, node.package, withFeatures(base[node.syntax ?? 'proto2'], node.options))
-    for (const step of this.#pending) step()
+    const messages = yield* this.#declareAll(
+      node,
+      node.package,
+      withFeatures(base[node.syntax ?? 'proto2'], node.options),
+    )
+    yield* walkAll(this.#pending, (steps) => steps)
     for (const service of node.services) {
+      if (isPauseDue()) yield
       const scope = this.#claim(node.package, service.name)
       for (const { name, input, output } of service.methods) {
+        if (isPauseDue()) yield
         const user = `method ${this.#claim(scope, name)}`
         for (const { type } of [input, output]) this.#resolveMessage(type, node.package, user)
       }
     }
     const extensionsOf = new Map<string, Map<number, Field>>()
     for (const field of this.#visible.extensions.values()) {
+      if (isPauseDue()) yield
       const extendee = field.extendee ?? ''
       extensionsOf.set(extendee, (extensionsOf.get(extendee) ?? new Map<number, Field>()).set(field.number, field))
     }
@@ -143,8 +157,8 @@ class Linker {
     const fullName = qualified(scope, name)
     const { fullNameCharacters } = PROTOBUF_LIMITS
     if (fullName.length > fullNameCharacters)
-      reject(`the full name of ${name} exceeds ${fullNameCharacters} characters`)
-    if (this.#names.has(fullName)) reject(`${fullName} is defined twice`)
+      unsupported(`the full name of ${name} exceeds ${fullNameCharacters} characters`)
+    if (this.#names.has(fullName)) unsupported(`${fullName} is defined twice`)
     this.#names.add(fullName)
     return fullName
   }
@@ -155,72 +169,75 @@ class Linker {
     return type
   }
 
-  #declareAll(container: Container, scope: string, features: Features): MessageType[] {
-    for (const node of container.enums) this.#declareEnum(node, scope, features)
-    for (const { extendee, fields } of container.extends) {
-      this.#pending.push(() => {
-        const target = this.#resolveMessage(extendee, scope, 'an extend block').fullName
-        for (const node of fields) {
-          const field = this.#linkField(node, scope, features, target)
-          this.#own.extensions.set(field.fullName, field)
-          this.#visible.extensions.set(field.fullName, field)
-        }
-      })
-    }
-    const messages = [...container.messages, ...impliedMessages(container)]
-    return messages.map((node) => this.#declareMessage(node, scope, features))
+  *#declareAll(container: Container, scope: string, features: Features): Steps<MessageType[]> {
+    for (const node of container.enums) yield* this.#declareEnum(node, scope, features)
+    yield* mapAll(container.extends, (block) => this.#pending.push(this.#linkExtensions(block, scope, features)))
+    const messages = [...container.messages, ...(yield* impliedMessages(container))]
+    return yield* walkAll(messages, (node) => this.#declareMessage(node, scope, features))
   }
 
-  #declareEnum(node: EnumNode, scope: string, features: Features): void {
-    const names = new Map<number, string>()
+  *#linkExtensions({ extendee, fields }: Container['extends'][number], scope: string, features: Features): Steps<void> {
+    const target = this.#resolveMessage(extendee, scope, 'an extend block').fullName
+    yield* mapAll(fields, (node) => {
+      const field = this.#linkField(node, scope, features, target)
+      this.#own.extensions.set(field.fullName, field)
+      this.#visible.extensions.set(field.fullName, field)
+    })
+  }
+
+  *#declareEnum(node: EnumNode, scope: string, features: Features): Steps<void> {
+    const [names, numbers] = [new Map<number, string>(), new Map<string, number>()]
     for (const { name, number } of node.values) {
       // As in C++, the values are siblings of their enum.
       if (!this.#isStored) this.#claim(scope, name)
       if (!names.has(number)) names.set(number, name)
+      numbers.set(name, number)
+      if (isPauseDue()) yield
     }
     const type: EnumType = {
       sort: 'enum',
       fullName: this.#claim(scope, node.name),
       isClosed: withFeatures(features, node.options).enum_type === 'CLOSED',
-      numbers: new Map(node.values.map(({ name, number }) => [name, number])),
+      numbers,
       names,
     }
     this.#define(type)
-    if (!this.#isStored) checkEnum(node, type)
+    if (!this.#isStored) yield* checkEnum(node, type)
   }
 
-  #declareMessage(node: MessageNode, scope: string, inherited: Features): MessageType {
+  *#declareMessage(node: MessageNode, scope: string, inherited: Features): Steps<MessageType> {
     const fullName = this.#claim(scope, node.name)
-    const isMapEntry = optionText(node.options, 'map_entry') === 'true'
+    const isMapEntry = isMapEntryNode(node)
     const own = withFeatures(inherited, node.options)
     const features = isMapEntry ? { ...own, message_encoding: 'LENGTH_PREFIXED' } : own
     const type = this.#define<MessageType>({
       sort: 'message',
       fullName,
+      package: this.#node.package,
       isMapEntry,
       fields: new Map(),
       fieldsByName: new Map(),
       required: [],
       withoutPresence: [],
-      nested: this.#declareAll(node, fullName, features),
+      nested: yield* this.#declareAll(node, fullName, features),
     })
-    for (const { name } of node.oneofs) this.#claim(fullName, name)
-    this.#pending.push(() => {
-      for (const each of node.fields.toSorted((a, b) => a.number - b.number)) {
-        this.#addField(type, this.#linkField(each, fullName, features, null))
-      }
-      for (const field of type.fields.values()) {
-        if (!type.fieldsByName.has(field.name)) type.fieldsByName.set(field.name, field)
-      }
-      if (isMapEntry) checkMapEntry(type)
-      if (!this.#isStored) checkMessage(node, type)
-    })
+    yield* mapAll(node.oneofs, ({ name }) => this.#claim(fullName, name))
+    this.#pending.push(this.#linkFields(node, type, features))
     return type
+  }
+
+  *#linkFields(node: MessageNode, type: MessageType, features: Features): Steps<void> {
+    const { fullName, fields, fieldsByName } = type
+    const sorted = yield* sortedBy(node.fields, ({ number }) => number)
+    yield* mapAll(sorted, (each) => this.#addField(type, this.#linkField(each, fullName, features, null)))
+    yield* mapAll(fields.values(), (field) => fieldsByName.has(field.name) || fieldsByName.set(field.name, field))
+    if (type.isMapEntry) checkMapEntry(type)
+    if (!this.#isStored) yield* checkMessage(node, type)
   }
 
   #addField(type: MessageType, field: Field): void {
     const clash = (other: Field, what: string): never =>
-      reject(`fields ${other.name} and ${field.name} of ${type.fullName} both have ${what}`)
+      unsupported(`fields ${other.name} and ${field.name} of ${type.fullName} both have ${what}`)
     const [sameNumber, sameJsonName] = [type.fields.get(field.number), type.fieldsByName.get(field.jsonName)]
     if (sameNumber !== undefined) clash(sameNumber, `number ${field.number}`)
     if (sameJsonName !== undefined && this.#node.syntax === 'proto3' && !this.#isStored)
@@ -266,16 +283,28 @@ class Linker {
   }
 
   #resolve(name: string, scope: string, user: string): NamedType {
-    const type = lookUp(this.#visible.types, name, scope)
+    const type = lookUp(this.#visible.types, name, scope) ?? this.#indirect(name, scope)
     if (type !== undefined) return type
     const missing = this.#node.imports.filter(({ path }) => !this.#imports.has(path)).map(({ path }) => `"${path}"`)
     const remedy =
       missing.length === 0 ? 'define or import it' : `add a reference for ${missing.slice(0, 5).join(', ')}`
-    reject(`${user} uses the unknown type ${name}; ${remedy}`)
+    unsupported(`${user} uses the unknown type ${name}; ${remedy}`)
+  }
+
+  /** Confluent lets a file use the imports of its imports. */
+  #indirect(name: string, scope: string): NamedType | undefined {
+    const files = new Set(this.#isStored ? this.#imports.values() : [])
+    for (const file of files) {
+      charge(1)
+      const type = lookUp(file.own.types, name, scope)
+      if (type !== undefined) return this.#visible.types.set(type.fullName, type).get(type.fullName)
+      for (const imported of file.imports.values()) files.add(imported)
+    }
+    return undefined
   }
 
   #resolveMessage(name: string, scope: string, user: string): MessageType {
     const type = this.#resolve(name, scope, user)
-    return type.sort === 'message' ? type : reject(`${user} needs a message, but ${name} is an enum`)
+    return type.sort === 'message' ? type : unsupported(`${user} needs a message, but ${name} is an enum`)
   }
 }

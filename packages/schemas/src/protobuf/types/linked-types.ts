@@ -49,6 +49,7 @@ export interface Field {
 export interface MessageType {
   readonly sort: 'message'
   readonly fullName: string
+  readonly package: string
   readonly isMapEntry: boolean
   /** By number, in ascending order. */
   readonly fields: Map<number, Field>

@@ -1,0 +1,105 @@
+/**
+ * Keeps an upper bound of the assigned IDs in the cluster metadata, where it outlives the schemas topic. Records in
+ * other topics still carry those IDs, so a new schemas topic starts above the bound.
+ */
+import { ClientError, throwUnlessNone } from '@kavka/client'
+import { RejectionLog, success } from '@kavka/kernel'
+import type { RegistryNode, RegistryOptions } from '../registry-node.ts'
+import { unavailable } from './leader-link.ts'
+import type { LeaderReply } from './leader-link.ts'
+import type { LogFollower } from './log-follower.ts'
+
+const SETTING = 'kavka.schema.registry.reserved.ids'
+/** Only one registration in this many needs the controller. */
+const BLOCK_SIZE = 1_000
+const BROKER_RESOURCE = 4
+const TIMEOUT_MS = 5_000
+const RETRY_MS = 30_000
+
+/** The topic assigns IDs above `floor`, and has none above `ceiling`, in any context. */
+interface Range {
+  readonly floor: number
+  readonly ceiling: number
+  readonly isRecorded: boolean
+}
+
+export class IdReservation {
+  readonly #options: RegistryOptions
+  readonly #node: RegistryNode
+  readonly #follower: LogFollower
+  readonly #failures: RejectionLog
+  #nextUpkeepMs = 0
+  #lastChange: Promise<unknown> = Promise.resolve()
+  /** The metadata shows a change a moment after the controller has confirmed it. */
+  #confirmed = { topicId: '', ceiling: 0, replaced: '' }
+
+  constructor(options: RegistryOptions, node: RegistryNode, follower: LogFollower) {
+    this.#options = options
+    this.#node = node
+    this.#follower = follower
+    this.#failures = new RejectionLog({ logger: node.logger, clock: node.scheduler }, 'warn')
+  }
+
+  floorOf(topicId: string): number {
+    return this.#rangeOf(topicId).floor
+  }
+
+  /** Call this before every write, with its highest ID or 0. One change at a time keeps the ceiling rising. */
+  cover(topicId: string, id: number): Promise<LeaderReply<void>> {
+    if (this.#covers(topicId, id)) return Promise.resolve(success(undefined))
+    const change = this.#lastChange.then(() => this.#raise(topicId, id))
+    this.#lastChange = change.catch(() => {})
+    return change
+  }
+
+  /** Called periodically. It covers the IDs that an earlier release or another registry has assigned. */
+  async keepCurrent(): Promise<void> {
+    const topic = this.#node.topic()
+    const nowMs = this.#node.scheduler.monotonicMs()
+    if (topic?.leaderId !== this.#options.nodeId || nowMs < this.#nextUpkeepMs) return
+    const highest = (): number => this.#follower.current.state.highestIdOfAllContexts()
+    if (this.#follower.current.topicId === topic.id && this.#covers(topic.id, highest())) return
+    this.#nextUpkeepMs = nowMs + RETRY_MS
+    if (!(await this.#follower.catchUp()).ok || this.#follower.current.topicId !== topic.id) return
+    const reserved = await this.cover(topic.id, highest())
+    if (reserved.ok) this.#nextUpkeepMs = 0
+    else this.#failures.write({}, reserved.error.message)
+  }
+
+  #covers(topicId: string, id: number): boolean {
+    const { ceiling, isRecorded } = this.#rangeOf(topicId)
+    const confirmed = this.#confirmed
+    const isPending = confirmed.topicId === topicId && confirmed.replaced === this.#node.reservedIds()
+    return ((isRecorded || ceiling === 0) && id <= ceiling) || (isPending && id <= confirmed.ceiling)
+  }
+
+  /** The setting has the form `TOPIC_ID:FLOOR:CEILING`. */
+  #rangeOf(topicId: string): Range {
+    const [, owner, floor = 0, ceiling = 0] = /^(.*):(\d+):(\d+)$/.exec(this.#node.reservedIds()) ?? []
+    const isRecorded = owner === topicId
+    // A topic gets a new topic ID when it is restored from the trash. It continues if it has reached the last block.
+    const { hasOwnRecords, state } = this.#follower.current
+    const isRestored = !isRecorded && hasOwnRecords && state.highestIdOfAllContexts() > Number(ceiling) - BLOCK_SIZE
+    return { floor: Number(isRecorded || isRestored ? floor : ceiling), ceiling: Number(ceiling), isRecorded }
+  }
+
+  async #raise(topicId: string, id: number): Promise<LeaderReply<void>> {
+    if (this.#covers(topicId, id)) return success(undefined)
+    const replaced = this.#node.reservedIds()
+    const range = this.#rangeOf(topicId)
+    const ceiling = Math.max(range.ceiling, Math.ceil(id / BLOCK_SIZE) * BLOCK_SIZE)
+    const configs = [{ name: SETTING, configOperation: 0, value: `${topicId}:${range.floor}:${ceiling}` }]
+    const request = { resources: [{ resourceType: BROKER_RESOURCE, resourceName: '', configs }] }
+    try {
+      const { responses } = await this.#node.kafka.toController('IncrementalAlterConfigs', request, {
+        timeoutMs: TIMEOUT_MS,
+      })
+      throwUnlessNone(responses[0]!.errorCode, responses[0]!.errorMessage)
+      this.#confirmed = { topicId, ceiling, replaced }
+      return success(undefined)
+    } catch (error) {
+      if (!(error instanceof ClientError)) throw error
+      return unavailable('STORE_FAILED', `Failed to reserve schema IDs in ${SETTING}: ${error.message}`)
+    }
+  }
+}
