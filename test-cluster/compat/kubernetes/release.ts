@@ -160,7 +160,7 @@ export class Release {
 
   /** The pods and the end of their logs, for the report of a failure. */
   async describe(): Promise<string> {
-    const logs = ['logs', '--selector=app.kubernetes.io/instance=kafka', '--prefix', '--tail=25', '--ignore-errors']
+    const logs = ['logs', '--selector=app.kubernetes.io/instance=kafka', '--prefix', '--tail=10', '--ignore-errors']
     return `${await this.kubectl('get', 'pods', '--output=wide')}${await this.kubectl(...logs).catch(String)}`
   }
 

@@ -33,6 +33,7 @@ spec:
     {{- include "kavka.jobPod" . | nindent 4 }}
       automountServiceAccountToken: false
       # As in a node's pod, the user's variables apply only to the second step.
+      # The state is not mounted, because it lists the former voters until the scaling Job has run.
       initContainers:
         {{- range $ordinals }}
         - name: properties-{{ . }}
@@ -44,7 +45,6 @@ spec:
           volumeMounts:
             - {name: cluster, mountPath: /etc/kavka/cluster}
             - {name: node, mountPath: /etc/kavka/node}
-            - {name: cluster-state, mountPath: /etc/kavka/state}
         {{- end }}
       containers:
         - name: validate
@@ -65,7 +65,6 @@ spec:
       volumes:
         {{- with include "kavka.userVolumes" . | trim }}{{ . | nindent 8 }}{{ end }}
         - {name: cluster, configMap: {name: {{ $name }}-validate}}
-        - {name: cluster-state, configMap: {name: {{ $name }}-state, optional: true}}
         - {name: node, emptyDir: {}}
         - {name: data, emptyDir: {}}
         - {name: tmp, emptyDir: {}}

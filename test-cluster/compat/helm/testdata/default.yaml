@@ -1608,6 +1608,7 @@ spec:
           type: RuntimeDefault
       automountServiceAccountToken: false
       # As in a node's pod, the user's variables apply only to the second step.
+      # The state is not mounted, because it lists the former voters until the scaling Job has run.
       initContainers:
         - name: properties-0
           image: kavka:0.3.0
@@ -1637,7 +1638,6 @@ spec:
           volumeMounts:
             - {name: cluster, mountPath: /etc/kavka/cluster}
             - {name: node, mountPath: /etc/kavka/node}
-            - {name: cluster-state, mountPath: /etc/kavka/state}
       containers:
         - name: validate
           image: kavka:0.3.0
@@ -1663,7 +1663,6 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: cluster, configMap: {name: shop-kavka-validate}}
-        - {name: cluster-state, configMap: {name: shop-kavka-state, optional: true}}
         - {name: node, emptyDir: {}}
         - {name: data, emptyDir: {}}
         - {name: tmp, emptyDir: {}}

@@ -2013,6 +2013,7 @@ spec:
           type: RuntimeDefault
       automountServiceAccountToken: false
       # As in a node's pod, the user's variables apply only to the second step.
+      # The state is not mounted, because it lists the former voters until the scaling Job has run.
       initContainers:
         - name: properties-0
           image: registry.example.com/kavka:1.2
@@ -2044,7 +2045,6 @@ spec:
           volumeMounts:
             - {name: cluster, mountPath: /etc/kavka/cluster}
             - {name: node, mountPath: /etc/kavka/node}
-            - {name: cluster-state, mountPath: /etc/kavka/state}
         - name: properties-4
           image: registry.example.com/kavka:1.2
           imagePullPolicy: IfNotPresent
@@ -2075,7 +2075,6 @@ spec:
           volumeMounts:
             - {name: cluster, mountPath: /etc/kavka/cluster}
             - {name: node, mountPath: /etc/kavka/node}
-            - {name: cluster-state, mountPath: /etc/kavka/state}
       containers:
         - name: validate
           image: registry.example.com/kavka:1.2
@@ -2118,7 +2117,6 @@ spec:
             name: issuer-keys
           name: keys
         - {name: cluster, configMap: {name: shop-kavka-validate}}
-        - {name: cluster-state, configMap: {name: shop-kavka-state, optional: true}}
         - {name: node, emptyDir: {}}
         - {name: data, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
