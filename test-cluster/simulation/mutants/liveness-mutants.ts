@@ -32,8 +32,8 @@ export const livenessMutants: readonly Mutant[] = [
     amid: { ...cluster, faultKinds: ['pause'] },
     proves: 'C9 OnlySilentFencedEarly',
     file: `${LIVENESS}/silence-watch.ts`,
-    find: "!== 'silent') mayBeUp = true",
-    replace: "=== 'inconclusive') mayBeUp = true",
+    find: "state !== 'silent' && !isFirewall",
+    replace: "state === 'inconclusive' && !isFirewall",
   },
   {
     name: 'a voter that has lost the quorum leader waits for the fetch timeout',
