@@ -7,6 +7,7 @@ const LOST_REPLICAS = 'packages/controller/src/metadata/placement-operations/los
 export const placementMutants: readonly Mutant[] = [
   {
     name: 'a rebalance completes although the only replica is on a failed disk',
+    seed: 3024,
     takes: 'rebuild-failed-disk',
     proves: 'D7 VacatedDiskIsDisposable',
     file: `${PLACEMENT}/operation-plan.ts`,
@@ -15,6 +16,7 @@ export const placementMutants: readonly Mutant[] = [
   },
   {
     name: 'a decommission gives up partitions without consent',
+    seed: 11_148,
     takes: 'remove-lost-broker',
     file: `${PLACEMENT}/data-loss.ts`,
     find: 'return isUnclean && internalLossOf(topic, config) !== null',
@@ -22,6 +24,7 @@ export const placementMutants: readonly Mutant[] = [
   },
   {
     name: 'a decommission gives up partitions that are within reach',
+    seed: 1503,
     takes: 'remove-lost-broker',
     file: LOST_REPLICAS,
     find: 'return registration.leader === null && registration.replicas.every(isOutOfReach)',
@@ -29,6 +32,7 @@ export const placementMutants: readonly Mutant[] = [
   },
   {
     name: 'an isolated broker deletes the only replica of an abandoned partition',
+    seed: 3348,
     takes: 'remove-lost-broker',
     file: 'packages/replication/src/hosting/replica-departures.ts',
     find: 'if (after.replicas.some((id) => before.replicas.includes(id))) return true',
