@@ -19,7 +19,9 @@ const WARM_UP_MS = 20_000
 const RENDER_MS = 900
 
 /** A path, and the button that opens a dialog. */
-const SCREENS: Readonly<Record<string, readonly [path: string, button?: string]>> = {
+type Screens = Readonly<Record<string, readonly [path: string, button?: string]>>
+
+const SCREENS: Screens = {
   overview: ['/'],
   topics: ['/topics?internal=true'],
   records: ['/topics/orders'],
@@ -45,11 +47,8 @@ const SCREENS: Readonly<Record<string, readonly [path: string, button?: string]>
   restore: ['/trash', 'Restore orders-2025'],
   brokers: ['/brokers'],
   broker: ['/brokers/2'],
-  decommission: ['/brokers/2', 'Decommission'],
   maintenance: ['/brokers/2', 'Start maintenance'],
   rebalancing: ['/rebalancing'],
-  plan: ['/topics/sessions/partitions', 'Change replication factor'],
-  rebalance: ['/rebalancing', 'Rebalance'],
   reassignments: ['/reassignments'],
   quorum: ['/quorum'],
   clients: ['/clients'],
@@ -57,6 +56,13 @@ const SCREENS: Readonly<Record<string, readonly [path: string, button?: string]>
   acls: ['/acls'],
   quotas: ['/quotas'],
 }
+/** A plan needs a cluster without a running operation. */
+const PLANS: Screens = {
+  decommission: ['/brokers/2', 'Decommission'],
+  plan: ['/', 'Change replication factor'],
+  rebalance: ['/rebalancing', 'Rebalance'],
+}
+const OUTAGE: Screens = { outage: ['/'] }
 
 async function seed(cluster: ConsoleCluster): Promise<void> {
   const post = (path: string, body: object) => cluster.api('POST', path, body)
@@ -86,6 +92,24 @@ async function seed(cluster: ConsoleCluster): Promise<void> {
 const [directory, pattern = ''] = process.argv.slice(2)
 if (directory === undefined) throw new Error('Usage: npm run console:screenshots -- DIRECTORY [PATTERN]')
 mkdirSync(directory, { recursive: true })
+
+const save = async (visit: Visit, window: string, screens: Screens): Promise<void> => {
+  for (const [name, [path, button]] of Object.entries(screens).filter(([one]) => new RegExp(pattern).test(one))) {
+    await visit.open(path)
+    await visit.page.getByRole('heading', { level: 1 }).waitFor({ state: 'attached' })
+    if (button !== undefined) await visit.click(button)
+    await visit.page.locator('.loading').first().waitFor({ state: 'detached' })
+    await sleep(RENDER_MS)
+    const fullPage = button === undefined && (path === '/' || name.startsWith('records-'))
+    await visit.page.screenshot({ path: join(directory, `${name}-${window}.png`), fullPage })
+    for (const overflow of await visit.overflows()) {
+      console.error(`${name} (${window}): ${overflow} is too wide`)
+      process.exitCode = 1
+    }
+  }
+  visit.assertNoFaults()
+}
+
 const cleanups: (() => Promise<void>)[] = []
 try {
   const cluster = await startConsoleCluster()
@@ -95,25 +119,20 @@ try {
   const browser = await launchBrowser()
   cleanups.push(() => browser.close())
   await sleep(WARM_UP_MS)
-  await Promise.all(
+  const visits = await Promise.all(
     Object.entries(WINDOWS).map(async ([window, viewport]) => {
       const visit = await Visit.begin(browser, cluster.url(1), { viewport })
       await visit.logIn('admin')
-      for (const [name, [path, button]] of Object.entries(SCREENS).filter(([one]) => new RegExp(pattern).test(one))) {
-        await visit.open(path)
-        await visit.page.getByRole('heading', { level: 1 }).waitFor({ state: 'attached' })
-        if (button !== undefined) await visit.click(button)
-        await visit.page.locator('.loading').first().waitFor({ state: 'detached' })
-        await sleep(RENDER_MS)
-        await visit.page.screenshot({ path: join(directory, `${name}-${window}.png`), fullPage: name === 'overview' })
-        for (const overflow of await visit.overflows()) {
-          console.error(`${name} (${window}): ${overflow} is too wide`)
-          process.exitCode = 1
-        }
-      }
-      visit.assertNoFaults()
+      return { window, visit }
     }),
   )
+  const saveAll = (screens: Screens) => Promise.all(visits.map(({ window, visit }) => save(visit, window, screens)))
+  await saveAll(SCREENS)
+  await cluster.api('POST', '/placement/cancel')
+  await saveAll(PLANS)
+  await cluster.api('POST', '/nodes/3/kill')
+  for (const { visit } of visits) await visit.open('/').then(() => visit.sees('2 of 3'))
+  await saveAll(OUTAGE)
 } finally {
   for (const cleanup of cleanups.toReversed()) await cleanup()
 }

@@ -74,6 +74,7 @@ export const clusterTasks: Tasks = {
       await phone.click('Menu')
       await phone.navigate(screen)
       await phone.sees(text)
+      if (screen !== 'Topics') await phone.row('billing').getByText('No members').filter({ visible: true }).waitFor()
       assert.deepEqual(await phone.overflows(), [], screen)
     }
     await phone.click('Menu')

@@ -17,6 +17,12 @@ export interface ChartStyle {
   readonly height?: number
 }
 
+/** Omits a label that the right edge would cut. */
+function timeLabel(plot: uPlot, ms: number): string {
+  const roomPx = plot.bbox.width / devicePixelRatio - plot.valToPos(ms, 'x')
+  return roomPx < 18 ? '' : formatClock(ms)
+}
+
 export function chartOptions({ series, format, height = 170 }: ChartStyle, width: number): uPlot.Options {
   // Without a cursor, the legend shows the latest value.
   const legendValue = (plot: uPlot, value: number | null, index: number, cursor: number | null) => {
@@ -32,7 +38,13 @@ export function chartOptions({ series, format, height = 170 }: ChartStyle, width
     legend: { markers: { width: 0, fill: (_plot, index) => series[index - 1]?.color ?? 'transparent' } },
     scales: { y: { range: (_plot, _min, max) => [0, Math.max(4, (max ?? 0) * 1.15)] } },
     axes: [
-      { ...AXIS, size: 26, space: 90, grid: { show: false }, values: (_plot, ticks) => ticks.map(formatClock) },
+      {
+        ...AXIS,
+        size: 26,
+        space: 90,
+        grid: { show: false },
+        values: (plot, ticks) => ticks.map((ms) => timeLabel(plot, ms)),
+      },
       {
         ...AXIS,
         size: 64,

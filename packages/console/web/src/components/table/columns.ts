@@ -19,7 +19,7 @@ export interface Column<Row> {
   readonly hideTitle?: boolean
 }
 
-export function columnClass<Row>({ numeric, priority, wrap, truncate, width }: Column<Row>): string {
+export function columnClass<Row>({ numeric, priority, wrap, truncate, width, hideTitle }: Column<Row>): string {
   const flexible = width === undefined && !numeric
   return [
     numeric && 'numeric',
@@ -27,6 +27,7 @@ export function columnClass<Row>({ numeric, priority, wrap, truncate, width }: C
     wrap && 'wrap',
     truncate && 'truncate',
     flexible && 'flexible',
+    hideTitle && 'actions',
   ]
     .filter(Boolean)
     .join(' ')

@@ -10,16 +10,21 @@ import { resourceOf, sentenceOf } from './acl-text.ts'
 import { CreateAclDialog } from './create-acl-dialog.tsx'
 import { DeleteAclDialog } from './delete-acl-dialog.tsx'
 
+function Operation({ acl: { permission, operation } }: { acl: Acl }) {
+  return (
+    <Badge tone={permission === 'ALLOW' ? 'good' : 'danger'}>
+      {permission === 'ALLOW' ? 'Allow' : 'Deny'} {operation}
+    </Badge>
+  )
+}
+
 const COLUMNS: Column<Acl>[] = [
-  { title: 'Principal', value: (acl) => acl.principal },
+  { title: 'Principal', value: (acl) => acl.principal, phoneDetail: (acl) => <Operation acl={acl} /> },
   {
     title: 'Operation',
+    priority: 2,
     value: (acl) => `${acl.permission} ${acl.operation}`,
-    cell: (acl) => (
-      <Badge tone={acl.permission === 'ALLOW' ? 'good' : 'danger'}>
-        {acl.permission === 'ALLOW' ? 'Allow' : 'Deny'} {acl.operation}
-      </Badge>
-    ),
+    cell: (acl) => <Operation acl={acl} />,
   },
   { title: 'Resource', value: resourceOf },
   { title: 'Host', width: 160, priority: 2, value: (acl) => acl.host },

@@ -3,6 +3,7 @@ import type { GroupDetail } from '../../api/contracts.ts'
 import { path } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Badge } from '../../components/badge.tsx'
+import { CodeText } from '../../components/code-text.tsx'
 import { Loaded } from '../../components/loaded.tsx'
 import { Notice } from '../../components/notice.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
@@ -43,8 +44,17 @@ export function GroupScreen() {
           <>
             {group.diagnosis && (
               <section aria-label="Why it lags">
-                <Notice tone="warning" title={group.diagnosis.summary}>
-                  <p>{group.diagnosis.advice}</p>
+                <Notice tone={group.diagnosis.cause === 'unknown' ? 'info' : 'warning'} title={group.diagnosis.summary}>
+                  <p>
+                    <CodeText text={group.diagnosis.advice} />
+                  </p>
+                  {group.diagnosis.cause === 'open-transaction' && (
+                    <p>
+                      <Link to="/transactions" search={{ q: group.diagnosis.transactionalId ?? undefined }}>
+                        Show the transaction
+                      </Link>
+                    </p>
+                  )}
                   {group.diagnosis.evidence.map((fact) => (
                     <p key={fact} className="muted">
                       {fact}

@@ -1,3 +1,4 @@
+import { Link } from '@tanstack/react-router'
 import type { Overview, TimelineSample } from '../../api/contracts.ts'
 import { Stats } from '../../components/stats.tsx'
 import { formatByteRate, formatCount, formatRate, plural } from '../../format/quantities.ts'
@@ -15,11 +16,15 @@ export function ClusterStats({ overview, sample }: { overview: Overview; sample:
       items={[
         {
           label: 'Brokers up',
-          value: `${up} of ${brokers.length}`,
+          value: <Link to="/brokers">{`${up} of ${brokers.length}`}</Link>,
           tone: up < brokers.length ? 'danger' : undefined,
           detail: controllerId === null ? unknownController : `Controller: node ${controllerId}`,
         },
-        { label: 'Topics', value: formatCount(overview.topics), detail: plural(overview.partitions, 'partition') },
+        {
+          label: 'Topics',
+          value: <Link to="/topics">{formatCount(overview.topics)}</Link>,
+          detail: plural(overview.partitions, 'partition'),
+        },
         {
           label: 'Records in',
           value: formatRate(sample?.recordsInPerSec),

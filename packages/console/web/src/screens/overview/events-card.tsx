@@ -1,3 +1,4 @@
+import { Link } from '@tanstack/react-router'
 import type { Timeline, TimelineEvent } from '../../api/contracts.ts'
 import type { Tone } from '../../components/badge.tsx'
 import { Card } from '../../components/card.tsx'
@@ -13,10 +14,31 @@ const TONES: Record<TimelineEvent['kind'], Tone> = {
   'node-up': 'good',
 }
 
+/** Links the broker that the text names. */
+function EventText({ text, nodeId }: { text: string; nodeId: number | null }) {
+  if (nodeId === null) return text
+  return text.split(new RegExp(`(broker ${nodeId})\\b`, 'i')).map((part, index) =>
+    index % 2 === 0 ? (
+      part
+    ) : (
+      <Link key={index} to="/brokers/$id" params={{ id: String(nodeId) }}>
+        {part}
+      </Link>
+    ),
+  )
+}
+
 export function EventsCard({ timeline }: { timeline: Timeline }) {
   const entries = [
-    ...timeline.events.map(({ timeMs, kind, text }) => ({ timeMs, text, tone: TONES[kind], isOutage: false })),
-    ...timeline.outages.map(({ startMs, endMs, text }) => ({
+    ...timeline.events.map(({ timeMs, kind, text, nodeId }) => ({
+      timeMs,
+      text,
+      nodeId,
+      tone: TONES[kind],
+      isOutage: false,
+    })),
+    ...timeline.outages.map(({ startMs, endMs, text, nodeId }) => ({
+      nodeId,
       timeMs: endMs ?? Math.max(startMs, timeline.nowMs),
       text,
       tone: 'danger',
@@ -32,10 +54,12 @@ export function EventsCard({ timeline }: { timeline: Timeline }) {
         <p className="empty">No failovers, leader changes or ISR changes in the last 15 minutes.</p>
       ) : (
         <ol className="events" tabIndex={0} aria-label="Events, newest first">
-          {entries.map(({ timeMs, text, tone, isOutage }, index) => (
+          {entries.map(({ timeMs, text, nodeId, tone, isOutage }, index) => (
             <li key={index} className={`tone-${tone}`}>
               <time>{formatClock(timeMs)}</time>
-              <span className={isOutage ? 'toned' : undefined}>{text}</span>
+              <span className={isOutage ? 'toned' : undefined}>
+                <EventText text={text} nodeId={nodeId} />
+              </span>
             </li>
           ))}
         </ol>

@@ -6,6 +6,7 @@ import { PageHeader } from '../../components/page-header.tsx'
 import { ClusterStats } from './cluster-stats.tsx'
 import { EventsCard } from './events-card.tsx'
 import { Health } from './health.tsx'
+import { LaggingGroupsCard } from './lagging-groups-card.tsx'
 import { NodeCard } from './node-card.tsx'
 import { TimelineCard } from './timeline-card.tsx'
 import { useTimeline } from './use-timeline.ts'
@@ -27,6 +28,7 @@ export function OverviewScreen() {
           <>
             <Health overview={cluster} />
             <ClusterStats overview={cluster} sample={timeline.data?.samples.at(-1)} />
+            <LaggingGroupsCard />
             <Loaded query={timeline}>
               {(data) => (
                 <div className="overview-main">

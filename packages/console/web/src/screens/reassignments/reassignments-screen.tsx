@@ -15,11 +15,20 @@ export function ReassignmentsScreen() {
   const query = useResource<ReassignmentList>('/reassignments', 2000)
   const bootstrap = useBootstrap()
   const columns: Column<ReassignmentList['reassignments'][number]>[] = [
-    { title: 'Topic', value: (row) => row.topic, cell: (row) => <TopicLink topic={row.topic} /> },
-    { title: 'Partition', value: (row) => row.partition },
+    {
+      title: 'Topic',
+      value: (row) => row.topic,
+      cell: (row) => <TopicLink topic={row.topic} />,
+      phoneDetail: (row) => (
+        <small className="muted">
+          {[...row.adding.map((id) => `+${id}`), ...row.removing.map((id) => `−${id}`)].join(' ')}
+        </small>
+      ),
+    },
+    { title: 'Partition', width: 110, value: (row) => row.partition },
     { title: 'Replicas', priority: 2, value: (row) => row.replicas.join(', ') },
-    { title: 'Adding', value: (row) => row.adding.join(', ') || null },
-    { title: 'Removing', value: (row) => row.removing.join(', ') || null },
+    { title: 'Adding', priority: 2, value: (row) => row.adding.join(', ') || null },
+    { title: 'Removing', priority: 2, value: (row) => row.removing.join(', ') || null },
     {
       title: 'Actions',
       hideTitle: true,

@@ -56,7 +56,7 @@ function SchemaFields({ label, subjects, choice, onChange }: SchemaFieldsProps) 
           onChange={(one) => onChange({ subject: one })}
         />
         <SelectField
-          label={`${label} schema version`}
+          label={`${label} version`}
           value={String(version ?? '')}
           options={[['', 'Latest'], ...(detail?.versions.toReversed().map(String) ?? [])]}
           onChange={(one) => onChange({ subject, version: one === '' ? undefined : Number(one) })}
