@@ -90,7 +90,7 @@ tests:
           - exp_labels: {job: kavka, consumergroup: shop, topic: orders, severity: warning}
             exp_annotations:
               summary: The consumer lag of group shop on topic orders is 3000 records and growing
-              description: The consumers are stopped or too slow. `kafka-consumer-groups --describe` shows the lag and owner of each partition.
+              description: Retention can delete records before the group reads them. `kavka group describe` gives the cause if it is known.
               runbook: docs/runbook.md#kafkagroupfallsbehind
       - alertname: KafkaNodeOverloaded
         eval_time: 40m
@@ -202,7 +202,7 @@ tests:
           - exp_labels: {job: shop, severity: warning}
             exp_annotations:
               summary: "1 of the brokers of shop are down"
-              description: The controller has fenced these brokers. Restart them, or remove a decommissioned broker with `kafka-cluster unregister`.
+              description: The controller has fenced these brokers, because they have stopped or cannot reach it. `kavka cluster health` names them.
               runbook: docs/runbook.md#kafkabrokerdown
       - alertname: KafkaNodeNotScraped
         eval_time: 12m
@@ -218,7 +218,7 @@ tests:
           - exp_labels: {job: shop, severity: critical}
             exp_annotations:
               summary: "2 partitions of shop are offline"
-              description: No eligible leader is running, so these partitions cannot be read or written. `kafka-topics --describe --unavailable-partitions` names them.
+              description: These partitions have no leader and cannot be read or written. `kavka cluster health` names them and the cause.
               runbook: docs/runbook.md#kafkapartitionswithoutleader
       - alertname: KafkaWritesRefused
         eval_time: 12m
@@ -226,7 +226,7 @@ tests:
           - exp_labels: {job: shop, severity: critical}
             exp_annotations:
               summary: "3 partitions of shop are under min ISR and reject writes with acks=all"
-              description: Fewer replicas are in sync than min.insync.replicas. `kafka-topics --describe --under-min-isr-partitions` names them.
+              description: Fewer replicas are in sync than min.insync.replicas. `kavka cluster health` names the partitions and the cause.
               runbook: docs/runbook.md#kafkawritesrefused
       - alertname: KafkaReplicaMissing
         eval_time: 25m
@@ -234,7 +234,7 @@ tests:
           - exp_labels: {job: shop, severity: warning}
             exp_annotations:
               summary: "4 partitions of shop are under-replicated"
-              description: A broker is down, or cannot keep up. `kafka-topics --describe --under-replicated-partitions` names them.
+              description: Replicas are missing from the ISR. `kavka cluster health` names the partitions and the cause.
               runbook: docs/runbook.md#kafkareplicamissing
 
   - name: the quorum loses its leader, then all dedicated controllers stop
@@ -355,3 +355,62 @@ tests:
               summary: Log directory /data of a:8080 has 10% free space
               description: A full disk takes its replicas offline. Lower retention.ms of the largest topics, enlarge the disk, or reassign partitions.
               runbook: docs/runbook.md#kafkadiskfillsup
+
+  - name: the verdicts decide where they exist
+    interval: 1m
+    input_series:
+      - series: kafka_controller_kafkacontroller_activecontrollercount{job="shop", instance="a:8080"}
+        values: 1x30
+      - series: kafka_controller_kafkacontroller_fencedbrokercount{job="shop", instance="a:8080"}
+        values: 1x30
+      - series: kavka_cluster_problems{job="shop", instance="a:8080", kind="brokers-down"}
+        values: 0x30
+      - series: kavka_cluster_problems{job="shop", instance="a:8080", kind="corrupt-logs"}
+        values: 2x30
+      - series: kavka_cluster_problems{job="shop", instance="a:8080", kind="controllers-replaced"}
+        values: 1x30
+      - series: kavka_cluster_problems{job="shop", instance="a:8080", kind="no-controller"}
+        values: 0x30
+      - series: kavka_cluster_problems{job="shop", instance="b:8080", kind="no-controller"}
+        values: 1x30
+      - series: kafka_consumergroup_lag{job="shop", consumergroup="sink", topic="orders"}
+        values: 2000+10x40
+      - series: kavka_consumergroup_lag_cause{job="shop", consumergroup="sink", cause="none"}
+        values: 1x40
+      - series: kavka_consumergroup_lag_cause{job="shop", consumergroup="billing", cause="stuck-partition"}
+        values: 1x30
+    alert_rule_test:
+      - {alertname: KafkaBrokerDown, eval_time: 25m, exp_alerts: []}
+      - {alertname: KafkaGroupFallsBehind, eval_time: 25m, exp_alerts: []}
+      - alertname: KafkaLogCorrupt
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: critical}
+            exp_annotations:
+              summary: "2 partitions of shop have a corrupt log on their leader"
+              description: Consumers cannot read past the corruption until it is repaired. `kavka cluster health` says what the repair waits for.
+              runbook: docs/runbook.md#kafkalogcorrupt
+      - alertname: KafkaControllerMissing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "1 controllers of shop do not vote"
+              description: The quorum tolerates fewer failures. `kavka cluster health` says whether to start a controller or to run `kavka quorum add`.
+              runbook: docs/runbook.md#kafkacontrollermissing
+      - alertname: KafkaBrokerUnreachable
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, instance: "b:8080", severity: warning}
+            exp_annotations:
+              summary: "b:8080 cannot reach another broker or the active controller"
+              description: The cluster has an active controller, so a connection between nodes is probably broken. Run `kavka cluster health` against this broker.
+              runbook: docs/runbook.md#kafkabrokerunreachable
+      - alertname: KafkaGroupBlocked
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, consumergroup: billing, cause: stuck-partition, severity: warning}
+            exp_annotations:
+              summary: "Group billing of shop is blocked: stuck-partition"
+              description: The group makes no progress on some partitions. `kavka group describe` gives the evidence and the remedy.
+              runbook: docs/runbook.md#kafkagroupblocked

@@ -23,6 +23,7 @@ const alertTests = fileURLToPath(new URL('alerts.test.yaml', import.meta.url))
  */
 const AFTER_ONE_KILL = [
   'KafkaBrokerDown',
+  'KafkaControllerMissing',
   'KafkaNodeNotScraped',
   'KafkaPartitionsWithoutLeader',
   'KafkaReplicaMissing',

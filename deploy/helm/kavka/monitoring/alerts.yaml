@@ -1,6 +1,10 @@
 # Prometheus alert rules. The labels `namespace` (on Kubernetes) and `job` identify a cluster, so every aggregation and
 # match must keep both. The annotation `runbook` is a path in the Kavka checkout or npm package.
 # `npm run compat -- monitoring` tests the rules against a real cluster.
+#
+# kavka_cluster_problems and kavka_consumergroup_lag_cause hold the verdicts of `kavka cluster health` and `kavka group
+# describe`. The Kafka metric after `or` applies while no broker exports that verdict: the brokers run an earlier
+# release, or they have lost the controller.
 groups:
   - name: kavka
     rules:
@@ -17,13 +21,13 @@ groups:
           runbook: docs/runbook.md#kafkaclusterdown
 
       - alert: KafkaBrokerDown
-        expr: max by (namespace, job) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
+        expr: (max by (namespace, job) (kavka_cluster_problems{kind="brokers-down"}) or max by (namespace, job) (kafka_controller_kafkacontroller_fencedbrokercount)) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: "{{ $value }} of the brokers of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are down"
-          description: The controller has fenced these brokers. Restart them, or remove a decommissioned broker with `kafka-cluster unregister`.
+          description: The controller has fenced these brokers, because they have stopped or cannot reach it. `kavka cluster health` names them.
           runbook: docs/runbook.md#kafkabrokerdown
 
       - alert: KafkaNodeNotScraped
@@ -58,33 +62,33 @@ groups:
           runbook: docs/runbook.md#kafkanoactivecontroller
 
       - alert: KafkaPartitionsWithoutLeader
-        expr: max by (namespace, job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        expr: (max by (namespace, job) (kavka_cluster_problems{kind="offline-partitions"}) or max by (namespace, job) (kafka_controller_kafkacontroller_offlinepartitionscount)) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "{{ $value }} partitions of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are offline"
-          description: No eligible leader is running, so these partitions cannot be read or written. `kafka-topics --describe --unavailable-partitions` names them.
+          description: These partitions have no leader and cannot be read or written. `kavka cluster health` names them and the cause.
           runbook: docs/runbook.md#kafkapartitionswithoutleader
 
       - alert: KafkaWritesRefused
-        expr: sum by (namespace, job) (kafka_server_replicamanager_underminisrpartitioncount) > 0
+        expr: (max by (namespace, job) (kavka_cluster_problems{kind="under-min-isr"}) or sum by (namespace, job) (kafka_server_replicamanager_underminisrpartitioncount)) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "{{ $value }} partitions of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are under min ISR and reject writes with acks=all"
-          description: Fewer replicas are in sync than min.insync.replicas. `kafka-topics --describe --under-min-isr-partitions` names them.
+          description: Fewer replicas are in sync than min.insync.replicas. `kavka cluster health` names the partitions and the cause.
           runbook: docs/runbook.md#kafkawritesrefused
 
       - alert: KafkaReplicaMissing
-        expr: sum by (namespace, job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
+        expr: (max by (namespace, job) (kavka_cluster_problems{kind="under-replicated"}) or sum by (namespace, job) (kafka_server_replicamanager_underreplicatedpartitions)) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: "{{ $value }} partitions of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are under-replicated"
-          description: A broker is down, or cannot keep up. `kafka-topics --describe --under-replicated-partitions` names them.
+          description: Replicas are missing from the ISR. `kavka cluster health` names the partitions and the cause.
           runbook: docs/runbook.md#kafkareplicamissing
 
       - alert: KafkaLogDirectoryFailed
@@ -145,13 +149,13 @@ groups:
           runbook: docs/runbook.md#kafkarecordssetaside
 
       - alert: KafkaGroupFallsBehind
-        expr: sum by (namespace, job, consumergroup, topic) (kafka_consumergroup_lag) > 1000 and sum by (namespace, job, consumergroup, topic) (deriv(kafka_consumergroup_lag[15m])) > 0
+        expr: sum by (namespace, job, consumergroup, topic) (kafka_consumergroup_lag) > 1000 and sum by (namespace, job, consumergroup, topic) (deriv(kafka_consumergroup_lag[15m])) > 0 unless on (namespace, job, consumergroup) (kavka_consumergroup_lag_cause{cause="none"} unless on (namespace, job, consumergroup) last_over_time(kavka_consumergroup_lag_cause{cause!="none"}[15m]))
         for: 15m
         labels:
           severity: warning
         annotations:
           summary: "The consumer lag of group {{ $labels.consumergroup }} on topic {{ $labels.topic }} is {{ $value }} records and growing"
-          description: The consumers are stopped or too slow. `kafka-consumer-groups --describe` shows the lag and owner of each partition.
+          description: Retention can delete records before the group reads them. `kavka group describe` gives the cause if it is known.
           runbook: docs/runbook.md#kafkagroupfallsbehind
 
       - alert: KafkaNodeOverloaded
@@ -193,3 +197,43 @@ groups:
           summary: "A rebalance, decommission or other placement operation of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is stalled"
           description: The operation keeps trying, and no other operation can start. `kavka cluster rebalance --status` gives the reason and the remedy.
           runbook: docs/runbook.md#kafkaplacementoperationstalled
+
+      - alert: KafkaLogCorrupt
+        expr: max by (namespace, job) (kavka_cluster_problems{kind="corrupt-logs"}) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} partitions of {{ $labels.job }} have a corrupt log on their leader"
+          description: Consumers cannot read past the corruption until it is repaired. `kavka cluster health` says what the repair waits for.
+          runbook: docs/runbook.md#kafkalogcorrupt
+
+      - alert: KafkaControllerMissing
+        expr: max by (namespace, job) (sum without (kind) (kavka_cluster_problems{kind=~"controllers-down|controllers-replaced"})) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} controllers of {{ $labels.job }} do not vote"
+          description: The quorum tolerates fewer failures. `kavka cluster health` says whether to start a controller or to run `kavka quorum add`.
+          runbook: docs/runbook.md#kafkacontrollermissing
+
+      - alert: KafkaBrokerUnreachable
+        expr: sum without (kind) (kavka_cluster_problems{kind=~"brokers-unreachable|no-controller"}) > 0 and on (namespace, job) sum by (namespace, job) (kafka_controller_kafkacontroller_activecontrollercount) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach another broker or the active controller"
+          description: The cluster has an active controller, so a connection between nodes is probably broken. Run `kavka cluster health` against this broker.
+          runbook: docs/runbook.md#kafkabrokerunreachable
+
+      - alert: KafkaGroupBlocked
+        expr: max by (namespace, job, consumergroup, cause) (kavka_consumergroup_lag_cause{cause=~"stuck-partition|open-transaction|rebalance-loop"})
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.consumergroup }} of {{ $labels.job }} is blocked: {{ $labels.cause }}"
+          description: The group makes no progress on some partitions. `kavka group describe` gives the evidence and the remedy.
+          runbook: docs/runbook.md#kafkagroupblocked

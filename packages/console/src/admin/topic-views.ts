@@ -1,5 +1,5 @@
 /** The topic list and the details of one topic. */
-import { requestFromLeaders, BrokerError, listOffsets, OffsetTime } from '@kavka/client'
+import { requestFromLeaders, BrokerError, listOffsets, missingReplicas, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
@@ -47,6 +47,7 @@ export async function summarize(
   for (const { topic, lag } of groups.flatMap(({ value }) => value ?? []).flatMap((group) => group.topics))
     lags.set(topic, lag === null || lags.get(topic) === null ? null : Math.max(lag, lags.get(topic) ?? 0))
   return topics.map(({ name, partitions }) => {
+    const registered = node.image().topics.byName.get(name)?.partitions
     const [recordsInPerSec = null, bytesInPerSec = null] = recorder.rateOf(name) ?? []
     return {
       name,
@@ -54,7 +55,9 @@ export async function summarize(
       partitions: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? 0,
       offlinePartitions: partitions.filter(({ leader }) => leader === null).length,
-      underReplicatedPartitions: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+      underReplicatedPartitions: partitions.filter(
+        (one, index) => missingReplicas({ ...one, adding: registered?.[index]?.addingReplicas ?? [] }).length > 0,
+      ).length,
       // If a leader failed to respond, a sum without its partitions would suggest that records were lost.
       ...(reported.get(name) === partitions.length ? totals.get(name)! : UNKNOWN),
       recordsInPerSec,

@@ -39,7 +39,7 @@ function plannedWork({ brokers, irregular, operation, unpreferredLeaders }: Clus
       kind: 'reassignment',
       reason: 'reassignment',
       cause: `A ${title} is adding replicas to ${counted(moving.length, 'partition')}.`,
-      fix: 'The new replicas join the ISR when they are copied.',
+      fix: 'Wait for the reassignment. Each new replica joins the ISR when it has been copied.',
       command: operation === null ? null : STATUS_COMMAND,
       count: moving.length,
       nodes: ascending(moving.flatMap(({ adding }) => adding)),
