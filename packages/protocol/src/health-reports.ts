@@ -24,6 +24,8 @@ export interface BrokerSelfReport {
   /** The active controller that this broker follows. */
   readonly controllerId: number | null
   readonly uptimeMs: number
+  /** Whether all its replicas have been in sync at some time since it started. */
+  readonly hasCaughtUp: boolean
   readonly offlineDirectories: readonly string[]
   /** The partitions that this broker leads with a corrupt log, and the first unreadable offset. */
   readonly corruptLogs: readonly (TopicPartition & { readonly offset: number })[]
@@ -60,6 +62,8 @@ export interface PartitionEvidence extends TopicPartition {
   readonly withoutDirectory: readonly number[]
   /** Replicas that their broker has reported as corrupt or lost. */
   readonly lost: readonly number[]
+  /** Replicas that a placement operation rebuilds in another directory of their broker. */
+  readonly rebuilt: readonly number[]
 }
 
 export interface TopicsEvidence {

@@ -72,12 +72,13 @@ export class ReadinessProbe {
  * Counts a broker's replicas that have a leader but are not in the ISR. Replicas being added by a reassignment are
  * excluded, because they can take hours and availability does not depend on them.
  */
-export function replicasBehind({ topics }: MetadataImage, id: NodeId): number {
+export function replicasBehind({ topics }: MetadataImage, id: NodeId, countMax = Infinity): number {
   let count = 0
   for (const { partitions } of topics.byId.values()) {
     for (const { replicas, isr, addingReplicas, leader } of partitions) {
       if (leader !== null && replicas.includes(id) && !isr.includes(id) && !addingReplicas.includes(id)) count++
     }
+    if (count >= countMax) return countMax
   }
   return count
 }

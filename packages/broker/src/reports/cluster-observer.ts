@@ -1,6 +1,14 @@
 /** Gathers the evidence for the cluster's health from this broker's metadata, the controller and the other brokers. */
 import { controllerIn, DESCRIBE_QUORUM_REQUEST, surveyTopics } from '@kavka/client'
-import { directoryOf, hasOnlineDirectory, hostOf, LOST_DIRECTORY, modeOf, runningOperation } from '@kavka/controller'
+import {
+  directoryOf,
+  hasOnlineDirectory,
+  hostOf,
+  LOST_DIRECTORY,
+  modeOf,
+  rebuiltReplicaOf,
+  runningOperation,
+} from '@kavka/controller'
 import type { MetadataImage, TopicImage } from '@kavka/controller'
 import type { BrokerChannel } from '@kavka/coordinator'
 import { sleep } from '@kavka/kernel'
@@ -16,17 +24,20 @@ import type {
 } from '@kavka/protocol'
 import { contextOfNode } from '../controller-gateway/controller-gateway.ts'
 import type { BrokerServices } from '../handlers/services.ts'
+import { replicasBehind } from '../lifecycle/readiness.ts'
 import type { PlacementService } from '../placement/placement-service.ts'
 import { settledWithin } from './settled-within.ts'
 
 export interface ClusterObserverDependencies extends Pick<
   BrokerServices,
-  'nodeId' | 'scheduler' | 'image' | 'replicas' | 'controller'
+  'nodeId' | 'scheduler' | 'image' | 'imageChanges' | 'replicas' | 'controller'
 > {
   /** A channel whose responses are never queued behind slow requests. */
   readonly probes: BrokerChannel
   readonly placement: Pick<PlacementService, 'localStatus'>
   readonly interBrokerListener: string
+  /** The epoch of this process's registration. */
+  brokerEpoch(): number
   minIsr(topic: string): number
   offlineDirectories(): readonly string[]
   replicationProblems(): readonly string[]
@@ -57,11 +68,16 @@ export class ClusterObserver {
   readonly #rounds = new Map<QueryOf<'health'>, Promise<Round>>()
   /** The time of the first unanswered request to each process. */
   readonly #askedSinceMs = new Map<string, number>()
+  #hasCaughtUp = false
   #survey: { readonly image: MetadataImage; readonly topics: TopicsEvidence } | null = null
 
   constructor(deps: ClusterObserverDependencies) {
     this.#deps = deps
     this.#startedMs = deps.scheduler.monotonicMs()
+    const unsubscribe = deps.imageChanges.subscribe(() => {
+      this.#hasCaughtUp = isInSync(deps.image(), deps.nodeId, deps.brokerEpoch())
+      if (this.#hasCaughtUp) unsubscribe()
+    })
   }
 
   get self(): BrokerSelfReport {
@@ -74,6 +90,7 @@ export class ClusterObserver {
     return {
       controllerId: controller.activeControllerId(),
       uptimeMs: Math.round(scheduler.monotonicMs() - this.#startedMs),
+      hasCaughtUp: this.#hasCaughtUp,
       offlineDirectories: this.#deps.offlineDirectories(),
       corruptLogs,
       replicationProblems: this.#deps.replicationProblems(),
@@ -173,17 +190,24 @@ export class ClusterObserver {
     return surveyTopics(topics, {
       minIsrOf: (topic) => this.#deps.minIsr(topic),
       shouldLead: (id) => modeOf(image, id) === null && image.brokers.get(id as NodeId)?.inControlledShutdown === false,
-      detailsOf(partition) {
+      detailsOf(partition, topic) {
         const { replicas, elr } = partition
         const lost = replicas.filter((id) => directoryOf(partition, id) === LOST_DIRECTORY)
         const withoutDirectory = replicas.filter((id) => {
           const broker = image.brokers.get(id)
           return broker !== undefined && !lost.includes(id) && !hasOnlineDirectory(broker, directoryOf(partition, id))
         })
-        return { elr, withoutDirectory, lost }
+        const rebuiltOn = rebuiltReplicaOf(image, image.topics.byName.get(topic)!.id, partition.partition)
+        return { elr, withoutDirectory, lost, rebuilt: replicas.filter((id) => id === rebuiltOn) }
       },
     })
   }
+}
+
+/** Images from before this process registered describe its predecessor. */
+function isInSync(image: MetadataImage, id: NodeId, epoch: number): boolean {
+  const broker = image.brokers.get(id)
+  return broker?.epoch === epoch && !broker.fenced && replicasBehind(image, id, 1) === 0
 }
 
 /** Paths, addresses and placement operations require Describe on the cluster. */

@@ -58,7 +58,7 @@ async function evidenceFromKafkaApis(client: KafkaClient): Promise<ClusterEviden
     ...surveyTopics(topics, {
       minIsrOf: (topic) => minIsrs?.get(topic) ?? null,
       shouldLead: () => true,
-      detailsOf: ({ offlineReplicas }) => ({ elr: [], withoutDirectory: offlineReplicas, lost: [] }),
+      detailsOf: ({ offlineReplicas }) => ({ elr: [], withoutDirectory: offlineReplicas, lost: [], rebuilt: [] }),
     }),
     observer: null,
     controller,

@@ -28,6 +28,8 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     random,
     topicMeters,
     image,
+    imageChanges: deps.metadata.imageChanges,
+    brokerEpoch: () => broker.membership.brokerEpoch,
     interBrokerListener,
     replicationProblems: () => broker.replicationCheck?.problems ?? [],
     minIsr: (topic) => minInsyncReplicas(image(), { config: deps.dynamicConfig.current }, topic),

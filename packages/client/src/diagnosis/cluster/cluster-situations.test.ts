@@ -5,7 +5,8 @@ import { surveyTopics } from './topic-survey.ts'
 
 const SELF: BrokerSelfReport = {
   controllerId: 1,
-  uptimeMs: 3_600_000,
+  uptimeMs: 60_000,
+  hasCaughtUp: true,
   offlineDirectories: [],
   corruptLogs: [],
   replicationProblems: [],
@@ -21,6 +22,7 @@ const PARTITION = {
   elr: NONE,
   withoutDirectory: NONE,
   lost: NONE,
+  rebuilt: NONE,
 }
 const QUORUM = { kind: 'active', id: 1, voters: [1, 2, 3], votersDown: NONE, votersReplaced: NONE } as const
 const FENCED = { isFenced: true, responds: null, self: null }
@@ -45,7 +47,7 @@ function diagnose({ brokers = {}, partition, controller = QUORUM, operation = nu
     ...surveyTopics([{ name: 'orders', partitions: [{ ...PARTITION, ...partition }] }], {
       minIsrOf: () => minIsr,
       shouldLead: (id) => brokers[id]?.mode === undefined,
-      detailsOf: ({ elr, withoutDirectory, lost }) => ({ elr, withoutDirectory, lost }),
+      detailsOf: ({ elr, withoutDirectory, lost, rebuilt }) => ({ elr, withoutDirectory, lost, rebuilt }),
     }),
     observer: 1,
     controller,
@@ -136,7 +138,7 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
   ],
   [
     'a restarted broker that catches up',
-    { brokers: { 3: reporting({ uptimeMs: 9_000 }) }, partition: { isr: [1, 2] } },
+    { brokers: { 3: reporting({ uptimeMs: 9_000, hasCaughtUp: false }) }, partition: { isr: [1, 2] } },
     'degraded',
     ['under-replicated broker-restarted 3'],
     'Broker 3 started 9 s ago',
@@ -147,6 +149,13 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     { brokers: { 4: {} }, partition: { replicas: [1, 2, 3, 4], isr: [1, 2], addingReplicas: [4] } },
     'degraded',
     ['under-replicated unknown 3', 'reassignment reassignment 4'],
+    '',
+  ],
+  [
+    'the rebuild of a failed disk',
+    { partition: { isr: [1, 2], rebuilt: [3] } },
+    'degraded',
+    ['under-replicated reassignment 3'],
     '',
   ],
   [

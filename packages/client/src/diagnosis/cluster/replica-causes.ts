@@ -29,8 +29,8 @@ export function reasonOfReplica(brokers: Brokers, partition: PartitionEvidence, 
   if (partition.lost.includes(id)) return self?.offlineDirectories.length ? 'log-directory' : 'corruption'
   if (responds === false) return 'broker-unreachable'
   if (self?.replicationProblems.length) return 'replication-blocked'
-  if (partition.adding.includes(id)) return 'reassignment'
-  return self !== null && self.uptimeMs < RESTART_MS ? 'broker-restarted' : 'unknown'
+  if (partition.adding.includes(id) || partition.rebuilt.includes(id)) return 'reassignment'
+  return self?.hasCaughtUp === false && self.uptimeMs < RESTART_MS ? 'broker-restarted' : 'unknown'
 }
 
 export function startFix(noun: string, ids: readonly number[]): string {

@@ -13,7 +13,10 @@ export interface SurveySource<Partition> {
   minIsrOf(topic: string): number | null
   /** False for a broker that is meant to lead nothing, such as one in maintenance. */
   shouldLead(broker: number): boolean
-  detailsOf(partition: Partition): Pick<PartitionEvidence, 'elr' | 'withoutDirectory' | 'lost'>
+  detailsOf(
+    partition: Partition,
+    topic: string,
+  ): Pick<PartitionEvidence, 'elr' | 'withoutDirectory' | 'lost' | 'rebuilt'>
 }
 
 export function surveyTopics<Partition extends SurveyedPartition>(
@@ -39,7 +42,7 @@ export function surveyTopics<Partition extends SurveyedPartition>(
       }
       fewestReplicas = Math.min(fewestReplicas, replicas.length)
       if (leader === null || isr.length < replicas.length)
-        irregular.push({ topic, partition, leader, replicas, isr, adding, minIsr, ...source.detailsOf(one) })
+        irregular.push({ topic, partition, leader, replicas, isr, adding, minIsr, ...source.detailsOf(one, topic) })
       const preferred = replicas[0]!
       const couldLead = leader !== null && leader !== preferred && adding.length === 0 && isr.includes(preferred)
       if (couldLead && source.shouldLead(preferred)) unpreferredLeaders++

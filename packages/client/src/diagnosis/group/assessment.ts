@@ -86,7 +86,7 @@ export function observations(partition: AssessedPartition, { nowMs, memberCount 
   const { advancedMs, rhythm } = progress
   const name = topicPartitionName(partition)
   const deleted = isCommitted ? (position?.logStartOffset ?? 0) - offset : 0
-  const [atEnd, idle] = memberCount === 0 ? [] : [readerAtEnd(partition), idleReader(partition)]
+  const [atEnd, idle] = memberCount === 0 ? [] : [readerAtEnd(partition), idleReader(partition, nowMs - advancedMs)]
   const since = durationText(nowMs - advancedMs)
   return [
     isCommitted

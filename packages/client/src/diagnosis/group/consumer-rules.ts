@@ -5,7 +5,7 @@ import { diagnosis, named, observations, RHYTHM_SAMPLES_MIN } from './assessment
 import type { AssessedGroup, AssessedPartition, Rule } from './assessment.ts'
 import { commitIntervalMsOf } from './lag-history.ts'
 import type { Rates } from './lag-history.ts'
-import { idleReader, readerAtEnd } from './measurement.ts'
+import { readerAtEnd } from './measurement.ts'
 import { measuredWaitMs, toleranceMsOf } from './partition-progress.ts'
 
 const LOOP = { windowMs: 20 * 60_000, roundGapMs: 5_000, rounds: 3, burst: 6, spanMs: 10_000, quietMs: 60_000 } as const
@@ -61,13 +61,13 @@ function retryingReader({ readers, offset, position }: AssessedPartition): Parti
 }
 
 /**
- * Whether a consumer that is alive has fallen far out of its own rhythm. A consumer that has stopped fetching may have
- * paused the partition, and one that has committed nothing new for a quiet partition may commit by count.
+ * Whether a consumer that is alive has fallen far out of its own rhythm. On a partition that receives no records, it may
+ * only be waiting for enough records to commit.
  */
 function isOutOfRhythm(partition: AssessedPartition, leastMs: number, nowMs: number): boolean {
   const { rhythm, runningSinceMs, waitingSinceMs, grewMs } = partition.progress
   if (rhythm.samples < RHYTHM_SAMPLES_MIN || runningSinceMs === null || waitingSinceMs === null) return false
-  if (readerAtEnd(partition) === undefined || idleReader(partition) !== undefined) return false
+  if (readerAtEnd(partition) === undefined) return false
   const { nextRecordOffset = null, lastStableOffset, highWatermark } = partition.position!
   if (nextRecordOffset === null || lastStableOffset < highWatermark || nowMs - grewMs > STALL.recentMs) return false
   return nowMs - waitingSinceMs >= Math.max(leastMs, STALL.rhythms * rhythm.mostMs)
@@ -79,9 +79,10 @@ export const stuckPartition: Rule = (group) => {
   // A slow consumer works through the backlog of one partition before it commits anything for the next.
   const isBusy = active.some(({ isBehind, progress }) => isBehind || nowMs - progress.lateMs < STALL.recentMs)
   const leastMs = isBusy ? Infinity : active.length > 0 ? STALL.witnessedMs : memberCount > 0 ? STALL.aloneMs : Infinity
-  const stuck = behind.filter(
-    (one) => one.isCommitted && !one.isAdvancing && (retryingReader(one) || isOutOfRhythm(one, leastMs, nowMs)),
-  )
+  // If one connection has stopped fetching, the others can belong to other groups with the same client ID.
+  const stuck = behind
+    .filter(({ isCommitted, isAdvancing, progress }) => isCommitted && !isAdvancing && !progress.mayBePaused)
+    .filter((one) => retryingReader(one) !== undefined || isOutOfRhythm(one, leastMs, nowMs))
   if (stuck.length === 0) return null
   const repeat = retryingReader(stuck[0]!)?.repeat
   return diagnosis('stuck-partition', stuck, {

@@ -14,7 +14,7 @@ import {
 } from './blocker-rules.ts'
 import { isCatchingUp, rebalanceLoop, repeatedRebalances, slowConsumers, stuckPartition } from './consumer-rules.ts'
 import type { GroupEvidence } from './lag-history.ts'
-import { idleReader, readerAtEnd } from './measurement.ts'
+import { readerAtEnd } from './measurement.ts'
 
 /** Returns the first cause that the evidence shows, or null if the group keeps up or is catching up. */
 export function diagnoseGroup(
@@ -64,7 +64,7 @@ function possibleCauses(partition: AssessedPartition, { memberCount }: AssessedG
     return 'The group has no members, but clients fetch its topics. Consumers that assign partitions themselves are not members, so check whether they run.'
   if (partition.position?.inFlight != null)
     return 'The records may be delayed or take long to process, or the members may not poll. Check the members.'
-  if (idleReader(partition) !== undefined)
+  if (partition.progress.mayBePaused)
     return 'The member may have paused the partition, or it is busy or blocked. Check the assigned member.'
   if (readerAtEnd(partition) !== undefined)
     return 'The member may commit rarely or never, or it has buffered records that it has not processed. Check the assigned member.'

@@ -190,6 +190,13 @@ const LAGGING: Record<string, readonly [Step, last: Cause, ...earlier: Cause[]]>
   'a poison record that blocks the only member': [thenOnAll((one) => one.produce(5).prefetch()), 'stuck-partition'],
   'a paused partition': [thenOnFirst((one) => one.produce(5).commit()), 'unknown'],
   'a paused partition beside another group': [withOtherGroup(thenOnFirst((one) => one.produce(5))), 'unknown'],
+  'a paused partition beside a group that retries the same record': [
+    thenOnFirst((one, second) => {
+      const repeat = { offset: one.committed!, count: second - FAULT, spanMs: (second - FAULT) * 1_000, idleMs: 0 }
+      one.produce(5).otherReaders = [{ ...OTHER_READER, offset: repeat.offset, isAtEnd: false, repeat }]
+    }),
+    'unknown',
+  ],
   'a commit of the last offset instead of the next': [
     (one, second) =>
       second < FAULT

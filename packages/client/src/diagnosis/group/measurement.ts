@@ -76,7 +76,13 @@ export function readerAtEnd({ readers }: PartitionMeasurement): PartitionReader 
   return readers.find(({ isAtEnd, idleMs }) => isAtEnd && idleMs < FETCH_AGE_MS_MAX)
 }
 
-/** A connection that has stopped fetching the partition at or after the committed offset. */
-export function idleReader({ readers, offset }: PartitionMeasurement): PartitionReader | undefined {
-  return readers.find((reader) => reader.offset >= offset && reader.idleMs >= FETCH_AGE_MS_MAX)
+/** A connection that has stopped fetching the partition at about the time of the last advance, or later. */
+export function idleReader(
+  { readers, offset }: PartitionMeasurement,
+  sinceAdvanceMs: number,
+): PartitionReader | undefined {
+  return readers.find(
+    ({ idleMs, offset: fetched }) =>
+      idleMs >= FETCH_AGE_MS_MAX && (fetched >= offset || idleMs <= sinceAdvanceMs + FETCH_AGE_MS_MAX),
+  )
 }

@@ -2,7 +2,7 @@
  * What successive measurements show about a group's progress on one partition. Measurements come at irregular times,
  * and producers choose the timestamps of records, so each duration is either a lower or an upper bound.
  */
-import { isBlockedByTransaction, lagMsOf, lagOf } from './measurement.ts'
+import { idleReader, isBlockedByTransaction, lagMsOf, lagOf } from './measurement.ts'
 import type { GroupMeasurement, PartitionMeasurement } from './measurement.ts'
 
 /** How long records have recently waited for a commit that then came. */
@@ -30,6 +30,8 @@ export interface Progress {
   readonly waitingSinceMs: number | null
   /** An estimate of how long records have waited without an advance. */
   readonly stalledMs: number
+  /** A connection that may be the group's has stopped fetching at `offset`. It can be gone by now. */
+  readonly mayBePaused: boolean
   readonly rhythm: Rhythm
   readonly backlog: Backlog
   /** The latest measurement at which a record had waited for longer than the rhythm explains. */
@@ -103,6 +105,8 @@ export function progressAfter(
     excusedMs,
     waitingSinceMs,
     stalledMs: Math.min(nowMs - advancedMs, nowMs - excusedMs, waitedMs),
+    mayBePaused:
+      (!hasAdvanced && before?.mayBePaused === true) || idleReader(partition, nowMs - advancedMs) !== undefined,
     rhythm,
     backlog,
     lateMs: isLate ? nowMs : (last?.lateMs ?? -Infinity),
