@@ -78,4 +78,7 @@ export const layers = {
 }
 
 /** What tests may import besides. */
-export const testImports = { packages: ['testkit'], outside: ['ajv', 'protobufjs', 'fast-check', '@jest/globals', 'jest', 'zod'] }
+export const testImports = {
+  packages: ['testkit'],
+  outside: ['protobufjs', 'fast-check', '@jest/globals', 'jest', 'zod'],
+}

@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process'
 import { inspect, parseArgs } from 'node:util'
 import { ProcessCluster } from '../process/process-cluster.ts'
 import { avroSuite } from './avro/suite.ts'
+import { schemaFormatsSuite } from './schema-formats/suite.ts'
 import type { CompatSuite } from './check.ts'
 import { compactedTopicsSuite } from './compacted-topics/suite.ts'
 import { consumerGroupsSuite } from './consumer-groups/suite.ts'
@@ -65,6 +66,7 @@ const suites: readonly CompatSuite[] = [
   restProxySuite,
   dayTwoSuite,
   avroSuite,
+  schemaFormatsSuite,
   schemaRegistrySuite,
   allRegistryClientsSuite,
   kubernetesSuite,

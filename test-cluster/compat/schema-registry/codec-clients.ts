@@ -2,11 +2,11 @@
  * Registry clients that have no Kafka client of their own. Each is a program that reads a `CodecTask` on standard input
  * and prints a `CodecResult`.
  */
-import { execFileSync } from 'node:child_process'
-import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { GoProgram } from '../go-program.ts'
+import { cacheDirectory, npmPackageHome } from '../npm-package.ts'
 
 export const TYPES = ['AVRO', 'PROTOBUF', 'JSON'] as const
 
@@ -32,16 +32,12 @@ export interface CodecClient {
 export const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 
 function npmClient(directory: string, specifier: string, script: string): Pick<CodecClient, 'command' | 'install'> {
-  const home = here(`../../../.cache/${directory}`)
+  const program = join(cacheDirectory(directory), script)
   return {
-    command: [process.execPath, join(home, script)],
+    command: [process.execPath, program],
     install: () => {
-      mkdirSync(home, { recursive: true })
-      copyFileSync(here(script), join(home, script))
-      if (existsSync(join(home, 'installed'))) return
-      const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error']
-      execFileSync('npm', ['install', '--prefix', home, ...flags, specifier], { stdio: ['ignore', 2, 2] })
-      writeFileSync(join(home, 'installed'), '')
+      npmPackageHome(directory, specifier)
+      copyFileSync(here(script), program)
     },
   }
 }

@@ -203,11 +203,24 @@ test.each([
   ['int32 a = 1; int32 b = 2;', 'oneof o { int32 a = 1; int32 b = 2; }', ['MULTIPLE_FIELDS_MOVED_TO_ONEOF']],
   ['int32 a = 1; oneof o { int32 b = 2; }', 'oneof o { int32 a = 1; int32 b = 2; }', ['FIELD_MOVED_TO_EXISTING_ONEOF']],
   ['oneof o { int32 a = 1; int32 b = 2; }', 'oneof o { int32 a = 1; }', ['ONEOF_FIELD_REMOVED']],
+  ['oneof o { int32 a = 1; int32 b = 2; }', 'oneof p { int32 a = 1; }', ['ONEOF_FIELD_REMOVED']],
+  ['oneof o { int32 a = 1; int32 b = 2; }', 'int32 b = 2; oneof o { int32 a = 1; }', []],
+  ['repeated int32 a = 1 [packed = true];', 'int32 a = 1;', ['FIELD_NUMERIC_LABEL_CHANGED']],
+  ['optional string a = 1;', 'required string a = 1;', ['REQUIRED_FIELD_ADDED']],
 ])('a writer with {%s} and a reader with {%s}', (writer, reader, rules) => {
   const { incompatibilities, warnings } = parse(`message M {${reader}}`).checkReads(parse(`message M {${writer}}`))
   expect([...incompatibilities.map(({ rule }) => rule), ...warnings.map(({ rule }) => `warning ${rule}`)]).toEqual(
     rules,
   )
+})
+
+test('an imported message may move to another package, and its fields are still compared', () => {
+  const using = (name: string, type: string): Schema =>
+    parse(`import "a.proto"; message M { optional ${name}.A a = 1; }`, [
+      { name: 'a.proto', schema: parse(`package ${name}; message A { optional ${type} n = 1; }`) },
+    ])
+  const rules = ['int64', 'string'].map((type) => using('y', type).checkReads(using('x', 'int64')).incompatibilities)
+  expect(rules).toMatchObject([[], [{ rule: 'FIELD_SCALAR_KIND_CHANGED' }]])
 })
 
 test('a changed package, and a change in a referenced message, are incompatible', () => {

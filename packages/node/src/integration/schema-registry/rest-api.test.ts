@@ -155,6 +155,38 @@ test('the contents survive a restart, and the metrics count them', async () => {
   expect(metrics).toContain('kavka_schema_registry_versions{type="PROTOBUF"} 1')
 }, 30_000)
 
+test.each([
+  ['AVRO', avro('User').schema, 'User', 'User.id'],
+  ['PROTOBUF', 'syntax = "proto3"; package p; message User { int32 id = 1; }', 'User', 'User.id'],
+  ['JSON', '{"type":"object","properties":{"id":{"type":"integer"}}}', 'object', 'object.id'],
+])('%s tags are added, found and removed', async (schemaType, schema, recordPath, fieldPath) => {
+  const versions = `/subjects/tags-${schemaType}/versions`
+  const record = { schemaEntity: { entityPath: recordPath, entityType: 'sr_record' }, tags: ['USER'] }
+  const field = { schemaEntity: { entityPath: fieldPath, entityType: 'sr_field' }, tags: ['PII', 'KEY'] }
+  const found = async (query: string): Promise<unknown> =>
+    (await registry.send<{ schemaTags: unknown }>(`GET ${versions}/latest?${query}`)).schemaTags
+  await registry.send(`POST ${versions}`, { schemaType, schema })
+  expect(await registry.send(`POST ${versions}/1/tags`, { newVersion: '2', tagsToAdd: [record, field] })).toMatchObject(
+    { version: 2, metadata: { properties: { 'confluent:version': '2' } } },
+  )
+  expect([await found('findTags=*'), await found('findTags=PII&findTags=X')]).toEqual([[record, field], [field]])
+  await registry.send(`POST ${versions}/latest/tags`, { tagsToRemove: [record, { ...field, tags: ['KEY'] }] })
+  expect(await found('findTags=*')).toEqual([{ ...field, tags: ['PII'] }])
+  await registry.send(`POST ${versions}`, { schemaType, schema, propagateSchemaTags: true, schemaTagsToAdd: [record] })
+  expect(await found('findTags=*')).toEqual([record, { ...field, tags: ['PII'] }])
+  const missing = { ...field, schemaEntity: { ...field.schemaEntity, entityPath: `${fieldPath}x` } }
+  await fails(42201, `POST ${versions}/1/tags`, { tagsToAdd: [missing] })
+})
+
+test('validateFields protects reserved names', async () => {
+  const reserving = (names: string): object => ({ metadata: { properties: { 'confluent:reserved': names } } })
+  await registry.send('PUT /config/reserved', { validateFields: 'true', compatibility: 'NONE' })
+  await registry.register('reserved', { ...avro('R'), ...reserving('note, old') })
+  await fails(40901, 'POST /subjects/reserved/versions', avro('R', NOTE))
+  await fails(40901, 'POST /subjects/reserved/versions', { ...avro('R'), ...reserving('note') })
+  await fails(42201, 'POST /subjects/reserved/versions', { schemaType: 'JSON', schema: '{"properties":{"$$a":{}}}' })
+})
+
 test('no ID is assigned again after the topic is deleted, restored or purged', async () => {
   const kafka = new KafkaClient({ 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(1)!.port}` })
   const deleteTopic = async () => {

@@ -65,7 +65,8 @@ function* members(
   oneofs: MessageNode['oneofs'],
 ): Steps<Container & Pick<MessageNode, 'fields'>> {
   const nodes = yield* owner.children(messagesField, (each) => messageNode(each, syntax))
-  const declared = new Map(yield* mapAll(nodes, (node) => [node.name, node] as const))
+  const declared = new Map<string, MessageNode>()
+  yield* mapAll(nodes, (node) => declared.set(node.name, node))
   if (declared.size < nodes.length) reject('the descriptor defines a message twice')
   const fields = yield* owner.children('field', (each) => fieldNode(each, syntax, oneofs, declared))
   const blocks = new Map<string, FieldNode[]>()

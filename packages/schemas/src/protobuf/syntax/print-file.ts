@@ -166,6 +166,7 @@ function* printOption({ path, value }: OptionNode): Steps<string> {
 
 function* printValue(value: OptionValue): Steps<string> {
   if (value.kind === 'literal') return value.text
+  if (value.kind === 'string' && isPauseDue(value.bytes.length / 64)) yield
   if (value.kind === 'string') return `"${escaped(value.bytes, true)}"`
   if (value.kind === 'list') return multiline('[', yield* walkAll(value.items, printValue), ']')
   const entries = yield* walkAll(value.entries, function* ([key, entry]) {

@@ -30,7 +30,7 @@ export class Tokens {
 
   /** Returns the current token and moves to the next. */
   next(): string {
-    charge(0.25)
+    charge(0.25 + this.text.length / 64)
     const taken = this.text
     this.#skipSpace()
     const first = this.#source[this.#start]

@@ -1,5 +1,6 @@
-/** Bounds the work of linking, normalizing and serializing a file, which all run on the event loop. */
+/** Bounds the work of linking, normalizing and serializing a file. */
 import { unsupported } from '../../rejection.ts'
+import { mapAll, type Steps, walkAll } from '../../steps.ts'
 import { PROTOBUF_LIMITS } from '../syntax/limits.ts'
 import {
   type Container,
@@ -15,9 +16,9 @@ const { elements: ELEMENTS_MAX, charactersPerElement } = PROTOBUF_LIMITS
 /** The field, its entry message, the key and the value. */
 const MAP_ELEMENTS = 4
 
-export function checkElementLimit(file: FileNode): void {
+export function* checkElementLimit(file: FileNode): Steps<void> {
   const scope = file.package
-  let count = containerElements(file, scope) + weighted(scope, optionElements(file.options))
+  let count = (yield* containerElements(file, scope)) + weighted(scope, optionElements(file.options))
   for (const service of file.services)
     count += weighted(qualified(scope, service.name), declarationElements([service, ...service.methods]))
   if (count > ELEMENTS_MAX)
@@ -32,38 +33,49 @@ function weighted(scope: string, count: number): number {
 }
 
 function sum<Item>(items: Iterable<Item>, countOf: (item: Item) => number): number {
-  let total = 0
-  for (const item of items) total += countOf(item)
-  return total
+  let count = 0
+  for (const item of items) count += countOf(item)
+  return count
 }
 
-function containerElements({ messages, enums, extends: blocks }: Container, scope: string): number {
-  const enumElements = sum(enums, (node) => declarationElements([node, ...node.values]) + node.reserved.flat().length)
+function total(counts: readonly number[]): number {
+  return sum(counts, Number)
+}
+
+function reservedCount({ reserved }: Pick<MessageNode, 'reserved'>): number {
+  return sum(reserved, ({ length }) => length)
+}
+
+function* containerElements({ messages, enums, extends: blocks }: Container, scope: string): Steps<number> {
+  const enumElements = total(
+    yield* mapAll(enums, (node) => declarationElements([node, ...node.values]) + reservedCount(node)),
+  )
   return (
     weighted(scope, enumElements + blocks.length) +
-    sum(blocks, ({ fields }) => fieldElements(fields, scope)) +
-    sum(messages, (message) => messageElements(message, scope))
+    total(yield* walkAll(blocks, ({ fields }) => fieldElements(fields, scope))) +
+    total(yield* walkAll(messages, (message) => messageElements(message, scope)))
   )
 }
 
-function messageElements(node: MessageNode, outer: string): number {
+function* messageElements(node: MessageNode, outer: string): Steps<number> {
   const scope = qualified(outer, node.name)
   // A descriptor repeats the options of a statement for each of its ranges.
   const rangeElements = sum(node.extensionRanges, ({ ranges, options }) => {
     return ranges.length * (1 + optionElements(options))
   })
   return (
-    weighted(scope, declarationElements([node, ...node.oneofs]) + node.reserved.flat().length + rangeElements) +
-    fieldElements(node.fields, scope) +
-    containerElements(node, scope)
+    weighted(scope, declarationElements([node, ...node.oneofs]) + reservedCount(node) + rangeElements) +
+    (yield* fieldElements(node.fields, scope)) +
+    (yield* containerElements(node, scope))
   )
 }
 
-function fieldElements(fields: readonly FieldNode[], scope: string): number {
-  return sum(fields, ({ mapKey, options, group }) => {
+function* fieldElements(fields: readonly FieldNode[], scope: string): Steps<number> {
+  const counts = yield* walkAll(fields, function* ({ mapKey, options, group }) {
     const own = weighted(scope, (mapKey === null ? 1 : MAP_ELEMENTS) + optionElements(options))
-    return group === null ? own : own + messageElements(group, scope)
+    return group === null ? own : own + (yield* messageElements(group, scope))
   })
+  return total(counts)
 }
 
 function declarationElements(nodes: readonly { readonly options: readonly OptionNode[] }[]): number {

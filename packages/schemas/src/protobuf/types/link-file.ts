@@ -55,8 +55,7 @@ const PROTO2_FEATURES = {
  * failure here is `Unsupported`.
  */
 export function* linkFile(node: FileNode, findImport: FindImport, isStored = false): Steps<LinkedFile> {
-  checkElementLimit(node)
-  if (isPauseDue(node.messages.length)) yield
+  yield* checkElementLimit(node)
   return yield* new Linker(node, findImport, isStored).link()
 }
 
