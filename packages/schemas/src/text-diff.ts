@@ -30,7 +30,7 @@ function* indented(json: Json, depth: number): Steps<string> {
   const isNested = (item: Json): boolean => item instanceof Map || Array.isArray(item)
   const lines = (open: string, items: readonly string[], close: string): string => {
     const margin = `\n${'  '.repeat(Math.min(depth, INDENT_MAX))}`
-    return `${open}${items.map((item) => `${margin}  ${item}`).join(',')}${margin}${close}`
+    return `${open}${margin}  ${items.join(`,${margin}  `)}${margin}${close}`
   }
   if (json instanceof Map && json.size > 0) {
     const members = yield* walkAll(json, function* ([key, item]) {

@@ -31,7 +31,7 @@ export class IdReservation {
   #nextUpkeepMs = 0
   #lastChange: Promise<unknown> = Promise.resolve()
   /** The metadata shows a change a moment after the controller has confirmed it. */
-  #confirmed = { topicId: '', ceiling: 0, replaced: '' }
+  #confirmed: { readonly topicId: string; readonly ceiling: number; readonly replaced: string } | null = null
 
   constructor(options: RegistryOptions, node: RegistryNode, follower: LogFollower) {
     this.#options = options
@@ -68,8 +68,9 @@ export class IdReservation {
 
   #covers(topicId: string, id: number): boolean {
     const { ceiling, isRecorded } = this.#rangeOf(topicId)
+    if (this.#confirmed?.replaced !== this.#node.reservedIds()) this.#confirmed = null
     const confirmed = this.#confirmed
-    const isPending = confirmed.topicId === topicId && confirmed.replaced === this.#node.reservedIds()
+    const isPending = confirmed?.topicId === topicId
     return ((isRecorded || ceiling === 0) && id <= ceiling) || (isPending && id <= confirmed.ceiling)
   }
 

@@ -5,7 +5,7 @@
 import { Findings } from '../findings.ts'
 import { SCHEMA_LIMITS } from '../limits.ts'
 import type { Compatibility } from '../schema.ts'
-import { isPauseDue, type Steps } from '../steps.ts'
+import { isPauseDue, mapAll, type Steps } from '../steps.ts'
 import { compareCombinations, compareOneCombination, type ShapeComparison, typeChanged } from './combination-rules.ts'
 import type { CompiledSchema } from './compile-subschemas.ts'
 import { conjunctsOf, possibleTypes } from './conjuncts.ts'
@@ -158,6 +158,13 @@ class Comparison implements ShapeComparison {
 
   *#decide(reader: Shape, writer: Shape): Steps<Differences> {
     if (reader.kind === 'any' || writer.kind === 'never') return []
+    // `members` builds its shapes without a pause unless they exist.
+    for (const { kind, schema } of [reader, writer]) {
+      if (kind === 'allOf' || kind === 'anyOf' || kind === 'oneOf') {
+        this.spend((schema[kind]?.length ?? 0) / 16)
+        yield* mapAll(schema[kind] ?? [], shapeOf)
+      }
+    }
     if (reader.kind === 'ref') return yield* this.shapes(reader.members()[0] as Shape, writer)
     if (writer.kind === 'ref') {
       const asWhole = isCombination(reader) ? yield* compareOneCombination(reader, writer, this) : null

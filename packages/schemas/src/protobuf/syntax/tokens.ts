@@ -1,4 +1,5 @@
 /** Splits .proto text into tokens, one at a time. */
+import { isUtf8 } from 'node:buffer'
 import { excerpt, reject, unsupported } from '../../rejection.ts'
 import { charge } from '../../steps.ts'
 import { PROTOBUF_LIMITS } from './limits.ts'
@@ -6,9 +7,17 @@ import { PROTOBUF_LIMITS } from './limits.ts'
 const SPACE = /\s+|\/\/[^\n]*/y
 const WORD = /[A-Za-z_]\w*/y
 const NUMBER = /0[xX][\dA-Fa-f]+|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?[fF]?/y
-const ESCAPE = /\\(?:([0-7]{1,3})|[xX]([\dA-Fa-f]{1,2})|u([\dA-Fa-f]{4})|U(00(?:0[\dA-Fa-f]|10)[\dA-Fa-f]{4})|(.?))/g
-const NAMED_ESCAPES = new Map(Object.entries({ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }))
-const ESCAPE_NAMES = new Map(Array.from(NAMED_ESCAPES, ([name, character]) => [character, name]))
+const NUMERIC_ESCAPE = /([0-7]{1,3})|[xX]([\dA-Fa-f]{1,2})|u([\dA-Fa-f]{4})|U(00(?:0[\dA-Fa-f]|10)[\dA-Fa-f]{4})/y
+const NAMED_ESCAPES = new Map(
+  Object.entries({ a: 7, b: 8, t: 9, n: 10, v: 11, f: 12, r: 13, '"': 34, "'": 39, '?': 63, '\\': 92 }),
+)
+const BACKSLASH = 92
+/** The escape sequence of each byte, or undefined for a printable one. */
+const ESCAPES = Array.from({ length: 256 }, (_, byte) => {
+  const name = [...NAMED_ESCAPES].find(([each, code]) => code === byte && each !== '?')?.[0]
+  if (name === undefined && byte >= 32 && byte < 127) return undefined
+  return `\\${name ?? byte.toString(8).padStart(3, '0')}`
+})
 
 export class Tokens {
   kind: 'word' | 'number' | 'string' | 'symbol' | 'end' = 'end'
@@ -156,28 +165,38 @@ export function parseInteger(text: string): bigint | null {
 /** Resolves C-style escape sequences. Returns null if one is invalid. */
 export function unescaped(text: string): Buffer | null {
   if (!text.includes('\\')) return Buffer.from(text)
-  let isValid = true
   // In Latin-1, each character is one byte, so octal escapes can stand beside UTF-8 text.
-  const latin1 = (utf8: string): string => Buffer.from(utf8).toString('latin1')
-  const resolved = latin1(text).replace(ESCAPE, (_all, ...groups: (string | undefined)[]) => {
-    const [octal, hex, short, long, other = ''] = groups
-    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8) & 0xff)
-    if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16))
-    const codePoint = short ?? long
-    if (codePoint !== undefined) return latin1(String.fromCodePoint(Number.parseInt(codePoint, 16)))
-    isValid &&= /[abfnrtv\\'"?]/.test(other)
-    return NAMED_ESCAPES.get(other) ?? other
-  })
-  return isValid ? Buffer.from(resolved, 'latin1') : null
+  const source = Buffer.from(text).toString('latin1')
+  const bytes = Buffer.alloc(source.length)
+  let length = 0
+  for (let at = 0; at < source.length;) {
+    const code = source.charCodeAt(at++)
+    const simple = code === BACKSLASH ? NAMED_ESCAPES.get(source[at] ?? '') : code
+    if (simple !== undefined) {
+      bytes[length++] = simple
+      if (code === BACKSLASH) at++
+      continue
+    }
+    NUMERIC_ESCAPE.lastIndex = at
+    const match = NUMERIC_ESCAPE.exec(source)
+    if (match === null) return null
+    at = NUMERIC_ESCAPE.lastIndex
+    const codePoint = match[3] ?? match[4]
+    if (codePoint !== undefined) length += bytes.write(String.fromCodePoint(Number.parseInt(codePoint, 16)), length)
+    else bytes[length++] = Number.parseInt(match[1] ?? match[2] ?? '', match[1] === undefined ? 16 : 8)
+  }
+  return bytes.subarray(0, length)
 }
 
 /** The inverse of `unescaped`. With `keepsUnicode`, valid UTF-8 stays readable. */
 export function escaped(bytes: Buffer, keepsUnicode: boolean): string {
-  const text = bytes.toString()
-  const isText = keepsUnicode && Buffer.from(text).equals(bytes)
-  const special = isText ? /[^ -~\x80-\uffff]|["'\\]/g : /[^ -~]|["'\\]/g
-  return (isText ? text : bytes.toString('latin1')).replace(special, (character) => {
-    if (`"'\\`.includes(character)) return `\\${character}`
-    return `\\${ESCAPE_NAMES.get(character) ?? character.charCodeAt(0).toString(8).padStart(3, '0')}`
-  })
+  const isText = keepsUnicode && isUtf8(bytes)
+  const printed = Buffer.alloc(4 * bytes.length)
+  let length = 0
+  for (const byte of bytes) {
+    const escape = isText && byte >= 0x80 ? undefined : ESCAPES[byte]
+    if (escape === undefined) printed[length++] = byte
+    else for (let at = 0; at < escape.length; at++) printed[length++] = escape.charCodeAt(at)
+  }
+  return printed.toString('utf8', 0, length)
 }
