@@ -8,6 +8,6 @@ export async function hangTransaction(cluster: ConsoleCluster, topic: string): P
   try {
     await arriveLate(client, { topic, partition: 0, transactionalId: 'gone', ...(await client.producerId()) })
   } finally {
-    await client.close()
+    client.close()
   }
 }

@@ -56,7 +56,10 @@ export async function send(method: Method, resource: string, body?: unknown, sig
 
 export async function request<T>(method: Method, resource: string, body?: unknown, signal?: AbortSignal): Promise<T> {
   const response = await send(method, resource, body, signal)
-  return (response.status === 204 ? undefined : await response.json()) as T
+  const text = await response.text().catch(() => {
+    throw unreachable()
+  })
+  return (response.status === 204 ? undefined : JSON.parse(text)) as T
 }
 
 export function unreachable(message = `The node at ${location.host} did not respond.`): ApiError {

@@ -16,10 +16,8 @@ type Broker = BrokerList['brokers'][number]
 function useAllProcesses({ otherProcesses }: Broker) {
   const [isChecked, setChecked] = useState(otherProcesses.length > 0)
   const label = `Include broker ${otherProcesses.join(', ')} on the same host`
-  return [
-    isChecked,
-    otherProcesses.length > 0 && <Checkbox label={label} checked={isChecked} onChange={setChecked} />,
-  ] as const
+  const field = otherProcesses.length > 0 && <Checkbox label={label} checked={isChecked} onChange={setChecked} />
+  return [isChecked, field] as const
 }
 
 function MaintenanceDialog({ broker, isOn, onClose }: { broker: Broker; isOn: boolean; onClose: () => void }) {

@@ -20,6 +20,30 @@ import { OffsetNotices } from './offset-notices.tsx'
 import { RebalancesTab } from './rebalances-tab.tsx'
 import { Trend } from './trend.tsx'
 
+function Diagnosis({ diagnosis }: { diagnosis: NonNullable<GroupDetail['diagnosis']> }) {
+  return (
+    <section aria-label="Why it lags">
+      <Notice tone={diagnosis.cause === 'unknown' ? 'info' : 'warning'} title={diagnosis.summary}>
+        <p>
+          <CodeText text={diagnosis.advice} />
+        </p>
+        {diagnosis.cause === 'open-transaction' && (
+          <p>
+            <Link to="/transactions" search={{ q: diagnosis.transactionalId ?? undefined }}>
+              Show the transaction
+            </Link>
+          </p>
+        )}
+        {diagnosis.evidence.map((fact) => (
+          <p key={fact} className="muted">
+            {fact}
+          </p>
+        ))}
+      </Notice>
+    </section>
+  )
+}
+
 export function GroupScreen() {
   const { group: id, tab } = useParams({ from: '/groups/$group/{-$tab}' })
   const query = useResource<GroupDetail>(path`/groups/${id}`, 2000)
@@ -42,27 +66,7 @@ export function GroupScreen() {
       <Loaded query={query}>
         {(group) => (
           <>
-            {group.diagnosis && (
-              <section aria-label="Why it lags">
-                <Notice tone={group.diagnosis.cause === 'unknown' ? 'info' : 'warning'} title={group.diagnosis.summary}>
-                  <p>
-                    <CodeText text={group.diagnosis.advice} />
-                  </p>
-                  {group.diagnosis.cause === 'open-transaction' && (
-                    <p>
-                      <Link to="/transactions" search={{ q: group.diagnosis.transactionalId ?? undefined }}>
-                        Show the transaction
-                      </Link>
-                    </p>
-                  )}
-                  {group.diagnosis.evidence.map((fact) => (
-                    <p key={fact} className="muted">
-                      {fact}
-                    </p>
-                  ))}
-                </Notice>
-              </section>
-            )}
+            {group.diagnosis && <Diagnosis diagnosis={group.diagnosis} />}
             <OffsetNotices group={group} />
             <Stats
               items={[

@@ -39,7 +39,9 @@ function Explanation({ problem, overview }: { problem: Problem; overview: Overvi
         {kind === 'single-replica' && brokers.length > 1 && (
           <ReplicationFactorButton topic={null} initial={Math.min(REPLICATION_FACTOR_ADVISED, brokers.length)} />
         )}
-        {(kind === 'reassignment' || kind === 'placement-stalled') && <Link to="/rebalancing">Rebalancing</Link>}
+        {(problem.reason === 'reassignment' || kind === 'placement-stalled') && (
+          <Link to="/rebalancing">Rebalancing</Link>
+        )}
         {kind === 'reassignment' && <Link to="/reassignments">Reassignments</Link>}
         {isOfQuorum && <Link to="/quorum">Quorum</Link>}
         {linked.map((id) => (

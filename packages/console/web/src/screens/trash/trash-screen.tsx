@@ -45,55 +45,56 @@ function PurgeDialog({ topic, onClose }: { topic: TrashedTopic; onClose: () => v
   )
 }
 
+const columnsOf = (onRestore: (topic: TrashedTopic) => void): Column<TrashedTopic>[] => [
+  { title: 'Topic', value: (row) => row.name, phoneDetail: (row) => <Status topic={row} /> },
+  { title: 'Status', width: 130, priority: 2, cell: (row) => <Status topic={row} /> },
+  numberColumn('Partitions', (row) => row.partitions, { width: 100, priority: 3 }),
+  numberColumn('Size', (row) => row.sizeBytes, { width: 100, priority: 2, format: formatBytes }),
+  {
+    title: 'Deleted',
+    width: 120,
+    numeric: true,
+    value: (row) => row.deletedAtMs,
+    cell: (row) => <Ago ms={row.deletedAtMs} />,
+  },
+  {
+    title: 'Expires',
+    width: 120,
+    priority: 2,
+    numeric: true,
+    value: (row) => row.expiresAtMs,
+    cell: (row) => (row.expiresAtMs > NEVER_MS ? 'Never' : <Ago ms={row.expiresAtMs} />),
+  },
+  {
+    title: 'Actions',
+    hideTitle: true,
+    width: 90,
+    numeric: true,
+    cell: (row) => (
+      <span className="inline">
+        <ActionButton
+          label={`Restore ${row.name}`}
+          icon={Undo2}
+          variant="quiet"
+          allowed={row.mayDelete && row.restore === null}
+          onOpen={() => onRestore(row)}
+        />
+        <ActionButton
+          label={`Purge ${row.name}`}
+          icon={Trash2}
+          variant="quiet"
+          allowed={row.mayDelete}
+          dialog={(close) => <PurgeDialog topic={row} onClose={close} />}
+        />
+      </span>
+    ),
+  },
+]
+
 export function TrashScreen() {
   const query = useResource<Trash>('/trash')
   // The screen holds this dialog, because a restored topic loses its row before the result is shown.
   const [restoring, setRestoring] = useState<TrashedTopic | null>(null)
-  const columns: Column<TrashedTopic>[] = [
-    { title: 'Topic', value: (row) => row.name, phoneDetail: (row) => <Status topic={row} /> },
-    { title: 'Status', width: 130, priority: 2, cell: (row) => <Status topic={row} /> },
-    numberColumn('Partitions', (row) => row.partitions, { width: 100, priority: 3 }),
-    numberColumn('Size', (row) => row.sizeBytes, { width: 100, priority: 2, format: formatBytes }),
-    {
-      title: 'Deleted',
-      width: 120,
-      numeric: true,
-      value: (row) => row.deletedAtMs,
-      cell: (row) => <Ago ms={row.deletedAtMs} />,
-    },
-    {
-      title: 'Expires',
-      width: 120,
-      priority: 2,
-      numeric: true,
-      value: (row) => row.expiresAtMs,
-      cell: (row) => (row.expiresAtMs > NEVER_MS ? 'Never' : <Ago ms={row.expiresAtMs} />),
-    },
-    {
-      title: 'Actions',
-      hideTitle: true,
-      width: 90,
-      numeric: true,
-      cell: (row) => (
-        <span className="inline">
-          <ActionButton
-            label={`Restore ${row.name}`}
-            icon={Undo2}
-            variant="quiet"
-            allowed={row.mayDelete && row.restore === null}
-            onOpen={() => setRestoring(row)}
-          />
-          <ActionButton
-            label={`Purge ${row.name}`}
-            icon={Trash2}
-            variant="quiet"
-            allowed={row.mayDelete}
-            dialog={(close) => <PurgeDialog topic={row} onClose={close} />}
-          />
-        </span>
-      ),
-    },
-  ]
   const { disabledReason, retentionMs } = query.data ?? {}
   return (
     <>
@@ -101,7 +102,7 @@ export function TrashScreen() {
         title="Trash"
         query={query}
         rows={(data) => data.topics}
-        columns={columns}
+        columns={columnsOf(setRestoring)}
         order="-Deleted"
         rowKey={(row) => row.topicId}
         empty="The trash has no topics that you can see."
