@@ -24,6 +24,7 @@ export const LAG_CAUSES = [
   'quota',
   'rebalance-loop',
   'stuck-partition',
+  'offset-out-of-range',
   'slow-consumers',
   'not-subscribed',
   'unknown',

@@ -29,7 +29,7 @@ export interface AssessedGroup extends GroupEvidence {
 export type Rule = (group: AssessedGroup) => LagDiagnosis | null
 
 /** Kafka Streams commits every 30 s, and a Kafka Connect sink every 60 s. */
-const UNKNOWN_INTERVAL_MS = 75_000
+export const UNKNOWN_INTERVAL_MS = 75_000
 export const RHYTHM_SAMPLES_MIN = 2
 const PARTITIONS_MAX = 20
 

@@ -1,9 +1,10 @@
 /** The causes of lag that the brokers observe directly. */
 import { GROUP_METADATA_TOPIC, redriveGroupOf, topicPartitionName } from '@kavka/protocol'
 import { counted, durationText } from '../wording.ts'
-import { behindMsOf, diagnosis, named, observations } from './assessment.ts'
+import { behindMsOf, diagnosis, named, observations, UNKNOWN_INTERVAL_MS } from './assessment.ts'
 import type { AssessedGroup, Rule } from './assessment.ts'
 import type { ObservedPartition } from './lag-history.ts'
+import { rebalanceLoop } from './consumer-rules.ts'
 import { isBlockedByTransaction } from './measurement.ts'
 import { BEHIND_MS, toleranceMsOf } from './partition-progress.ts'
 
@@ -38,6 +39,8 @@ function mayHaveManualConsumers({ partitions, rebalances, nowMs }: AssessedGroup
 export const noMembers: Rule = (group) => {
   const { memberCount, lagging, partitions, nowMs } = group
   if (memberCount > 0 || lagging.length === 0 || mayHaveManualConsumers(group)) return null
+  // Members that keep leaving and joining are absent for a part of each round.
+  if (rebalanceLoop(group) !== null) return null
   const commitMs = partitions.reduce((latest, one) => Math.max(latest, one.commitMs ?? -Infinity), -Infinity)
   return diagnosis('no-members', lagging, {
     summary: `The group has no members${commitMs === -Infinity ? '' : `, and its last commit was ${durationText(Math.max(0, nowMs - commitMs))} ago`}.`,
@@ -103,6 +106,35 @@ export const quota: Rule = (group) => {
     summary: `Client ${throttled[0]!.progress.throttle!.clientId} is throttled because it exceeds its quota.`,
     advice: 'Raise consumer_byte_rate or request_percentage for its user or client ID.',
     evidence: observations(throttled[0]!, group),
+  })
+}
+
+/** A consumer resets such an offset by itself, and then commits a valid one. This rule waits for that commit. */
+export const offsetOutOfRange: Rule = ({ partitions, nowMs }) => {
+  const overdue = partitions.filter(({ isCommitted, isSubscribed, commitMs, progress }) => {
+    const waitMs = Math.max(UNKNOWN_INTERVAL_MS, toleranceMsOf(progress.rhythm.mostMs))
+    return isCommitted && isSubscribed && commitMs !== null && nowMs - progress.advancedMs > waitMs
+  })
+  const beyond = overdue.filter(({ offset, position }) => offset > (position?.highWatermark ?? Infinity))
+  if (beyond.length > 0)
+    return diagnosis('offset-out-of-range', beyond, {
+      summary: `The committed offset of ${named(beyond)} is ${beyond[0]!.offset}, which is beyond the end of the partition.`,
+      advice:
+        'A consumer that starts there follows auto.offset.reset, and so fails, skips records or repeats them. Set a valid offset with `kavka group seek`.',
+      evidence: [`The high watermark is ${beyond[0]!.position!.highWatermark}, so the lag is not known.`],
+    })
+  // On a quiet topic, the offset is old although the next commit is about to come.
+  const deleted = overdue.filter(
+    ({ offset, position, progress: { waitingSinceMs } }) =>
+      offset < (position?.logStartOffset ?? 0) && nowMs - (waitingSinceMs ?? nowMs) > UNKNOWN_INTERVAL_MS,
+  )
+  if (deleted.length === 0) return null
+  const { offset, position } = deleted[0]!
+  return diagnosis('offset-out-of-range', deleted, {
+    summary: `The committed offset of ${named(deleted)} does not advance, and the ${counted(position!.logStartOffset! - offset, 'offset')} after it have been deleted.`,
+    advice:
+      'Check whether the assigned member still consumes. If it does not, it misses records: raise retention.ms until it does.',
+    evidence: [`The committed offset is ${offset}, and the log start offset is ${position!.logStartOffset}.`],
   })
 }
 

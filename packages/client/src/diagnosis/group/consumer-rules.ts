@@ -8,11 +8,23 @@ import type { Rates } from './lag-history.ts'
 import { readerAtEnd } from './measurement.ts'
 import { measuredWaitMs, toleranceMsOf } from './partition-progress.ts'
 
-const LOOP = { windowMs: 20 * 60_000, roundGapMs: 5_000, rounds: 3, burst: 6, spanMs: 10_000, quietMs: 60_000 } as const
+const LOOP = {
+  windowMs: 20 * 60_000,
+  roundGapMs: 5_000,
+  rounds: 3,
+  burst: 6,
+  spanMs: 10_000,
+  quietMs: 60_000,
+  waitMs: 30_000,
+} as const
 const RETRIES = { count: 3, spanMs: 15_000, quietMs: 60_000 } as const
 /** A stall counts after `witnessedMs` if other partitions keep up, and otherwise after the default poll interval. */
 const STALL = { witnessedMs: 60_000, aloneMs: 300_000, rhythms: 3, recentMs: 30_000 } as const
 const RECENT_WINDOW_MS = 15_000
+/** A commit may come this much later than the longest recent interval. */
+const COMMIT_JITTER_MS = 2_000
+const STUCK_ADVICE =
+  'Check the assigned member for a record that it fails to process, a blocked thread or failing commits.'
 
 /** The recent rebalances, newest first, if they are spread out over time and have not stopped. */
 export function repeatedRebalances({ rebalances, nowMs }: AssessedGroup): AssessedGroup['rebalances'] {
@@ -29,7 +41,11 @@ export function repeatedRebalances({ rebalances, nowMs }: AssessedGroup): Assess
 
 /** A rolling restart or a scale-up also causes many rebalances, but members do not time out and the group advances. */
 export const rebalanceLoop: Rule = (group) => {
-  const { behind, nowMs } = group
+  const { lagging, nowMs } = group
+  // A member that keeps restarting fetches every record, and so looks like one that commits rarely.
+  const behind = lagging.filter(
+    ({ isBehind, behindMs, progress }) => isBehind || (progress.moves < RHYTHM_SAMPLES_MIN && behindMs > LOOP.waitMs),
+  )
   const recent = repeatedRebalances(group)
   if (recent.length === 0 || behind.length === 0) return null
   const sinceMs = recent.at(-1)!.startedAtMs
@@ -49,14 +65,35 @@ export const rebalanceLoop: Rule = (group) => {
   })
 }
 
+function isRetrying({ repeat }: PartitionReader): boolean {
+  return (
+    repeat !== null &&
+    repeat.count >= RETRIES.count &&
+    repeat.spanMs >= RETRIES.spanMs &&
+    repeat.idleMs < RETRIES.quietMs
+  )
+}
+
+/** A group that has never committed has no lag by its offsets, so only its fetches show that it does not advance. */
+export const stuckBeforeFirstCommit: Rule = ({ partitions, memberCount }) => {
+  const stuck = partitions.filter(
+    ({ isCommitted, readers }) => memberCount > 0 && !isCommitted && readers.length > 0 && readers.every(isRetrying),
+  )
+  if (stuck.length === 0) return null
+  const { offset, count } = stuck[0]!.readers[0]!.repeat!
+  return diagnosis('stuck-partition', stuck, {
+    summary: `The group is stuck on ${named(stuck)} at offset ${offset}.`,
+    advice: STUCK_ADVICE,
+    evidence: [
+      `A consumer has fetched offset ${offset} again ${count} times.`,
+      'The group has no committed offset for the partition.',
+    ],
+  })
+}
+
 function retryingReader({ readers, offset, position }: AssessedPartition): PartitionReader | undefined {
   return readers.find(
-    ({ repeat }) =>
-      repeat !== null &&
-      (repeat.offset === offset || repeat.offset === position?.nextRecordOffset) &&
-      repeat.count >= RETRIES.count &&
-      repeat.spanMs >= RETRIES.spanMs &&
-      repeat.idleMs < RETRIES.quietMs,
+    (reader) => isRetrying(reader) && [offset, position?.nextRecordOffset].includes(reader.repeat!.offset),
   )
 }
 
@@ -87,7 +124,7 @@ export const stuckPartition: Rule = (group) => {
   const repeat = retryingReader(stuck[0]!)?.repeat
   return diagnosis('stuck-partition', stuck, {
     summary: `The group is stuck on ${named(stuck)} at offset ${stuck[0]!.offset}.`,
-    advice: 'Check the assigned member for a record that it fails to process, a blocked thread or failing commits.',
+    advice: STUCK_ADVICE,
     evidence: [
       ...(repeat ? [`A consumer has fetched offset ${repeat.offset} again ${repeat.count} times.`] : []),
       ...observations(stuck[0]!, group),
@@ -114,6 +151,7 @@ export const slowConsumers: Rule = (group) => {
   const slow = behind.filter(
     ({ isAdvancing, progress, position }) =>
       isAdvancing &&
+      nowMs - progress.advancedMs <= progress.rhythm.mostMs + COMMIT_JITTER_MS &&
       nowMs - progress.runningSinceMs! >= runMs &&
       measuredWaitMs(progress) > Math.max(runMs, toleranceMsOf(progress.rhythm.leastMs)) &&
       position?.inFlight !== 0,

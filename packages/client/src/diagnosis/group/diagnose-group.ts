@@ -8,11 +8,19 @@ import {
   failingCommits,
   noMembers,
   notSubscribed,
+  offsetOutOfRange,
   openTransaction,
   quota,
   unavailablePartition,
 } from './blocker-rules.ts'
-import { isCatchingUp, rebalanceLoop, repeatedRebalances, slowConsumers, stuckPartition } from './consumer-rules.ts'
+import {
+  isCatchingUp,
+  rebalanceLoop,
+  repeatedRebalances,
+  slowConsumers,
+  stuckBeforeFirstCommit,
+  stuckPartition,
+} from './consumer-rules.ts'
 import type { GroupEvidence } from './lag-history.ts'
 import { readerAtEnd } from './measurement.ts'
 
@@ -80,6 +88,8 @@ const RULES: readonly Rule[] = [
   quota,
   rebalanceLoop,
   stuckPartition,
+  stuckBeforeFirstCommit,
+  offsetOutOfRange,
   slowConsumers,
   unknownCause,
   notSubscribed,

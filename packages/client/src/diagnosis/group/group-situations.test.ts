@@ -214,7 +214,32 @@ const LAGGING: Record<string, readonly [Step, last: Cause, ...earlier: Cause[]]>
   ],
   'retention that deletes records of a blocked member': [
     thenOnAll((one) => (one.logStart = Math.max(0, one.produce(5).end - 500))),
-    'unknown',
+    'offset-out-of-range',
+  ],
+  'a committed offset beyond the end': [
+    (one, second) => (second === 1 ? one.commit(1_000_000) : one.produce(5)),
+    'offset-out-of-range',
+  ],
+  'a poison record before the first commit, on a quiet topic': [
+    (one, second) => {
+      one
+        .produce(second === 1 ? 500 : 0)
+        .commit(0)
+        .retry()
+      one.overrides = { isCommitted: false, commitMs: null, offset: one.end }
+      one.position = { records: 0 }
+    },
+    'stuck-partition',
+  ],
+  'a member that crashes and restarts': [
+    thenOnAll((one, second, _, group) => {
+      one.produce(5)
+      if (second % 10 >= 5) return stop(one, group)
+      start(group)
+      one.prefetch()
+    }),
+    'rebalance-loop',
+    'no-members',
   ],
   'an open transaction': [
     (one, second, index, group) => {
@@ -311,6 +336,11 @@ test.each(Object.entries(LAGGING))('lagging: %s', (_, [step, last, ...earlier]) 
   expect(causesOf(all[0]!.slice(-1))).toEqual([last])
   // A single measurement may not know the cause, but it must not call the group healthy.
   if (last !== 'none') expect(all[4]!.at(-1)).not.toBeNull()
+})
+
+test('a crash loop keeps its verdict while the member is absent', () => {
+  const verdicts = run(LAGGING['a member that crashes and restarts']![0], 3)
+  expect(causesOf(verdicts.slice(-60))).toEqual(['rebalance-loop'])
 })
 
 test.each([30, 60])('a consumer that commits every %d s is healthy from the first measurement', (interval) => {
