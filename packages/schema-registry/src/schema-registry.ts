@@ -55,7 +55,11 @@ export interface CallerRegistry {
   /** The subjects that the caller may read, sorted. */
   subjects(): Promise<RegistryResult<readonly string[]>>
   versions(subject: string): Promise<RegistryResult<readonly number[]>>
-  version(subject: string, version: number | 'latest'): Promise<RegistryResult<SubjectVersion>>
+  version(
+    subject: string,
+    version: number | 'latest',
+    includesDeleted?: boolean,
+  ): Promise<RegistryResult<SubjectVersion>>
   /** The effective compatibility level, such as `BACKWARD`. */
   compatibilityLevel(subject: string): Promise<RegistryResult<string>>
   /** The caller must be allowed to read a subject that has the schema. `subject` selects the context. */

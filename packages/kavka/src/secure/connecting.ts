@@ -32,8 +32,8 @@ The password of ${name} is in ${file}. To create more users:
 `
 }
 
-const OPEN_METRICS = `Metrics are still served without authentication. To require it, set kavka.http.tls=true and kavka.http.users=NAME:PASSWORD
-in each file, or disable the HTTP port with kavka.http.port=-1.
+const OPEN_METRICS = `Metrics are still served without authentication. To require it, set kavka.http.users=NAME:PASSWORD in each file and use
+HTTPS (--console or kavka.http.tls=true), or disable the HTTP port with kavka.http.port=-1.
 `
 
 export function securedText(

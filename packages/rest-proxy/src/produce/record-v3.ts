@@ -98,9 +98,14 @@ export class RecordReaderV3 {
 
   /** The latest schema of the topic's subject, as in Confluent's REST Proxy. A topic without one receives JSON. */
   async #defaultEncodingOf(part: RecordPart): Promise<Encoding> {
-    const latest = await this.#deps.registry?.as(this.#client).version(`${this.#topic.name}-${part}`, 'latest')
-    if (latest === undefined || (!latest.ok && latest.error.code === SUBJECT_NOT_FOUND)) return 'json'
-    return writerSchemaOf(latest)
+    const registry = this.#deps.registry?.as(this.#client)
+    if (registry === undefined) return 'json'
+    const subject = `${this.#topic.name}-${part}`
+    const latest = await registry.version(subject, 'latest')
+    if (latest.ok || latest.error.code !== SUBJECT_NOT_FOUND) return writerSchemaOf(latest)
+    // A deletion of the subject must not switch running producers to another format.
+    if (!(await registry.version(subject, 'latest', true)).ok) return 'json'
+    throw invalid(`${part}: subject ${subject} is soft-deleted; register a schema, or set the type to JSON`)
   }
 
   async #schemaOf(selection: Selection, schemaType: SchemaType | null, part: RecordPart): Promise<WriterSchema> {

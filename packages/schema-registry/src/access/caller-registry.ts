@@ -31,7 +31,8 @@ export function callerRegistryOf(session: CallerSession): CallerRegistry {
         const versions = findVersions(state, subject, false)
         return versions.ok ? success(versions.value.map(({ version }) => version)) : versions
       }),
-    version: async (name, version) => versionOf(await session.version(qualified(name), version, false)),
+    version: async (name, version, includesDeleted = false) =>
+      versionOf(await session.version(qualified(name), version, includesDeleted)),
     compatibilityLevel: (name) =>
       session.readSubject(qualified(name), ({ state }, subject) =>
         success(effectiveConfig(state, subject).compatibilityLevel),

@@ -125,7 +125,17 @@ export function* lookUp(
   ])
   if (found !== undefined) return success(found)
   const strict = candidate.value.parsed === null ? yield* candidateOf(contents, submission, false) : candidate
-  return strict.ok ? schemaNotFound() : strict
+  if (!strict.ok) return strict
+  return mayNumberDifferently(candidate.value) ? rejected('SCHEMA_NOT_FOUND', NUMBERING_ADVICE) : schemaNotFound()
+}
+
+const NUMBERING_ADVICE =
+  'Schema not found. If a map field or a group precedes a nested message, a descriptor numbers its messages ' +
+  'differently from the .proto text, and must be registered itself (auto.register.schemas=true)'
+
+/** Only the text of a descriptor spells out map entries and the indexes of groups. */
+function mayNumberDifferently({ content: { schemaType, schema } }: Candidate): boolean {
+  return schemaType === 'PROTOBUF' && /map_entry = true|_GroupIndex/.test(schema)
 }
 
 function sorted(references: readonly SchemaReference[]): SchemaReference[] {

@@ -42,6 +42,10 @@ function isByteString(value: Json): value is string {
   return typeof value === 'string' && !/[\u0100-\uffff]/.test(value)
 }
 
+/** UTF-8 cannot encode half of a surrogate pair, so it would be stored as a replacement character. */
+const UNPAIRED_SURROGATE = /\p{Cs}/u
+const NOT_UNICODE: Mismatch = { path: '', reason: 'the string has an unpaired UTF-16 surrogate' }
+
 function expected(what: string, value: Json): Mismatch {
   return { path: '', reason: `expected ${what}, found ${describeJson(value)}` }
 }
@@ -97,7 +101,8 @@ class AvroEncoder {
       case 'double':
         return this.#float(type.kind, value)
       case 'string':
-        return typeof value === 'string' ? this.#text(value, 'utf8', true) : expected('a string', value)
+        if (typeof value !== 'string') return expected('a string', value)
+        return UNPAIRED_SURROGATE.test(value) ? NOT_UNICODE : this.#text(value, 'utf8', true)
       case 'bytes':
         if (isByteString(value)) return this.#text(value, 'latin1', true)
         return expected('bytes (a string of \\u0000 to \\u00ff)', value)
@@ -140,6 +145,7 @@ class AvroEncoder {
     const count = Array.isArray(items) ? items.length : items.size
     if (count > 0) this.#varint(BigInt(count))
     for (const [key, item] of items.entries()) {
+      if (typeof key === 'string' && UNPAIRED_SURROGATE.test(key)) return NOT_UNICODE
       if (typeof key === 'string') this.#text(key, 'utf8', true)
       const mismatch = this.write(element, item, wraps, depth)
       if (mismatch !== null) return below(`[${typeof key === 'string' ? describeJson(key) : key}]`, mismatch)

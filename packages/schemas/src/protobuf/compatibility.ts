@@ -52,6 +52,14 @@ function localName(type: MessageType): string {
   return type.package === '' ? type.fullName : type.fullName.slice(type.package.length + 1)
 }
 
+/** Without a declared default, an absent enum field has the first value, which need not be zero in proto2. */
+function absentValueOf(field: Field, other: Field): string | undefined {
+  const [[name, number] = []] = field.isRepeated || field.isRequired ? [] : (field.enum?.numbers ?? [])
+  const [otherNumber] = other.enum?.numbers.values() ?? [0]
+  const isSame = number === otherNumber && defaultText(other) === undefined
+  return defaultText(field) ?? (isSame ? undefined : name)
+}
+
 function extensionsOf(file: LinkedFile, type: MessageType): ReadonlyMap<number, Field> {
   return file.extensionsOf.get(type.fullName) ?? new Map()
 }
@@ -131,7 +139,7 @@ class Comparison {
 
   #fields(read: Field, written: Field): void {
     if (this.#types(read, written, read.fullName) && shape(read) !== 'map') this.#labels(read, written)
-    const [now, before] = [defaultText(read), defaultText(written)]
+    const [now, before] = [absentValueOf(read, written), absentValueOf(written, read)]
     if (now === before) return
     const message = `An absent value means ${before ?? 'zero'} to the writer, but ${now ?? 'zero'} to the reader.`
     this.#warn('FIELD_DEFAULT_CHANGED', read.fullName, message, 'Keep the default value.')
@@ -194,6 +202,10 @@ class Comparison {
     this.#comparedEnums.add(writer)
     charge(writer.numbers.size)
     for (const [name, before] of writer.numbers) {
+      if (reader.isClosed && !reader.names.has(before) && !reader.numbers.has(name)) {
+        const message = `The reader's enum is closed and lacks ${name} = ${before}, so it reads that value as absent.`
+        this.#warn('ENUM_CONST_REMOVED', `${reader.fullName}.${name}`, message, 'Keep the value, and deprecate it.')
+      }
       const now = reader.numbers.get(name) ?? before
       if (now === before) continue
       const message = `${name} is ${before} in the writer, but ${now} in the reader, so stored values change their meaning.`

@@ -198,6 +198,8 @@ test.each([
   ['repeated string a = 1;', 'optional string a = 1;', ['warning FIELD_LABEL_CHANGED']],
   ['required int32 a = 1;', 'required int32 b = 2;', ['REQUIRED_FIELD_REMOVED', 'REQUIRED_FIELD_ADDED']],
   ['E e = 1; enum E { A = 0; B = 1; }', 'E e = 1; enum E { A = 0; B = 2; }', ['warning ENUM_CONST_CHANGED']],
+  ['E e = 1; enum E { A = 0; B = 1; }', 'E e = 1; enum E { B = 1; A = 0; }', ['warning FIELD_DEFAULT_CHANGED']],
+  ['E e = 1; enum E { A = 0; B = 1; }', 'E e = 1; enum E { A = 0; }', ['warning ENUM_CONST_REMOVED']],
   ['int32 a = 1;', 'oneof o { int32 a = 1; int32 b = 2; }', []],
   ['oneof o { int32 a = 1; int32 b = 2; }', 'oneof p { int32 a = 1; int32 b = 2; }', []],
   ['int32 a = 1; int32 b = 2;', 'oneof o { int32 a = 1; int32 b = 2; }', ['MULTIPLE_FIELDS_MOVED_TO_ONEOF']],
