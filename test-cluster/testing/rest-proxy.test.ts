@@ -91,6 +91,8 @@ describe('producing', () => {
     expect(await v3(topic, { value: { data: { item: 1 } } })).toMatchObject({ status: 422 })
     const stored = (await cluster.records(topic)).map((record) => [...record.valueBytes()!])
     expect(stored).toEqual([[0, 0, 0, 0, id, 8, ...Buffer.from('pear')]])
+    await call(`DELETE /subjects/${topic}-value`)
+    expect(await v3(topic, { value: { data: { item: 1 } } })).toMatchObject({ status: 422 })
   })
 
   test.each(['key', 'value'])('a schema ID of another subject is rejected for the %s', async (part) => {

@@ -23,6 +23,9 @@ import { runOperation } from '../placement/operation-command.ts'
 import type { OperationOptions } from '../placement/operation-command.ts'
 
 const NODES = 3
+/** A node that has just been started joins within this time. */
+const JOIN_WAIT_MS = 30_000
+const JOIN_POLL_MS = 250
 
 export async function prepareGrowth(
   directory: string,
@@ -128,17 +131,21 @@ export function finishGrowth(directory: string, options: OperationOptions): Prom
 
 /** Two voters tolerate no failure, so the first new voter is added only if the second can follow at once. */
 async function requireRunning(client: KafkaClient, ids: readonly number[]): Promise<void> {
-  const { voters, observers } = await describeQuorum(client)
-  const { brokers } = await client.refresh()
-  const absent = ids.find(
-    (id) =>
-      ![...voters, ...observers].some((one) => one.id === id && one.isLive) ||
-      !brokers.some(({ nodeId }) => nodeId === id),
-  )
-  if (absent !== undefined)
-    throw new UsageError(
-      `kavka: node ${absent} has not joined the cluster. Start it, or read its log; nothing was changed`,
-    )
+  const deadlineMs = client.scheduler.monotonicMs() + JOIN_WAIT_MS
+  for (;;) {
+    const { voters, observers } = await describeQuorum(client)
+    const { brokers } = await client.refresh()
+    const isRunning = (id: number): boolean =>
+      [...voters, ...observers].some((one) => one.id === id && one.isLive) &&
+      brokers.some(({ nodeId }) => nodeId === id)
+    const absent = ids.find((id) => !isRunning(id))
+    if (absent === undefined) return
+    if (client.scheduler.monotonicMs() >= deadlineMs)
+      throw new UsageError(
+        `kavka: node ${absent} is not running or cannot reach the cluster. Start it, or read its log; nothing was changed`,
+      )
+    await client.pause(JOIN_POLL_MS)
+  }
 }
 
 function rethrowQuorumError(error: unknown): never {

@@ -94,6 +94,8 @@ function trustStoreIn(security: string): TrustStore {
 
 function bothAuthorities({ authorities: [old, next] }: TrustStore): readonly [old: string, next: string] {
   if (old === undefined || next === undefined)
-    throw new UsageError('kavka: no rotation of the CA is in progress: run the command without --switch and --finish')
+    throw new UsageError(
+      'kavka: no rotation of the CA is in progress. To start one, run the command without --switch and --finish',
+    )
   return [old, next]
 }

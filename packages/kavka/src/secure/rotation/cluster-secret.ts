@@ -24,7 +24,9 @@ export function startSecretRotation(directory: SecuredDirectory): void {
 export async function finishSecretRotation(directory: SecuredDirectory): Promise<string> {
   const secret = nextSecretOf(directory)
   if (secret === null)
-    throw new UsageError('kavka: no rotation of the cluster secret is in progress: run the command without --finish')
+    throw new UsageError(
+      'kavka: no rotation of the cluster secret is in progress. If you have just finished one, only its rolling restart remains',
+    )
   const check: NodeCheck = async (socket, nodeId) => {
     // A proof of the secret would let another server guess the secret offline.
     if (!socket.authorized) throw new Error('untrusted certificate')
