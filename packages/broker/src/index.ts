@@ -50,7 +50,6 @@ export {
 export type { PeerCallHandler } from './broker-links/peer-call.ts'
 export { contextOfNode } from './controller-gateway/controller-gateway.ts'
 export type { Delegation } from './broker-links/delegation.ts'
-export { PartitionReaders } from './handlers/records/partition-readers.ts'
 export { BrokerReporter } from './reports/broker-reporter.ts'
 export { CLUSTER } from './security/authorizer.ts'
 export type { RecordSchemas, SchemaCheck, SchemaViolation } from './schema-validation/record-schemas.ts'

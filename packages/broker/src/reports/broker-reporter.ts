@@ -22,6 +22,7 @@ import type {
   ReportKind,
   ReportOf,
 } from '@kavka/protocol'
+import { PartitionReaders } from '../handlers/records/partition-readers.ts'
 import type { BrokerServices, ReportPermission } from '../handlers/services.ts'
 import type { PlacementService } from '../placement/placement-service.ts'
 import { CLUSTER } from '../security/authorizer.ts'
@@ -48,7 +49,6 @@ export interface BrokerReporterDependencies
       | 'replicas'
       | 'topicMeters'
       | 'transactions'
-      | 'readers'
     > {
   readonly links: BrokerChannel
   readonly placement: Pick<PlacementService, 'localStatus' | 'status' | 'plan'>
@@ -63,6 +63,7 @@ const DENIED = Symbol('denied')
 
 export class BrokerReporter {
   readonly cluster: ClusterObserver
+  readonly readers: PartitionReaders
   readonly #lag: LagMonitor
   readonly #deps: BrokerReporterDependencies
   readonly #leader: LeaderReports
@@ -70,6 +71,7 @@ export class BrokerReporter {
   constructor(deps: BrokerReporterDependencies) {
     this.#deps = deps
     this.#leader = new LeaderReports(deps)
+    this.readers = new PartitionReaders(deps.scheduler)
     this.cluster = new ClusterObserver(deps)
     this.#lag = new LagMonitor({
       ...deps,
@@ -156,7 +158,7 @@ export class BrokerReporter {
         positions[index]?.records === 0 ? [] : topicPartitionName({ topic, partition }),
       ),
     )
-    const readers = lagging.size === 0 ? [] : [...this.#deps.readers.of((name) => lagging.has(name))]
+    const readers = lagging.size === 0 ? [] : [...this.readers.of((name) => lagging.has(name))]
     return { positions, throttled: this.#throttled(), readers }
   }
 

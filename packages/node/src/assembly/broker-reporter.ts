@@ -41,7 +41,6 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     placement: broker.placement,
     groups: broker.groups,
     transactions: broker.transactions.coordinator,
-    readers: broker.readers,
     shareGroups: broker.share.groups,
     shareConsumption: broker.share.consumption,
     links: broker.links.channel('reports'),

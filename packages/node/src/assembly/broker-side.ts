@@ -5,7 +5,7 @@ import { nodeId as brandedNodeId } from '@kavka/protocol'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
-import { BrokerMembership, requestReplicaBatches, TrashKeeper, trashNoteSender, PartitionReaders } from '@kavka/broker'
+import { BrokerMembership, requestReplicaBatches, TrashKeeper, trashNoteSender } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import type { NodeLinks } from '../world/node-links.ts'
 import type { MetadataSide } from './metadata-side.ts'
@@ -41,7 +41,6 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
   readonly trash: TrashKeeper
   readonly placement: PlacementService
   readonly fetchSessions: FetchSessionCache
-  readonly readers: PartitionReaders
   /** Stops the replicas and coordinators. The logs stay open. */
   stop(): Promise<void>
 }
@@ -193,7 +192,6 @@ export function createBrokerSide(
     trash,
     placement,
     fetchSessions,
-    readers: new PartitionReaders(deps.scheduler),
     stop,
   }
 }

@@ -167,13 +167,13 @@ function brokerServices(
   }: Pick<BrokerServices, 'topicMeters' | 'recentBrokers' | 'schemaValidation' | 'telemetry'>,
   { fs, reporter, batchWorkers, scheduler, calendar }: ServicesDependencies,
 ): BrokerServices {
-  const { replicas, fetchSessions, readers, groups, producerIds, topicCreation } = broker
+  const { replicas, fetchSessions, groups, producerIds, topicCreation } = broker
   const { coordinator: transactions, admission: transactionAdmission } = broker.transactions
   const { coordinator: shareCoordinator, groups: shareGroups, endOffsets, consumption: shareConsumption } = broker.share
   const own = {
     replicas,
     fetchSessions,
-    readers,
+    readers: reporter!.readers,
     groups,
     transactions,
     transactionAdmission,

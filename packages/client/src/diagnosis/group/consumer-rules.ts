@@ -98,8 +98,8 @@ function retryingReader({ readers, offset, position }: AssessedPartition): Parti
 }
 
 /**
- * Whether a consumer that is alive has fallen far out of its own rhythm. On a partition that receives no records, it may
- * only be waiting for enough records to commit.
+ * Whether a consumer that is alive has fallen far out of its own rhythm. On a partition that receives no records,
+ * it may only be waiting for enough records to commit.
  */
 function isOutOfRhythm(partition: AssessedPartition, leastMs: number, nowMs: number): boolean {
   const { rhythm, runningSinceMs, waitingSinceMs, grewMs } = partition.progress
