@@ -5,6 +5,7 @@ import {
   hasOnlineDirectory,
   hostOf,
   LOST_DIRECTORY,
+  minIsrCap,
   modeOf,
   rebuiltReplicaOf,
   runningOperation,
@@ -190,6 +191,7 @@ export class ClusterObserver {
     return surveyTopics(topics, {
       minIsrOf: (topic) => this.#deps.minIsr(topic),
       shouldLead: (id) => modeOf(image, id) === null && image.brokers.get(id as NodeId)?.inControlledShutdown === false,
+      minIsrCapOf: (partition, topic) => minIsrCap(image, image.topics.byName.get(topic)!.id, partition),
       detailsOf(partition, topic) {
         const { replicas, elr } = partition
         const lost = replicas.filter((id) => directoryOf(partition, id) === LOST_DIRECTORY)

@@ -1,4 +1,5 @@
 /** Records the last 15 minutes of the cluster's history as seen by this node. Memory use is bounded. */
+import { minIsrCap } from '@kavka/controller'
 import type { MetadataImage, PartitionRegistration } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
@@ -152,13 +153,16 @@ export class TimelineRecorder {
     this.#checked = { image, reach }
     const nowMs = this.#node.scheduler.wallMs()
     if (isCutOff) this.#outages.reattribute(({ kind }) => kind === 'unreachable', CUT_OFF)
-    const blocked = blockedIn(image, ({ leader, isr, replicas }, topic) => {
+    const blocked = blockedIn(image, (partition, topic) => {
+      const { leader, isr, replicas } = partition
       const silent = unreachable.find((id) => isr.includes(id))
       if (silent !== undefined) {
         const sinceMs = Math.max(this.probes.lastSeenMs(silent)!, this.#watchingSinceMs)
         return { cause: isCutOff ? CUT_OFF : { kind: 'unreachable', nodeId: silent }, sinceMs }
       }
-      const isUnderMinIsr = isr.length < replicas.length && isr.length < this.#node.minIsr(topic)
+      const isUnderMinIsr =
+        isr.length < replicas.length &&
+        isr.length < Math.min(this.#node.minIsr(topic), minIsrCap(image, image.topics.byName.get(topic)!.id, partition))
       return leader === null || isUnderMinIsr ? { cause: { kind: 'other', nodeId: null }, sinceMs: nowMs } : null
     })
     this.#outages.update(blocked, nowMs)

@@ -46,6 +46,8 @@ function diagnose({ brokers = {}, partition, controller = QUORUM, operation = nu
   return diagnoseCluster({
     ...surveyTopics([{ name: 'orders', partitions: [{ ...PARTITION, ...partition }] }], {
       minIsrOf: () => minIsr,
+      minIsrCapOf: ({ replicas, addingReplicas }) =>
+        operation === null ? Infinity : replicas.length - addingReplicas.length,
       shouldLead: (id) => brokers[id]?.mode === undefined,
       detailsOf: ({ elr, withoutDirectory, lost, rebuilt }) => ({ elr, withoutDirectory, lost, rebuilt }),
     }),
@@ -235,8 +237,15 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     'under min ISR because brokers 2, 3 are down',
   ],
   [
-    'a raise of the replication factor under min ISR',
+    'an operation that raises the replication factor from 1',
     { partition: { isr: [1], addingReplicas: [2, 3] }, operation: 'replication-factor' },
+    'healthy',
+    ['reassignment reassignment 2,3'],
+    '',
+  ],
+  [
+    'a manual reassignment that does the same, for which min ISR is not capped',
+    { partition: { isr: [1], addingReplicas: [2, 3] } },
     'unavailable',
     ['under-min-isr reassignment 2,3', 'reassignment reassignment 2,3'],
     '',

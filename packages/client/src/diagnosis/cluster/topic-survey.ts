@@ -13,6 +13,8 @@ export interface SurveySource<Partition> {
   minIsrOf(topic: string): number | null
   /** False for a broker that is meant to lead nothing, such as one in maintenance. */
   shouldLead(broker: number): boolean
+  /** The limit that a placement operation puts on `min.insync.replicas` while it adds replicas. */
+  minIsrCapOf?(partition: Partition, topic: string): number
   detailsOf(
     partition: Partition,
     topic: string,
@@ -41,8 +43,19 @@ export function surveyTopics<Partition extends SurveyedPartition>(
         if (isr.includes(broker)) counts.inSync++
       }
       fewestReplicas = Math.min(fewestReplicas, replicas.length)
-      if (leader === null || isr.length < replicas.length)
-        irregular.push({ topic, partition, leader, replicas, isr, adding, minIsr, ...source.detailsOf(one, topic) })
+      if (leader === null || isr.length < replicas.length) {
+        const capped = minIsr === null ? null : Math.min(minIsr, source.minIsrCapOf?.(one, topic) ?? Infinity)
+        irregular.push({
+          topic,
+          partition,
+          leader,
+          replicas,
+          isr,
+          adding,
+          minIsr: capped,
+          ...source.detailsOf(one, topic),
+        })
+      }
       const preferred = replicas[0]!
       const couldLead = leader !== null && leader !== preferred && adding.length === 0 && isr.includes(preferred)
       if (couldLead && source.shouldLead(preferred)) unpreferredLeaders++
