@@ -1,6 +1,6 @@
 /** Turns the metadata and a survey into the planner's input, and explains what the planner could not place. */
 import { planBrokerMoves } from '@kavka/client'
-import type { PlannedMove, PlanPartition, PlanProblem } from '@kavka/client'
+import type { PlanBroker, PlannedMove, PlanPartition, PlanProblem } from '@kavka/client'
 import {
   hasNoReachableReplica,
   hostCount,
@@ -55,14 +55,7 @@ export interface ReassignmentPlan extends OperationPlan<QueuedMove> {
 
 export function* planReassignments(input: PlanInput): Generator<void, ReassignmentPlan> {
   const { image, goal, roles, survey, scope } = input
-  const usage = diskUsage(image, survey)
-  const brokers = [...roles].map(([id, role]) => ({
-    id,
-    role,
-    host: hostOf(image, id),
-    rack: image.brokers.get(id as NodeId)?.rack ?? null,
-    directories: usage.get(id)?.filter(({ isCordoned }) => !isCordoned),
-  }))
+  const brokers = planBrokersOf(input)
   const isEvicted = (id: number): boolean => roles.get(id) === 'evicted'
   const [sizes, onFailedDisks] = [sizesIn(survey), failedReplicasIn(image, survey)]
   const partitions: PlanPartition[] = []
@@ -127,6 +120,17 @@ export function* planReassignments(input: PlanInput): Generator<void, Reassignme
     .map((move) => ({ ...move, topicId: image.topics.byName.get(move.topic)!.id }))
     .toSorted((a, b) => Number(isRebuild(b)) - Number(isRebuild(a)))
   return { moves, partitions, failed, obstacles, leftBehind, unreachable }
+}
+
+function planBrokersOf({ image, roles, survey }: PlanInput): PlanBroker[] {
+  const usage = diskUsage(image, survey)
+  return [...roles].map(([id, role]) => ({
+    id,
+    role,
+    host: hostOf(image, id),
+    rack: image.brokers.get(id as NodeId)?.rack ?? null,
+    directories: usage.get(id)?.filter(({ isCordoned }) => !isCordoned),
+  }))
 }
 
 function offlineAdvice(offline: readonly string[], unreachable: readonly TopicPartition[]): string {

@@ -53,7 +53,6 @@ export async function preview(
   ]
   const leftBehind = plan.leftBehind.map(({ message }) => message)
   const hasWork = plan.moves.length + disks.moves.length > 0 || running !== null
-  const [before, after] = [sharesOf(plan.partitions, []), sharesOf(plan.partitions, plan.moves)]
   const isForAll = intent.type === 'replication-factor' && intent.topics === null
   const invalid =
     running !== null && !running.isAutomatic && joined === null
@@ -61,12 +60,7 @@ export async function preview(
       : (problemOfIntent(image, goal) ?? problemOfPath(surveyed, intent.brokers, cordon))
   const unsurveyed = [...image.brokers.keys()].filter((id) => isActive(image, id) && !survey.has(id))
   return {
-    brokers: brokerIdsOf(image).map((id) => ({
-      id,
-      rack: image.brokers.get(id)?.rack ?? null,
-      before: before.get(id) ?? NO_SHARE,
-      after: after.get(id) ?? NO_SHARE,
-    })),
+    brokers: brokerSharesOf(input, plan),
     moves: reassignments.map(({ topicId: _, ...move }) => move),
     diskMoves: [...rebuildsOf(plan), ...disks.moves],
     abandoned: abandoned.map(({ topicId, topic, partition, from, to }) => ({ topicId, topic, partition, from, to })),
@@ -101,6 +95,16 @@ const ISOLATION_WARNING =
   'Make sure that the lost brokers are stopped. A broker that is only isolated can still acknowledge writes, which would be lost too.'
 const PROBLEMS_MAX = 5
 const NO_SHARE: BrokerShare = { replicas: 0, leaders: 0, bytes: 0 }
+
+function brokerSharesOf({ image }: PlanInput, { partitions, moves }: ReassignmentPlan): PlacementPlanReport['brokers'] {
+  const [before, after] = [sharesOf(partitions, []), sharesOf(partitions, moves)]
+  return brokerIdsOf(image).map((id) => ({
+    id,
+    rack: image.brokers.get(id)?.rack ?? null,
+    before: before.get(id) ?? NO_SHARE,
+    after: after.get(id) ?? NO_SHARE,
+  }))
+}
 
 function rebuildsOf({ moves, failed }: ReassignmentPlan): DiskMove[] {
   return moves.flatMap(({ topic, partition, bytes, rebuiltOn: broker, directories }) => {

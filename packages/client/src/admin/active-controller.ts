@@ -36,7 +36,7 @@ export async function activeController(client: KafkaClient, timeoutMs = TIMEOUT_
   }
 }
 
-export function controllerIn({ topics = [], nodes = [] }: DescribeQuorumResponse): ActiveController {
+export function controllerIn({ topics = [], nodes = [] }: Partial<DescribeQuorumResponse>): ActiveController {
   const { errorCode = 0, leaderId = -1, currentVoters = [], observers = [] } = topics[0]?.partitions[0] ?? {}
   if (errorCode !== ErrorCode.NONE || leaderId < 0) return { kind: 'none' }
   // The leader reports its current time as its own last fetch time, so the local clock is not needed. A value of -1

@@ -2,7 +2,7 @@
  * The metadata controller of one node. It is a standby while another node leads the quorum. It becomes the active
  * controller once this node leads and has replayed all earlier entries. Only the active controller changes metadata.
  */
-import { every, logEvent, Signal } from '@kavka/kernel'
+import { logEvent, Signal } from '@kavka/kernel'
 import type { Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
 import { ApiKey, errorCodesIn } from '@kavka/protocol'
 import type { BrokerHeartbeatRequest, ElectLeadersRequest, NodeId } from '@kavka/protocol'
@@ -48,17 +48,13 @@ import type { ControllerCounters, ControllerMetricsView } from './metrics-view.t
 import { metricsView } from './metrics-view.ts'
 import type { Operation } from './operation.ts'
 import { OperationQueue } from './operation-queue.ts'
+import { startPeriodicDuties } from './periodic-duties.ts'
 import type { RequestServices } from './request-operations.ts'
 import { MutationQuotas } from './mutation-quotas.ts'
 import { tokenKeysOf } from './token-keys.ts'
 import { assuranceOf, decideRequest } from './request-operations.ts'
 import { causeOfRequest, metadataEvents } from './metadata-events.ts'
 
-const TRASH_CHECK_INTERVAL_MS = 1_000
-const RECOVERY_CHECK_INTERVAL_MS_MAX = 1_000
-const SESSION_CHECK_INTERVAL_MS_MAX = 1_000
-/** Time allowed for reading heartbeats that have already arrived. */
-const READ_MS = 20
 /** A commit takes milliseconds. If it takes longer than this, the other voters are probably down. */
 const HAND_OVER_MS_MAX = 500
 /** Propagating a commit takes one round trip. This limit keeps a stalled node from delaying all responses. */
@@ -356,41 +352,20 @@ export class QuorumController implements ControllerService, ReplayObserver {
   }
 
   #startTimers(): TimerHandle[] {
-    const { scheduler } = this.#deps
-    const {
-      brokerSessionTimeoutMs,
-      uncleanLeaderElectionIntervalMs,
-      autoLeaderRebalanceEnable,
-      leaderImbalanceCheckIntervalSeconds,
-    } = this.#settings.config
-    const sessionCheckMs = Math.min(SESSION_CHECK_INTERVAL_MS_MAX, brokerSessionTimeoutMs / 4)
-    const timers = [
-      every(scheduler, sessionCheckMs, () => this.#fenceExpiredBrokers()),
-      every(scheduler, Math.min(RECOVERY_CHECK_INTERVAL_MS_MAX, uncleanLeaderElectionIntervalMs), () => {
+    const { config } = this.#settings
+    return startPeriodicDuties(config, this.#deps.scheduler, {
+      expiredBrokers: () => this.#expiredBrokers(),
+      fence: ({ id: brokerId, epoch: brokerEpoch }) => {
+        this.#counters.timedOutBrokerHeartbeats++
+        const description = `it sent no heartbeat for broker.session.timeout.ms=${config.brokerSessionTimeoutMs}`
+        this.#run(fenceDuty(brokerId, brokerEpoch, this.#sessions, { reason: 'session-timeout', description }))
+      },
+      recover: () => {
         this.#recovery.prune(this.#deps.loader.image)
         this.#recover()
-      }),
-      every(scheduler, TRASH_CHECK_INTERVAL_MS, () => this.#tendTrash()),
-    ]
-    if (!autoLeaderRebalanceEnable) return timers
-    return [
-      ...timers,
-      every(scheduler, leaderImbalanceCheckIntervalSeconds * 1000, () => this.#electPreferred(() => true)),
-    ]
-  }
-
-  /**
-   * After a process pause, the overdue timer fires before queued heartbeats are read, and all sessions look expired.
-   * Sessions are therefore checked again after a short delay.
-   */
-  #fenceExpiredBrokers(): void {
-    if (this.#expiredBrokers().length === 0) return
-    this.#deps.scheduler.after(READ_MS, () => {
-      for (const { id: brokerId, epoch: brokerEpoch } of this.#expiredBrokers()) {
-        this.#counters.timedOutBrokerHeartbeats++
-        const description = `it sent no heartbeat for broker.session.timeout.ms=${this.#settings.config.brokerSessionTimeoutMs}`
-        this.#run(fenceDuty(brokerId, brokerEpoch, this.#sessions, { reason: 'session-timeout', description }))
-      }
+      },
+      tendTrash: () => this.#tendTrash(),
+      electPreferred: () => this.#electPreferred(() => true),
     })
   }
 

@@ -64,48 +64,50 @@ export function addConsumeCommand(program: Command): void {
       '--null <text>',
       'text for a null key, value or header value (default: <null> on a terminal, otherwise empty)',
     )
-    .action(async (topics: readonly string[], options: ConsumeOptions) => {
-      const properties = {
-        ...clientPropertiesOf(options),
-        ...groupProperties(options),
-        ...(options.readCommitted === true ? { 'isolation.level': 'read_committed' } : {}),
-      }
-      const render = await rendererOf(options)
-      const consumer = consumerOf(properties)
-      const stop = new AbortController()
-      for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => stop.abort())
-      // A closed pipe, as in `kavka consume orders | head -1`, is not an error.
-      process.stdout.once('error', () => stop.abort())
-      // Startup can be slow, and aborting it loses nothing.
-      let hasBegun = false
-      stop.signal.addEventListener('abort', () => (hasBegun ? consumer.wakeup() : consumer.abort()))
-      try {
-        await reach(consumer.client, properties)
-        let failure: Error | null = null
-        const begun = (): void => {
-          hasBegun = true
-        }
-        await readRecords(
-          consumer,
-          { ...options, topics, num: options.num ?? Infinity, signal: stop.signal, begun, isPiped: isOutputPiped() },
-          (records) =>
-            render(records)
-              .then(print)
-              .catch((error: Error) => {
-                failure = error
-                return false
-              }),
-        )
-        // Leave the group immediately, so that the next consumer does not wait for the session timeout.
-        await consumer.close()
-        if (failure !== null) throw failure as Error
-      } catch (error) {
-        if (stop.signal.aborted && !hasBegun) return
-        throw asUsageError(error, topics.join(', '))
-      } finally {
-        consumer.abort()
-      }
-    })
+    .action((topics: readonly string[], options: ConsumeOptions) => consume(topics, options))
+}
+
+async function consume(topics: readonly string[], options: ConsumeOptions): Promise<void> {
+  const properties = {
+    ...clientPropertiesOf(options),
+    ...groupProperties(options),
+    ...(options.readCommitted === true ? { 'isolation.level': 'read_committed' } : {}),
+  }
+  const render = await rendererOf(options)
+  const consumer = consumerOf(properties)
+  const stop = new AbortController()
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => stop.abort())
+  // A closed pipe, as in `kavka consume orders | head -1`, is not an error.
+  process.stdout.once('error', () => stop.abort())
+  // Startup can be slow, and aborting it loses nothing.
+  let hasBegun = false
+  stop.signal.addEventListener('abort', () => (hasBegun ? consumer.wakeup() : consumer.abort()))
+  try {
+    await reach(consumer.client, properties)
+    let failure: Error | null = null
+    const begun = (): void => {
+      hasBegun = true
+    }
+    await readRecords(
+      consumer,
+      { ...options, topics, num: options.num ?? Infinity, signal: stop.signal, begun, isPiped: isOutputPiped() },
+      (records) =>
+        render(records)
+          .then(print)
+          .catch((error: Error) => {
+            failure = error
+            return false
+          }),
+    )
+    // Leave the group immediately, so that the next consumer does not wait for the session timeout.
+    await consumer.close()
+    if (failure !== null) throw failure as Error
+  } catch (error) {
+    if (stop.signal.aborted && !hasBegun) return
+    throw asUsageError(error, topics.join(', '))
+  } finally {
+    consumer.abort()
+  }
 }
 
 async function rendererOf(options: ConsumeOptions): Promise<(records: readonly ConsumerRecord[]) => Promise<Buffer>> {

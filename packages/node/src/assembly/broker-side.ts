@@ -137,23 +137,19 @@ export function createBrokerSide(
   const servingChanges = new Signal()
   metadata.imageChanges.subscribe(() => servingChanges.notify())
   const throttles = replicationThrottles(dynamicConfig, scheduler)
+  const logger = loggers.get('kafka.server.ReplicaManager')
   const replicas: ReplicaManagerShell = new ReplicaManagerShell(replicaManagerOptions(settings), {
     logs,
     transport: deps.links.replication(),
     controller: channel,
     scheduler,
     random,
-    logger: loggers.get('kafka.server.ReplicaManager'),
+    logger,
     brokerEpoch: () => incarnation.brokerEpoch,
     mayBeFencedEarly: () => membership.mayBeFencedEarly,
     // The dynamic configuration is updated before the replica manager receives the same image.
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
-    throttles: withFullDiskPause(
-      withMoveThrottles(throttles, dynamicConfig, scheduler),
-      dynamicConfig,
-      logs,
-      loggers.get('kafka.server.ReplicaManager'),
-    ),
+    throttles: withFullDiskPause(withMoveThrottles(throttles, dynamicConfig, scheduler), dynamicConfig, logs, logger),
     onDeferredReplica: () => servingChanges.notify(),
     readReplica: (replica, request) => requestReplicaBatches(coordinators.links.channel('repair'), replica, request),
   })
@@ -182,18 +178,8 @@ export function createBrokerSide(
     replicationCheck?.stop()
     await replicas.stop()
   }
-  return {
-    ...coordinators,
-    logs,
-    membership,
-    replicas,
-    replicationCheck,
-    throttles,
-    trash,
-    placement,
-    fetchSessions,
-    stop,
-  }
+  const parts = { logs, membership, replicas, replicationCheck, throttles, trash, placement, fetchSessions }
+  return { ...coordinators, ...parts, stop }
 }
 
 function createTrashKeeper(

@@ -4,10 +4,10 @@
  */
 import type { ControllerService, RaftMessage } from '@kavka/controller'
 import { failure, sleep, success } from '@kavka/kernel'
-import type { Scheduler } from '@kavka/kernel'
+import type { Result, Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { LeaderFrame } from '@kavka/replication'
-import type { ReplicationProbeResult } from '@kavka/transport'
+import type { ControllerDescription, ReplicationProbeResult } from '@kavka/transport'
 import type { LinkedNode, LinkNode, QuorumEvents } from '../node-links.ts'
 import { WiredControllerChannel } from './controller-channel.ts'
 import { WiredReplicationTransport } from './replication-transport.ts'
@@ -87,20 +87,7 @@ export class Switchboard {
         }),
         probe: { probe: ({ host, port }) => this.#probe(nodeId, this.#deps.nodeAt(host, port), scheduler) },
         hostProbe: { probeHost: ({ host, port }) => this.#probeHost(nodeId, this.#deps.nodeAt(host, port), scheduler) },
-        describeController: async ({ host, port }) => {
-          const id = this.#deps.nodeAt(host, port)
-          const probed = await this.#probe(nodeId, id, scheduler)
-          const other = this.#listening.get(id)?.self
-          if (probed !== 'answered' || other === undefined) return failure('no response')
-          return success({
-            clusterId: other.clusterId,
-            nodeId: id,
-            isDynamic: other.voters.record !== null,
-            isOnlyVoter: other.voters.set.isOnly(id),
-            controllers: [],
-            log: other.voters.log ?? null,
-          })
-        },
+        describeController: ({ host, port }) => this.#describe(nodeId, this.#deps.nodeAt(host, port), scheduler),
         quorumPeers: (quorum) => ({
           // Messages are routed by node ID, so discovery only has to name the nodes.
           setLeader: (leaderId) => {
@@ -155,6 +142,20 @@ export class Switchboard {
     for (const [id, { quorum, scheduler }] of this.#listening) {
       if (id !== about && this.#wires.knock(id, about) !== 'silent') scheduler.soon(() => tell(quorum, id))
     }
+  }
+
+  async #describe(from: NodeId, to: NodeId, scheduler: Scheduler): Promise<Result<ControllerDescription, string>> {
+    const probed = await this.#probe(from, to, scheduler)
+    const other = this.#listening.get(to)?.self
+    if (probed !== 'answered' || other === undefined) return failure('no response')
+    return success({
+      clusterId: other.clusterId,
+      nodeId: to,
+      isDynamic: other.voters.record !== null,
+      isOnlyVoter: other.voters.set.isOnly(to),
+      controllers: [],
+      log: other.voters.log ?? null,
+    })
   }
 
   async #probeReplication(from: NodeId, to: NodeId, scheduler: Scheduler): Promise<ReplicationProbeResult> {
