@@ -30,3 +30,10 @@ test('a node that finds itself cut off stops blaming the brokers that it lost fi
   outages.update([], 5_000)
   expect(rowsOf(outages)).toEqual([[0, 5_000, 'cut-off', { a: 2, b: 1 }]])
 })
+
+test('an unreachable broker that is then fenced keeps its outage, although the new cause names it too', () => {
+  const outages = new Outages()
+  outages.block(blocked('orders', 3, { kind: 'unreachable', nodeId: 3 }))
+  outages.reattribute(({ nodeId }) => nodeId === 3, { kind: 'failed', nodeId: 3 })
+  expect(outages.all).toMatchObject([{ cause: { kind: 'failed', nodeId: 3 }, topics: new Map([['orders', 3]]) }])
+})

@@ -71,8 +71,8 @@ export class Outages {
 
   /** Corrects the cause of ongoing outages when later evidence shows it. */
   reattribute(isWrong: (cause: OutageCause) => boolean, cause: OutageCause): void {
-    for (const outage of this.#ongoing) {
-      if (!isWrong(outage.cause)) continue
+    // The loop adds outages to the set again, and would never end if it iterated over the set itself.
+    for (const outage of [...this.#ongoing].filter((one) => isWrong(one.cause))) {
       this.#ongoing.delete(outage)
       const same = this.#find(cause, outage.startMs)
       outage.cause = cause
