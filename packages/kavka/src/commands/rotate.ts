@@ -1,6 +1,7 @@
 /** `kavka rotate`: replaces the credentials that `kavka secure` generated, while the cluster runs. */
 import { join } from 'node:path'
 import type { Command } from 'commander'
+import { AuthenticationError } from '@kavka/client'
 import { commandName } from '../command-name.ts'
 import { print } from '../output/print.ts'
 import { AUTHORITY_FILE, AUTHORITY_KEY_FILE } from '../secure/certificates.ts'
@@ -59,7 +60,13 @@ async function rotatePassword(directory: string, options: { readonly brokers?: s
   const secured = readSecuredDirectory(directory)
   const { name } = await rotateAdministratorPassword(secured, (commandConfig) =>
     clientOf(clientPropertiesOf({ ...administratorOptions(directory), ...options, commandConfig }, {})),
-  ).catch((error: unknown) => Promise.reject(asUsageError(error)))
+  ).catch((error: unknown) => {
+    const file = join(directory, SECURITY_DIRECTORY, ADMINISTRATOR_FILE)
+    throw asUsageError(
+      error,
+      error instanceof AuthenticationError ? `cannot log in with the password in ${file}` : null,
+    )
+  })
   return `Changed the password of ${name}. The new password is in ${join(directory, SECURITY_DIRECTORY, ADMINISTRATOR_FILE)}.
 The old password is rejected from now on, without a restart. Open connections stay open.
 `
