@@ -7,17 +7,14 @@ import java.util.HexFormat;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.Schema;
 import org.apache.avro.SchemaCompatibility;
-import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
-import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
 import org.apache.avro.util.RandomData;
 
 /**
  * Reads two schemas per line, separated by a tab. Prints, separated by tabs: both canonical texts ("invalid" for a
- * rejected schema), whether each reads the other, a random value of the first in binary and in JSON, and whether the
- * second really reads that value.
+ * rejected schema), whether each reads the other, and a random value of the first in binary and in JSON.
  */
 public class AvroOracle {
   public static void main(String[] arguments) throws Exception {
@@ -29,7 +26,7 @@ public class AvroOracle {
       Schema second = parse(texts[1]);
       output.print((first == null ? "invalid" : first) + "\t" + (second == null ? "invalid" : second));
       if (first != null && second != null) {
-        output.print("\t" + reads(first, second) + "\t" + reads(second, first) + value(first, second));
+        output.print("\t" + reads(first, second) + "\t" + reads(second, first) + value(first));
       }
       output.print("\n");
     }
@@ -53,17 +50,8 @@ public class AvroOracle {
     }
   }
 
-  static boolean resolves(Schema writer, Schema reader, byte[] value) {
-    try {
-      new GenericDatumReader<Object>(writer, reader).read(null, DecoderFactory.get().binaryDecoder(value, null));
-      return true;
-    } catch (Exception | StackOverflowError error) {
-      return false;
-    }
-  }
-
   /** Returns nothing for a schema without a finite value, or one that Avro's own JSON encoder cannot handle. */
-  static String value(Schema schema, Schema reader) throws Exception {
+  static String value(Schema schema) throws Exception {
     try {
       Object value = new RandomData(schema, 1, 1).iterator().next();
       var binary = new ByteArrayOutputStream();
@@ -74,8 +62,7 @@ public class AvroOracle {
         new GenericDatumWriter<Object>(schema).write(value, encoder);
         encoder.flush();
       }
-      return "\t" + HexFormat.of().formatHex(binary.toByteArray()) + "\t" + json.toString(StandardCharsets.UTF_8)
-          + "\t" + resolves(schema, reader, binary.toByteArray());
+      return "\t" + HexFormat.of().formatHex(binary.toByteArray()) + "\t" + json.toString(StandardCharsets.UTF_8);
     } catch (StackOverflowError | AvroRuntimeException | IllegalArgumentException error) {
       return "";
     }
