@@ -118,6 +118,21 @@ describe('metadata', () => {
     expect(cluster.broker(1).store.strays).toEqual(['orders-0'])
   })
 
+  test('a leader whose replicas were all replaced without a copy keeps its log as a stray', async () => {
+    const { cluster } = await start({ brokers: 1 })
+    const { image } = cluster.controller
+    const known = cluster.controller.partition(0)
+    const partitionEpoch = (known.partitionEpoch + 1) as typeof known.partitionEpoch
+    const abandoned = { ...known, replicas: [nodeId(2)], isr: [nodeId(2)], leader: nodeId(2), partitionEpoch }
+    const topic = { id: TOPIC_ID, name: TOPIC, partitions: [abandoned] }
+    cluster.publish({
+      ...image,
+      offset: image.offset + 1,
+      topics: { byId: new Map([[TOPIC_ID, topic]]), byName: new Map([[TOPIC, topic]]) },
+    })
+    expect(cluster.broker(1).store.strays).toEqual(['orders-0'])
+  })
+
   test('a reassigned replica is deleted, and listeners are notified of each change', async () => {
     const { cluster, leader } = await start({ brokers: 2 })
     const heard: string[] = []

@@ -1,5 +1,5 @@
 /** Interprets the metadata changes that take a log away from this broker. */
-import { directoryOf, modeOf, rebuiltReplicaOf } from '@kavka/controller'
+import { directoryOf, isActive, modeOf, rebuiltReplicaOf } from '@kavka/controller'
 import type { MetadataImage, PartitionRegistration } from '@kavka/controller'
 import type { NodeId, Uuid } from '@kavka/protocol'
 
@@ -23,6 +23,7 @@ export function isReassigned({ image, localId, before, after }: ReplicaChange): 
   if (after.partitionEpoch <= before.partitionEpoch) return false
   if (after.replicas.some((id) => before.replicas.includes(id))) return true
   // A decommission that accepts data loss replaces all replicas at once, and copies nothing.
-  const mode = modeOf(image, localId)
-  return before.leader !== null && mode !== 'decommissioning' && mode !== 'decommissioned'
+  // A recommission clears the mode, but a leader that has served a copy would have seen the new replicas before.
+  if (before.leader === null || before.leader === localId) return false
+  return isActive(image, localId) && modeOf(image, localId) !== 'decommissioning'
 }
