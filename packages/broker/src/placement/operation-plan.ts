@@ -29,6 +29,8 @@ export interface PlanInput {
   readonly scope: 'required' | 'balance'
   /** Whether a decommission may restart the unreachable partitions of the topic empty. Only a preview sets this. */
   readonly isLossAccepted?: (topic: string) => boolean
+  /** The brokers that the command names. Its consent does not cover the others of an operation that it joins. */
+  readonly namedBrokers?: readonly number[]
 }
 
 export interface QueuedMove extends PlannedMove {
@@ -74,7 +76,7 @@ export function* planReassignments(input: PlanInput): Generator<void, Reassignme
       if (replaced.length > 0) failed.set(name, replaced)
       const isUnreachable =
         goal.type === 'decommission' &&
-        registration.replicas.every(isEvicted) &&
+        registration.replicas.every((id) => (input.namedBrokers ?? goal.brokers).includes(id)) &&
         hasNoReachableReplica(image, registration)
       if (isUnreachable) unreachable.push(key)
       const isAbandoned = isUnreachable && input.isLossAccepted?.(topic.name) === true

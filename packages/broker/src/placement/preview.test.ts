@@ -171,3 +171,14 @@ test.each<[string, boolean, QueryOf<'placement-plan'>['dataLoss'], boolean, stri
     )
   },
 )
+
+test('consent to data loss does not cover another broker of the running decommission', async () => {
+  const deps = dependenciesOf({ disks: { '1a': 99, '2a': 99, '3a': 99 }, partitions: [['2a']], down: 2 })
+  const running = placementIntent({ type: 'decommission', brokers: [2] })
+  const operation = { ...running, id: 1, state: 'running', isAutomatic: false, brokersDownAtStart: [] }
+  const image = { ...deps.image(), placement: { ...emptyImage.placement, operation } } as unknown as IndexedImage
+  const planFor = (brokers: number[]): Promise<PlacementPlanReport> =>
+    preview({ ...deps, image: () => image }, { intent: { ...running, brokers }, cordon: null, dataLoss: 'all' })
+  expect(await planFor([3])).toMatchObject({ abandoned: [], problems: [expect.stringContaining('orders-0')] })
+  expect(await planFor([2, 3])).toMatchObject({ abandoned: [{ from: [2] }], problems: [] })
+})

@@ -39,7 +39,7 @@ export async function preview(
   const roles = rolesOf(image, goal, (id) => joined?.brokersDownAtStart.includes(id) === false, isCordoned)
   const scope = intent.type === 'rebalance' ? 'balance' : 'required'
   const accepts = (topic: string): boolean => isLossAccepted(image, config, dataLoss, topic)
-  const input: PlanInput = { image, goal, roles, survey, scope, isLossAccepted: accepts }
+  const input: PlanInput = { image, goal, roles, survey, scope, isLossAccepted: accepts, namedBrokers: intent.brokers }
   const plan = await inSlices(deps.scheduler, planReassignments(input))
   const disks = await inSlices(deps.scheduler, planDirectoryMoves(input, plan.moves))
   const obstacles = [...plan.obstacles, ...disks.obstacles]
