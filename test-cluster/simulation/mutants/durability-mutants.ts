@@ -65,7 +65,7 @@ export const durabilityMutants: readonly Mutant[] = [
     takes: 'drain',
     proves: 'D7 VacatedDiskIsDisposable',
     file: 'packages/broker/src/placement/drain-check.ts',
-    find: 'if (left.length === 0) return null',
+    find: 'if (left.length === 0) return unfinishedRebuild(image(), broker, failed.path)',
     replace: 'if (left.length >= 0) return null',
     also: [
       {

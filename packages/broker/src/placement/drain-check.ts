@@ -5,6 +5,7 @@
 import { CORDONED_LOG_DIRS, partitionsOn, resourceKey } from '@kavka/controller'
 import { isCordonedPath } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
+import type { IndexedImage } from '@kavka/controller'
 import type { NodeId, PlacementStall } from '@kavka/protocol'
 import type { PlacementDependencies } from './dependencies.ts'
 import { describeDirectories, nameOf } from './survey.ts'
@@ -53,9 +54,23 @@ export async function drainObstacle(
   }
   const moved = namesIn(false)
   const left = assigned.filter((name) => !moved.has(name))
-  if (left.length === 0) return null
+  if (left.length === 0) return unfinishedRebuild(image(), broker, failed.path)
   const message =
     `Log directory ${failed.path} of broker ${broker} is offline, and ${left.length} partition(s), such as ${left[0]}, have not left it. ` +
     'Keep the disk until they have been rebuilt from their leaders, or repair it and restart the broker.'
   return { reason: 'partition-offline', message }
+}
+
+/** A rebuild outlives a cancelled operation, and it then looks like any other lagging replica. */
+function unfinishedRebuild(image: IndexedImage, broker: NodeId, path: string): PlacementStall | null {
+  for (const { topic, registration } of partitionsOn(image, broker)) {
+    const { partition, leader, isr, elr, lastKnownElr } = registration
+    if ([...isr, ...elr, ...lastKnownElr].includes(broker)) continue
+    const remedy = leader === null ? 'The partition has no leader, so start its other brokers' : 'Wait until it is'
+    const message =
+      `The replica of ${nameOf({ topic: topic.name, partition })} on broker ${broker} is not in sync. ${remedy}. ` +
+      `Keep the disk of ${path} until then, because it may hold a more complete log.`
+    return { reason: leader === null ? 'partition-offline' : 'no-progress', message }
+  }
+  return null
 }
