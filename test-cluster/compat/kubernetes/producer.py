@@ -13,18 +13,18 @@ bootstrap, topic, partitions = sys.argv[1], sys.argv[2], int(sys.argv[3])
 RECORDS_PER_SECOND = 100
 acknowledged = {}
 failures = []
-stall = 0.0
+stall, stall_end = 0.0, 0.0
 
 
 def on_delivery(sent_at):
     def delivered(error, record):
-        global stall
+        global stall, stall_end
         if error is not None:
             return failures.append(str(error))
         if not acknowledged:
             print("writing", flush=True)
         acknowledged[record.value()] = (record.partition(), record.offset())
-        stall = max(stall, time.monotonic() - sent_at)
+        stall, stall_end = max((stall, stall_end), (time.monotonic() - sent_at, time.time()))
 
     return delivered
 
@@ -48,5 +48,6 @@ while missing and time.monotonic() < deadline:
 consumer.close()
 print(json.dumps({
     "acknowledged": len(acknowledged), "lost": len(missing), "failed": len(failures) + unanswered,
-    "errors": sorted(set(failures)), "stallMs": round(stall * 1000), "version": libversion()[0],
+    "errors": sorted(set(failures)), "stallMs": round(stall * 1000), "stallEndMs": round(stall_end * 1000),
+    "version": libversion()[0],
 }))

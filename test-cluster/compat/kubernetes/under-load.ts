@@ -14,6 +14,7 @@ interface LoadResult {
   readonly errors: readonly string[]
   /** The longest time from sending a record to its acknowledgment. */
   readonly stallMs: number
+  readonly stallEndMs: number
   readonly version: string
 }
 
@@ -40,9 +41,11 @@ export async function underLoad(release: Release, title: string, change: () => P
   const startedMs = performance.now()
   await change().finally(() => producer.stdin.end())
   const seconds = Math.round((performance.now() - startedMs) / 1_000)
-  const { acknowledged, lost, failed, errors, stallMs, version } = JSON.parse(await nextLine()) as LoadResult
+  const { acknowledged, lost, failed, errors, stallMs, stallEndMs, version } = JSON.parse(
+    await nextLine(),
+  ) as LoadResult
   console.log(
-    `  ${title}: ${seconds} s, ${acknowledged} records acknowledged, ${lost} lost, ${failed} failed, longest stall ${stallMs} ms (librdkafka ${version})`,
+    `  ${title}: ${seconds} s, ${acknowledged} records acknowledged, ${lost} lost, ${failed} failed, longest stall ${stallMs} ms until ${new Date(stallEndMs).toISOString()} (librdkafka ${version})`,
   )
   same([lost, failed], [0, 0], `${title}: lost and failed records ${errors.join()}`)
   return stallMs
