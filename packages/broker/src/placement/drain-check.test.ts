@@ -34,6 +34,7 @@ test.each<[Content, Content]>([
   ['offline', 'future'],
   ['offline', 'offline'],
   ['replica', 'offline'],
+  ['future', 'replica'],
 ])('a drain stalls and names the partition if the drained disk is %s and the other is %s', async (drained, other) => {
   expect(await stallWith([directory('/a', true, drained), directory('/b', false, other)])).toContain('orders-0')
 })

@@ -38,21 +38,17 @@ export async function drainObstacle(
     const message = `No log directory of broker ${broker} is cordoned any more, so replicas such as ${assigned[0]} may still be on the drained disk. Run \`kavka broker drain-disk\` again, or cancel the operation.`
     return { reason: 'rejected', message }
   }
-  const namesIn = (isCordoned: boolean): Set<string> =>
-    new Set(
-      directories
-        .filter((directory) => directory.isCordoned === isCordoned)
-        .flatMap(({ replicas }) => replicas.filter(({ isFuture }) => !isFuture).map(nameOf)),
-    )
   const failed = drained.find(({ isOnline }) => !isOnline)
   if (failed === undefined) {
-    const present = namesIn(true)
+    // A move that began before the cordon still ends in the directory, so its future replica counts too.
+    const present = new Set(drained.flatMap(({ replicas }) => replicas.map(nameOf)))
     const left = assigned.find((name) => present.has(name))
     if (left === undefined) return null
     const message = `${left} is still in a cordoned log directory of broker ${broker}. See the log of that broker.`
     return { reason: 'no-progress', message }
   }
-  const moved = namesIn(false)
+  const kept = directories.filter(({ isCordoned }) => !isCordoned)
+  const moved = new Set(kept.flatMap(({ replicas }) => replicas.filter(({ isFuture }) => !isFuture).map(nameOf)))
   const left = assigned.filter((name) => !moved.has(name))
   if (left.length === 0) return unfinishedRebuild(image(), broker, failed.path)
   const message =
