@@ -1,6 +1,9 @@
+import { moveKey, ReplicaLogState } from '@kavka/controller'
+import type { PartitionRegistration } from '@kavka/controller'
 import { ErrorCode, nodeId } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
+import type { Partition } from './partition/partition.ts'
 import { changed, newPartition, TOPIC, TOPIC_ID } from './testing/simulation/model-controller.ts'
 import { TestCluster } from './testing/simulation/test-cluster.ts'
 import { codeOf, fetchOf, MANUAL, orders, produce, start, watch } from './testing/test-requests.ts'
@@ -131,6 +134,29 @@ describe('metadata', () => {
       topics: { byId: new Map([[TOPIC_ID, topic]]), byName: new Map([[TOPIC, topic]]) },
     })
     expect(cluster.broker(1).store.strays).toEqual(['orders-0'])
+  })
+
+  test('a rebuilt replica counts as offline in an election until it has been in sync', async () => {
+    const { cluster, follower } = await start({ brokers: 2 })
+    const move = { topicId: TOPIC_ID, partition: 0, replicas: [1, 2], bytes: 0, rebuiltOn: nodeId(2) }
+    const directories = ['AAAAAAAAAAAAAAAAAAABAQ', 'AAAAAAAAAAAAAAAAAAABAg'] as Uuid[]
+    let { image } = cluster.controller
+    const known = cluster.controller.partition(0)
+    const stateAfter = (change: Partial<PartitionRegistration>, moves = image.placement.moves): number => {
+      const topic = { id: TOPIC_ID, name: TOPIC, partitions: [{ ...known, directories, ...change }] }
+      const topics = { byId: new Map([[TOPIC_ID, topic]]), byName: new Map([[TOPIC, topic]]) }
+      image = { ...image, offset: image.offset + 1, topics }
+      cluster.publish({ ...image, placement: { ...image.placement, moves } })
+      return (follower!.partition(orders) as Partition).logReport.state
+    }
+    ;(follower!.partition(orders) as Partition).takeOffline(ErrorCode.KAFKA_STORAGE_ERROR)
+    const rebuilding = image.placement.moves.set(moveKey(TOPIC_ID, 0), move)
+    expect(stateAfter({ isr: [nodeId(1)] }, rebuilding)).toBe(ReplicaLogState.OFFLINE)
+    expect(follower!.partition(orders)?.role).toBe('follower')
+    // The operation is cancelled, and the rebuild continues as ordinary replication.
+    expect(stateAfter({ isr: [nodeId(1)] })).toBe(ReplicaLogState.OFFLINE)
+    expect(stateAfter({ isr: [nodeId(1), nodeId(2)] })).toBe(ReplicaLogState.INTACT)
+    expect(stateAfter({ isr: [nodeId(1)] })).toBe(ReplicaLogState.INTACT)
   })
 
   test('a reassigned replica is deleted, and listeners are notified of each change', async () => {

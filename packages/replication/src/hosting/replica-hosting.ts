@@ -3,7 +3,7 @@
  * notifies fetchers, streams and listeners.
  */
 import type { Logger, Scheduler } from '@kavka/kernel'
-import { currentTopicId, directoryOf, formerTopicIds } from '@kavka/controller'
+import { currentTopicId, directoryOf, formerTopicIds, moveKey } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, PartitionRegistration, TopicImage } from '@kavka/controller'
 import { ErrorCode, errorName, ZERO_UUID } from '@kavka/protocol'
 import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
@@ -29,7 +29,7 @@ import { completeRestore } from './restored-log.ts'
 import { TopicDeletions } from './topic-deletions.ts'
 import type { DeletedTopic } from './topic-deletions.ts'
 import { TrashedReplicas } from './trashed-replicas.ts'
-import { assignedDirectory } from '../partition/replica-health.ts'
+import { assignedDirectory, isCatchingUp } from '../partition/replica-health.ts'
 
 export interface ReplicaHostingOptions {
   readonly nodeId: NodeId
@@ -67,6 +67,8 @@ export class ReplicaHosting {
   readonly #creations: ReplicaCreations
   readonly #deletions: TopicDeletions
   readonly #trashed: TrashedReplicas
+  /** The replicas of failed disks whose new logs are not created yet, by `moveKey`. */
+  readonly #rebuilds = new Set<string>()
   #isStopped = false
   /** The most recently published image. */
   #image: MetadataImage | null = null
@@ -218,6 +220,7 @@ export class ReplicaHosting {
       `Rebuilding the replica of partition ${partition.name} in another log directory because its disk has failed`,
     )
     this.#drop(partition)
+    this.#rebuilds.add(moveKey(partition.topicId, partition.partition))
     return true
   }
 
@@ -280,8 +283,9 @@ export class ReplicaHosting {
   #host(topic: TopicImage, registration: PartitionRegistration, image: MetadataImage): Partition {
     const topicPartition = { topic: topic.name, partition: registration.partition }
     const { nodeId: localId, replicaLagTimeMsMax: lagMsMax } = this.#options
+    const isRebuilding = this.#rebuilds.delete(moveKey(topic.id, registration.partition))
     const partition = new Partition(
-      { topicPartition, topicId: topic.id, localId, lagMsMax },
+      { topicPartition, topicId: topic.id, localId, lagMsMax, isRebuilding },
       registration,
       this.#dependencies.partition,
     )
@@ -289,9 +293,8 @@ export class ReplicaHosting {
     const { logs, logConfigOf, logger } = this.#dependencies
     this.#markPredecessorStray(topicPartition, topic, image)
     const assigned = assignedDirectory(registration, localId)
-    const { isr, elr, lastKnownElr } = registration
-    const isCatchingUp = ![...isr, ...elr, ...lastKnownElr].includes(localId)
-    const opened = logs.getOrCreate(topicPartition, topic.id, logConfigOf(topic.name, image), assigned, isCatchingUp)
+    const config = logConfigOf(topic.name, image)
+    const opened = logs.getOrCreate(topicPartition, topic.id, config, assigned, isCatchingUp(registration, localId))
     if (opened.ok) {
       completeRestore(opened.value, image)
       partition.openLog(

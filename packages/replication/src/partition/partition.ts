@@ -46,6 +46,8 @@ export interface PartitionOptions {
   readonly topicId: Uuid
   readonly localId: NodeId
   readonly lagMsMax: number
+  /** The log replaces the one of a failed disk of this broker. */
+  readonly isRebuilding?: boolean
 }
 
 export interface PartitionDependencies extends BrokerKnowledge, KnownBrokers {
@@ -79,7 +81,7 @@ export class Partition implements PartitionView {
     this.#options = options
     this.#registration = registration
     this.#dependencies = dependencies
-    this.#health = new ReplicaHealth(options.localId, registration)
+    this.#health = new ReplicaHealth(options.localId, registration, options.isRebuilding)
     this.#tombstones = new TombstoneGuard({ localId: options.localId, partition: this.name }, dependencies.logger)
     this.#verification = new LeaderVerification({
       scheduler: dependencies.scheduler,
@@ -175,7 +177,9 @@ export class Partition implements PartitionView {
   }
 
   get logReport(): LogReport {
-    return logReportOf(this.topicId, this.#registration, this.role === 'offline' ? null : this.#log, this.#health)
+    // An election must wait for the failed disk, as it would have without the rebuild.
+    const isOffline = this.role === 'offline' || this.#health.isRebuilding
+    return logReportOf(this.topicId, this.#registration, isOffline ? null : this.#log, this.#health)
   }
 
   /**

@@ -25,9 +25,11 @@ export class ReplicaHealth {
   #isLost: boolean
   /** The leader epoch in which the replica awaits resync. */
   #awaitingResyncIn: LeaderEpoch | null = null
+  #isRebuilding: boolean
 
-  constructor(localId: NodeId, registration: PartitionRegistration) {
+  constructor(localId: NodeId, registration: PartitionRegistration, isRebuilding = false) {
     this.#localId = localId
+    this.#isRebuilding = isRebuilding
     this.#isLost = directoryOf(registration, localId) === LOST_DIRECTORY
   }
 
@@ -44,6 +46,11 @@ export class ReplicaHealth {
 
   get directory(): Uuid | null {
     return this.#directory
+  }
+
+  /** True while the log replaces the one of a failed disk and has not been in sync, so that disk may have more. */
+  get isRebuilding(): boolean {
+    return this.#isRebuilding
   }
 
   /** A log that only ends too early is not re-replicated. It catches up like any other follower. */
@@ -91,6 +98,7 @@ export class ReplicaHealth {
 
   /** Decides whether the replica awaits resync. Call it before the role changes. The parameters are as in `claim`. */
   follow(registration: PartitionRegistration, followed: LeaderEpoch | null): void {
+    if (this.#isRebuilding) this.#isRebuilding = isCatchingUp(registration, this.#localId)
     if (this.#isResyncDue(registration, followed)) this.#awaitingResyncIn = registration.leaderEpoch
     else if (this.#awaitingResyncIn !== registration.leaderEpoch) this.#awaitingResyncIn = null
   }
@@ -121,6 +129,11 @@ export class ReplicaHealth {
     if (isr.includes(this.#localId) || elr.includes(this.#localId)) return false
     return directoryOf(registration, this.#localId) === LOST_DIRECTORY && followed !== leaderEpoch
   }
+}
+
+/** Whether the controller does not count on the replica to have any records. */
+export function isCatchingUp({ isr, elr, lastKnownElr }: PartitionRegistration, localId: NodeId): boolean {
+  return ![...isr, ...elr, ...lastKnownElr].includes(localId)
 }
 
 /** Returns the replica's directory from the metadata, or null if none is assigned. */

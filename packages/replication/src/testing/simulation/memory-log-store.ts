@@ -73,6 +73,11 @@ export class MemoryLogStore implements LogStore {
     this.#remains.delete(topicPartitionName(topicPartition))
   }
 
+  forgetOffline(topicPartition: TopicPartition): boolean {
+    this.delete(topicPartition)
+    return true
+  }
+
   markStray(topicPartition: TopicPartition): void {
     this.strays.push(topicPartitionName(topicPartition))
     this.delete(topicPartition)
