@@ -20,7 +20,8 @@ const LOOP = {
 const RETRIES = { count: 3, spanMs: 15_000, quietMs: 60_000 } as const
 /** A stall counts after `witnessedMs` if other partitions keep up, and otherwise after the default poll interval. */
 const STALL = { witnessedMs: 60_000, aloneMs: 300_000, rhythms: 3, recentMs: 30_000 } as const
-const RECENT_WINDOW_MS = 15_000
+/** The lag rises between commits, so the recent trend needs several of them to be stable. */
+const RECENT = { leastMs: 15_000, commits: 6, mostMs: 30_000 } as const
 /** A commit may come this much later than the longest recent interval. */
 const COMMIT_JITTER_MS = 2_000
 const STUCK_ADVICE =
@@ -140,14 +141,23 @@ function ratesOf({ history, partitions }: AssessedGroup, windowMs?: number): Rat
   )
 }
 
+function recentWindowMsOf({ partitions }: AssessedGroup): number {
+  const intervalMs = partitions.reduce((longest, { progress }) => Math.max(longest, progress.rhythm.mostMs), 0)
+  return Math.max(RECENT.leastMs, Math.min(RECENT.mostMs, RECENT.commits * intervalMs))
+}
+
 export function isCatchingUp(group: AssessedGroup): boolean {
-  return group.behind.some(({ isAdvancing }) => isAdvancing) && ratesOf(group, RECENT_WINDOW_MS).trend === 'shrinking'
+  if (!group.behind.some(({ isAdvancing }) => isAdvancing)) return false
+  const recent = ratesOf(group, recentWindowMsOf(group)).trend
+  if (recent === 'shrinking' || ratesOf(group, RECENT.leastMs).trend === 'shrinking') return true
+  return recent === 'steady' && ratesOf(group).trend === 'shrinking'
 }
 
 /** The lag must also grow in the latest seconds, because a window can include an outage or a burst of writes. */
 export const slowConsumers: Rule = (group) => {
   const { behind, partitions, memberCount, nowMs } = group
-  const runMs = Math.max(RECENT_WINDOW_MS, 2 * commitIntervalMsOf(partitions))
+  const recentMs = recentWindowMsOf(group)
+  const runMs = Math.max(recentMs, 2 * commitIntervalMsOf(partitions))
   const slow = behind.filter(
     ({ isAdvancing, progress, position }) =>
       isAdvancing &&
@@ -158,7 +168,7 @@ export const slowConsumers: Rule = (group) => {
   )
   if (slow.length === 0) return null
   const { trend, consumedPerSec, producedPerSec } = ratesOf(group)
-  if (trend !== 'growing' || ratesOf(group, RECENT_WINDOW_MS).trend !== 'growing') return null
+  if (trend !== 'growing' || ratesOf(group, recentMs).trend !== 'growing') return null
   const canGrow = memberCount < behind.length || slow[0]!.position!.inFlight !== null
   return diagnosis('slow-consumers', behind, {
     summary: `The group consumes ${rateText(consumedPerSec!)} while producers write ${rateText(producedPerSec!)}; it is ${durationText(behind[0]!.behindMs)} behind.`,

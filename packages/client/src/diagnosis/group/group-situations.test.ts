@@ -343,6 +343,13 @@ test('a crash loop keeps its verdict while the member is absent', () => {
   expect(causesOf(verdicts.slice(-60))).toEqual(['rebalance-loop'])
 })
 
+test.each<[Cause, Step]>([
+  ['slow-consumers', (one, second) => one.produce(2).process(1) && second % 5 === 0 && one.commit()],
+  ['none', (one, second) => one.produce(second === 1 ? 5_000 : 10).process(17) && second % 5 === 0 && one.commit()],
+])('the verdict "%s" does not alternate between automatic commits', (cause, step) => {
+  expect(causesOf(run(step, 3).slice(-60))).toEqual([cause])
+})
+
 test.each([30, 60])('a consumer that commits every %d s is healthy from the first measurement', (interval) => {
   expect(causesOf(everyWay(commitEvery(interval)).flat())).toEqual(['none'])
 })
