@@ -124,7 +124,7 @@ function fencedBrokers(evidence: ClusterEvidence, brokers: Brokers): Verdict[] {
       planned,
       'maintenance',
       'down and in maintenance',
-      `Start ${numbered('broker', planned)} when the work is done, then run \`kavka broker maintenance ID off\`.`,
+      `Start ${numbered('broker', planned)} when the work is done, then run \`kavka broker maintenance ${planned.length === 1 ? planned[0] : 'ID'} off\`.`,
     ),
   ]
 }

@@ -49,7 +49,7 @@ function plannedWork({ brokers, irregular, operation, unpreferredLeaders }: Clus
       kind: 'maintenance',
       reason: 'maintenance',
       cause: `${subject('Broker', inMaintenance)} in maintenance.`,
-      fix: 'End it with `kavka broker maintenance ID off`.',
+      fix: `End it with \`kavka broker maintenance ${inMaintenance.length === 1 ? inMaintenance[0] : 'ID'} off\`.`,
       nodes: inMaintenance,
     },
     unpreferredLeaders > 0 && {
