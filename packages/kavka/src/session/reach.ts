@@ -15,9 +15,11 @@ const DISCONNECTS_MAX = 3
 
 /** Fetches the broker list. If the cluster is unreachable, throws an error with advice. */
 export async function reach(client: KafkaClient, properties: ClientProperties): Promise<void> {
+  const { bootstrapServers, socketConnectionSetupTimeoutMs } = client.config
   try {
     await client.refresh([], {
-      timeoutMs: TIMEOUT_MS,
+      // One attempt tries the addresses in turn, and each stalled broker takes the whole setup timeout.
+      timeoutMs: TIMEOUT_MS + (bootstrapServers.length - 1) * socketConnectionSetupTimeoutMs,
       shouldGiveUp: giveUpPolicy((text) => process.stderr.write(`${visibleText(text)}\n`)),
     })
   } catch (error) {
@@ -51,6 +53,6 @@ export function giveUpPolicy(notify: (text: string) => void): (reason: unknown, 
       isNotified = true
       notify(`kavka: ${reason.message}; retrying for ${TIMEOUT_MS / 1_000} s`)
     }
-    return disconnects >= DISCONNECTS_MAX
+    return disconnects >= DISCONNECTS_MAX || elapsedMs >= TIMEOUT_MS
   }
 }
