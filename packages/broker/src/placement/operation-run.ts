@@ -189,7 +189,7 @@ export class OperationRun {
       movesLeft: left.moves,
       movesInFlight: left.inFlight,
       bytesLeft: left.bytes,
-      secondsLeft: found === null ? (this.#meter.secondsLeft ?? Math.ceil(left.bottleneckBytes() / throttle)) : null,
+      secondsLeft: found === null ? this.#meter.secondsLeft(left.bottleneckBytes() / throttle) : null,
       stall,
     }
   }

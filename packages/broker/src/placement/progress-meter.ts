@@ -6,9 +6,15 @@ const WINDOW_MS = 60_000
 const WINDOW_MS_MIN = 3_000
 export const NO_PROGRESS_MS = 60_000
 
+interface Sample {
+  readonly atMs: number
+  readonly bytes: number
+  readonly work: number
+}
+
 export class ProgressMeter {
-  #samples: { readonly atMs: number; readonly work: number }[] = []
-  #least: { readonly atMs: number; readonly work: number } | null = null
+  #samples: Sample[] = []
+  #least: Sample | null = null
 
   /** Call when a new plan or a stall makes the earlier samples meaningless. */
   reset(): void {
@@ -17,7 +23,7 @@ export class ProgressMeter {
   }
 
   record(atMs: number, movesLeft: number, bytesLeft: number): void {
-    const sample = { atMs, work: bytesLeft + movesLeft * MOVE_BYTES }
+    const sample = { atMs, bytes: bytesLeft, work: bytesLeft + movesLeft * MOVE_BYTES }
     if (this.#least === null || sample.work < this.#least.work) this.#least = sample
     this.#samples = [...this.#samples.filter((one) => atMs - one.atMs <= WINDOW_MS), sample]
   }
@@ -26,11 +32,17 @@ export class ProgressMeter {
     return this.#least !== null && this.#samples.at(-1)!.atMs - this.#least.atMs >= NO_PROGRESS_MS
   }
 
-  /** Null until a rate has been measured. */
-  get secondsLeft(): number | null {
+  /** `atThrottle` is the time that the remaining bytes take at the throttle. It applies until a rate has been measured. */
+  secondsLeft(atThrottle: number): number {
+    // Empty partitions move at once, and their rate says nothing about the large ones.
+    const copying = Math.min(atThrottle, this.#extrapolate('bytes') ?? atThrottle)
+    return Math.ceil(Math.max(this.#extrapolate('work') ?? atThrottle, copying))
+  }
+
+  #extrapolate(measure: 'bytes' | 'work'): number | null {
     const [first, last] = [this.#samples[0], this.#samples.at(-1)]
     if (first === undefined || last === undefined) return null
-    if (last.atMs - first.atMs < WINDOW_MS_MIN || last.work >= first.work) return null
-    return Math.ceil((last.work * (last.atMs - first.atMs)) / (first.work - last.work) / 1_000)
+    if (last.atMs - first.atMs < WINDOW_MS_MIN || last[measure] >= first[measure]) return null
+    return (last[measure] * (last.atMs - first.atMs)) / (first[measure] - last[measure]) / 1_000
   }
 }

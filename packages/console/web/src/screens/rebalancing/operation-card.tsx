@@ -104,7 +104,11 @@ function Progress({
             value: `${formatCount(movesDone)} of ${formatCount(movesDone + movesLeft)}`,
             detail: `${formatCount(movesInFlight)} in flight`,
           },
-          { label: 'Left to copy', value: formatBytes(bytesLeft), detail: `${formatBytes(bytesDone)} done` },
+          {
+            label: 'Left to copy',
+            value: formatBytes(bytesLeft),
+            detail: `${formatBytes(bytesDone)} in finished moves`,
+          },
           {
             label: 'Time left',
             value: secondsLeft === null || stall !== null ? 'Unknown' : formatSeconds(secondsLeft),
