@@ -58,7 +58,7 @@ export async function tryCluster(folder: string): Promise<void> {
 
 async function tryConsole(origin: string): Promise<void> {
   const page = await (await fetch(origin, { headers: { accept: 'text/html' } })).text()
-  const script = /src="(\/assets\/[^"]+\.js)"/.exec(page)?.[1]
+  const script = /src="\.(\/assets\/[^"]+\.js)"/.exec(page)?.[1]
   assert.ok(script, `The console's page loads no script: ${page}`)
   assert.match(await (await fetch(origin + script)).text(), /This node is unreachable/)
 }
