@@ -71,6 +71,9 @@ function decommissionWarnings({ image, goal }: PlanInput, config: BrokerConfig, 
   return [
     changesQuorum &&
       `The controller quorum shrinks to ${listed(votersLeft)}${votersLeft.length < 3 ? ', which cannot survive the loss of a controller' : ''}.`,
+    changesQuorum &&
+      !image.features.has('kraft.version') &&
+      'The static controller quorum is converted to a dynamic one (kraft.version=1), which cannot be undone.',
     factor > hosts &&
       `New topics default to ${factor} replicas, but only ${hosts} ${hosts < brokersLeft.length ? 'host(s)' : 'broker(s)'} remain. Run \`kavka topic alter --all --replicas ${hosts}\`.`,
   ].filter((warning) => warning !== false)
