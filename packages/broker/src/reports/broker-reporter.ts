@@ -153,12 +153,14 @@ export class BrokerReporter {
 
   async #positions(queries: readonly PositionQuery[]): Promise<PositionsReport> {
     const positions = await this.#leader.positions(queries)
-    const lagging = new Set(
-      queries.flatMap(([topic, partition], index) =>
-        positions[index]?.records === 0 ? [] : topicPartitionName({ topic, partition }),
-      ),
+    // A group that is stuck before its first commit has no lag, so only its repeated fetches show it.
+    const repeated = this.readers.repeatedPartitions()
+    const wanted = new Set(
+      queries
+        .map(([topic, partition]) => topicPartitionName({ topic, partition }))
+        .filter((name, index) => positions[index]?.records !== 0 || repeated.has(name)),
     )
-    const readers = lagging.size === 0 ? [] : [...this.readers.of((name) => lagging.has(name))]
+    const readers = wanted.size === 0 ? [] : [...this.readers.of((name) => wanted.has(name))]
     return { positions, throttled: this.#throttled(), readers }
   }
 

@@ -13,9 +13,11 @@ test('a connection is followed to the end of a partition and back, until it clos
   }
   expect(fetch(3, 10)).toMatchObject([{ clientId: 'app', offset: 3, isAtEnd: false, repeat: null }])
   expect(fetch(10, 12)).toMatchObject([{ isAtEnd: true, repeat: null }])
+  expect(readers.repeatedPartitions()).toEqual(new Set())
   fetch(5, 12)
   fetch(12, 13)
   expect(fetch(5, 13)).toMatchObject([{ isAtEnd: false, repeat: { offset: 5, count: 2, spanMs: 2_000 } }])
+  expect(readers.repeatedPartitions()).toEqual(new Set(['orders-0']))
   context.connectionEnd.happened()
   expect(fetch(5, 13)).toBeUndefined()
 })

@@ -68,6 +68,16 @@ export class PartitionReaders {
     }
   }
 
+  /** The partitions in which a connection has fetched the same records again, as `topic-partition`. */
+  repeatedPartitions(): Set<string> {
+    const names = new Set<string>()
+    for (const { topics } of this.#readers.values())
+      for (const [topic, positions] of topics)
+        for (const [partition, { repeat }] of positions)
+          if (repeat !== null) names.add(topicPartitionName({ topic, partition }))
+    return names
+  }
+
   /** The readers of the wanted partitions, by `topic-partition`. */
   of(isWanted: (name: string) => boolean): Map<string, PartitionReader[]> {
     const nowMs = this.#clock.monotonicMs()

@@ -112,13 +112,15 @@ function isOutOfRhythm(partition: AssessedPartition, leastMs: number, nowMs: num
 }
 
 export const stuckPartition: Rule = (group) => {
-  const { partitions, behind, memberCount, nowMs } = group
+  const { partitions, lagging, memberCount, nowMs } = group
   const active = partitions.filter(({ progress }) => progress.moves > 0 && nowMs - progress.advancedMs < STALL.recentMs)
   // A slow consumer works through the backlog of one partition before it commits anything for the next.
   const isBusy = active.some(({ isBehind, progress }) => isBehind || nowMs - progress.lateMs < STALL.recentMs)
   const leastMs = isBusy ? Infinity : active.length > 0 ? STALL.witnessedMs : memberCount > 0 ? STALL.aloneMs : Infinity
   // If one connection has stopped fetching, the others can belong to other groups with the same client ID.
-  const stuck = behind
+  const stuck = lagging
+    // A consumer that prefetches to the end before each retry looks like one that commits rarely.
+    .filter(({ isBehind, readers }) => isBehind || (readers.length > 0 && readers.every(isRetrying)))
     .filter(({ isCommitted, isAdvancing, progress }) => isCommitted && !isAdvancing && !progress.mayBePaused)
     .filter((one) => retryingReader(one) !== undefined || isOutOfRhythm(one, leastMs, nowMs))
   if (stuck.length === 0) return null

@@ -343,11 +343,26 @@ test('a crash loop keeps its verdict while the member is absent', () => {
   expect(causesOf(verdicts.slice(-60))).toEqual(['rebalance-loop'])
 })
 
-test.each<[Cause, Step]>([
-  ['slow-consumers', (one, second) => one.produce(2).process(1) && second % 5 === 0 && one.commit()],
-  ['none', (one, second) => one.produce(second === 1 ? 5_000 : 10).process(17) && second % 5 === 0 && one.commit()],
-])('the verdict "%s" does not alternate between automatic commits', (cause, step) => {
-  expect(causesOf(run(step, 3).slice(-60))).toEqual([cause])
+/** One record per second, and a commit every 5 s. */
+const atPace =
+  (pace: number, backlog = 0, aheadMs = 0): Step =>
+  (one, second) => {
+    one.produce(second === 1 ? backlog + 1 : 1, one.nowMs + aheadMs).prefetch()
+    one.process(Math.floor(second * pace) - Math.floor((second - 1) * pace))
+    if (second % 5 === 0) one.commit()
+  }
+
+test.each<[string, Cause, Step]>([
+  ['slow consumers', 'slow-consumers', atPace(0.5)],
+  ['slow consumers of records with future timestamps', 'slow-consumers', atPace(0.3, 0, 3_000_000)],
+  ['consumers that catch up', 'none', atPace(1.7, 500)],
+])('the verdict for %s does not alternate between automatic commits', (_, cause, step) => {
+  for (const interval of [2, 3, 4]) expect(causesOf(run(step, interval).slice(-90))).toEqual([cause])
+})
+
+test('a consumer that prefetches before each retry is stuck as soon as the retries show it', () => {
+  const verdicts = run((one) => one.produce(1).commit(0).retry().prefetch(), 3)
+  expect(causesOf(verdicts.slice(7))).toEqual(['stuck-partition'])
 })
 
 test.each([30, 60])('a consumer that commits every %d s is healthy from the first measurement', (interval) => {

@@ -145,6 +145,7 @@ function backlogAfter(before: Progress | undefined, partition: PartitionMeasurem
   const { endOffset, sinceMs } = backlog.target
   if (Math.max(offset + completed, position.nextRecordOffset ?? 0) < endOffset) return backlog
   // The target was the oldest waiting record at the end of its wait, so the group is now at most this far behind.
-  const previousWaitMs = Math.min(before!.observedMs - sinceMs, lagMsOf(partition, nowMs) ?? Infinity)
+  const ageMs = (position.timestampMs ?? 0) > nowMs ? null : lagMsOf(partition, nowMs)
+  const previousWaitMs = Math.min(before!.observedMs - sinceMs, ageMs ?? Infinity)
   return { target, previousWaitMs, writtenAfterMs: sinceMs }
 }
