@@ -109,6 +109,8 @@ export const removeLostBroker: Step = async (scene, random) => {
       [other, id],
     ])
       cluster.network.unblock(from!, to!)
+  // An isolated broker forwards the command once it is connected again, which must not happen after the recommission.
+  if (output === null && state === 'isolated') await scene.sleep(5_000)
   await recommission(scene, id)
   scene.ledger.isPaused = false
 }
