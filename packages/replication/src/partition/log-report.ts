@@ -6,13 +6,15 @@ import type { FollowedLog } from '../core/followed-log.ts'
 
 export type LogReport = AssignReplicasToDirsRequestReplicaLog
 
-/** `log` is null if the replica is offline. */
+/** `opened` is null if the replica is offline. */
 export function logReportOf(
   topicId: Uuid,
   { partition, partitionEpoch }: PartitionRegistration,
-  log: FollowedLog | null,
-  health: { readonly isIntact: boolean; readonly directory: Uuid | null },
+  opened: FollowedLog | null,
+  health: { readonly isIntact: boolean; readonly isRebuilding: boolean; readonly directory: Uuid | null },
 ): LogReport {
+  // An election must wait for the failed disk, as it would have without the rebuild.
+  const log = health.isRebuilding ? null : opened
   const lastEpoch = log?.latestEpoch ?? -1
   const previous = lastEpoch > 0 ? log!.endOffsetForEpoch((lastEpoch - 1) as LeaderEpoch) : null
   const state = health.isIntact ? ReplicaLogState.INTACT : ReplicaLogState.CORRUPT

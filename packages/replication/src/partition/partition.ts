@@ -177,9 +177,7 @@ export class Partition implements PartitionView {
   }
 
   get logReport(): LogReport {
-    // An election must wait for the failed disk, as it would have without the rebuild.
-    const isOffline = this.role === 'offline' || this.#health.isRebuilding
-    return logReportOf(this.topicId, this.#registration, isOffline ? null : this.#log, this.#health)
+    return logReportOf(this.topicId, this.#registration, this.role === 'offline' ? null : this.#log, this.#health)
   }
 
   /**
