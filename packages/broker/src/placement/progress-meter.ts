@@ -32,7 +32,7 @@ export class ProgressMeter {
     return this.#least !== null && this.#samples.at(-1)!.atMs - this.#least.atMs >= NO_PROGRESS_MS
   }
 
-  /** `atThrottle` is the time that the remaining bytes take at the throttle. It applies until a rate has been measured. */
+  /** `atThrottle` is the time that the remaining bytes take at the throttle. It applies until a rate is known. */
   secondsLeft(atThrottle: number): number {
     // Empty partitions move at once, and their rate says nothing about the large ones.
     const copying = Math.min(atThrottle, this.#extrapolate('bytes') ?? atThrottle)
