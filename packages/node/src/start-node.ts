@@ -96,7 +96,7 @@ async function bringUp(
   if (!opened.ok) return opened
   const { settings, deps, metadata, failed } = opened.value
   const endpoints = createEndpoints(settings, opened.value, stops)
-  const { http, listeners, limits, apis, memberships, logins, connectLocally, peerServices } = endpoints
+  const { http, listeners, limits, memberships, logins, connectLocally, peerServices } = endpoints
   const { config, layout } = settings
   const { broker } = opened.value
   const { reporter } = endpoints
@@ -140,7 +140,6 @@ async function bringUp(
     servingLine: servingLine(settings, world.version, bound, http.port),
     clusterId: settings.clusterId,
     ports,
-    apis,
     httpPort: http.port,
     consoleUrl: servesConsole(settings) ? httpUrlOf(settings, http.port) : null,
     serviceUrls: httpApis.value.urls(),

@@ -25,7 +25,7 @@ import type {
   MemoryPools,
   Peer,
 } from '@kavka/network'
-import { ApiInvoker, hasBrokerProof, RequestDispatcher } from '@kavka/broker'
+import { hasBrokerProof, RequestDispatcher } from '@kavka/broker'
 import type { ApiTable, ClientGate, Delegation, DynamicConfig, RequestMeters, RequestQuotas } from '@kavka/broker'
 import type { NodeLinks } from '../world/node-links.ts'
 import type { World } from '../world/world.ts'
@@ -39,13 +39,12 @@ const REQUEST_BYTES_IN_FLIGHT_MAX = 2 * 1024 * 1024
 const REPLY_BYTES_WAITING_MAX = 1024 * 1024
 
 type Services = Parameters<NodeLinks['accept']>[1]
+type DispatcherDeps = ConstructorParameters<typeof RequestDispatcher>[0]
 
 export interface NodeListeners {
   readonly listeners: readonly Listener[]
   readonly limits: ConnectionLimits
   readonly pools: MemoryPools
-  /** The same APIs for callers without a Kafka connection. */
-  readonly apis: ApiInvoker
   /** Opens an in-memory Kafka connection to this broker for an HTTP user. */
   readonly connectLocally: (caller: Delegation) => ConnectionSocket
   /** The services that other brokers can call, by name. */
@@ -78,10 +77,9 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     descriptorsMax: deps.process.descriptorsMax,
   })
   const refusals = new RejectionLog({ logger, clock: scheduler })
-  const callDeps = callDependencies(deps)
   const peerServices: NodeListeners['peerServices'] = new Map()
   const dispatcher = new RequestDispatcher({
-    ...callDeps,
+    ...callDependencies(deps),
     ...brokerChecks(settings, deps),
     answerPeer: (service, payload, signal) => peerServices.get(service)?.(payload, signal) ?? null,
   })
@@ -118,7 +116,6 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     limits,
     pools,
     peerServices,
-    apis: new ApiInvoker(callDeps),
     connectLocally: (caller) =>
       connectLocally(localPeerOf(caller, localCount++), connectionOptions(settings), {
         scheduler,
@@ -129,8 +126,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
   }
 }
 
-/** What every API call needs, with or without a Kafka connection. */
-function callDependencies(deps: NodeListenersDependencies): ConstructorParameters<typeof ApiInvoker>[0] {
+function callDependencies(deps: NodeListenersDependencies): Omit<DispatcherDeps, 'isFromBroker'> {
   const { meters, quotas, scheduler, clients, audit } = deps
   const logger = deps.loggers.get('kafka.request.logger')
   const trace = {
@@ -145,7 +141,7 @@ function callDependencies(deps: NodeListenersDependencies): ConstructorParameter
 function brokerChecks(
   { config, layout }: NodeSettings,
   { trust, image }: NodeListenersDependencies,
-): Pick<ConstructorParameters<typeof RequestDispatcher>[0], 'isFromBroker' | 'mayDelegate'> {
+): Pick<DispatcherDeps, 'isFromBroker' | 'mayDelegate'> {
   const interBroker = layout.listeners.find(({ name }) => name === layout.interBrokerListener)
   const isFromBroker = (request: unknown, { listener }: Peer): boolean =>
     listener === layout.interBrokerListener && hasBrokerProof(request, image, nodeId(config.nodeId))

@@ -2,7 +2,7 @@ import type { RaftOptions } from '@kavka/controller'
 import type { Route } from '@kavka/http'
 import type { BrokerConfig, Logger, Metrics, NodeLayout } from '@kavka/kernel'
 import type { Listener, NodeSecurity } from '@kavka/network'
-import type { ApiInvoker, LoggerLevels, Readiness } from '@kavka/broker'
+import type { LoggerLevels, Readiness } from '@kavka/broker'
 import type { Supervisor } from '@kavka/console'
 import type { World } from '../world/world.ts'
 import type { BrokerSide } from './broker-side.ts'
@@ -75,8 +75,6 @@ export interface RunningNode {
   readonly clusterId: string
   /** Bound ports by listener name. */
   readonly ports: ReadonlyMap<string, number>
-  /** Invokes the node's Kafka APIs in this process. */
-  readonly apis: ApiInvoker
   readonly httpPort: number
   /** Null if this node does not serve the console. */
   readonly consoleUrl: string | null
