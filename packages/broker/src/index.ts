@@ -1,7 +1,7 @@
 /** Request dispatch, API handlers, configs and the broker lifecycle. */
-export { BrokerLinks } from './broker-links/broker-links.ts'
-export { brokerProofTags, hasBrokerProof } from './broker-links/broker-proof.ts'
-export { EndOffsets } from './broker-links/end-offsets.ts'
+export { BrokerChannels } from './inter-broker/broker-channels.ts'
+export { brokerProofTags, hasBrokerProof } from './inter-broker/broker-proof.ts'
+export { EndOffsets } from './inter-broker/end-offsets.ts'
 export { DynamicConfig } from './configs/dynamic-config.ts'
 export { LoggerLevels } from './configs/logger-levels.ts'
 export type { ControllerGateway } from './controller-gateway/controller-gateway.ts'
@@ -38,16 +38,16 @@ export { LoneBroker } from './topic-creation/single-broker.ts'
 export { servedTopics } from './topic-creation/served-topics.ts'
 export { TopicCreator } from './topic-creation/topic-creation.ts'
 export type { TopicCreation } from './topic-creation/topic-creation.ts'
-export { delegationTag, hasDelegationTag } from './broker-links/delegation.ts'
-export { peerCallIn, peerCallTag } from './broker-links/peer-call.ts'
+export { delegationTag, hasDelegationTag } from './inter-broker/delegation.ts'
+export { peerCallIn, peerCallTag } from './inter-broker/peer-call.ts'
 export {
   answerReplicaBatches,
   REPLICA_BATCHES_SERVICE,
   requestReplicaBatches,
-} from './broker-links/replica-batches-call.ts'
-export type { PeerCallHandler } from './broker-links/peer-call.ts'
+} from './inter-broker/replica-batches-call.ts'
+export type { PeerCallHandler } from './inter-broker/peer-call.ts'
 export { contextOfNode } from './controller-gateway/controller-gateway.ts'
-export type { Delegation } from './broker-links/delegation.ts'
+export type { Delegation } from './inter-broker/delegation.ts'
 export { BrokerReporter } from './reports/broker-reporter.ts'
 export { CLUSTER } from './security/authorizer.ts'
 export type { RecordSchemas, SchemaCheck, SchemaViolation } from './schema-validation/record-schemas.ts'

@@ -121,7 +121,7 @@ async function serve(options: Partial<HttpApiOptions> = {}): Promise<void> {
       logger: silentLogger,
       apiMetrics: new ApiMetrics(createMetrics()),
       userOfCertificate: null,
-      links: { bootstrap: 'unused:1', connect: () => Promise.reject(new Error('unused')) },
+      connector: { bootstrap: 'unused:1', connect: () => Promise.reject(new Error('unused')) },
       users: {
         acceptsPasswords: true,
         acceptsTokens: false,

@@ -56,7 +56,7 @@ import {
   votersOf,
   withQuorumAddresses,
 } from './assembly/voters.ts'
-import type { NodeLinks } from './world/node-links.ts'
+import type { NodeTransport } from './world/node-transport.ts'
 
 /** How long requests in flight may take to complete during shutdown. */
 const CONNECTION_GRACE_MS = 1_000
@@ -164,7 +164,7 @@ interface SharedServices extends NodeDependencies, SecuredNode {
   readonly clients: ClientGate
   readonly dynamicConfig: DynamicConfig
   readonly voters: ReturnType<typeof votersOf>
-  readonly links: NodeLinks
+  readonly transport: NodeTransport
   readonly schemaRegistry: SchemaRegistrySlot
 }
 
@@ -236,20 +236,23 @@ async function openState(
 
   const file = overridesVoters ? noteJoining(settings, incarnation.id, world.fs) : quorumFile
   const voters = overridesVoters ? votersOf(settings, file) : configuredVoters
-  const links = world.linkNode({ clusterId, nodeId, voters }, { ...deps, trust })
-  stops.add(() => links.close())
+  const transport = world.createTransport({ clusterId, nodeId, voters }, { ...deps, trust })
+  stops.add(() => transport.close())
   const past = logs === null || [...logs.logs()].length === 0 ? 'new' : 'member'
-  const metadata = await createMetadataSide({ ...settings, past, quorumFile: file }, { ...deps, links, voters, fail })
+  const metadata = await createMetadataSide(
+    { ...settings, past, quorumFile: file },
+    { ...deps, transport, voters, fail },
+  )
   stops.add(() => metadata.stop())
 
   const broker =
     logs === null
       ? null
-      : createBrokerSide(settings, metadata, { logs, dynamicConfig }, { ...deps, links, trust, voters, fail })
+      : createBrokerSide(settings, metadata, { logs, dynamicConfig }, { ...deps, transport, trust, voters, fail })
   if (broker !== null) stops.add(() => broker.stop())
   return success({
     settings,
-    deps: { ...deps, ...secured.value, dynamicConfig, voters, links },
+    deps: { ...deps, ...secured.value, dynamicConfig, voters, transport },
     metadata,
     broker,
     failed,

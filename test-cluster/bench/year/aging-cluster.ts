@@ -109,7 +109,7 @@ export class AgingCluster {
       lockFile: () => () => {},
       mountPointOf: () => null,
       net: this.#sockets.netOf(nodeId, process),
-      linkNode: this.#switchboard.link(),
+      createTransport: this.#switchboard.transportFactory(),
       process: { descriptorsMax: Infinity, heapBytesMax: Infinity, lastingHeapBytesMax: Infinity, describe: () => {} },
     })
     if (!started.ok) throw new Error(started.error)

@@ -20,7 +20,7 @@ export const heldFrames: Nemesis = {
   name: 'held-frames',
   does: 'traffic to and from a node is occasionally delayed for seconds and arrives after newer traffic',
   reach: 'minority',
-  target: 'links',
+  target: 'network',
   needs: ['network', 'diversion'],
   managedOnly: true,
   async strike(stage) {

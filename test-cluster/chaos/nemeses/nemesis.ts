@@ -47,7 +47,7 @@ export type Target =
   | 'node'
   | 'all-nodes'
   /** Network links. Can overlap with any fault except `alone`. */
-  | 'links'
+  | 'network'
   /** Cannot overlap with other faults, because it destroys a replica or needs a healthy cluster. */
   | 'alone'
 
@@ -67,7 +67,9 @@ export interface Nemesis {
 /** Returns true if both faults can be active at the same time. */
 export function canOverlap(first: Nemesis, second: Nemesis): boolean {
   if (first === second || first.target === 'alone' || second.target === 'alone') return false
-  return first.target === 'links' || second.target === 'links' || (first.target === 'node' && second.target === 'node')
+  return (
+    first.target === 'network' || second.target === 'network' || (first.target === 'node' && second.target === 'node')
+  )
 }
 
 export function anyNode({ cluster, random, spared }: Stage): ChaosNode {

@@ -1,5 +1,5 @@
 import { errorName } from '@kavka/protocol'
-import { BrokerLink, errorOf } from './broker-link.ts'
+import { BrokerClient, errorOf } from './broker-client.ts'
 import { countError } from './client-process.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'
 import { pauseMs } from './patience.ts'
@@ -12,14 +12,14 @@ export class EndWatcher implements ClientProcess {
   readonly #name: string
   readonly #partitions: number
   readonly #context: WorkloadContext
-  readonly #link: BrokerLink
+  readonly #client: BrokerClient
   #stopped = false
 
   constructor(options: { readonly name: string; readonly partitions: number }, context: WorkloadContext) {
     this.#name = options.name
     this.#partitions = options.partitions
     this.#context = context
-    this.#link = new BrokerLink(context.view)
+    this.#client = new BrokerClient(context.view)
   }
 
   stop(): void {
@@ -36,14 +36,14 @@ export class EndWatcher implements ClientProcess {
       }
       await pauseMs(EVERY_MS * (0.5 + this.#context.random()))
     }
-    this.#link.close()
+    this.#client.close()
   }
 
   async #ask(partition: number): Promise<void> {
     const { view, history } = this.#context
     const known = view.partition(`${view.topic}-${partition}`)
     if (known === null || known.leader < 0) return
-    await this.#link.to(known.leader)
+    await this.#client.to(known.leader)
     const operation = history.draft({
       f: 'latest',
       process: this.#name,
@@ -51,7 +51,7 @@ export class EndWatcher implements ClientProcess {
       offset: -1,
       leaderEpoch: known.leaderEpoch,
     })
-    const { topics } = await this.#link.requestInVersion('ListOffsets', 7, {
+    const { topics } = await this.#client.requestInVersion('ListOffsets', 7, {
       replicaId: -1,
       isolationLevel: 0,
       topics: [

@@ -1,13 +1,13 @@
 import { errorName } from '@kavka/protocol'
-import type { BrokerLink } from './broker-link.ts'
+import type { BrokerClient } from './broker-client.ts'
 import { decodeFetched } from './values.ts'
 import type { Decoded } from './values.ts'
 
 export type Fetched = (Decoded & { readonly highWatermark: number }) | { readonly error: string }
 
-/** Sends one Fetch on a connected link. It succeeds only if the leader's epoch equals `leaderEpoch`. */
+/** Sends one Fetch on a connected client. It succeeds only if the leader's epoch equals `leaderEpoch`. */
 export async function fetchOnce(
-  link: BrokerLink,
+  client: BrokerClient,
   position: {
     readonly topic: string
     readonly partition: number
@@ -17,7 +17,7 @@ export async function fetchOnce(
   limits: { readonly waitMsMax: number; readonly bytesMax: number },
 ): Promise<Fetched> {
   const { topic, partition, offset, leaderEpoch } = position
-  const { responses, errorCode } = await link.requestInVersion('Fetch', 12, {
+  const { responses, errorCode } = await client.requestInVersion('Fetch', 12, {
     replicaId: -1,
     maxWaitMs: limits.waitMsMax,
     minBytes: 1,

@@ -1,10 +1,10 @@
 import { errorName } from '@kavka/protocol'
 import type { JoinGroupResponse } from '@kavka/protocol'
 import { isDefinite } from '../history/definite-errors.ts'
-import { errorOf } from './broker-link.ts'
+import { errorOf } from './broker-client.ts'
 import { countError } from './client-process.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'
-import { CoordinatorLink } from './coordinator-link.ts'
+import { CoordinatorClient } from './coordinator-client.ts'
 import { pauseMs } from './patience.ts'
 
 const SESSION_MS = 6000
@@ -29,7 +29,7 @@ interface Membership {
 export class GroupMember implements ClientProcess {
   readonly #options: MemberOptions
   readonly #context: WorkloadContext
-  readonly #link: CoordinatorLink
+  readonly #client: CoordinatorClient
   #memberId = ''
   #offset = 0
   #stopped = false
@@ -37,7 +37,7 @@ export class GroupMember implements ClientProcess {
   constructor(options: MemberOptions, context: WorkloadContext) {
     this.#options = options
     this.#context = context
-    this.#link = new CoordinatorLink(options.group, context)
+    this.#client = new CoordinatorClient(options.group, context)
   }
 
   stop(): void {
@@ -47,16 +47,16 @@ export class GroupMember implements ClientProcess {
   async run(): Promise<void> {
     while (!this.#stopped) {
       try {
-        await this.#link.connect()
+        await this.#client.connect()
         const membership = await this.#join()
         if (membership !== null) await this.#live(membership)
       } catch (error) {
         countError(this.#context, errorOf(error))
-        this.#link.forget()
+        this.#client.forget()
       }
       await pauseMs(EVERY_MS)
     }
-    this.#link.forget()
+    this.#client.forget()
   }
 
   async #join(): Promise<Membership | null> {
@@ -69,7 +69,7 @@ export class GroupMember implements ClientProcess {
       generation: -1,
       keys: [],
     })
-    const joined = await this.#link.requestInVersion('JoinGroup', 7, {
+    const joined = await this.#client.requestInVersion('JoinGroup', 7, {
       groupId: group,
       sessionTimeoutMs: SESSION_MS,
       rebalanceTimeoutMs: REBALANCE_MS,
@@ -79,7 +79,7 @@ export class GroupMember implements ClientProcess {
     })
     if (joined.memberId !== '') this.#memberId = joined.memberId
     if (joined.errorCode !== 0) return this.#refused('join', errorName(joined.errorCode))
-    const synced = await this.#link.requestInVersion('SyncGroup', 5, {
+    const synced = await this.#client.requestInVersion('SyncGroup', 5, {
       groupId: group,
       generationId: joined.generationId,
       memberId: joined.memberId,
@@ -102,7 +102,7 @@ export class GroupMember implements ClientProcess {
     while (!this.#stopped) {
       if (this.#context.random() < LEAVE_SHARE) return this.#leave()
       for (const partition of membership.partitions) await this.#commit(membership, partition)
-      const { errorCode } = await this.#link.requestInVersion('Heartbeat', 4, {
+      const { errorCode } = await this.#client.requestInVersion('Heartbeat', 4, {
         groupId: group,
         generationId: membership.generation,
         memberId: membership.memberId,
@@ -117,7 +117,7 @@ export class GroupMember implements ClientProcess {
   }
 
   async #leave(): Promise<void> {
-    await this.#link.requestInVersion('LeaveGroup', 4, {
+    await this.#client.requestInVersion('LeaveGroup', 4, {
       groupId: this.#options.group,
       members: [{ memberId: this.#memberId }],
     })
@@ -136,7 +136,7 @@ export class GroupMember implements ClientProcess {
       key: `${group}/${partition}`,
     })
     try {
-      const { topics } = await this.#link.requestInVersion('OffsetCommit', 8, {
+      const { topics } = await this.#client.requestInVersion('OffsetCommit', 8, {
         groupId: group,
         generationIdOrMemberEpoch: generation,
         memberId,
@@ -167,7 +167,7 @@ export class GroupMember implements ClientProcess {
   #refused(what: string, error: string): null {
     countError(this.#context, `${what} ${error}`)
     if (error === 'UNKNOWN_MEMBER_ID') this.#memberId = ''
-    if (/COORDINATOR/.test(error)) this.#link.forget()
+    if (/COORDINATOR/.test(error)) this.#client.forget()
     return null
   }
 }

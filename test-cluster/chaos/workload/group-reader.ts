@@ -8,10 +8,10 @@ import type { Membership, PartitionName } from '@kavka/coordinator/testing'
 import { errorName } from '@kavka/protocol'
 import { isDefinite } from '../history/definite-errors.ts'
 import type { Invocation } from '../history/recorder.ts'
-import { BrokerLink, errorOf } from './broker-link.ts'
+import { BrokerClient, errorOf } from './broker-client.ts'
 import { countError } from './client-process.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'
-import { CoordinatorLink } from './coordinator-link.ts'
+import { CoordinatorClient } from './coordinator-client.ts'
 import { fetchOnce } from './fetch-once.ts'
 import { pauseMs } from './patience.ts'
 
@@ -51,9 +51,9 @@ interface Reading {
 export class GroupReader implements ClientProcess {
   readonly #options: GroupReaderOptions
   readonly #context: WorkloadContext
-  readonly #membershipLink: CoordinatorLink
-  readonly #offsetsLink: CoordinatorLink
-  readonly #leaders: BrokerLink
+  readonly #membershipClient: CoordinatorClient
+  readonly #offsetsClient: CoordinatorClient
+  readonly #leaders: BrokerClient
   readonly #readings = new Map<PartitionName, Reading>()
   readonly #sureAtMs = new Map<PartitionName, number>()
   #membership: Membership
@@ -63,9 +63,9 @@ export class GroupReader implements ClientProcess {
   constructor(options: GroupReaderOptions, context: WorkloadContext) {
     this.#options = options
     this.#context = context
-    this.#membershipLink = new CoordinatorLink(options.group, context)
-    this.#offsetsLink = new CoordinatorLink(options.group, context)
-    this.#leaders = new BrokerLink(context.view)
+    this.#membershipClient = new CoordinatorClient(options.group, context)
+    this.#offsetsClient = new CoordinatorClient(options.group, context)
+    this.#leaders = new BrokerClient(context.view)
     this.#membership = this.#begin()
   }
 
@@ -85,8 +85,8 @@ export class GroupReader implements ClientProcess {
   async run(): Promise<void> {
     await Promise.all([this.#takePart(), this.#read()])
     for (const partition of [...this.#readings.keys()]) this.#release(partition)
-    this.#membershipLink.forget()
-    this.#offsetsLink.forget()
+    this.#membershipClient.forget()
+    this.#offsetsClient.forget()
     this.#leaders.close()
   }
 
@@ -134,18 +134,18 @@ export class GroupReader implements ClientProcess {
   async #say(request: ReturnType<Membership['leaveRequest']>): Promise<{ readonly errorCode: number } | null> {
     if (request === null) return null
     try {
-      await this.#membershipLink.connect()
-      const answer = (await this.#membershipLink.requestInVersion(
+      await this.#membershipClient.connect()
+      const answer = (await this.#membershipClient.requestInVersion(
         request.api,
         versions[request.api],
         request.body as never,
       )) as { readonly errorCode: number }
       if (answer.errorCode !== 0) countError(this.#context, `${request.api} ${errorName(answer.errorCode)}`)
-      if (/COORDINATOR/.test(errorName(answer.errorCode))) this.#membershipLink.forget()
+      if (/COORDINATOR/.test(errorName(answer.errorCode))) this.#membershipClient.forget()
       return answer
     } catch (error) {
       countError(this.#context, errorOf(error))
-      this.#membershipLink.forget()
+      this.#membershipClient.forget()
       return null
     }
   }
@@ -213,17 +213,17 @@ export class GroupReader implements ClientProcess {
       await this.#commit(partition, next, membership)
     } catch (error) {
       countError(this.#context, errorOf(error))
-      this.#offsetsLink.forget()
+      this.#offsetsClient.forget()
     }
   }
 
   async #startOf(key: PartitionName, { protocol, memberId, epoch }: Membership): Promise<number | null> {
     const { history, view } = this.#context
     const { group, name } = this.#options
-    await this.#offsetsLink.connect()
+    await this.#offsetsClient.connect()
     const operation = history.draft({ f: 'group-start', process: name, group, member: memberId, key, offset: -1 })
     const reader = protocol === 'classic' ? { memberId: null, memberEpoch: -1 } : { memberId, memberEpoch: epoch }
-    const { groups } = await this.#offsetsLink.requestInVersion('OffsetFetch', 9, {
+    const { groups } = await this.#offsetsClient.requestInVersion('OffsetFetch', 9, {
       groups: [{ groupId: group, ...reader, topics: [{ name: view.topic, partitionIndexes: [numberOf(key)] }] }],
       requireStable: true,
     })
@@ -233,7 +233,7 @@ export class GroupReader implements ClientProcess {
       operation.ok({ offset: found.committedOffset })
       return Math.max(0, found.committedOffset)
     }
-    if (/COORDINATOR/.test(error)) this.#offsetsLink.forget()
+    if (/COORDINATOR/.test(error)) this.#offsetsClient.forget()
     return null
   }
 
@@ -251,10 +251,10 @@ export class GroupReader implements ClientProcess {
   async #commit(key: PartitionName, offset: number, { memberId, epoch }: Membership): Promise<void> {
     const { history, view } = this.#context
     const { group, name } = this.#options
-    await this.#offsetsLink.connect()
+    await this.#offsetsClient.connect()
     const operation = history.invoke({ f: 'group-commit', process: name, group, member: memberId, key, offset })
     try {
-      const { topics } = await this.#offsetsLink.requestInVersion('OffsetCommit', 9, {
+      const { topics } = await this.#offsetsClient.requestInVersion('OffsetCommit', 9, {
         groupId: group,
         generationIdOrMemberEpoch: epoch,
         memberId,
@@ -275,7 +275,7 @@ export class GroupReader implements ClientProcess {
       const error = errorName(topics[0]!.partitions[0]!.errorCode)
       if (error === 'NONE') return operation.ok()
       countError(this.#context, `group commit ${error}`)
-      if (/COORDINATOR/.test(error)) this.#offsetsLink.forget()
+      if (/COORDINATOR/.test(error)) this.#offsetsClient.forget()
       return isDefinite(error) ? operation.fail(error) : operation.info(error)
     } catch (error) {
       operation.info(errorOf(error))

@@ -1,5 +1,5 @@
 import type { Invocation } from '../history/recorder.ts'
-import { BrokerLink, errorOf } from './broker-link.ts'
+import { BrokerClient, errorOf } from './broker-client.ts'
 import { countError } from './client-process.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'
 import { pauseMs } from './patience.ts'
@@ -26,7 +26,7 @@ export class IdempotentProducer implements ClientProcess {
   readonly #options: ProducerOptions
   readonly #producer: { readonly producerId: number; readonly producerEpoch: number }
   readonly #context: WorkloadContext
-  readonly #link: BrokerLink
+  readonly #client: BrokerClient
   #window: Batch[] = []
   #stoppedMs = Infinity
   #nextIndex = 0
@@ -39,7 +39,7 @@ export class IdempotentProducer implements ClientProcess {
     this.#options = options
     this.#producer = producer
     this.#context = context
-    this.#link = new BrokerLink(context.view)
+    this.#client = new BrokerClient(context.view)
   }
 
   stop(): void {
@@ -55,7 +55,7 @@ export class IdempotentProducer implements ClientProcess {
       await pauseMs(allAcknowledged ? this.#options.everyMs * (0.5 + random()) : RETRY_MS)
     }
     for (const { operation } of this.#window) operation.info('given up')
-    this.#link.close()
+    this.#client.close()
   }
 
   #fill(length: number): void {
@@ -83,21 +83,21 @@ export class IdempotentProducer implements ClientProcess {
     const leader = view.partition(`${view.topic}-${partition}`)?.leader ?? -1
     if (leader < 0) return false
     try {
-      await this.#link.to(leader)
+      await this.#client.to(leader)
     } catch (error) {
       countError(this.#context, errorOf(error))
       return false
     }
     const kept = await Promise.all(this.#window.map((batch) => this.#attempt(batch)))
     this.#window = kept.filter((batch) => batch !== null)
-    if (this.#window.length > 0) this.#link.close()
+    if (this.#window.length > 0) this.#client.close()
     return this.#window.length === 0
   }
 
   /** Returns null if the batch is complete, or the batch if it must be retried. */
   async #attempt(batch: Batch): Promise<Batch | null> {
     batch.attempts += 1
-    const answer = await produceOnce(this.#link, this.#context.view.topic, this.#options.partition, batch.records)
+    const answer = await produceOnce(this.#client, this.#context.view.topic, this.#options.partition, batch.records)
     if ('baseOffset' in answer) {
       batch.operation.ok({ baseOffset: answer.baseOffset < 0 ? null : answer.baseOffset, attempts: batch.attempts })
       return null

@@ -1,9 +1,9 @@
 import { errorName } from '@kavka/protocol'
 import { isDefinite } from '../history/definite-errors.ts'
-import { errorOf } from './broker-link.ts'
+import { errorOf } from './broker-client.ts'
 import { countError } from './client-process.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'
-import { CoordinatorLink } from './coordinator-link.ts'
+import { CoordinatorClient } from './coordinator-client.ts'
 import { pauseMs } from './patience.ts'
 
 const EVERY_MS = 60
@@ -18,14 +18,14 @@ export interface RegisterOptions {
 export class OffsetCommitter implements ClientProcess {
   readonly #options: RegisterOptions
   readonly #context: WorkloadContext
-  readonly #link: CoordinatorLink
+  readonly #client: CoordinatorClient
   #stopped = false
   #next = 0
 
   constructor(options: RegisterOptions, context: WorkloadContext) {
     this.#options = options
     this.#context = context
-    this.#link = new CoordinatorLink(options.group, context)
+    this.#client = new CoordinatorClient(options.group, context)
   }
 
   stop(): void {
@@ -35,15 +35,15 @@ export class OffsetCommitter implements ClientProcess {
   async run(): Promise<void> {
     while (!this.#stopped) {
       try {
-        await this.#link.connect()
+        await this.#client.connect()
         await this.#commit()
       } catch (error) {
         countError(this.#context, errorOf(error))
-        this.#link.forget()
+        this.#client.forget()
       }
       await pauseMs(EVERY_MS * (0.5 + this.#context.random()))
     }
-    this.#link.forget()
+    this.#client.forget()
   }
 
   async #commit(): Promise<void> {
@@ -58,7 +58,7 @@ export class OffsetCommitter implements ClientProcess {
     })
     let error: string
     try {
-      const { topics } = await this.#link.requestInVersion('OffsetCommit', 8, {
+      const { topics } = await this.#client.requestInVersion('OffsetCommit', 8, {
         groupId: group,
         generationIdOrMemberEpoch: NO_GENERATION,
         memberId: '',
@@ -77,7 +77,7 @@ export class OffsetCommitter implements ClientProcess {
     } catch (thrown) {
       error = errorOf(thrown)
     }
-    this.#link.forget()
+    this.#client.forget()
     return isDefinite(error) ? operation.fail(error) : operation.info(error)
   }
 }
@@ -86,13 +86,13 @@ export class OffsetCommitter implements ClientProcess {
 export class OffsetReader implements ClientProcess {
   readonly #options: RegisterOptions
   readonly #context: WorkloadContext
-  readonly #link: CoordinatorLink
+  readonly #client: CoordinatorClient
   #stopped = false
 
   constructor(options: RegisterOptions, context: WorkloadContext) {
     this.#options = options
     this.#context = context
-    this.#link = new CoordinatorLink(options.group, context)
+    this.#client = new CoordinatorClient(options.group, context)
   }
 
   stop(): void {
@@ -104,7 +104,7 @@ export class OffsetReader implements ClientProcess {
       await this.read()
       await pauseMs(EVERY_MS * (0.5 + this.#context.random()))
     }
-    this.#link.forget()
+    this.#client.forget()
   }
 
   /** Returns true if the coordinator responded. */
@@ -112,14 +112,14 @@ export class OffsetReader implements ClientProcess {
     const { history, view } = this.#context
     const { group, partition } = this.#options
     try {
-      await this.#link.connect()
+      await this.#client.connect()
       const operation = history.draft({
         f: 'committed',
         process: `read ${registerOf(this.#options)}`,
         register: registerOf(this.#options),
         offset: -1,
       })
-      const { groups } = await this.#link.requestInVersion('OffsetFetch', 8, {
+      const { groups } = await this.#client.requestInVersion('OffsetFetch', 8, {
         groups: [{ groupId: group, topics: [{ name: view.topic, partitionIndexes: [partition] }] }],
         requireStable: false,
       })
@@ -134,7 +134,7 @@ export class OffsetReader implements ClientProcess {
     } catch (error) {
       countError(this.#context, errorOf(error))
     }
-    this.#link.forget()
+    this.#client.forget()
     return false
   }
 }

@@ -1,5 +1,5 @@
 import { isDefinite } from '../history/definite-errors.ts'
-import { BrokerLink, errorOf } from './broker-link.ts'
+import { BrokerClient, errorOf } from './broker-client.ts'
 import { countError } from './client-process.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'
 import { pauseMs } from './patience.ts'
@@ -17,14 +17,14 @@ export interface ProducerOptions {
 export class PlainProducer implements ClientProcess {
   readonly #options: ProducerOptions
   readonly #context: WorkloadContext
-  readonly #link: BrokerLink
+  readonly #client: BrokerClient
   #stopped = false
   #nextIndex = 0
 
   constructor(options: ProducerOptions, context: WorkloadContext) {
     this.#options = options
     this.#context = context
-    this.#link = new BrokerLink(context.view)
+    this.#client = new BrokerClient(context.view)
   }
 
   stop(): void {
@@ -37,7 +37,7 @@ export class PlainProducer implements ClientProcess {
       if (await this.#connected()) await this.#send(1 + Math.floor(random() * 4))
       await pauseMs(this.#options.everyMs * (0.5 + random()))
     }
-    this.#link.close()
+    this.#client.close()
   }
 
   async #connected(): Promise<boolean> {
@@ -45,7 +45,7 @@ export class PlainProducer implements ClientProcess {
     const leader = view.partition(`${view.topic}-${this.#options.partition}`)?.leader ?? -1
     if (leader < 0) return false
     try {
-      await this.#link.to(leader)
+      await this.#client.to(leader)
       return true
     } catch (error) {
       countError(this.#context, errorOf(error))
@@ -66,10 +66,10 @@ export class PlainProducer implements ClientProcess {
       idempotent: false,
       attempts: 1,
     })
-    const answer = await produceOnce(this.#link, view.topic, partition, batchOf(values, null))
+    const answer = await produceOnce(this.#client, view.topic, partition, batchOf(values, null))
     if ('baseOffset' in answer) return operation.ok({ baseOffset: answer.baseOffset })
     countError(this.#context, answer.error)
-    this.#link.close()
+    this.#client.close()
     return isDefinite(answer.error) ? operation.fail(answer.error) : operation.info(answer.error)
   }
 }

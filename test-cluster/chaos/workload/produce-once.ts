@@ -1,20 +1,20 @@
 import { errorName } from '@kavka/protocol'
-import type { BrokerLink } from './broker-link.ts'
-import { errorOf } from './broker-link.ts'
+import type { BrokerClient } from './broker-client.ts'
+import { errorOf } from './broker-client.ts'
 
 export type Produced = { readonly baseOffset: number } | { readonly error: string }
 
 const PURGATORY_MS_MAX = 4000
 
-/** Sends one batch with acks=all over a connected link. */
+/** Sends one batch with acks=all over a connected client. */
 export async function produceOnce(
-  link: BrokerLink,
+  client: BrokerClient,
   topic: string,
   partition: number,
   records: Buffer,
 ): Promise<Produced> {
   try {
-    const { responses } = await link.requestInVersion('Produce', 9, {
+    const { responses } = await client.requestInVersion('Produce', 9, {
       acks: -1,
       timeoutMs: PURGATORY_MS_MAX,
       topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],

@@ -1,4 +1,4 @@
-import { BrokerLink, errorOf } from './broker-link.ts'
+import { BrokerClient, errorOf } from './broker-client.ts'
 import { countError } from './client-process.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'
 import { pauseMs } from './patience.ts'
@@ -11,14 +11,14 @@ const METADATA_TOPIC = '__cluster_metadata'
 /** Polls the brokers round-robin for the leader of the metadata quorum. */
 export class QuorumWatcher implements ClientProcess {
   readonly #context: WorkloadContext
-  readonly #link: BrokerLink
+  readonly #client: BrokerClient
   #stopped = false
   #last = ''
   #turn = 0
 
   constructor(context: WorkloadContext) {
     this.#context = context
-    this.#link = new BrokerLink(context.view)
+    this.#client = new BrokerClient(context.view)
   }
 
   stop(): void {
@@ -34,16 +34,16 @@ export class QuorumWatcher implements ClientProcess {
       }
       await pauseMs(EVERY_MS)
     }
-    this.#link.close()
+    this.#client.close()
   }
 
   async #ask(): Promise<void> {
     const { view, history } = this.#context
     const nodes = view.nodeIds()
     if (nodes.length === 0) return
-    await this.#link.to(nodes[this.#turn++ % nodes.length]!)
+    await this.#client.to(nodes[this.#turn++ % nodes.length]!)
     const operation = history.draft({ f: 'quorum', process: 'quorum', leader: -1, epoch: -1 })
-    const { topics } = await this.#link.requestInVersion('DescribeQuorum', this.#turn % VERSIONS, {
+    const { topics } = await this.#client.requestInVersion('DescribeQuorum', this.#turn % VERSIONS, {
       topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }],
     })
     const answer = topics[0]?.partitions[0]

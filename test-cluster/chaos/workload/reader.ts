@@ -1,5 +1,5 @@
 import type { PartitionView } from '../history/operation.ts'
-import { BrokerLink, errorOf } from './broker-link.ts'
+import { BrokerClient, errorOf } from './broker-client.ts'
 import { countError } from './client-process.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'
 import { fetchOnce } from './fetch-once.ts'
@@ -25,7 +25,7 @@ const REPLAY_BYTES = 80 * 1024
 export class Reader implements ClientProcess {
   readonly #options: ReaderOptions
   readonly #context: WorkloadContext
-  readonly #link: BrokerLink
+  readonly #client: BrokerClient
   #position = 0
   #moved: 'continued' | 'seek' = 'seek'
   #end = 0
@@ -35,7 +35,7 @@ export class Reader implements ClientProcess {
   constructor(options: ReaderOptions, context: WorkloadContext) {
     this.#options = options
     this.#context = context
-    this.#link = new BrokerLink(context.view)
+    this.#client = new BrokerClient(context.view)
   }
 
   /** The next offset to read. */
@@ -52,7 +52,7 @@ export class Reader implements ClientProcess {
       if (this.#options.moves === 'anywhere') await this.#seekAnywhere()
       if (!(await this.poll())) await pauseMs(RETRY_MS)
     }
-    this.#link.close()
+    this.#client.close()
   }
 
   /** Reads up to `end`. Returns false if the deadline passes first. */
@@ -61,7 +61,7 @@ export class Reader implements ClientProcess {
       if (this.#context.nowMs() > deadlineMs) return false
       if (!(await this.poll())) await pauseMs(RETRY_MS)
     }
-    this.#link.close()
+    this.#client.close()
     return true
   }
 
@@ -71,7 +71,7 @@ export class Reader implements ClientProcess {
     const partition = view.partition(`${view.topic}-${this.#options.partition}`)
     if (partition === null || partition.leader < 0) return false
     try {
-      await this.#link.to(partition.leader)
+      await this.#client.to(partition.leader)
       return await this.#fetch(partition)
     } catch (error) {
       countError(this.#context, errorOf(error))
@@ -104,7 +104,7 @@ export class Reader implements ClientProcess {
       final,
     })
     const answer = await fetchOnce(
-      this.#link,
+      this.#client,
       { topic: view.topic, partition, offset: this.#position, leaderEpoch },
       {
         waitMsMax: WAIT_MS_MAX,

@@ -138,7 +138,7 @@ export class SimulatedNode {
       mountPointOf: () => null,
       createBatchWorkers: () => new ScheduledBatchWorkers((run) => this.#onThread(run), INLINE_BYTES_MAX),
       net: sockets.netOf(this.id, process),
-      linkNode: this.#link(),
+      createTransport: this.#transportFactory(),
       process: { descriptorsMax: Infinity, heapBytesMax: Infinity, lastingHeapBytesMax: Infinity, describe: () => {} },
       assembled: (parts) => this.#assembled(parts),
     })
@@ -175,9 +175,9 @@ export class SimulatedNode {
     )
   }
 
-  #link(): ReturnType<Switchboard['link']> {
+  #transportFactory(): ReturnType<Switchboard['transportFactory']> {
     const { switchboard, congestionMs, observer, world, process, earlyFencing } = this.#deps
-    const link = switchboard.link({
+    const create = switchboard.transportFactory({
       congestionMs,
       sending: (message) => {
         if (!process.isAlive) return
@@ -187,20 +187,20 @@ export class SimulatedNode {
       receiving: (frame) => this.#receiving(frame),
     })
     return (self, deps) => {
-      const links = link(self, deps)
+      const transport = create(self, deps)
       // With a probe, the node checks its peers and its voter list as it does on a real network.
-      if (observer === null) return { ...links, isInProcess: false }
-      const controllerChannel: typeof links.controllerChannel = (service) => {
-        const channel = links.controllerChannel(service === null ? null : observedService(this, service, observer))
+      if (observer === null) return { ...transport, isInProcess: false }
+      const controllerChannel: typeof transport.controllerChannel = (service) => {
+        const channel = transport.controllerChannel(service === null ? null : observedService(this, service, observer))
         observeChannel(this, channel, observer)
         return channel
       }
-      const probeHost: typeof links.hostProbe.probeHost = async (address) => {
-        const state = await links.hostProbe.probeHost(address)
+      const probeHost: typeof transport.hostProbe.probeHost = async (address) => {
+        const state = await transport.hostProbe.probeHost(address)
         if (state === 'silent') earlyFencing.probeDropped(this.id, Number(address.host.slice('node-'.length)) as NodeId)
         return state
       }
-      return { ...links, controllerChannel, hostProbe: { probeHost } }
+      return { ...transport, controllerChannel, hostProbe: { probeHost } }
     }
   }
 

@@ -11,7 +11,7 @@ import type {
 import { ask } from '../clients/ask.ts'
 import { Client } from '../clients/client.ts'
 import type { PartitionInfo } from '../clients/client.ts'
-import { CoordinatorLink } from './coordinator-link.ts'
+import { CoordinatorClient } from './coordinator-client.ts'
 import type { Read } from './history-checks.ts'
 import type { Scene } from './scene.ts'
 import { anyKnownPartition, TIMEOUT_MS } from './writers.ts'
@@ -33,12 +33,12 @@ const BYTES_MAX = 20_000
 export class Reader {
   readonly client: Client
   readonly #scene: Scene
-  readonly #group: CoordinatorLink
+  readonly #group: CoordinatorClient
 
   constructor(scene: Scene, address: number) {
     this.#scene = scene
     this.client = new Client('reader', address, scene.cluster)
-    this.#group = new CoordinatorLink(this.client, 'group', GROUP)
+    this.#group = new CoordinatorClient(this.client, 'group', GROUP)
   }
 
   async run(): Promise<void> {

@@ -9,7 +9,7 @@ import type {
 } from '@kavka/protocol'
 import { Client } from '../clients/client.ts'
 import type { SimulatedNode } from '../node/simulated-node.ts'
-import { CoordinatorLink } from './coordinator-link.ts'
+import { CoordinatorClient } from './coordinator-client.ts'
 import type { Lineage, Transaction } from './ledger.ts'
 import type { Scene } from './scene.ts'
 import { anyKnownPartition, deliver } from './writers.ts'
@@ -24,8 +24,8 @@ interface Identity {
 export class TransactionalWriter {
   readonly #scene: Scene
   readonly #client: Client
-  readonly #transactions: CoordinatorLink
-  readonly #group: CoordinatorLink
+  readonly #transactions: CoordinatorClient
+  readonly #group: CoordinatorClient
   readonly #usesIds: boolean
   /** Only one producer sends offsets, so that the order of its transactions is the order of the offsets. */
   readonly #sendsOffsets: boolean
@@ -33,8 +33,8 @@ export class TransactionalWriter {
   constructor(scene: Scene, name: string, address: number, sendsOffsets: boolean) {
     this.#scene = scene
     this.#client = new Client(name, address, scene.cluster)
-    this.#transactions = new CoordinatorLink(this.#client, 'transaction', name)
-    this.#group = new CoordinatorLink(this.#client, 'group', name)
+    this.#transactions = new CoordinatorClient(this.#client, 'transaction', name)
+    this.#group = new CoordinatorClient(this.#client, 'group', name)
     this.#usesIds = this.#client.random.below(2) === 0
     this.#sendsOffsets = sendsOffsets
   }

@@ -15,9 +15,9 @@ import type {
   RequestContext,
   RequestOutcome,
 } from '@kavka/network'
-import { DELEGATION_CONFIRMED, delegationIn, hasDelegationTag } from '../broker-links/delegation.ts'
-import { peerCallIn, peerCallTag } from '../broker-links/peer-call.ts'
-import type { PeerCallHandler } from '../broker-links/peer-call.ts'
+import { DELEGATION_CONFIRMED, delegationIn, hasDelegationTag } from '../inter-broker/delegation.ts'
+import { peerCallIn, peerCallTag } from '../inter-broker/peer-call.ts'
+import type { PeerCallHandler } from '../inter-broker/peer-call.ts'
 import type { HandlerResult } from '../handlers/handler.ts'
 import type { BoundHandler } from '../handlers/api-table.ts'
 import type { ApiMeter, RequestMoments } from '../meters/request-meters.ts'

@@ -15,7 +15,7 @@ import type {
 } from '@kavka/coordinator'
 import type { HostLookup, StaticCredential } from '@kavka/network'
 import type { ControllerGateway } from '../controller-gateway/controller-gateway.ts'
-import type { EndOffsets } from '../broker-links/end-offsets.ts'
+import type { EndOffsets } from '../inter-broker/end-offsets.ts'
 import type { LoggerLevels } from '../configs/logger-levels.ts'
 import type { MetadataCatchUp } from '../lifecycle/metadata-catch-up.ts'
 import type { RecentBrokers } from '../lifecycle/recent-brokers.ts'

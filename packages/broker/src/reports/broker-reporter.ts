@@ -50,7 +50,7 @@ export interface BrokerReporterDependencies
       | 'topicMeters'
       | 'transactions'
     > {
-  readonly links: BrokerChannel
+  readonly brokers: BrokerChannel
   readonly placement: Pick<PlacementService, 'localStatus' | 'status' | 'plan'>
   peers(): Iterable<Peer>
   /** The usage trackers of the fetch and request quotas. */
@@ -90,7 +90,7 @@ export class BrokerReporter {
     query: QueryOf<Kind>,
   ): Promise<ReportOf<Kind> | null> {
     if (nodeId === this.#deps.nodeId) return (await this.#report(kind, query, mayAll)) as ReportOf<Kind>
-    return reportIn(kind, await this.#deps.links.request(nodeId, 'DescribeCluster', reportRequest(kind, query)))
+    return reportIn(kind, await this.#deps.brokers.request(nodeId, 'DescribeCluster', reportRequest(kind, query)))
   }
 
   /** The fields to add to the DescribeCluster response. An unknown or malformed query is ignored. */

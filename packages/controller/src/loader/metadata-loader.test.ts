@@ -161,7 +161,7 @@ test('a snapshot loads to an equal image and publishes the differences', () => {
 test('applying the published changes reproduces the image', () => {
   const random = seededRandom(3)
   const { loader, scheduler, recorder } = loaderUnderTest()
-  const mirror = new Map<Uuid, unknown>()
+  const expected = new Map<Uuid, unknown>()
   const cluster = new TestCluster().start(1, 2)
   let sent = 0
   for (let i = 0; i < 200; i++) {
@@ -177,9 +177,9 @@ test('applying the published changes reproduces the image', () => {
     scheduler.advanceSync(0)
     if (recorder.steps.length === stepsBefore) continue
     const { changes, image } = recorder.steps.at(-1)!
-    for (const id of changes.topicsDeleted.keys()) expect(mirror.delete(id)).toBe(true)
-    for (const id of changes.topicsCreatedOrChanged) mirror.set(id, image.topics.byId.get(id))
-    expect(new Map(image.topics.byId)).toEqual(mirror)
+    for (const id of changes.topicsDeleted.keys()) expect(expected.delete(id)).toBe(true)
+    for (const id of changes.topicsCreatedOrChanged) expected.set(id, image.topics.byId.get(id))
+    expect(new Map(image.topics.byId)).toEqual(expected)
   }
 })
 

@@ -118,7 +118,7 @@ test('a replaced coordinator does not verify a partition, whose transaction may 
   const { coordinator, scheduler } = world
   const questions = new PartitionVerifier({
     nodeId,
-    links: { request: async () => null },
+    brokers: { request: async () => null },
     coordinator,
     image,
     scheduler,

@@ -14,7 +14,7 @@ export interface HttpClient {
 }
 
 /** Connections to brokers on which requests run as an HTTP client's principal. */
-export interface BrokerLinks {
+export interface BrokerConnector {
   /** The `HOST:PORT` address that represents this node. */
   readonly bootstrap: string
   connect(client: HttpClient, address: BrokerAddress, options: ConnectionOptions): Promise<BrokerConnection>
@@ -22,7 +22,7 @@ export interface BrokerLinks {
 
 export interface PrincipalClientsDeps {
   readonly scheduler: Scheduler
-  readonly links: BrokerLinks
+  readonly connector: BrokerConnector
 }
 
 interface SharedClient {
@@ -119,11 +119,16 @@ export class PrincipalClients {
   }
 
   #properties(properties: ClientProperties): ClientProperties {
-    return { ...DEFAULTS, 'client.id': this.#clientId, ...properties, 'bootstrap.servers': this.#deps.links.bootstrap }
+    return {
+      ...DEFAULTS,
+      'client.id': this.#clientId,
+      ...properties,
+      'bootstrap.servers': this.#deps.connector.bootstrap,
+    }
   }
 
   #clientDeps(client: HttpClient, lane: Lane): ClientDeps {
-    const { scheduler, links } = this.#deps
+    const { scheduler, connector } = this.#deps
     const onThrottle = (throttleTimeMs: number): void => {
       const remainingMs = Math.max(this.throttleMs(client, lane), Math.min(throttleTimeMs, THROTTLE_MAX_MS))
       this.#throttledUntilMs.set(throttleKey(client, lane), scheduler.monotonicMs() + remainingMs)
@@ -135,7 +140,7 @@ export class PrincipalClients {
         const delayMs = Math.min(this.throttleMs(client, lane), THROTTLE_DELAY_MAX_MS)
         if (delayMs > 0) await sleep(scheduler, delayMs)
         options.abandoned?.throwIfAborted()
-        return links.connect(client, address, { ...options, onThrottle })
+        return connector.connect(client, address, { ...options, onThrottle })
       },
     }
   }

@@ -34,7 +34,7 @@ async function send(line: string, headers: Record<string, string> = {}, options:
       logger: silentLogger,
       apiMetrics: new ApiMetrics(createMetrics()),
       userOfCertificate: null,
-      links: { bootstrap: 'unused:1', connect: () => Promise.reject(new Error('unused')) },
+      connector: { bootstrap: 'unused:1', connect: () => Promise.reject(new Error('unused')) },
       users: {
         acceptsPasswords: true,
         acceptsTokens: true,

@@ -1,5 +1,5 @@
 import { setImmediate as tick } from 'node:timers/promises'
-import type { NodeAction } from '../node/supervisor-link.ts'
+import type { NodeAction } from '../node/supervisor-channel.ts'
 import type { MemberExit, MemberProcess } from './member-process.ts'
 import { ClusterSupervisor } from './supervisor.ts'
 

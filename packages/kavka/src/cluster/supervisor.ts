@@ -1,6 +1,6 @@
 /** Owns the processes of `kavka cluster`. It kills, pauses and restarts them at the request of a node's web console. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { NodeAction, SupervisedNodes, SupervisorRequest } from '../node/supervisor-link.ts'
+import type { NodeAction, SupervisedNodes, SupervisorRequest } from '../node/supervisor-channel.ts'
 import type { MemberExit, MemberProcess } from './member-process.ts'
 import { startedMember } from './started-member.ts'
 

@@ -11,7 +11,7 @@ import { createLogger } from './logger.ts'
 import type { LoadedNodeSettings } from './node-settings.ts'
 import { disableDumpSignals } from './dump-signals.ts'
 import { stopSignal } from './stop-signal.ts'
-import { connectToSupervisor } from './supervisor-link.ts'
+import { connectToSupervisor } from './supervisor-channel.ts'
 
 /** For `kavka server`, where an empty data directory may be a mistake. */
 export function withNewClusterWarning(settings: LoadedNodeSettings): LoadedNodeSettings {
@@ -20,7 +20,7 @@ export function withNewClusterWarning(settings: LoadedNodeSettings): LoadedNodeS
 }
 
 /** Replaces the signals and the standard output of a node that is one of several processes (`kavka.processes`). */
-export interface HostLink {
+export interface HostChannel {
   readonly stopRequested: Promise<void>
   readonly monitorHost: (own: ProcessMonitoring) => Monitoring
   serving(text: string, clusterId: string): void
@@ -30,7 +30,7 @@ export interface HostLink {
  * Runs one node in this process until a stop signal arrives, even during startup. Resolves after the controlled
  * shutdown.
  */
-export async function runNode(settings: LoadedNodeSettings, host: HostLink | null = null): Promise<void> {
+export async function runNode(settings: LoadedNodeSettings, host: HostChannel | null = null): Promise<void> {
   const root = createLogger(process.env)
   const logger = host === null ? root : root.child({ process: settings.config.nodeId })
   disableDumpSignals(logger)

@@ -68,7 +68,7 @@ const NAMES: ReadonlySet<string> = new Set([
 export function errorResponseOf(api: string, request: unknown, errorCode: number): Message | null {
   const lists = listsByApi[api]
   if (lists === undefined) return withOneError.has(api) ? { errorCode } : null
-  const answer = mirrored(request as Message, lists, errorCode)
+  const answer = echoed(request as Message, lists, errorCode)
   // Use a top-level error only if the request names no resource. An incremental Fetch without changes is an example.
   const namesSomething = Object.values(answer).some((value) => Array.isArray(value) && value.length > 0)
   return namesSomething ? { ...answer, errorCode: 0 } : answer
@@ -87,7 +87,7 @@ export function withErrors(answer: Message, errorCode: number): Message {
   )
 }
 
-function mirrored(message: Message, lists: Readonly<Record<string, string>>, errorCode: number): Message {
+function echoed(message: Message, lists: Readonly<Record<string, string>>, errorCode: number): Message {
   const answer: Record<string, unknown> = { errorCode }
   for (const [name, value] of Object.entries(message)) {
     const listName = lists[name]
@@ -107,7 +107,7 @@ function elementOf(
   lists: Readonly<Record<string, string>>,
   errorCode: number,
 ): unknown {
-  if (typeof element === 'object' && element !== null) return mirrored(element as Message, lists, errorCode)
+  if (typeof element === 'object' && element !== null) return echoed(element as Message, lists, errorCode)
   const named = wrapped[list]
   return named === undefined
     ? { partitionIndex: element, partitionId: element, errorCode, partitionErrorCode: errorCode }

@@ -153,7 +153,7 @@ export class Member {
       lockFile: () => () => {},
       mountPointOf: () => null,
       net: current.net,
-      linkNode: switchboard.link(),
+      createTransport: switchboard.transportFactory(),
       process: { descriptorsMax: Infinity, heapBytesMax: Infinity, lastingHeapBytesMax: Infinity, describe: () => {} },
       assembled: (parts) => {
         current.parts = parts

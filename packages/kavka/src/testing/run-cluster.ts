@@ -49,14 +49,14 @@ export async function runCluster(options: ClusterOptions): Promise<Cluster> {
     watch: () => () => void pulse.beats++,
     spoilt: () => {},
   }
-  const link = { delayMs: 0 }
+  const latency = { delayMs: 0 }
   const network = new Network(
     {
       get delayMsMin() {
-        return link.delayMs
+        return latency.delayMs
       },
       get delayMsMax() {
-        return link.delayMs
+        return latency.delayMs
       },
       dropProbability: 0,
       duplicateProbability: 0,
@@ -99,7 +99,7 @@ export async function runCluster(options: ClusterOptions): Promise<Cluster> {
     clock,
     calendar,
     network,
-    link,
+    latency,
     members,
     answers,
     crashes,

@@ -45,7 +45,7 @@ export interface TestClusterParts {
   readonly clock: TestClock
   readonly calendar: TestClock
   readonly network: Network
-  readonly link: { delayMs: number }
+  readonly latency: { delayMs: number }
   readonly members: ReadonlyMap<NodeId, Member>
   readonly answers: FaultInjector
   /** Internal errors that crashed nodes. */
@@ -153,11 +153,11 @@ export class TestCluster implements Cluster {
   }
 
   slowLinks(delayMs: number): void {
-    this.#parts.link.delayMs = delayMs
+    this.#parts.latency.delayMs = delayMs
   }
 
   heal(): void {
-    this.#parts.link.delayMs = 0
+    this.#parts.latency.delayMs = 0
     this.#networkFaults.heal()
   }
 

@@ -36,14 +36,14 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     offlineDirectories: () =>
       broker.logs.directories.filter(({ state }) => state === 'offline').map(({ path }) => path),
     controller: broker.gateway,
-    probes: broker.links.channel('probes'),
+    probes: broker.channels.channel('probes'),
     replicas: broker.replicas,
     placement: broker.placement,
     groups: broker.groups,
     transactions: broker.transactions.coordinator,
     shareGroups: broker.share.groups,
     shareConsumption: broker.share.consumption,
-    links: broker.links.channel('reports'),
+    brokers: broker.channels.channel('reports'),
     peers: () => deps.listeners().flatMap((listener) => [...listener.peers()]),
     quotaShares: () => [...quotas.shares('consumer_byte_rate'), ...quotas.shares('request_percentage')],
   })

@@ -7,7 +7,7 @@ import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
 import { BrokerMembership, requestReplicaBatches, TrashKeeper, trashNoteSender } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
-import type { NodeLinks } from '../world/node-links.ts'
+import type { NodeTransport } from '../world/node-transport.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
@@ -47,7 +47,7 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
 
 interface BrokerSideDependencies extends CoordinatorSideDependencies {
   readonly logger: Logger
-  readonly links: Pick<NodeLinks, 'replication' | 'probeReplication'>
+  readonly transport: Pick<NodeTransport, 'replication' | 'probeReplication'>
   /** Reports a fatal error. */
   readonly fail: (cause: Error) => void
 }
@@ -140,7 +140,7 @@ export function createBrokerSide(
   const logger = loggers.get('kafka.server.ReplicaManager')
   const replicas: ReplicaManagerShell = new ReplicaManagerShell(replicaManagerOptions(settings), {
     logs,
-    transport: deps.links.replication(),
+    transport: deps.transport.replication(),
     controller: channel,
     scheduler,
     random,
@@ -151,7 +151,7 @@ export function createBrokerSide(
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
     throttles: withFullDiskPause(withMoveThrottles(throttles, dynamicConfig, scheduler), dynamicConfig, logs, logger),
     onDeferredReplica: () => servingChanges.notify(),
-    readReplica: (replica, request) => requestReplicaBatches(coordinators.links.channel('repair'), replica, request),
+    readReplica: (replica, request) => requestReplicaBatches(coordinators.channels.channel('repair'), replica, request),
   })
   const fetchSessions = new FetchSessionCache(
     { sessionsMax: config.maxIncrementalFetchSessionCacheSlots, evictionMs: FETCH_SESSION_EVICTION_MS },
@@ -170,7 +170,7 @@ export function createBrokerSide(
     else membership.directoryFailed()
   })
   const trash = createTrashKeeper(settings, metadata, { ...opened, replicas }, deps)
-  const placement = createPlacement(metadata, { links: coordinators.links, dynamicConfig, isCurrentBroker }, deps)
+  const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
   const stop = async (): Promise<void> => {
     placement.stop()
     trash.stop()

@@ -27,7 +27,7 @@ export function consoleNodeOf({ config, clusterId }: NodeSettings, deps: Console
   const { metadata, version, scheduler, supervisor = null } = deps
   const image = (): MetadataImage => metadata.loader.publishedImage
   const authorizer = authorizerOf(config)
-  const probes = deps.broker.links.channel('probes')
+  const probes = deps.broker.channels.channel('probes')
   const stopping = new AbortController()
   deps.stops.add(() => stopping.abort())
   return {

@@ -1,6 +1,6 @@
 /** The coordinators of a broker, with their connections to other brokers and to the controller. */
 import {
-  BrokerLinks,
+  BrokerChannels,
   ForwardingGateway,
   LoneBroker,
   MetadataCatchUp,
@@ -40,7 +40,7 @@ export interface CoordinatorSide {
   readonly transactions: TransactionSide
   readonly share: ShareSide
   readonly producerIds: ProducerIdManager
-  readonly links: BrokerLinks
+  readonly channels: BrokerChannels
   readonly gateway: ControllerGateway
   readonly catchUp: MetadataCatchUp
   readonly topicCreation: TopicCreation
@@ -66,7 +66,7 @@ interface BrokerParts {
   readonly servingChanges: Signal
 }
 
-interface SharedParts extends BrokerParts, Pick<CoordinatorSide, 'links' | 'gateway' | 'catchUp'> {
+interface SharedParts extends BrokerParts, Pick<CoordinatorSide, 'channels' | 'gateway' | 'catchUp'> {
   readonly image: () => MetadataImage
   readonly meters: CoordinatorMeters
 }
@@ -79,7 +79,7 @@ export function createCoordinatorSide(
 ): CoordinatorSide {
   const { scheduler, calendar, loggers, process, incarnation } = deps
   const parts = createSharedParts(settings, metadata, broker, deps)
-  const { links, gateway, catchUp, dynamicConfig } = parts
+  const { channels, gateway, catchUp, dynamicConfig } = parts
   const groups = createGroupCoordinator(settings, parts, deps)
   const producerIds = new ProducerIdManager(
     { nodeId: brandedNodeId(settings.config.nodeId) },
@@ -110,9 +110,9 @@ export function createCoordinatorSide(
     groups.stop()
     transactions.stop()
     share.stop()
-    links.close()
+    channels.close()
   }
-  return { coordinators, groups, transactions, share, producerIds, links, gateway, catchUp, topicCreation, stop }
+  return { coordinators, groups, transactions, share, producerIds, channels, gateway, catchUp, topicCreation, stop }
 }
 
 function createSharedParts(
@@ -123,7 +123,7 @@ function createSharedParts(
 ): SharedParts {
   const { loader, channel, imageChanges } = metadata
   const image = (): MetadataImage => loader.publishedImage
-  const links = new BrokerLinks(
+  const channels = new BrokerChannels(
     { nodeId: brandedNodeId(config.nodeId), interBrokerListener, requestTimeoutMs: config.requestTimeoutMs },
     { scheduler, net, trust, image, imageChanges },
   )
@@ -142,7 +142,7 @@ function createSharedParts(
       broker.servingChanges.notify()
     },
   }
-  return { ...broker, image, links, gateway, catchUp, meters }
+  return { ...broker, image, channels, gateway, catchUp, meters }
 }
 
 function createGroupCoordinator(

@@ -6,7 +6,7 @@ import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { takenIdAdvice } from '@kavka/transport'
 import type { ControllerDescription, NodeAddress } from '@kavka/transport'
-import type { LinkDependencies } from '../world/node-links.ts'
+import type { TransportDependencies } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
 import { holdsMetadata } from './metadata-directory.ts'
 import type { NodeSettings } from './node-settings.ts'
@@ -23,7 +23,7 @@ const FIRST_VOTER_WARN_AFTER_MS = 2_000
 const FAILURES_AT_OPEN_PORT_MAX = 10
 const WARN_EVERY_MS = 10_000
 
-interface FindClusterDependencies extends LinkDependencies, Pick<World, 'fs' | 'linkNode'> {
+interface FindClusterDependencies extends TransportDependencies, Pick<World, 'fs' | 'createTransport'> {
   readonly voters: VoterDirectory<NodeAddress>
   readonly stopRequested: Promise<void>
 }
@@ -127,15 +127,17 @@ async function describeAll(
   const nodeId = brandedNodeId(config.nodeId)
   const others = voters.candidates.filter((address) => address !== voters.addresses.get(nodeId))
   if (others.length === 0 && clusterId !== UNKNOWN_CLUSTER_ID) return []
-  const links = deps.linkNode({ clusterId, nodeId, voters }, deps)
+  const transport = deps.createTransport({ clusterId, nodeId, voters }, deps)
   // The voter lists of nodes within one process cannot be misconfigured.
-  if (links.isInProcess === true && voters.isStatic) return []
+  if (transport.isInProcess === true && voters.isStatic) return []
   const stopped = deps.stopRequested.then(() => null)
   const addresses = new Map(others.map((address) => [`${address.host}:${address.port}`, address]))
   let failuresAtOpenPort = 0
   const ask = async () => {
-    const isOpen = awaited === null || (await links.probe.probe(voters.addresses.get(awaited)!)) === 'answered'
-    const results = await Promise.all(Array.from(addresses.values(), (address) => links.describeController(address)))
+    const isOpen = awaited === null || (await transport.probe.probe(voters.addresses.get(awaited)!)) === 'answered'
+    const results = await Promise.all(
+      Array.from(addresses.values(), (address) => transport.describeController(address)),
+    )
     failuresAtOpenPort = isOpen ? failuresAtOpenPort + 1 : 0
     const isAbsent = awaited !== null && failuresAtOpenPort < FAILURES_AT_OPEN_PORT_MAX
     return { isAbsent, results }
@@ -162,7 +164,7 @@ async function describeAll(
       await sleep(scheduler, exponentialBackoffMs(attempt, RETRY_MS_MIN, RETRY_MS_MAX))
     }
   } finally {
-    links.close()
+    transport.close()
   }
 }
 

@@ -4,10 +4,10 @@ import { isLoopbackHost, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { HTTP_ENDPOINT, NODE_ITSELF, UserAuthenticator } from '@kavka/network'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
-import { createBrokerLinks } from '../http/broker-links.ts'
+import { createBrokerConnector } from '../http/broker-connector.ts'
 import { consoleAccessOf } from '../http/console-access.ts'
 import type { HttpFeature } from '../http/console-access.ts'
-import { PeerLinks } from '../http/peer-links.ts'
+import { PeerClient } from '../http/peer-client.ts'
 import { ServicePort } from '../http/service-port.ts'
 import { consoleNodeOf } from './console-node.ts'
 import { enabledServices } from './http-services.ts'
@@ -118,8 +118,8 @@ async function mountService(
   const access = accessOf(declaration, settings, deps)
   if (!access.ok) return access
   const { settingsPrefix } = declaration
-  const { links } = access.value.deps
-  const peers = new PeerLinks(
+  const { connector } = access.value.deps
+  const peers = new PeerClient(
     { ...settings.layout, nodeId: brandedNodeId(settings.config.nodeId), service: settingsPrefix },
     deps,
   )
@@ -127,12 +127,12 @@ async function mountService(
   const service = await declaration.create(settings, {
     ...deps,
     isAnonymous: access.value.options.isAnonymous,
-    brokerLinks: links,
+    brokerConnector: connector,
     peers,
     nodeClientDeps: {
       scheduler: deps.scheduler,
       prefersBootstrap: true,
-      connect: (address, options) => links.connect({ principal: NODE_ITSELF, host: 'localhost' }, address, options),
+      connect: (address, options) => connector.connect({ principal: NODE_ITSELF, host: 'localhost' }, address, options),
     },
   })
   if (!service.ok) return service
@@ -196,7 +196,7 @@ function accessOf(feature: HttpFeature, { config, layout }: NodeSettings, deps: 
         certificateListener === null
           ? null
           : (certificate) => nodeSecurity.of(certificateListener).userOf?.(certificate) ?? null,
-      links: createBrokerLinks({ nodeId: brandedNodeId(config.nodeId), listener, interBrokerListener }, deps),
+      connector: createBrokerConnector({ nodeId: brandedNodeId(config.nodeId), listener, interBrokerListener }, deps),
     },
   })
 }

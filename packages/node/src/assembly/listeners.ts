@@ -27,7 +27,7 @@ import type {
 } from '@kavka/network'
 import { hasBrokerProof, RequestDispatcher } from '@kavka/broker'
 import type { ApiTable, ClientGate, Delegation, DynamicConfig, RequestMeters, RequestQuotas } from '@kavka/broker'
-import type { NodeLinks } from '../world/node-links.ts'
+import type { NodeTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 
@@ -38,7 +38,7 @@ const REQUEST_BYTES_IN_FLIGHT_MAX = 2 * 1024 * 1024
 /** A connection's requests wait while it has more unsent response bytes than this. A single response may be larger. */
 const REPLY_BYTES_WAITING_MAX = 1024 * 1024
 
-type Services = Parameters<NodeLinks['accept']>[1]
+type Services = Parameters<NodeTransport['accept']>[1]
 type DispatcherDeps = ConstructorParameters<typeof RequestDispatcher>[0]
 
 export interface NodeListeners {
@@ -55,7 +55,7 @@ export interface NodeListeners {
 
 export interface NodeListenersDependencies extends PartDependencies, Pick<World, 'net' | 'process'> {
   readonly dynamicConfig: DynamicConfig
-  readonly links: NodeLinks
+  readonly transport: NodeTransport
   readonly meters: RequestMeters
   readonly quotas: RequestQuotas
   readonly connectionRate: ConnectionRateLimit
@@ -69,7 +69,7 @@ export interface NodeListenersDependencies extends PartDependencies, Pick<World,
 }
 
 export function createListeners(settings: NodeSettings, deps: NodeListenersDependencies): NodeListeners {
-  const { scheduler, loggers, net, links } = deps
+  const { scheduler, loggers, net, transport } = deps
   const logger = loggers.get('kafka.network.SocketServer')
   const limits = new ConnectionLimits(connectionLimits(settings, deps.dynamicConfig), {
     lookUp: (host) => net.lookUp(host),
@@ -107,7 +107,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
         throttleFor,
         refusalOf: (session, address) => deps.trust.refusalOf(session, layout, address),
       },
-      acceptGrpc: allowed === null ? null : (socket, nodeId) => links.accept(socket, allowed, nodeId),
+      acceptGrpc: allowed === null ? null : (socket, nodeId) => transport.accept(socket, allowed, nodeId),
     })
   })
   let localCount = 0

@@ -29,7 +29,7 @@ import type {
 import { protobufRecordCodec } from '@kavka/transport'
 import type { NodeAddress } from '@kavka/transport'
 import { CorruptStoreError, noteOwner, readOwner } from '@kavka/storage'
-import type { ControllerLink, NodeLinks, QuorumLink } from '../world/node-links.ts'
+import type { ControllerTransport, NodeTransport, QuorumTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
 import { handOver } from './controller-hand-over.ts'
 import { readFirstUsers } from './first-users.ts'
@@ -49,7 +49,7 @@ export interface MetadataSide {
   /** Null without the controller role. */
   readonly controller: QuorumController | null
   /** The channel to the active controller. */
-  readonly channel: ControllerLink
+  readonly channel: ControllerTransport
   readonly voterLease: VoterLease
   /** Joins the quorum. Messages received earlier are ignored. */
   start(bound: readonly ListenerLayout[]): Promise<void>
@@ -72,7 +72,7 @@ interface MetadataSideDependencies
   extends PartDependencies, Pick<World, 'fs' | 'openStore' | 'random' | 'controllerRandom'> {
   readonly logger: Logger
   readonly voters: VoterDirectory<NodeAddress>
-  readonly links: NodeLinks
+  readonly transport: NodeTransport
   readonly audit: AuditTrail
   readonly incarnation: { readonly id: Uuid; readonly brokerEpoch: number }
   /** Reports a fatal error. */
@@ -83,7 +83,7 @@ export async function createMetadataSide(
   settings: MetadataSideSettings,
   deps: MetadataSideDependencies,
 ): Promise<MetadataSide> {
-  const { scheduler, loggers, links } = deps
+  const { scheduler, loggers, transport } = deps
   const store = await openStore(settings, deps)
   const loader = new MetadataLoader({
     codec: protobufRecordCodec,
@@ -102,8 +102,8 @@ export async function createMetadataSide(
   const { peers, quorum } = createQuorum(settings, deps, { store, stateMachine, detector: () => detector })
   let endpoints: readonly VoterEndpoint[] = []
   const addresses = voterAddressesOf(settings, { ...deps, ownEndpoints: () => endpoints })
-  const controller = createController(settings, deps, { loader, probe: links.probe, quorum, addresses })
-  const channel: ControllerLink = links.controllerChannel(controller)
+  const controller = createController(settings, deps, { loader, probe: transport.probe, quorum, addresses })
+  const channel: ControllerTransport = transport.controllerChannel(controller)
   const detector: SilentHostDetector = createDetector(settings, deps, { peers, quorum, controller, loader })
   const membership = new VoterMembership(
     {
@@ -179,15 +179,15 @@ async function openStore(settings: MetadataSideSettings, deps: MetadataSideDepen
 /** Creates the quorum driver and its peer streams, which depend on each other. */
 function createQuorum(
   settings: MetadataSideSettings,
-  { scheduler, random, logger, links, voters, fail, fs, incarnation }: MetadataSideDependencies,
+  { scheduler, random, logger, transport, voters, fail, fs, incarnation }: MetadataSideDependencies,
   parts: {
     readonly store: KeyValueStore
     readonly stateMachine: QuorumStateMachine
     readonly detector: () => SilentHostDetector
   },
-): { readonly peers: QuorumLink; readonly quorum: QuorumDriver } {
+): { readonly peers: QuorumTransport; readonly quorum: QuorumDriver } {
   const { store, stateMachine, detector } = parts
-  const peers: QuorumLink = links.quorumPeers({
+  const peers: QuorumTransport = transport.quorumPeers({
     receive: (message) => quorum.receive(message),
     peerReachable: (peer) => quorum.peerReachable(peer),
     receiveLiveness: (from, message) => detector().receive(from, message),
@@ -238,8 +238,8 @@ function createController(
 
 function createDetector(
   settings: NodeSettings,
-  { scheduler, random, voters, loggers, links, incarnation }: MetadataSideDependencies,
-  { loader, ...parts }: Pick<MetadataSide, 'loader' | 'quorum' | 'controller'> & { readonly peers: QuorumLink },
+  { scheduler, random, voters, loggers, transport, incarnation }: MetadataSideDependencies,
+  { loader, ...parts }: Pick<MetadataSide, 'loader' | 'quorum' | 'controller'> & { readonly peers: QuorumTransport },
 ): SilentHostDetector {
   return new SilentHostDetector(
     { nodeId: idOf(settings), config: settings.config },
@@ -249,7 +249,7 @@ function createDetector(
       random,
       voters,
       log: loggers.get('org.apache.kafka.raft.KafkaRaftClient'),
-      probe: links.hostProbe,
+      probe: transport.hostProbe,
       image: () => loader.image,
       brokerEpoch: () => incarnation.brokerEpoch,
     },

@@ -165,7 +165,7 @@ function registerLag(
   const endOffsets = new EndOffsets({
     nodeId,
     scheduler,
-    links: broker.links.channel('metrics'),
+    brokers: broker.channels.channel('metrics'),
     replicas: broker.replicas,
     image,
   })

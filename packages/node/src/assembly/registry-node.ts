@@ -29,7 +29,7 @@ export function registryNodeOf({ config }: NodeSettings, deps: ServiceDependenci
   const name = config.kavkaSchemaRegistryTopic
   const authorizer = authorizerOf(config)
   const properties = {
-    'bootstrap.servers': deps.brokerLinks.bootstrap,
+    'bootstrap.servers': deps.brokerConnector.bootstrap,
     'client.id': 'kavka-schema-registry',
     'default.api.timeout.ms': '10000',
   }

@@ -13,7 +13,7 @@ import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import { PeerAddresses } from './peer-addresses.ts'
 import type { PeerAddressesDependencies } from './peer-addresses.ts'
-import type { NodeLinks } from '../world/node-links.ts'
+import type { NodeTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
 
 const TICK_MS = 500
@@ -60,17 +60,17 @@ interface Peer {
 }
 
 interface WatchDependencies extends PartDependencies, Pick<World, 'net'> {
-  readonly links: Pick<NodeLinks, 'probeReplication'>
+  readonly transport: Pick<NodeTransport, 'probeReplication'>
   readonly metadata: Pick<MetadataSide, 'loader' | 'imageChanges'>
   readonly changed: () => void
 }
 
-/** Returns null if the links have no probe. */
+/** Returns null if the transport has no probe. */
 export function watchReplication(
   { config, layout }: NodeSettings,
-  { links, scheduler, loggers, net, metadata: { loader, imageChanges }, changed }: WatchDependencies,
+  { transport, scheduler, loggers, net, metadata: { loader, imageChanges }, changed }: WatchDependencies,
 ): ReplicationCheck | null {
-  const probe = links.probeReplication
+  const probe = transport.probeReplication
   if (probe === undefined) return null
   const options = {
     nodeId: config.nodeId,

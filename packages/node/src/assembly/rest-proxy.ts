@@ -54,7 +54,7 @@ function proxyNodeOf(settings: NodeSettings, deps: ServiceDependencies): ProxyNo
     peers,
     nodeClientDeps,
     logger: deps.loggers.get('kavka.RestProxy'),
-    links: deps.brokerLinks,
+    connector: deps.brokerConnector,
     registry: deps.schemaRegistry.current,
     liveBrokers: () => liveBrokersOf(deps),
     schemaRulesOf: (topic) =>

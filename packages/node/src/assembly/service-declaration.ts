@@ -1,5 +1,5 @@
 /** What the node needs to know to serve an HTTP service, and what it offers to the service. */
-import type { BrokerLinks, HttpService, Peers, Route } from '@kavka/http'
+import type { BrokerConnector, HttpService, Peers, Route } from '@kavka/http'
 import type { ClientDeps } from '@kavka/client'
 import type { AuditTrail } from '@kavka/controller'
 import type { Metrics, Result } from '@kavka/kernel'
@@ -7,7 +7,7 @@ import type { FailedAttempts, HttpLogins, NodeSecurity } from '@kavka/network'
 import type { RecordSchemas } from '@kavka/broker'
 import type { SchemaRegistry } from '@kavka/schema-registry'
 import type { AdminHttp } from '../http/admin-http.ts'
-import type { BrokerLinksDeps } from '../http/broker-links.ts'
+import type { BrokerConnectorDeps } from '../http/broker-connector.ts'
 import type { HttpFeature } from '../http/console-access.ts'
 import type { World } from '../world/world.ts'
 import type { ConsoleNodeDependencies } from './console-node.ts'
@@ -24,7 +24,7 @@ export interface SchemaRegistrySlot {
 export interface HttpApisDependencies
   extends
     ConsoleNodeDependencies,
-    Omit<BrokerLinksDeps, 'scheduler' | 'net'>,
+    Omit<BrokerConnectorDeps, 'scheduler' | 'net'>,
     Pick<World, 'net'>,
     Pick<NodeListeners, 'peerServices'> {
   readonly http: AdminHttp
@@ -40,12 +40,12 @@ export interface HttpApisDependencies
 export interface ServiceDependencies extends HttpApisDependencies {
   /** Every request acts as User:ANONYMOUS. */
   readonly isAnonymous: boolean
-  readonly brokerLinks: BrokerLinks
+  readonly brokerConnector: BrokerConnector
   /** The same service on other brokers. */
   readonly peers: Peers
   /**
    * For Kafka clients that act as the node itself and are not subject to ACLs or quotas. Set `bootstrap.servers` to
-   * `brokerLinks.bootstrap`.
+   * `brokerConnector.bootstrap`.
    */
   readonly nodeClientDeps: ClientDeps
 }

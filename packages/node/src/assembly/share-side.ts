@@ -6,7 +6,7 @@ import type { MetadataImage } from '@kavka/controller'
 import { nodeId as brandedNodeId, SHARE_GROUP_STATE_TOPIC } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
 import { EndOffsets } from '@kavka/broker'
-import type { BrokerLinks, TopicCreation } from '@kavka/broker'
+import type { BrokerChannels, TopicCreation } from '@kavka/broker'
 import { DeadLetterWriter, ShareConsumption, ShareGroups, ShareLosses, ShareStateClient } from '@kavka/coordinator'
 import type { DeadLetterDefaults, GroupCoordinator, ShareCoordinator, ShareGroupDefaults } from '@kavka/coordinator'
 import type { CoordinatorMeters } from '../metrics/coordinator-meters.ts'
@@ -25,7 +25,7 @@ export interface ShareSide {
 }
 
 interface ShareSideDependencies extends PartDependencies, Pick<World, 'calendar'> {
-  readonly links: Pick<BrokerLinks, 'channel'>
+  readonly channels: Pick<BrokerChannels, 'channel'>
   readonly coordinator: ShareCoordinator
   readonly topicCreation: TopicCreation
   readonly meters: Pick<CoordinatorMeters, 'sharePartitionLoaded' | 'shareFetches'>
@@ -41,11 +41,11 @@ const PARKED_MAX = 100_000
 export function createShareSide({ config }: NodeSettings, deps: ShareSideDependencies): ShareSide {
   const { scheduler, calendar, replicas, groups, image, coordinator, topicCreation, meters } = deps
   const nodeId = brandedNodeId(config.nodeId)
-  const links = deps.links.channel('share-state')
+  const brokers = deps.channels.channel('share-state')
   const logger = deps.loggers.get('org.apache.kafka.coordinator.share.ShareCoordinatorService')
   const state = new ShareStateClient({
     nodeId,
-    links,
+    brokers,
     coordinator,
     scheduler,
     image,
@@ -54,7 +54,7 @@ export function createShareSide({ config }: NodeSettings, deps: ShareSideDepende
   const losses = new ShareLosses(deps.loggers.get('kafka.server.share.SharePartition'), image)
   const deadLetters = new DeadLetterWriter({
     nodeId,
-    links: deps.links.channel('dead-letters'),
+    brokers: deps.channels.channel('dead-letters'),
     replicas,
     scheduler,
     calendar,
@@ -86,7 +86,7 @@ export function createShareSide({ config }: NodeSettings, deps: ShareSideDepende
     deadLetters,
     losses,
     groups: new ShareGroups({ groups, state, logger }),
-    endOffsets: new EndOffsets({ nodeId, scheduler, links, replicas, image }),
+    endOffsets: new EndOffsets({ nodeId, scheduler, brokers, replicas, image }),
     stop: () => {
       consumption.stop()
       deadLetters.stop()

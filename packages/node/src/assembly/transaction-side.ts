@@ -5,7 +5,7 @@
 import type { MetadataImage } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
-import type { BrokerLinks, DynamicConfig, MetadataCatchUp, SendTrashNotes } from '@kavka/broker'
+import type { BrokerChannels, DynamicConfig, MetadataCatchUp, SendTrashNotes } from '@kavka/broker'
 import {
   PartitionVerifier,
   LogBackedTransactionCoordinator,
@@ -26,7 +26,7 @@ export interface TransactionSide {
 }
 
 interface TransactionSideDependencies extends PartDependencies, Pick<World, 'calendar' | 'process'> {
-  readonly links: Pick<BrokerLinks, 'channel'>
+  readonly channels: Pick<BrokerChannels, 'channel'>
   readonly catchUp: MetadataCatchUp
   readonly storeOutcomes: SendTrashNotes
   readonly meters: Pick<CoordinatorMeters, 'partitionLoaded' | 'partitionVerified'>
@@ -45,7 +45,7 @@ const ID_BYTES = 441
 export function createTransactionSide({ config }: NodeSettings, deps: TransactionSideDependencies): TransactionSide {
   const { scheduler, replicas, groups, producerIds, dynamicConfig, image } = deps
   const nodeId = brandedNodeId(config.nodeId)
-  const links = deps.links.channel('transactions')
+  const brokers = deps.channels.channel('transactions')
   const logger = deps.loggers.get('kafka.coordinator.transaction.TransactionCoordinator')
   const writerServices = {
     replicas,
@@ -63,7 +63,7 @@ export function createTransactionSide({ config }: NodeSettings, deps: Transactio
     image,
     metadata: deps.catchUp,
     storeOutcomes: deps.storeOutcomes,
-    channel: markerChannel(nodeId, links, writerServices),
+    channel: markerChannel(nodeId, brokers, writerServices),
   })
   const transactionalIdsMax = Math.floor((deps.process.heapBytesMax * IDS_SHARE) / ID_BYTES)
   const coordinator = new LogBackedTransactionCoordinator(
@@ -82,7 +82,7 @@ export function createTransactionSide({ config }: NodeSettings, deps: Transactio
   )
   const questions = new PartitionVerifier({
     nodeId,
-    links,
+    brokers,
     coordinator,
     image,
     scheduler,

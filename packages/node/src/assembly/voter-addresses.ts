@@ -2,12 +2,12 @@
 import type { VoterAddresses, VoterDirectory, VoterEndpoint } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
 import type { NodeAddress } from '@kavka/transport'
-import type { NodeLinks } from '../world/node-links.ts'
+import type { NodeTransport } from '../world/node-transport.ts'
 import type { NodeSettings } from './node-settings.ts'
 
 interface VoterAddressesDependencies {
   readonly voters: VoterDirectory<NodeAddress>
-  readonly links: Pick<NodeLinks, 'describeController'>
+  readonly transport: Pick<NodeTransport, 'describeController'>
   ownEndpoints(): readonly VoterEndpoint[]
 }
 
@@ -15,7 +15,7 @@ export function voterAddressesOf(
   { config, layout, clusterId }: NodeSettings,
   deps: VoterAddressesDependencies,
 ): VoterAddresses {
-  const { voters, links } = deps
+  const { voters, transport } = deps
   return {
     endpointsOf: (id: NodeId) => {
       if (id === config.nodeId) return deps.ownEndpoints()
@@ -25,7 +25,7 @@ export function voterAddressesOf(
     verify: async ({ id, endpoints }) => {
       const address = voters.addressIn(endpoints)!
       const where = `${address.host}:${address.port}`
-      const found = await links.describeController(address)
+      const found = await transport.describeController(address)
       if (!found.ok) return `${where}: ${found.error}`
       if (found.value.clusterId !== clusterId) return `${where} belongs to cluster ${found.value.clusterId}`
       return found.value.nodeId === id ? null : `${where} is the address of node ${found.value.nodeId}`

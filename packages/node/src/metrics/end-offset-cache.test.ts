@@ -18,8 +18,8 @@ function setUp(leaders: readonly number[]) {
     return leader === 2 ? Promise.resolve({ topics: [{ name: 't', partitions }] }) : new Promise(() => {})
   }
   const deps = { nodeId: 1 as NodeId, scheduler, image: () => ({ topics }) as unknown as MetadataImage }
-  const links = { request } as unknown as BrokerChannel
-  const endOffsets = new EndOffsets({ ...deps, links, replicas: { partition: () => null } })
+  const brokers = { request } as unknown as BrokerChannel
+  const endOffsets = new EndOffsets({ ...deps, brokers, replicas: { partition: () => null } })
   return { scheduler, requests, cache: new EndOffsetCache({ ...deps, endOffsets }) }
 }
 

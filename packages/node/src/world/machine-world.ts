@@ -6,7 +6,7 @@ import { descriptorsMax, machineNet } from '@kavka/network'
 import { registerDiskMetrics } from '../metrics/disk-metrics.ts'
 import { registerProcessMetrics } from '../metrics/event-loop-metrics.ts'
 import { lockFile } from './file-lock.ts'
-import { linkOverGrpc } from './grpc-links.ts'
+import { createGrpcTransport } from './grpc-transport.ts'
 import { lastingHeapBytesMax } from './lasting-heap.ts'
 import { mountPointOf } from './mount-point.ts'
 import type { World } from './world.ts'
@@ -23,7 +23,7 @@ export const machineWorld: World = {
   createCleaningRunner: (inline) => new ThreadedCleaningRunner(inline),
   createBatchWorkers: (logger) => new ThreadedBatchWorkers({ scheduler: systemScheduler, logger }),
   net: machineNet,
-  linkNode: linkOverGrpc,
+  createTransport: createGrpcTransport,
   process: {
     get descriptorsMax() {
       return descriptorsMax()

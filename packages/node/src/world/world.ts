@@ -5,7 +5,7 @@
 import type { FileSystem, KeyValueStore, Logger, Metrics, Random, Scheduler } from '@kavka/kernel'
 import type { BatchWorkers, CleaningRunner, LockFile, MountPointOf, Processes } from '@kavka/storage'
 import type { Net } from '@kavka/network'
-import type { LinkNode } from './node-links.ts'
+import type { TransportFactory } from './node-transport.ts'
 
 export interface World {
   /** The clock for timeouts between nodes and with clients. */
@@ -34,7 +34,7 @@ export interface World {
   readonly createBatchWorkers?: (logger: Logger) => BatchWorkers
   readonly net: Net
   /** Creates the transport to the other nodes. */
-  readonly linkNode: LinkNode
+  readonly createTransport: TransportFactory
   readonly process: ProcessFacts
 }
 

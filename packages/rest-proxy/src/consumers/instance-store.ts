@@ -32,7 +32,7 @@ export class InstanceStore {
     this.#node = node
     this.#producer = new Producer(
       {
-        'bootstrap.servers': node.links.bootstrap,
+        'bootstrap.servers': node.connector.bootstrap,
         'client.id': 'kavka-rest-proxy-state',
         'linger.ms': '0',
         'max.request.size': TOPIC_CONFIGS['max.message.bytes'],

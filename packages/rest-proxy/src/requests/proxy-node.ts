@@ -1,6 +1,6 @@
 /** What the REST Proxy needs from its node. */
 import type { ClientDeps } from '@kavka/client'
-import type { BrokerLinks, HttpClient, Peers, PrincipalClients, ServiceContext } from '@kavka/http'
+import type { BrokerConnector, HttpClient, Peers, PrincipalClients, ServiceContext } from '@kavka/http'
 import type { Logger, Metrics, Scheduler, SchemaRules } from '@kavka/kernel'
 import type { SchemaRegistry } from '@kavka/schema-registry'
 import type { ProxyMetrics } from './proxy-metrics.ts'
@@ -24,7 +24,7 @@ export interface ProxyNode {
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly metrics: Metrics
-  readonly links: BrokerLinks
+  readonly connector: BrokerConnector
   readonly peers: Peers
   /** For the clients that read and write the state of consumer instances. */
   readonly nodeClientDeps: ClientDeps

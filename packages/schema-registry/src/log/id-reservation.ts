@@ -5,8 +5,8 @@
 import { ClientError, throwUnlessNone } from '@kavka/client'
 import { RejectionLog, success } from '@kavka/kernel'
 import type { RegistryNode, RegistryOptions } from '../registry-node.ts'
-import { unavailable } from './leader-link.ts'
-import type { LeaderReply } from './leader-link.ts'
+import { unavailable } from './leader-client.ts'
+import type { LeaderReply } from './leader-client.ts'
 import type { LogFollower } from './log-follower.ts'
 
 const SETTING = 'kavka.schema.registry.reserved.ids'

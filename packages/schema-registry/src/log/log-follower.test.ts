@@ -1,7 +1,7 @@
 import { silentLogger, success, systemScheduler } from '@kavka/kernel'
 import type { RegistryNode, RegistryOptions } from '../registry-node.ts'
 import { MemoryRegistry } from '../testing/memory-registry.ts'
-import type { LeaderLink, ReadRequest } from './leader-link.ts'
+import type { LeaderClient, ReadRequest } from './leader-client.ts'
 import { LogFollower } from './log-follower.ts'
 
 /** A follower of a leader that returns one record at a time. */
@@ -15,7 +15,7 @@ function followerOf(leader: MemoryRegistry, onRead = (): void => {}): LogFollowe
     return Promise.resolve(success({ records, nextOffset, endOffset, hasGaps, isConfirmed: true }))
   }
   const node = { logger: silentLogger, scheduler: systemScheduler, topic: () => ({ id: 'topic' }) }
-  return new LogFollower({} as RegistryOptions, node as unknown as RegistryNode, { call } as unknown as LeaderLink)
+  return new LogFollower({} as RegistryOptions, node as unknown as RegistryNode, { call } as unknown as LeaderClient)
 }
 
 test('a node that missed a compacted tombstone reloads, and never shows a partial load', async () => {

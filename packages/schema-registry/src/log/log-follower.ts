@@ -5,8 +5,8 @@ import type { RegistryResult } from '../schema-registry.ts'
 import { ParsedSchemas } from '../state/parsed-schemas.ts'
 import type { Contents } from '../state/queries.ts'
 import { RegistryState } from '../state/registry-state.ts'
-import { unavailable } from './leader-link.ts'
-import type { LeaderLink, LeaderReply, LogSlice } from './leader-link.ts'
+import { unavailable } from './leader-client.ts'
+import type { LeaderClient, LeaderReply, LogSlice } from './leader-client.ts'
 import { topicInTrash } from './trashed-topic.ts'
 
 /** The contents after the records before `offset`. */
@@ -27,7 +27,7 @@ const READ_TIMEOUT_MS = 3_000
 export class LogFollower {
   readonly #options: RegistryOptions
   readonly #node: RegistryNode
-  readonly #link: LeaderLink
+  readonly #leaderClient: LeaderClient
   readonly #problems: RejectionLog
   #current = emptyReplay(null)
   /** Replaces `#current` when it reaches the end of the log, so that readers never see a partial load. */
@@ -37,10 +37,10 @@ export class LogFollower {
   #isUsed = false
   revision = 0
 
-  constructor(options: RegistryOptions, node: RegistryNode, link: LeaderLink) {
+  constructor(options: RegistryOptions, node: RegistryNode, leaderClient: LeaderClient) {
     this.#options = options
     this.#node = node
-    this.#link = link
+    this.#leaderClient = leaderClient
     this.#problems = new RejectionLog({ logger: node.logger, clock: node.scheduler }, 'warn')
   }
 
@@ -78,7 +78,7 @@ export class LogFollower {
       if (step.ok && step.value === 'done') return success(undefined)
       if (step.ok && step.value === 'trashed') return topicInTrash(this.#options)
       if (step.ok) deadlineMs = scheduler.monotonicMs() + CATCH_UP_TIMEOUT_MS
-      else if (!(await this.#link.pause(deadlineMs)).ok)
+      else if (!(await this.#leaderClient.pause(deadlineMs)).ok)
         return failure({ code: step.error.code, message: step.error.message })
     }
   }
@@ -96,7 +96,7 @@ export class LogFollower {
     if ((this.#loading ?? this.#current).topicId !== topic.id) this.#loading = emptyReplay(topic.id)
     const replay = this.#loading ?? this.#current
     const request = { kind: 'read', topicId: topic.id, offset: replay.offset } as const
-    const reply = await this.#link.call(topic, request, READ_TIMEOUT_MS)
+    const reply = await this.#leaderClient.call(topic, request, READ_TIMEOUT_MS)
     if (!reply.ok) return reply
     const slice = reply.value
     // A former leader may lag behind this node. A confirmed leader does so only if the log was truncated.

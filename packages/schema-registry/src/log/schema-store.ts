@@ -10,8 +10,8 @@ import { rejected } from '../state/errors.ts'
 import type { Contents, Outcome } from '../state/queries.ts'
 import type { StoredVersion } from '../state/registry-state.ts'
 import { IdReservation } from './id-reservation.ts'
-import { LeaderLink, unavailable } from './leader-link.ts'
-import type { LeaderReply, LeaderRequest, Written } from './leader-link.ts'
+import { LeaderClient, unavailable } from './leader-client.ts'
+import type { LeaderReply, LeaderRequest, Written } from './leader-client.ts'
 import { LeaderService } from './leader-service.ts'
 import { LogFollower } from './log-follower.ts'
 import { TopicKeeper } from './topic-keeper.ts'
@@ -26,7 +26,7 @@ export class SchemaStore {
   readonly follower: LogFollower
   readonly #options: RegistryOptions
   readonly #node: RegistryNode
-  readonly #link: LeaderLink
+  readonly #leaderClient: LeaderClient
   readonly #leader: LeaderService
   readonly #keeper: TopicKeeper
   readonly #timer: TimerHandle
@@ -34,8 +34,8 @@ export class SchemaStore {
   constructor(options: RegistryOptions, node: RegistryNode) {
     this.#options = options
     this.#node = node
-    this.#link = new LeaderLink(options, node, (request) => this.#leader.serve(request))
-    this.follower = new LogFollower(options, node, this.#link)
+    this.#leaderClient = new LeaderClient(options, node, (request) => this.#leader.serve(request))
+    this.follower = new LogFollower(options, node, this.#leaderClient)
     const reservation = new IdReservation(options, node, this.follower)
     this.#leader = new LeaderService(options, node, this.follower, reservation)
     this.#keeper = new TopicKeeper(options, node, this.follower)
@@ -101,12 +101,12 @@ export class SchemaStore {
       const { code, message } = reply.error
       mayBeApplied ||= reply.error.mayBeApplied
       // Only a registration can be repeated safely. A second delete of `latest` would delete another version.
-      if ((mayBeApplied && !isRegistration) || !(await this.#link.pause(deadlineMs)).ok)
+      if ((mayBeApplied && !isRegistration) || !(await this.#leaderClient.pause(deadlineMs)).ok)
         return failure({ code, message: mayBeApplied ? `${message}. The change may have been applied` : message })
     }
   }
 
-  /** Serves the `LeaderLink` of another node. */
+  /** Serves the `LeaderClient` of another node. */
   async answerPeer(payload: Buffer): Promise<Buffer> {
     const reply = await this.#leader.serve(JSON.parse(payload.toString()) as LeaderRequest)
     return Buffer.from(JSON.stringify(reply))
@@ -114,7 +114,7 @@ export class SchemaStore {
 
   close(): void {
     this.#timer.cancel()
-    this.#link.close()
+    this.#leaderClient.close()
   }
 
   /** Records can be applied between the slices of a query. The writer notices that, because its append then fails. */
@@ -134,6 +134,6 @@ export class SchemaStore {
     const topic = this.#node.topic()
     if (topic === null) return unavailable('NO_LEADER', `Topic ${this.#options.topic} is being created`)
     const timeoutMs = Math.max(0, Math.ceil(deadlineMs - this.#node.scheduler.monotonicMs()))
-    return this.#link.call(topic, { kind: 'write', command, timeoutMs }, timeoutMs + REPLY_MARGIN_MS)
+    return this.#leaderClient.call(topic, { kind: 'write', command, timeoutMs }, timeoutMs + REPLY_MARGIN_MS)
   }
 }

@@ -34,7 +34,7 @@ import { LogState } from './log-state.ts'
 import type { DiskLogOptions, DiskLogPorts } from './log-state.ts'
 import { abortedIn } from './recovery/aborted-rebuild.ts'
 import { LogTruncation } from './recovery/log-truncation.ts'
-import { LogMirror } from './mirror/log-mirror.ts'
+import { LogCopier } from './copy/log-copier.ts'
 import { syncSoon } from './append/segment-roll.ts'
 import { readFromTail } from './read/tail-read.ts'
 import type { TruncationReason } from './deletion/deletion-reasons.ts'
@@ -364,11 +364,11 @@ export class DiskLog implements PartitionLog {
   }
 
   /** Starts to copy the log into the new directory `path`, which is on another disk. */
-  mirrorTo(path: string): LogMirror {
-    return new LogMirror(this.#state, path)
+  copierTo(path: string): LogCopier {
+    return new LogCopier(this.#state, path)
   }
 
-  /** Switches to a finished mirror, which has been renamed to `directory`. */
+  /** Switches to a finished copy, which has been renamed to `directory`. */
   relocate(directory: string, ports: DiskLogPorts): void {
     this.#unsubscribe()
     this.#state.relocate(directory, ports)

@@ -25,7 +25,7 @@ import { describeController, descriptionOf } from './describe-controller.ts'
 import { Discovery } from './discovery.ts'
 import { PINGS_HEADER, QUORUM_UNSENT_BYTES_MAX, directionOf, quorumServiceDefinition } from './exchange.ts'
 import { decodeExchanged, encodeLivenessMessage } from './liveness-codec.ts'
-import { PeerLink } from './peer-link.ts'
+import { PeerStream } from './peer-stream.ts'
 import { encodeRaftMessage } from './raft-message-codec.ts'
 
 export interface GrpcQuorumPeersOptions {
@@ -59,7 +59,7 @@ interface InboundStream {
 }
 
 /** A stream to a node that is neither a voter nor the leader is closed within this time. */
-const SPARE_LINK_MS = 5_000
+const SPARE_STREAM_MS = 5_000
 
 /**
  * Carries Raft messages over gRPC, with an outbound stream to each voter and an inbound stream from each node. Streams
@@ -71,7 +71,7 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
   readonly #deps: GrpcQuorumPeersDeps
   readonly #logger: Logger
   readonly #events: QuorumPeersEvents
-  readonly #links = new Map<NodeId, PeerLink>()
+  readonly #outbound = new Map<NodeId, PeerStream>()
   /** The latest inbound stream of each node. Bounded by the number of node IDs that are admitted to this cluster. */
   readonly #inbound = new Map<NodeId, InboundStream>()
   readonly #traffic = { bytesIn: 0, bytesOut: 0, requests: 0, responses: 0 }
@@ -103,9 +103,9 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
 
   /** Opens the streams to the voters. */
   start(): void {
-    this.#forgetVoters = this.#options.voters.onChange(() => this.#linkVoters())
+    this.#forgetVoters = this.#options.voters.onChange(() => this.#connectToVoters())
     this.#isRunning = true
-    this.#linkVoters()
+    this.#connectToVoters()
     this.#discovery.wake(0)
     const calls = this.#awaitingStart ?? []
     this.#awaitingStart = null
@@ -116,7 +116,7 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
   setLeader(leaderId: NodeId | null): void {
     this.#leaderId = leaderId
     this.#discovery.wake()
-    this.#closeSpareLinksLater()
+    this.#closeSpareStreamsLater()
   }
 
   /** Closes all streams; nothing is received, sent or reported afterwards. */
@@ -126,7 +126,7 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
     this.#discovery.stop()
     this.#stopping.abort()
     this.#sweep?.cancel()
-    for (const link of this.#links.values()) link.stop()
+    for (const stream of this.#outbound.values()) stream.stop()
     for (const { call } of this.#inbound.values()) call.end()
     this.#inbound.clear()
   }
@@ -142,7 +142,7 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
 
   /** Whether the stream to that voter is up. */
   isConnected(voterId: NodeId): boolean {
-    return this.#links.get(voterId)?.isOpen ?? false
+    return this.#outbound.get(voterId)?.isOpen ?? false
   }
 
   hasStream(nodeId: NodeId): boolean {
@@ -164,10 +164,10 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
       if (writer?.full === false) writer.write(bytes, bytes.length)
       return 'attempted'
     }
-    if (this.#isRunning) this.#linkIfKnown(to)
-    const link = this.#links.get(to)
-    if (link?.readsPings === true) link.send(bytes)
-    else if (link?.isOpen === true) return 'unsupported'
+    if (this.#isRunning) this.#connectIfKnown(to)
+    const stream = this.#outbound.get(to)
+    if (stream?.readsPings === true) stream.send(bytes)
+    else if (stream?.isOpen === true) return 'unsupported'
     return 'attempted'
   }
 
@@ -188,9 +188,9 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
 
   #sendRequest(to: NodeId, message: RaftMessage): 'sent' | 'dropped' {
     const bytes = encodeRaftMessage(message)
-    if (this.#isRunning) this.#linkIfKnown(to)
+    if (this.#isRunning) this.#connectIfKnown(to)
     this.#discovery.wake()
-    const outcome = this.#links.get(to)?.send(bytes) ?? 'dropped'
+    const outcome = this.#outbound.get(to)?.send(bytes) ?? 'dropped'
     if (outcome === 'dropped') return outcome
     this.#traffic.requests += 1
     this.#traffic.bytesOut += bytes.length
@@ -207,34 +207,34 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
   }
 
   /** Keeps one stream to the current address of each other voter. */
-  #linkVoters(): void {
+  #connectToVoters(): void {
     const { voters } = this.#options
-    for (const [peerId, link] of this.#links) {
-      if (isDeepStrictEqual(voters.addressOf(peerId), link.address)) continue
-      link.stop()
-      this.#links.delete(peerId)
+    for (const [peerId, stream] of this.#outbound) {
+      if (isDeepStrictEqual(voters.addressOf(peerId), stream.address)) continue
+      stream.stop()
+      this.#outbound.delete(peerId)
     }
-    for (const peerId of voters.set.ids) this.#linkIfKnown(peerId)
-    this.#closeSpareLinksLater()
+    for (const peerId of voters.set.ids) this.#connectIfKnown(peerId)
+    this.#closeSpareStreamsLater()
   }
 
-  #linkIfKnown(peerId: NodeId): void {
+  #connectIfKnown(peerId: NodeId): void {
     const { nodeId, voters } = this.#options
-    const address = peerId === nodeId || this.#links.has(peerId) ? undefined : voters.addressOf(peerId)
-    if (address !== undefined) this.#link(peerId, address)
+    const address = peerId === nodeId || this.#outbound.has(peerId) ? undefined : voters.addressOf(peerId)
+    if (address !== undefined) this.#connect(peerId, address)
   }
 
-  #closeSpareLinksLater(): void {
+  #closeSpareStreamsLater(): void {
     const { voters } = this.#options
     // A node that does not know the voters pings the controllers that it has found.
     const mayBeVoter = (id: NodeId): boolean => voters.set.ids.length === 0 || voters.set.has(id)
-    const spare = (): NodeId[] => [...this.#links.keys()].filter((id) => id !== this.#leaderId && !mayBeVoter(id))
+    const spare = (): NodeId[] => [...this.#outbound.keys()].filter((id) => id !== this.#leaderId && !mayBeVoter(id))
     if (!this.#isRunning || this.#sweep !== null || spare().length === 0) return
-    this.#sweep = this.#deps.scheduler.after(SPARE_LINK_MS, () => {
+    this.#sweep = this.#deps.scheduler.after(SPARE_STREAM_MS, () => {
       this.#sweep = null
       for (const id of spare()) {
-        this.#links.get(id)!.stop()
-        this.#links.delete(id)
+        this.#outbound.get(id)!.stop()
+        this.#outbound.delete(id)
       }
     })
   }
@@ -247,20 +247,20 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
     return !this.isConnected(leaderId) && !(voters.isStatic && voters.set.has(leaderId))
   }
 
-  #link(peerId: NodeId, address: NodeAddress): void {
+  #connect(peerId: NodeId, address: NodeAddress): void {
     const { clusterId, nodeId } = this.#options
-    const link: PeerLink = new PeerLink({ clusterId, nodeId, peerId, address }, this.#deps, {
-      received: (bytes) => this.#receivedFromVoter(peerId, link, bytes),
+    const stream: PeerStream = new PeerStream({ clusterId, nodeId, peerId, address }, this.#deps, {
+      received: (bytes) => this.#receivedFromVoter(peerId, stream, bytes),
       reachable: () => this.#events.peerReachable(peerId),
       unreachable: () => this.#events.peerUnreachable(peerId),
     })
-    this.#links.set(peerId, link)
-    link.start()
+    this.#outbound.set(peerId, stream)
+    stream.start()
   }
 
-  #receivedFromVoter(peerId: NodeId, link: PeerLink, bytes: Buffer): void {
+  #receivedFromVoter(peerId: NodeId, stream: PeerStream, bytes: Buffer): void {
     const outcome = this.#receive(peerId, bytes)
-    if (outcome === 'malformed') link.shun()
+    if (outcome === 'malformed') stream.shun()
     else if (outcome === 'raft') this.#traffic.responses += 1
   }
 
@@ -275,7 +275,7 @@ export class GrpcQuorumPeers implements QuorumPeers, LivenessPeers, GrpcServiceP
     if (this.#events.receiveLiveness !== undefined) headers.set(PINGS_HEADER, '1')
     call.sendMetadata(headers)
     call.on('data', (bytes: Buffer) => this.#receivedFromCaller(peerId, stream, bytes))
-    this.#links.get(peerId)?.hurry()
+    this.#outbound.get(peerId)?.hurry()
   }
 
   /** A node that opens a second stream has lost the first, even if this side has not noticed yet. */

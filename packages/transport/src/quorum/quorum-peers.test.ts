@@ -19,7 +19,7 @@ import { CuttingProxy } from '../testing/cutting-proxy.ts'
 import { StandingTime } from '../testing/standing-time.ts'
 import { quiet, until } from '../testing/until.ts'
 import { GrpcQuorumPeers } from './grpc-quorum-peers.ts'
-import { BACKOFF_MS_MAX, BACKOFF_MS_MIN, REFUSED_BACKOFF_MS_MAX } from './peer-link.ts'
+import { BACKOFF_MS_MAX, BACKOFF_MS_MIN, REFUSED_BACKOFF_MS_MAX } from './peer-stream.ts'
 
 const tcpProbe = new TcpLivenessProbe({}, { scheduler: systemScheduler })
 

@@ -2,7 +2,7 @@
 import { SHARE_VERSION } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { ShareGroups } from '@kavka/coordinator'
-import type { EndOffsets } from '../../broker-links/end-offsets.ts'
+import type { EndOffsets } from '../../inter-broker/end-offsets.ts'
 import type { GroupServices } from './group-services.ts'
 
 export interface ShareGroupServices extends GroupServices {

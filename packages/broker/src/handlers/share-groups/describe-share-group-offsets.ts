@@ -10,7 +10,7 @@ import type {
   Uuid,
 } from '@kavka/protocol'
 import type { PartitionResults, StateSummary } from '@kavka/coordinator'
-import type { EndOffset } from '../../broker-links/end-offsets.ts'
+import type { EndOffset } from '../../inter-broker/end-offsets.ts'
 import type { May } from '../../security/permission.ts'
 import type { ApiHandler } from '../handler.ts'
 import { partitionsByTopic } from '../partitions-by-topic.ts'

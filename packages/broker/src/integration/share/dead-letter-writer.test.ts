@@ -60,7 +60,7 @@ function queueWith(...values: readonly (string | Buffer | null)[]) {
   }
   const writer = new DeadLetterWriter({
     nodeId: 1 as NodeId,
-    links: { request: async () => null },
+    brokers: { request: async () => null },
     replicas: replicas as never,
     scheduler,
     image: () => image,

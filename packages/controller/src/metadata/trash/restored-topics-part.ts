@@ -1,6 +1,6 @@
 /**
- * The topics that were restored from the trash. A restored topic has a new ID. This part links it to its former IDs, so
- * that brokers find its logs and coordinators find its offsets. The link exists until the topic is erased.
+ * The topics that were restored from the trash. A restored topic has a new ID. This part maps it to its former IDs, so
+ * that brokers find its logs and coordinators find its offsets. The mapping exists until the topic is erased.
  */
 import { restoredTopicRecordCodec } from '@kavka/protocol'
 import type { RestoredTopicRecord, Uuid } from '@kavka/protocol'

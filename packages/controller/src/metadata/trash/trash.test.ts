@@ -299,7 +299,7 @@ describe('restore', () => {
     expect(cluster.list().topics[0]!.incompletePartitionCount).toBe(1)
   })
 
-  test('links all former IDs to the topic until it is erased', () => {
+  test('maps all former IDs to the topic until it is erased', () => {
     const cluster = new TrashCluster()
     const formerIds = [0, 1].map(() => {
       cluster.delete().restore()

@@ -35,7 +35,7 @@ const RETRY_MS_MAX = 500
 
 export interface ShareStateClientDependencies {
   readonly nodeId: NodeId
-  readonly links: BrokerChannel
+  readonly brokers: BrokerChannel
   readonly coordinator: Pick<ShareCoordinator, 'partitionOf' | 'initialize' | 'read' | 'write' | 'delete' | 'summarize'>
   readonly scheduler: Scheduler
   image(): MetadataImage
@@ -119,7 +119,7 @@ export class ShareStateClient implements ShareStateStore {
     const batches = new BatchedRequests<Item, Answer>({
       itemsMax: PARTITIONS_PER_REQUEST_MAX,
       keyOf: ({ key }) => coordinatorKeyOf(key),
-      send: (nodeId, items) => message(this.#deps.links, nodeId, items),
+      send: (nodeId, items) => message(this.#deps.brokers, nodeId, items),
     })
     return { batches, here, refused }
   }

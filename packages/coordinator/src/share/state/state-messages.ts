@@ -15,7 +15,7 @@ import type {
 
 /** Resolves with one result per item, in order, or null if there was no response. */
 export type StateMessage<Item, Answer> = (
-  links: BrokerChannel,
+  brokers: BrokerChannel,
   nodeId: NodeId,
   items: readonly Item[],
 ) => Promise<readonly Answer[] | null>
@@ -28,19 +28,19 @@ interface Results<Result> {
   readonly results: readonly { readonly topicId: Uuid; readonly partitions: readonly Result[] }[]
 }
 
-export const initializeStates: StateMessage<StateToInitialize, StateError> = (links, nodeId, items) =>
+export const initializeStates: StateMessage<StateToInitialize, StateError> = (brokers, nodeId, items) =>
   perGroup(
     items,
     ({ key: { partition }, stateEpoch, startOffset }) => ({ partition, stateEpoch, startOffset }),
-    (groupId, topics) => links.request(nodeId, 'InitializeShareGroupState', { groupId, topics }),
+    (groupId, topics) => brokers.request(nodeId, 'InitializeShareGroupState', { groupId, topics }),
     errorOf,
   )
 
-export const readStates: StateMessage<StateToRead, ReadState> = (links, nodeId, items) =>
+export const readStates: StateMessage<StateToRead, ReadState> = (brokers, nodeId, items) =>
   perGroup(
     items,
     ({ key: { partition }, leaderEpoch }) => ({ partition, leaderEpoch }),
-    (groupId, topics) => links.request(nodeId, 'ReadShareGroupState', { groupId, topics }),
+    (groupId, topics) => brokers.request(nodeId, 'ReadShareGroupState', { groupId, topics }),
     ({ stateEpoch, startOffset, stateBatches, ...result }) => ({
       ...errorOf(result),
       stateEpoch,
@@ -51,27 +51,27 @@ export const readStates: StateMessage<StateToRead, ReadState> = (links, nodeId, 
     }),
   )
 
-export const writeStates: StateMessage<StateToWrite, StateError> = (links, nodeId, items) =>
+export const writeStates: StateMessage<StateToWrite, StateError> = (brokers, nodeId, items) =>
   perGroup(
     items,
     ({ key: { partition }, update: { batches, ...update } }) => ({ partition, ...update, stateBatches: [...batches] }),
-    (groupId, topics) => links.request(nodeId, 'WriteShareGroupState', { groupId, topics }),
+    (groupId, topics) => brokers.request(nodeId, 'WriteShareGroupState', { groupId, topics }),
     errorOf,
   )
 
-export const deleteStates: StateMessage<StateToDelete, StateError> = (links, nodeId, items) =>
+export const deleteStates: StateMessage<StateToDelete, StateError> = (brokers, nodeId, items) =>
   perGroup(
     items,
     ({ key: { partition }, stateEpoch }) => ({ partition, stateEpoch }),
-    (groupId, topics) => links.request(nodeId, 'DeleteShareGroupState', { groupId, topics }),
+    (groupId, topics) => brokers.request(nodeId, 'DeleteShareGroupState', { groupId, topics }),
     errorOf,
   )
 
-export const summarizeStates: StateMessage<Keyed, StateSummary> = (links, nodeId, items) =>
+export const summarizeStates: StateMessage<Keyed, StateSummary> = (brokers, nodeId, items) =>
   perGroup(
     items,
     ({ key: { partition } }) => ({ partition, leaderEpoch: -1 }),
-    (groupId, topics) => links.request(nodeId, 'ReadShareGroupStateSummary', { groupId, topics }),
+    (groupId, topics) => brokers.request(nodeId, 'ReadShareGroupStateSummary', { groupId, topics }),
     ({ stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, ...result }) => {
       return { ...errorOf(result), stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount }
     },

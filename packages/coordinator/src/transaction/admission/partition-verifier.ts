@@ -26,7 +26,7 @@ export interface PartitionVerification {
 
 export interface PartitionVerifierDependencies {
   readonly nodeId: NodeId
-  readonly links: BrokerChannel
+  readonly brokers: BrokerChannel
   readonly coordinator: TransactionCoordinator
   readonly image: () => MetadataImage
   readonly scheduler: Pick<Scheduler, 'monotonicMs'>
@@ -82,7 +82,7 @@ export class PartitionVerifier {
   }
 
   async #send(nodeId: NodeId, transactions: readonly Question[]): Promise<readonly number[] | null> {
-    const response = await this.#deps.links.request(nodeId, 'AddPartitionsToTxn', { transactions })
+    const response = await this.#deps.brokers.request(nodeId, 'AddPartitionsToTxn', { transactions })
     if (response === null) return null
     const results = new Map(
       response.resultsByTransaction.map(({ transactionalId, topicResults }) => [transactionalId, topicResults]),

@@ -11,10 +11,14 @@ export interface MarkerChannel {
 }
 
 /** Markers for partitions that this broker leads are written locally. */
-export function markerChannel(ownNodeId: NodeId, links: BrokerChannel, services: MarkerWriterServices): MarkerChannel {
+export function markerChannel(
+  ownNodeId: NodeId,
+  brokers: BrokerChannel,
+  services: MarkerWriterServices,
+): MarkerChannel {
   return {
     writeMarkers: (nodeId, markers) =>
-      nodeId === ownNodeId ? writeMarkers(markers, services) : links.request(nodeId, 'WriteTxnMarkers', { markers }),
+      nodeId === ownNodeId ? writeMarkers(markers, services) : brokers.request(nodeId, 'WriteTxnMarkers', { markers }),
   }
 }
 

@@ -6,7 +6,7 @@ import type { ControllerReply, ControllerRequest, ControllerService } from '@kav
 import type { Scheduler } from '@kavka/kernel'
 import { apis, Reader, Writer } from '@kavka/protocol'
 import type { LeaderEpoch, NodeId } from '@kavka/protocol'
-import type { ControllerLink } from '../node-links.ts'
+import type { ControllerTransport } from '../node-transport.ts'
 import type { Wires } from './wires.ts'
 
 export interface ChannelDependencies {
@@ -17,7 +17,7 @@ export interface ChannelDependencies {
   readonly serviceOf: (id: NodeId) => ControllerService | null
 }
 
-export class WiredControllerChannel implements ControllerLink {
+export class WiredControllerChannel implements ControllerTransport {
   readonly #nodeId: NodeId
   readonly #dependencies: ChannelDependencies
   readonly #sessions = new LeaderSessions()

@@ -1,5 +1,5 @@
 /**
- * Links nodes in one process, for tests and simulations. Messages are copied and are subject to the delays and faults
+ * Connects the nodes of a test or a simulation. Messages are copied and are subject to the delays and faults
  * of the simulated network.
  */
 import type { ControllerService, RaftMessage } from '@kavka/controller'
@@ -8,7 +8,7 @@ import type { Result, Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { LeaderFrame } from '@kavka/replication'
 import type { ControllerDescription, ReplicationProbeResult } from '@kavka/transport'
-import type { LinkedNode, LinkNode, QuorumEvents } from '../node-links.ts'
+import type { LocalNode, TransportFactory, QuorumEvents } from '../node-transport.ts'
 import { WiredControllerChannel } from './controller-channel.ts'
 import { WiredReplicationTransport } from './replication-transport.ts'
 import type { AcceptFollower } from './replication-transport.ts'
@@ -16,14 +16,14 @@ import type { Wires } from './wires.ts'
 
 /** A node that accepts messages. */
 interface ListeningNode {
-  readonly self: LinkedNode
+  readonly self: LocalNode
   readonly quorum: QuorumEvents
   readonly controller: ControllerService | null
   readonly acceptFollower: AcceptFollower | null
   readonly scheduler: Scheduler
 }
 
-export interface LinkOptions {
+export interface TransportOptions {
   /**
    * If this frame fills a replication stream's buffer, returns the time until the buffer drains. Otherwise returns
    * null. By default, the buffer is never full.
@@ -70,13 +70,17 @@ export class Switchboard {
     return this.#listening.has(nodeId)
   }
 
-  /** Creates the links of one node incarnation. */
-  link({ congestionMs = () => null, sending = () => {}, receiving = () => {} }: LinkOptions = {}): LinkNode {
+  /** Creates the transport of one node incarnation. */
+  transportFactory({
+    congestionMs = () => null,
+    sending = () => {},
+    receiving = () => {},
+  }: TransportOptions = {}): TransportFactory {
     return (self, { scheduler }) => {
       const { nodeId } = self
       const wires = this.#wires
       let controller: ControllerService | null = null
-      let transport: WiredReplicationTransport | null = null
+      let replication: WiredReplicationTransport | null = null
       return {
         isInProcess: true,
         ...(this.#deps.ipOf && {
@@ -110,7 +114,7 @@ export class Switchboard {
               self,
               quorum,
               controller,
-              acceptFollower: transport?.accept ?? null,
+              acceptFollower: replication?.accept ?? null,
               scheduler,
             })
             this.#tell(nodeId, (other, id) => {
@@ -127,8 +131,11 @@ export class Switchboard {
         },
         replication: () => {
           const acceptOf = (id: NodeId): AcceptFollower | null => this.#listening.get(id)?.acceptFollower ?? null
-          transport = new WiredReplicationTransport({ nodeId }, { wires, congestionMs, receiving, acceptOf, scheduler })
-          return transport
+          replication = new WiredReplicationTransport(
+            { nodeId },
+            { wires, congestionMs, receiving, acceptOf, scheduler },
+          )
+          return replication
         },
         accept: (socket) => void socket.destroy(),
         close: () => {},

@@ -2,7 +2,7 @@
  * Moves one log to another log directory (KIP-113). The log stays open throughout, so its leader, followers and
  * clients notice nothing.
  *
- * 1. `LogMirror` copies the files to `TARGET/orders-0.ID-future`, until little is left.
+ * 1. `LogCopier` copies the files to `TARGET/orders-0.ID-future`, until little is left.
  * 2. The rest is copied and synced, and the partition is added to the target's checkpoint files.
  * 3. `SOURCE/orders-0` is renamed to `orders-0.ID-moved`. This commits the move.
  * 4. The future directory is renamed to `TARGET/orders-0`, and the log continues there.
@@ -15,8 +15,8 @@ import type { FileSystem } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import { leavingDirectoryName } from '../../files/log-directory-names.ts'
 import type { DiskLog } from '../../log/disk-log.ts'
-import { SourceError } from '../../log/mirror/log-mirror.ts'
-import type { LogMirror, MirrorPace } from '../../log/mirror/log-mirror.ts'
+import { SourceError } from '../../log/copy/log-copier.ts'
+import type { LogCopier, CopyPace } from '../../log/copy/log-copier.ts'
 import type { LogDirectoryStore } from '../log-directory-store.ts'
 import { formatMoveCheckpoint, MOVE_CHECKPOINT_FILE } from './move-files.ts'
 import type { MoveCheckpoint } from './move-files.ts'
@@ -55,7 +55,7 @@ export class LogMove {
   readonly futurePath: string
   readonly #movedPath: string
   readonly #dependencies: LogMoveDependencies
-  #mirror: LogMirror | null = null
+  #copier: LogCopier | null = null
   #isStopped = false
   #problem: string | null = null
   #bytesSinceSpaceCheck = 0
@@ -73,13 +73,13 @@ export class LogMove {
   }
 
   get copiedBytes(): number {
-    return this.#mirror?.copiedBytes ?? 0
+    return this.#copier?.copiedBytes ?? 0
   }
 
   /** `run` resolves soon afterwards, without having changed the log. */
   stop(): void {
     this.#isStopped = true
-    this.#mirror?.close()
+    this.#copier?.close()
     this.#dependencies.throttle.wake()
   }
 
@@ -88,35 +88,35 @@ export class LogMove {
       if (!(await this.#waitUntil(this.#dependencies.isSettled))) return this.#interrupted()
       this.#problem = spaceProblem(this.#dependencies, this.target, this.log.sizeBytes)
       if (!this.#goesOn()) return this.#interrupted()
-      this.#mirror = this.log.mirrorTo(this.futurePath)
-      return await this.#copy(this.#mirror)
+      this.#copier = this.log.copierTo(this.futurePath)
+      return await this.#copy(this.#copier)
     } catch (error) {
       return { kind: 'failed', problem: this.#blame(error) }
     } finally {
-      this.#mirror?.close()
+      this.#copier?.close()
     }
   }
 
-  async #copy(mirror: LogMirror): Promise<MoveOutcome> {
+  async #copy(copier: LogCopier): Promise<MoveOutcome> {
     const { fs, throttle } = this.#dependencies
-    if (!(await this.#waitUntil(() => mirror.canStart))) return this.#interrupted()
+    if (!(await this.#waitUntil(() => copier.canStart))) return this.#interrupted()
     fs.makeDirectory(this.futurePath)
     await fs.syncDirectoryInBackground(this.target.directory.path)
-    const pace: MirrorPace = { chunkBytes: () => throttle.chunkBytes, copied: (bytes) => this.#copied(bytes) }
+    const pace: CopyPace = { chunkBytes: () => throttle.chunkBytes, copied: (bytes) => this.#copied(bytes) }
     for (let lastBytes = LAST_BYTES_FIRST; this.#goesOn(); lastBytes = Math.min(2 * lastBytes, LAST_BYTES_MAX)) {
-      if (!(await mirror.catchUp(pace))) break
+      if (!(await copier.catchUp(pace))) break
       // A running checkpoint still uses the paths on the source disk.
       await this.source.settled()
-      const isClose = this.log.sizeBytes - mirror.copiedBytes <= lastBytes
-      if (isClose && !this.source.isCheckpointing && this.#goesOn()) return this.#switch(mirror)
+      const isClose = this.log.sizeBytes - copier.copiedBytes <= lastBytes
+      if (isClose && !this.source.isCheckpointing && this.#goesOn()) return this.#switch(copier)
     }
     return this.#interrupted()
   }
 
-  #switch(mirror: LogMirror): MoveOutcome {
+  #switch(copier: LogCopier): MoveOutcome {
     const { log, source, target } = this
     const { fs, switchOver } = this.#dependencies
-    if (!mirror.finish() || !this.#goesOn()) return this.#interrupted()
+    if (!copier.finish() || !this.#goesOn()) return this.#interrupted()
     const checkpoint = this.#checkpoint()
     replaceFileDurably(fs, `${this.futurePath}/${MOVE_CHECKPOINT_FILE}`, formatMoveCheckpoint(checkpoint))
     const path = `${target.directory.path}/${topicPartitionName(log.topicPartition)}`
@@ -138,7 +138,7 @@ export class LogMove {
     } catch (error) {
       target.directory.fail(error)
     }
-    mirror.close()
+    copier.close()
     switchOver(this.#movedPath)
     return { kind: 'moved' }
   }

@@ -24,7 +24,7 @@ import {
 } from '@kavka/coordinator'
 import { ANONYMOUS } from '@kavka/network'
 import type { RequestContext } from '@kavka/network'
-import type { EndOffset } from '../../../broker-links/end-offsets.ts'
+import type { EndOffset } from '../../../inter-broker/end-offsets.ts'
 import type { AclOperation, AclResource, Authorizer } from '../../../security/authorizer.ts'
 import type { Permission } from '../../../security/permission.ts'
 import type { ApiHandler } from '../../handler.ts'
@@ -165,7 +165,7 @@ function shareSide(
   stateReplicas.elect(0, 1)
   const state = new ShareStateClient({
     nodeId: 1 as NodeId,
-    links: { request: async () => null },
+    brokers: { request: async () => null },
     coordinator: shareCoordinator,
     scheduler,
     image,

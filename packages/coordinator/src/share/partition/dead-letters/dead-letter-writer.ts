@@ -17,7 +17,7 @@ import type { DeadLetters } from './dead-letters.ts'
 
 export interface DeadLetterWriterDependencies {
   readonly nodeId: NodeId
-  readonly links: BrokerChannel
+  readonly brokers: BrokerChannel
   readonly replicas: Pick<ReplicaManager, 'append' | 'partition'>
   readonly scheduler: Scheduler
   /** Clock for the timestamps of dead-letter records. Default: `scheduler`. */
@@ -192,7 +192,7 @@ export class DeadLetterWriter implements DeadLetters {
   }
 
   async #send({ name, id, partitions }: TopicImage, records: Buffer, { partition }: DeadLetterOrigin): Promise<number> {
-    const { nodeId, links, replicas, defaults } = this.#deps
+    const { nodeId, brokers, replicas, defaults } = this.#deps
     const index = partition % partitions.length
     const leader = partitions[index]!.leader
     if (leader === null) return ErrorCode.LEADER_NOT_AVAILABLE
@@ -204,7 +204,7 @@ export class DeadLetterWriter implements DeadLetters {
     // The leader would close the connection instead of returning an error.
     if (records.length + REQUEST_OVERHEAD_BYTES > defaults().socketRequestMaxBytes) return ErrorCode.MESSAGE_TOO_LARGE
     const topicData = [{ name, topicId: id, partitionData: [{ index, records }] }]
-    const answer = await links.request(leader, 'Produce', {
+    const answer = await brokers.request(leader, 'Produce', {
       transactionalId: null,
       acks: -1,
       timeoutMs: TIMEOUT_MS,

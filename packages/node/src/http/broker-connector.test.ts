@@ -8,7 +8,7 @@ import { systemScheduler } from '@kavka/kernel'
 import type { ListenerLayout } from '@kavka/kernel'
 import { machineNet } from '@kavka/network'
 import { ApiKey, apiVersionsResponseCodec, decodeRequestHeader, encodeResponseFrame, nodeId } from '@kavka/protocol'
-import { createBrokerLinks } from './broker-links.ts'
+import { createBrokerConnector } from './broker-connector.ts'
 
 /** Serves ApiVersions and ignores tagged fields, like a broker of an earlier release. */
 function serveApiVersions(socket: Socket): void {
@@ -29,7 +29,7 @@ test('a broker that does not confirm the delegation is not used with the privile
     { listener: 'INTERNAL', host: '127.0.0.1', port: (server.address() as AddressInfo).port },
   ]
   const image = { ...emptyImage, brokers: new Map([[2, { id: 2, endpoints }]]) } as unknown as MetadataImage
-  const links = createBrokerLinks(
+  const connector = createBrokerConnector(
     {
       nodeId: nodeId(1),
       listener: { name: 'EXTERNAL', securityProtocol: 'SASL_SSL' } as ListenerLayout,
@@ -47,7 +47,7 @@ test('a broker that does not confirm the delegation is not used with the privile
   )
   const client = { principal: { type: 'User', name: 'alice' }, host: '10.0.0.1' } as const
   const options = { clientId: 'test', requestTimeoutMs: 4_000, setupTimeoutMs: 4_000 }
-  await expect(links.connect(client, advertised, options)).rejects.toThrow('Broker 2 runs a version without')
+  await expect(connector.connect(client, advertised, options)).rejects.toThrow('Broker 2 runs a version without')
   // Resolves only when the connection has been closed.
   await once(server.close(), 'close')
 })

@@ -23,7 +23,7 @@ const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024
 /** Wraps an error of the source disk. All other errors come from the target disk. */
 export class SourceError extends Error {}
 
-export interface MirrorPace {
+export interface CopyPace {
   /** The largest number of bytes to copy before the next call of `copied`. */
   chunkBytes(): number
   /** Waits for the throttle. Resolves with false if the copy must stop. */
@@ -37,7 +37,7 @@ interface FileCopy {
   version: string | null
 }
 
-export class LogMirror {
+export class LogCopier {
   readonly path: string
   readonly #log: LogState
   readonly #fs: FileSystem
@@ -86,7 +86,7 @@ export class LogMirror {
   }
 
   /** Returns false if `pace` stopped the copy. */
-  async catchUp(pace: MirrorPace): Promise<boolean> {
+  async catchUp(pace: CopyPace): Promise<boolean> {
     for (const name of this.#removeObsolete()) {
       if (!this.#fromSource(() => this.#fs.exists(this.#sourcePath(name)))) continue
       const goesOn = name.endsWith('.log') ? await this.#streamSegment(name, pace) : await this.#streamFile(name, pace)
@@ -136,7 +136,7 @@ export class LogMirror {
   }
 
   /** Copies a segment file up to its current size. A truncation leaves the rest to the next round. */
-  async #streamSegment(name: string, pace: MirrorPace): Promise<boolean> {
+  async #streamSegment(name: string, pace: CopyPace): Promise<boolean> {
     const files = this.#openSegment(name)
     if (files === null) return true
     const { source, target, copy, sizeBytes, modifiedMs } = files
@@ -210,7 +210,7 @@ export class LogMirror {
     copy.bytes += count
   }
 
-  async #streamFile(name: string, pace: MirrorPace): Promise<boolean> {
+  async #streamFile(name: string, pace: CopyPace): Promise<boolean> {
     const bytes = this.#copyFile(name)
     if (bytes === null) return true
     await syncFile(this.#fs, `${this.path}/${name}`)

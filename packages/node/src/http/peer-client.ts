@@ -4,10 +4,10 @@ import { ClientClosedError, ClientError } from '@kavka/client'
 import type { BrokerConnection } from '@kavka/client'
 import type { PeerCallOptions, Peers } from '@kavka/http'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
-import { dialBroker } from './broker-links.ts'
-import type { BrokerLinksDeps, BrokerLinksOptions } from './broker-links.ts'
+import { dialBroker } from './broker-connector.ts'
+import type { BrokerConnectorDeps, BrokerConnectorOptions } from './broker-connector.ts'
 
-export interface PeerLinksOptions extends Omit<BrokerLinksOptions, 'listener'> {
+export interface PeerClientOptions extends Omit<BrokerConnectorOptions, 'listener'> {
   readonly service: string
 }
 
@@ -15,14 +15,14 @@ const IDLE_CONNECTIONS_MAX = 8
 const CONNECTION = { clientId: 'kavka-broker', requestTimeoutMs: 5_000, setupTimeoutMs: 2_000 }
 const SOFTWARE = { clientSoftwareName: 'kavka-broker', clientSoftwareVersion: '1' }
 
-export class PeerLinks implements Peers {
-  readonly #options: PeerLinksOptions
-  readonly #deps: BrokerLinksDeps
+export class PeerClient implements Peers {
+  readonly #options: PeerClientOptions
+  readonly #deps: BrokerConnectorDeps
   readonly #idle = new Map<number, BrokerConnection[]>()
   readonly #busy = new Set<BrokerConnection>()
   #isClosed = false
 
-  constructor(options: PeerLinksOptions, deps: BrokerLinksDeps) {
+  constructor(options: PeerClientOptions, deps: BrokerConnectorDeps) {
     this.#options = options
     this.#deps = deps
   }

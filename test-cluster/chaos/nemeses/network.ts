@@ -84,7 +84,7 @@ export const slowLink: Nemesis = {
   name: 'slow-link',
   does: 'the outbound bandwidth of a node is limited',
   reach: 'minority',
-  target: 'links',
+  target: 'network',
   needs: ['network', 'shaping'],
   managedOnly: true,
   strike: (stage) =>
@@ -99,7 +99,7 @@ export const lossyLink: Nemesis = {
   name: 'lossy-link',
   does: 'a fraction of the packets to a node is lost',
   reach: 'minority',
-  target: 'links',
+  target: 'network',
   needs: ['network'],
   managedOnly: true,
   strike: (stage) =>
@@ -118,7 +118,7 @@ function partition(name: string, does: string, cut: Cut): Nemesis {
     name,
     does,
     reach: 'minority',
-    target: 'links',
+    target: 'network',
     needs: ['network'],
     managedOnly: true,
     strike: (stage) => broken(stage, cut),

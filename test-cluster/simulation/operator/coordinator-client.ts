@@ -9,7 +9,7 @@ const TIMEOUT_MS = 2_000
 const KEY_TYPES = { group: 0, transaction: 1 } as const
 const ATTEMPTS_MAX = 5
 
-export class CoordinatorLink {
+export class CoordinatorClient {
   readonly #client: Client
   readonly #lookup: Request
   #known: NodeId | null = null

@@ -7,12 +7,12 @@ import type { Delegation } from '@kavka/broker'
 import { BrokerConnection, NotConnectedError, UNSECURED, UnsupportedVersionError } from '@kavka/client'
 import type { BrokerAddress, ConnectionOptions, ConnectionSocket } from '@kavka/client'
 import type { MetadataImage } from '@kavka/controller'
-import type { BrokerLinks } from '@kavka/http'
+import type { BrokerConnector } from '@kavka/http'
 import type { ListenerLayout, Scheduler } from '@kavka/kernel'
 import type { Net, NodeTrust } from '@kavka/network'
 import type { NodeId } from '@kavka/protocol'
 
-export interface BrokerLinksOptions {
+export interface BrokerConnectorOptions {
   readonly nodeId: NodeId
   /**
    * Responses contain the addresses of this listener. The addresses only identify brokers, and no connection is made to
@@ -22,7 +22,7 @@ export interface BrokerLinksOptions {
   readonly interBrokerListener: string
 }
 
-export interface BrokerLinksDeps {
+export interface BrokerConnectorDeps {
   readonly scheduler: Scheduler
   readonly net: Pick<Net, 'connect'>
   readonly trust: Pick<NodeTrust, 'connectionTo'>
@@ -33,7 +33,7 @@ export interface BrokerLinksDeps {
 /** No broker advertises this name (RFC 2606). */
 const THIS_NODE = 'this-node.invalid'
 
-export function createBrokerLinks(options: BrokerLinksOptions, deps: BrokerLinksDeps): BrokerLinks {
+export function createBrokerConnector(options: BrokerConnectorOptions, deps: BrokerConnectorDeps): BrokerConnector {
   const { nodeId, listener, interBrokerListener } = options
   return {
     bootstrap: `${THIS_NODE}:1`,
@@ -71,7 +71,7 @@ export function createBrokerLinks(options: BrokerLinksOptions, deps: BrokerLinks
 export async function dialBroker(
   address: BrokerAddress,
   options: ConnectionOptions,
-  { trust, scheduler, net }: BrokerLinksDeps,
+  { trust, scheduler, net }: BrokerConnectorDeps,
 ): Promise<BrokerConnection> {
   const security = trust.connectionTo(address)
   try {

@@ -24,38 +24,38 @@ import type {
 import type { LoggerLevels } from '@kavka/broker'
 import type { ClientSocket } from '@kavka/network'
 
-export type LinkNode = (self: LinkedNode, deps: LinkDependencies) => NodeLinks
+export type TransportFactory = (self: LocalNode, deps: TransportDependencies) => NodeTransport
 
-export interface LinkDependencies {
+export interface TransportDependencies {
   readonly scheduler: Scheduler
   readonly loggers: LoggerLevels
   /** Provides TLS and authentication for outbound connections. */
   readonly trust: { securityTo(address: NodeAddress): NodeSecurity }
 }
 
-export interface LinkedNode {
+export interface LocalNode {
   readonly clusterId: string
   readonly nodeId: NodeId
   /** May include this node. */
   readonly voters: VoterDirectory<NodeAddress>
 }
 
-/** The links of one node incarnation. Each factory method is called once. */
-export interface NodeLinks {
+/** The transport of one node incarnation. Each factory method is called once. */
+export interface NodeTransport {
   /** If true, the node does not compare its voter list with those of the other controllers. */
   readonly isInProcess?: boolean
   readonly probe: LivenessProbe
   readonly hostProbe: HostProbe
   /** Identifies the controller at the address. The error is the reason why that failed. */
   describeController(address: NodeAddress): Promise<Result<ControllerDescription, string>>
-  quorumPeers(events: QuorumEvents): QuorumLink
+  quorumPeers(events: QuorumEvents): QuorumTransport
   /**
    * `service` is this node's controller, if the node has one. After this call, other nodes can call that controller.
    */
-  controllerChannel(service: ControllerService | null): ControllerLink
+  controllerChannel(service: ControllerService | null): ControllerTransport
   replication(): ReplicationTransport
   /**
-   * Tests whether this node could replicate from that listener. The function is absent if the links cannot be
+   * Tests whether this node could replicate from that listener. The function is absent if the transport cannot be
    * misconfigured.
    */
   readonly probeReplication?: (address: NodeAddress) => ReplicationProbe
@@ -77,16 +77,16 @@ export interface QuorumEvents {
   peerUnreachable(nodeId: NodeId): void
 }
 
-export interface QuorumLink extends QuorumPeers, LivenessPeers {
+export interface QuorumTransport extends QuorumPeers, LivenessPeers {
   readonly traffic: QuorumTraffic
   /** Before this call nothing is sent or received. */
   start(): void
-  /** Without a reachable leader, the link looks for the controllers. */
+  /** Without a reachable leader, the transport looks for the controllers. */
   setLeader(leaderId: NodeId | null): void
   stop(): void
 }
 
-export interface ControllerLink extends ControllerChannel {
+export interface ControllerTransport extends ControllerChannel {
   setLeader(leaderId: NodeId | null, epoch: LeaderEpoch): void
   close(): void
 }

@@ -16,7 +16,7 @@ export interface EndOffset {
 export interface EndOffsetsDependencies {
   readonly nodeId: NodeId
   readonly scheduler: Scheduler
-  readonly links: BrokerChannel
+  readonly brokers: BrokerChannel
   readonly replicas: Pick<ReplicaManager, 'partition'>
   image(): MetadataImage
 }
@@ -78,7 +78,7 @@ export class EndOffsets {
   async #elsewhere(leader: NodeId, led: readonly Led[]): Promise<[string, EndOffset][]> {
     const topics = new Map<string, { partitionIndex: number; timestamp: number }[]>()
     for (const { topic, partition } of led) appendTo(topics, topic, { partitionIndex: partition, timestamp: LATEST })
-    const response = await this.#deps.links.request(leader, 'ListOffsets', {
+    const response = await this.#deps.brokers.request(leader, 'ListOffsets', {
       topics: Array.from(topics, ([name, partitions]) => ({ name, partitions })),
     })
     const found = new Map(

@@ -56,7 +56,7 @@ export function unavailable(
 const FORMER_LEADER_GRACE_MS = 500
 const RETRY_BACKOFF_MS = 50
 
-export class LeaderLink {
+export class LeaderClient {
   readonly #options: RegistryOptions
   readonly #node: RegistryNode
   readonly #serve: (request: LeaderRequest) => Promise<LeaderReply<unknown>>

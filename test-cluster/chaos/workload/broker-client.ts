@@ -13,7 +13,7 @@ const CONNECT_MS_MAX = 1000
 const RESPONSE_MS_MAX = 5000
 
 /** A client process's connection to its current broker. */
-export class BrokerLink {
+export class BrokerClient {
   readonly #view: ClusterView
   #nodeId = -1
   #connection: BrokerConnection | null = null

@@ -1,4 +1,4 @@
-/** Links nodes over gRPC, using the same listeners as clients. */
+/** Connects nodes over gRPC, using the same listeners as clients. */
 import { setMaxListeners } from 'node:events'
 import type { Socket } from 'node:net'
 import { withBoundedWarnings } from '@kavka/kernel'
@@ -17,9 +17,9 @@ import {
 } from '@kavka/transport'
 import type { NodeId } from '@kavka/protocol'
 import type { ServiceProvider } from '@kavka/transport'
-import type { LinkNode } from './node-links.ts'
+import type { TransportFactory } from './node-transport.ts'
 
-export const linkOverGrpc: LinkNode = ({ clusterId, nodeId, voters }, { scheduler, loggers, trust }) => {
+export const createGrpcTransport: TransportFactory = ({ clusterId, nodeId, voters }, { scheduler, loggers, trust }) => {
   const credentialsOf = credentialsBy((address) => trust.securityTo(address))
   const loggerOf = (name: string): Logger => withBoundedWarnings(loggers.get(name), scheduler)
   const self = { clusterId, nodeId }

@@ -20,21 +20,21 @@ export const SILENT_BACKOFF_MS_MAX = 200
 /** If a stream breaks before this time has passed, it counts as a failed attempt and increases the backoff. */
 export const STABLE_AFTER_MS = 1_000
 
-export interface PeerLinkOptions {
+export interface PeerStreamOptions {
   readonly clusterId: string
   readonly nodeId: NodeId
   readonly peerId: NodeId
   readonly address: NodeAddress
 }
 
-export interface PeerLinkDeps {
+export interface PeerStreamDeps {
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly probe: LivenessProbe
   readonly credentialsOf: CredentialsOf
 }
 
-export interface PeerLinkEvents {
+export interface PeerStreamEvents {
   received(message: Buffer): void
   reachable(): void
   /** Called once per broken stream, and only if the peer's host refuses connections. */
@@ -54,7 +54,7 @@ interface Connection {
  *                      ▼
  *                   probing ──▶ waiting ──▶ connecting, or probing again while the peer refuses
  */
-type LinkState =
+type StreamState =
   | { readonly kind: 'connecting'; readonly connection: Connection; readonly timeout: TimerHandle }
   | { readonly kind: 'open'; readonly connection: Connection; readonly sinceMs: number; readonly readsPings: boolean }
   | { readonly kind: 'probing' }
@@ -62,11 +62,11 @@ type LinkState =
   | { readonly kind: 'stopped' }
 
 /** Maintains a stream to one quorum peer between `start` and `stop`, and checks whether a lost peer is dead. */
-export class PeerLink {
-  readonly #options: PeerLinkOptions
-  readonly #deps: PeerLinkDeps
-  readonly #events: PeerLinkEvents
-  #state: LinkState = { kind: 'stopped' }
+export class PeerStream {
+  readonly #options: PeerStreamOptions
+  readonly #deps: PeerStreamDeps
+  readonly #events: PeerStreamEvents
+  #state: StreamState = { kind: 'stopped' }
   #retries = 0
   /** The number of connection attempts since the last stable stream. The first attempt needs no backoff. */
   #attempts = 0
@@ -76,7 +76,7 @@ export class PeerLink {
   /** The last logged failure reason, so that only changes are logged. */
   #loggedReason: string | null = null
 
-  constructor(options: PeerLinkOptions, deps: PeerLinkDeps, events: PeerLinkEvents) {
+  constructor(options: PeerStreamOptions, deps: PeerStreamDeps, events: PeerStreamEvents) {
     this.#options = options
     this.#deps = deps
     this.#events = events
@@ -184,10 +184,10 @@ export class PeerLink {
 
   /** `reason` is the error of a failed connection attempt, or null. */
   #probe(reason: string | null = null): void {
-    const state: LinkState = { kind: 'probing' }
+    const state: StreamState = { kind: 'probing' }
     this.#state = state
     void this.#deps.probe.probe(this.#options.address).then((result) => {
-      // Ignore the result if the link was stopped or restarted during the probe.
+      // Ignore the result if the stream was stopped or restarted during the probe.
       if (this.#state !== state) return
       if (reason !== null && result !== 'refused') this.#logFailure(reason)
       this.#probed(result)

@@ -10,7 +10,7 @@ import type { NodeId } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
 import { LoggerLevels } from '@kavka/broker'
 import type { ClientSocket } from '@kavka/network'
-import { linkOverGrpc } from './grpc-links.ts'
+import { createGrpcTransport } from './grpc-transport.ts'
 
 const FAILED_PRECONDITION = '9'
 
@@ -41,14 +41,18 @@ test('repeated rejections do not flood the log', async () => {
     nodeId: 1 as NodeId,
     voters: new VoterDirectory(new Map([[1 as NodeId, address]])),
   }
-  const links = linkOverGrpc(self, { scheduler, loggers: new LoggerLevels(logger), trust: { securityTo: jest.fn() } })
-  links.quorumPeers({
+  const transport = createGrpcTransport(self, {
+    scheduler,
+    loggers: new LoggerLevels(logger),
+    trust: { securityTo: jest.fn() },
+  })
+  transport.quorumPeers({
     receive: () => {},
     receiveLiveness: () => {},
     peerReachable: () => {},
     peerUnreachable: () => {},
   })
-  const server = createServer((socket) => links.accept(socket as unknown as ClientSocket, 'controller')).listen(
+  const server = createServer((socket) => transport.accept(socket as unknown as ClientSocket, 'controller')).listen(
     0,
     '127.0.0.1',
   )
@@ -65,7 +69,7 @@ test('repeated rejections do not flood the log', async () => {
     ])
   } finally {
     session.destroy()
-    links.close()
+    transport.close()
     await new Promise((resolve) => server.close(resolve))
   }
 })

@@ -8,7 +8,7 @@ import { ApiKey, apis, decodeRequestHeader, encodeResponseFrame, FrameAssembler 
 import type { NodeId } from '@kavka/protocol'
 import { machineNet } from '@kavka/network'
 import type { NodeTrust } from '@kavka/network'
-import { BrokerLinks } from './broker-links.ts'
+import { BrokerChannels } from './broker-channels.ts'
 
 const PEER = 2 as NodeId
 
@@ -72,14 +72,14 @@ test.each([
   const { port } = peer.server.address() as AddressInfo
   image = imageOf(port, 'first')
   const trust = { connectionTo: () => ({ ...UNSECURED, failed: () => {} }) } as unknown as NodeTrust
-  const links = new BrokerLinks(
+  const channels = new BrokerChannels(
     { nodeId: 1 as NodeId, interBrokerListener: 'PLAINTEXT', requestTimeoutMs: 600_000 },
     { scheduler: systemScheduler, net: machineNet, trust, imageChanges, image: () => image },
   )
   try {
-    expect(await links.channel('transactions').request(PEER, 'WriteTxnMarkers', { markers: [] })).toBeNull()
+    expect(await channels.channel('transactions').request(PEER, 'WriteTxnMarkers', { markers: [] })).toBeNull()
   } finally {
-    links.close()
+    channels.close()
     peer.stop()
   }
 })
@@ -97,14 +97,14 @@ test.each([
   })
   const image = imageOf((server.address() as AddressInfo).port, 'first')
   const trust = { connectionTo: () => ({ ...UNSECURED, failed: () => {} }) }
-  const links = new BrokerLinks(
+  const channels = new BrokerChannels(
     { nodeId: 1 as NodeId, interBrokerListener: 'PLAINTEXT', requestTimeoutMs: 600_000 },
     { scheduler: systemScheduler, net: machineNet, trust, imageChanges: new Signal(), image: () => image },
   )
   try {
-    expect(await links.channel('metrics').request(PEER, 'ListOffsets', { topics: [] })).toBeNull()
+    expect(await channels.channel('metrics').request(PEER, 'ListOffsets', { topics: [] })).toBeNull()
   } finally {
-    links.close()
+    channels.close()
     server.close()
   }
 })
@@ -117,18 +117,18 @@ test('each kind of traffic has one connection to a broker', async () => {
   })
   const image = imageOf((peer.server.address() as AddressInfo).port, 'first')
   const trust = { connectionTo: () => ({ ...UNSECURED, failed: () => {} }) }
-  const links = new BrokerLinks(
+  const channels = new BrokerChannels(
     { nodeId: 1 as NodeId, interBrokerListener: 'PLAINTEXT', requestTimeoutMs: 600_000 },
     { scheduler: systemScheduler, net: machineNet, trust, imageChanges: new Signal(), image: () => image },
   )
   try {
     for (const traffic of ['share-state', 'share-state', 'dead-letters'] as const) {
-      void links.channel(traffic).request(PEER, 'ListOffsets', { topics: [] })
+      void channels.channel(traffic).request(PEER, 'ListOffsets', { topics: [] })
       await received.next()
     }
     expect(peer.sockets.size).toBe(2)
   } finally {
-    links.close()
+    channels.close()
     peer.stop()
   }
 })

@@ -13,7 +13,7 @@ import { addressOf } from '../metadata/cluster-view.ts'
 import { brokerProofTags } from './broker-proof.ts'
 import type { BrokerProof } from './broker-proof.ts'
 
-export interface BrokerLinksDependencies {
+export interface BrokerChannelsDependencies {
   readonly scheduler: Scheduler
   readonly net: Pick<Net, 'connect'>
   readonly trust: Pick<NodeTrust, 'connectionTo'>
@@ -21,7 +21,7 @@ export interface BrokerLinksDependencies {
   image(): MetadataImage
 }
 
-export interface BrokerLinksOptions {
+export interface BrokerChannelsOptions {
   readonly nodeId: NodeId
   readonly interBrokerListener: string
   readonly requestTimeoutMs: number
@@ -41,7 +41,7 @@ export type Traffic =
   | 'placement'
   | 'repair'
 
-interface Link {
+interface PooledConnection {
   readonly key: string
   readonly nodeId: NodeId
   /** Identifies the remote process. A restarted broker may keep its address, or keep its host name on another host. */
@@ -57,17 +57,17 @@ interface ReachableBroker {
   readonly incarnationId: Uuid
 }
 
-export class BrokerLinks {
-  readonly #options: BrokerLinksOptions
-  readonly #deps: BrokerLinksDependencies
-  readonly #links = new Map<string, Link>()
+export class BrokerChannels {
+  readonly #options: BrokerChannelsOptions
+  readonly #deps: BrokerChannelsDependencies
+  readonly #pool = new Map<string, PooledConnection>()
   readonly #unsubscribe: () => void
   #closed = false
 
-  constructor(options: BrokerLinksOptions, deps: BrokerLinksDependencies) {
+  constructor(options: BrokerChannelsOptions, deps: BrokerChannelsDependencies) {
     this.#options = options
     this.#deps = deps
-    this.#unsubscribe = deps.imageChanges.subscribe(() => this.#expireStaleLinks())
+    this.#unsubscribe = deps.imageChanges.subscribe(() => this.#expireStaleConnections())
   }
 
   channel(traffic: Traffic): BrokerChannel {
@@ -101,17 +101,17 @@ export class BrokerLinks {
    * A host that loses power does not close its connections. Requests to a broker therefore fail as soon as that broker
    * is fenced or replaced.
    */
-  #expireStaleLinks(): void {
-    for (const link of this.#links.values()) {
-      if (link.grace !== null || !this.#isStale(link)) continue
-      link.grace = this.#deps.scheduler.after(STALE_GRACE_MS, () => {
-        link.grace = null
-        if (this.#isStale(link)) this.#drop(link)
+  #expireStaleConnections(): void {
+    for (const pooled of this.#pool.values()) {
+      if (pooled.grace !== null || !this.#isStale(pooled)) continue
+      pooled.grace = this.#deps.scheduler.after(STALE_GRACE_MS, () => {
+        pooled.grace = null
+        if (this.#isStale(pooled)) this.#drop(pooled)
       })
     }
   }
 
-  #isStale({ nodeId, incarnationId }: Link): boolean {
+  #isStale({ nodeId, incarnationId }: PooledConnection): boolean {
     return incarnationId !== this.#reachable(nodeId)?.incarnationId
   }
 
@@ -124,28 +124,28 @@ export class BrokerLinks {
       : { host: at.host, port: at.port, incarnationId: image.brokers.get(nodeId)!.incarnationId }
   }
 
-  #drop(link: Link): void {
-    if (this.#links.get(link.key) === link) this.#links.delete(link.key)
-    this.#discard(link)
+  #drop(pooled: PooledConnection): void {
+    if (this.#pool.get(pooled.key) === pooled) this.#pool.delete(pooled.key)
+    this.#discard(pooled)
   }
 
   close(): void {
     this.#closed = true
     this.#unsubscribe()
-    for (const link of this.#links.values()) this.#discard(link)
-    this.#links.clear()
+    for (const pooled of this.#pool.values()) this.#discard(pooled)
+    this.#pool.clear()
   }
 
   async #connectionTo(key: string, nodeId: NodeId): Promise<BrokerConnection | null> {
     const broker = this.#reachable(nodeId)
     if (broker === null || this.#closed) return null
-    const known = this.#links.get(key)
+    const known = this.#pool.get(key)
     if (known?.incarnationId === broker.incarnationId) {
       const connection = await known.opening.catch(() => null)
       if (connection?.isOpen === true) return connection
     }
-    if (known !== undefined && this.#links.get(key) === known) this.#drop(known)
-    return this.#links.get(key)?.opening ?? this.#open(key, nodeId, broker)
+    if (known !== undefined && this.#pool.get(key) === known) this.#drop(known)
+    return this.#pool.get(key)?.opening ?? this.#open(key, nodeId, broker)
   }
 
   #open(key: string, nodeId: NodeId, { host, port, incarnationId }: ReachableBroker): Promise<BrokerConnection> {
@@ -159,22 +159,22 @@ export class BrokerLinks {
       security,
     }
     const opening = BrokerConnection.open({ host, port }, options, scheduler, (address) => net.connect(address))
-    const link = { key, nodeId, incarnationId, opening, grace: null }
-    this.#links.set(key, link)
+    const pooled = { key, nodeId, incarnationId, opening, grace: null }
+    this.#pool.set(key, pooled)
     // The image may have changed while the caller waited for the previous connection.
-    this.#expireStaleLinks()
+    this.#expireStaleConnections()
     // Discards the connection if `close` was called while it was opening.
     opening.then(
-      () => this.#closed && this.#discard(link),
+      () => this.#closed && this.#discard(pooled),
       () => {
         security.failed()
-        if (this.#links.get(key) === link) this.#links.delete(key)
+        if (this.#pool.get(key) === pooled) this.#pool.delete(key)
       },
     )
     return opening
   }
 
-  #discard({ opening, grace }: Link): void {
+  #discard({ opening, grace }: PooledConnection): void {
     grace?.cancel()
     opening.then(
       (connection) => connection.close(),

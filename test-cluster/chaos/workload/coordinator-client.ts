@@ -1,7 +1,7 @@
 import type { RequestOf, ResponseOf } from '@kavka/client'
 import { errorName } from '@kavka/protocol'
 import type { ApiName, Encodable } from '@kavka/protocol'
-import { BrokerLink, NotConnectedError } from './broker-link.ts'
+import { BrokerClient, NotConnectedError } from './broker-client.ts'
 import type { WorkloadContext } from './client-process.ts'
 
 const GROUP = 0
@@ -9,16 +9,16 @@ const GROUP = 0
 /**
  * A connection to a group's current coordinator. Call `forget` after any error that may indicate a coordinator change.
  */
-export class CoordinatorLink {
+export class CoordinatorClient {
   readonly #group: string
   readonly #context: WorkloadContext
-  readonly #link: BrokerLink
+  readonly #client: BrokerClient
   #coordinator = -1
 
   constructor(group: string, context: WorkloadContext) {
     this.#group = group
     this.#context = context
-    this.#link = new BrokerLink(context.view)
+    this.#client = new BrokerClient(context.view)
   }
 
   /**
@@ -26,7 +26,7 @@ export class CoordinatorLink {
    */
   async connect(): Promise<void> {
     if (this.#coordinator < 0) this.#coordinator = await this.#find()
-    await this.#link.to(this.#coordinator)
+    await this.#client.to(this.#coordinator)
   }
 
   async requestInVersion<Name extends ApiName>(
@@ -34,12 +34,12 @@ export class CoordinatorLink {
     version: number,
     body: Encodable<RequestOf<Name>>,
   ): Promise<ResponseOf<Name>> {
-    return this.#link.requestInVersion(name, version, body)
+    return this.#client.requestInVersion(name, version, body)
   }
 
   forget(): void {
     this.#coordinator = -1
-    this.#link.close()
+    this.#client.close()
   }
 
   async #find(): Promise<number> {
@@ -47,8 +47,8 @@ export class CoordinatorLink {
     const nodes = view.nodeIds()
     if (nodes.length === 0) throw new NotConnectedError('no broker known')
     try {
-      await this.#link.to(nodes[Math.floor(random() * nodes.length)]!)
-      const { coordinators } = await this.#link.requestInVersion('FindCoordinator', 4, {
+      await this.#client.to(nodes[Math.floor(random() * nodes.length)]!)
+      const { coordinators } = await this.#client.requestInVersion('FindCoordinator', 4, {
         keyType: GROUP,
         coordinatorKeys: [this.#group],
       })
