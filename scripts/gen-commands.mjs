@@ -1,7 +1,7 @@
 /**
  * For each tool in packages/tools, generates a launcher in packages/kavka/bin/kafka and two `bin` entries in the
- * package.json files and the lockfile. Also lists all commands in docs/commands.md. `--check` writes nothing and fails
- * if a file would change.
+ * package.json files and the lockfile. Also lists all commands in docs/reference/commands.md. `--check` writes nothing
+ * and fails if a file would change.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -39,7 +39,7 @@ write(lockfile, `${JSON.stringify(lock, null, 2)}\n`)
 /** These options are documented once, at the top of the page. */
 const SHARED = ['--brokers', '--profile', '--command-config', '--property', '--json']
 const MARK = '<!-- From here on written by `npm run gen:commands`. -->\n'
-const page = join(root, 'docs/commands.md')
+const page = join(root, 'docs/reference/commands.md')
 write(
   page,
   `${readFileSync(page, 'utf8').split(MARK)[0]}${MARK}

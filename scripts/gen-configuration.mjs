@@ -1,4 +1,5 @@
-// Generates the tables in docs/configuration.md from the key declarations. `--check` only compares. Requires a build.
+// Generates the tables in docs/reference/configuration.md from the key declarations. `--check` only compares. Requires
+// a build.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -6,7 +7,7 @@ import { kafkaBrokerDefaults, kafkaTopicDefaults } from './configuration/kafka-d
 import { root } from './toolchain.mjs'
 
 const declarations = (name) => import(pathToFileURL(join(root, 'packages/kernel/dist/config', `${name}.js`)))
-const PAGE = join(root, 'docs/configuration.md')
+const PAGE = join(root, 'docs/reference/configuration.md')
 const BEGIN =
   '<!-- The rest is written by scripts/gen-configuration.mjs from the declarations in packages/kernel/src/config. -->\n'
 
@@ -85,7 +86,7 @@ const text = `${byHand}${sections.join('\n')}`
 
 if (!process.argv.includes('--check')) writeFileSync(PAGE, text)
 else if (readFileSync(PAGE, 'utf8') !== text) {
-  console.error('docs/configuration.md is stale: npm run gen:configuration')
+  console.error('docs/reference/configuration.md is stale: npm run gen:configuration')
   process.exitCode = 1
 }
 

@@ -28,10 +28,11 @@ for (const path of files) {
   }
 }
 problems.push(...checkFolderCycles(sources))
-const pages = files
-  .filter((path) => path.endsWith('.md'))
+// The test of the link check contains broken links on purpose.
+const texts = files
+  .filter((path) => !/\/testdata\/(?!.*\.md$)|\.png$|\/markdown-links\.test\.ts$/.test(path))
   .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }))
-problems.push(...checkMarkdownLinks(pages, files))
+problems.push(...checkMarkdownLinks(texts, files))
 for (const name of Object.keys(layers)) {
   if (!existsSync(join(root, 'packages', name, 'README.md'))) problems.push(`packages/${name}: has no README.md`)
 }

@@ -73,7 +73,7 @@ async function measure(options: CompareOptions, results: ResultsFile): Promise<v
 function requireOneCommit(commits: readonly string[]): void {
   const problem = commitProblem(commits)
   if (problem === null) return
-  console.error(`Cannot write docs/performance.md: ${problem}.`)
+  console.error(`Cannot write docs/reference/performance.md: ${problem}.`)
   process.exit(1)
 }
 
@@ -104,8 +104,8 @@ function writeReport({ action, directory }: CompareOptions, lines: readonly Resu
     return
   }
   requireOneCommit(commitsOf(lines))
-  const document = join(root, 'docs/performance.md')
-  writeFileSync(join(root, 'docs/performance.svg'), svg)
+  const document = join(root, 'docs/reference/performance.md')
+  writeFileSync(join(root, 'docs/reference/performance.svg'), svg)
   writeFileSync(
     document,
     withComparison(
@@ -113,7 +113,7 @@ function writeReport({ action, directory }: CompareOptions, lines: readonly Resu
       `![Ratios of Kavka to Apache Kafka](performance.svg)\n\n${markdown}`,
     ),
   )
-  console.log('docs/performance.md and docs/performance.svg are written')
+  console.log('docs/reference/performance.md and docs/reference/performance.svg are written')
 }
 
 await main()

@@ -8,9 +8,9 @@ const TARGET = ['# Title', '## Use `kafka-acls` (KIP-848)', '## Limits', '## Lim
 )
 
 /** Runs in a child process, because Jest does not load the ES modules in scripts/. */
-function brokenLinksIn(...lines: string[]): string[] {
+function brokenLinksIn(path: string, ...lines: string[]): string[] {
   const pages = [
-    { path: 'docs/a.md', text: lines.join('\n') },
+    { path, text: lines.join('\n') },
     { path: 'docs/b.md', text: TARGET },
   ]
   const files = ['docs/a.md', 'docs/b.md', 'deploy/helm/values.yaml']
@@ -22,6 +22,7 @@ function brokenLinksIn(...lines: string[]): string[] {
 
 test('accepts links to files, directories and headings, and ignores URLs and code', () => {
   const problems = brokenLinksIn(
+    'docs/a.md',
     '# Own heading',
     '[a](#own-heading) [b](b.md#use-kafka-acls-kip-848) [c](b.md#limits-1)',
     '[d](../deploy/helm/) [e](../deploy/helm/values.yaml#L3) [f](https://example.com/x.md) `[g](gone.md)`',
@@ -33,10 +34,25 @@ test('accepts links to files, directories and headings, and ignores URLs and cod
 })
 
 test('reports missing files and headings with their line', () => {
-  expect(brokenLinksIn('[`a`](gone.md)', '[b](b.md#comment) [c](#title)', '[d]: b.md#limits-2')).toEqual([
+  expect(brokenLinksIn('docs/a.md', '[`a`](gone.md)', '[b](b.md#comment) [c](#title)', '[d]: b.md#limits-2')).toEqual([
     'docs/a.md:1: broken link gone.md: docs/gone.md does not exist',
     'docs/a.md:2: broken link b.md#comment: docs/b.md has no such heading',
     'docs/a.md:2: broken link #title: docs/a.md has no such heading',
     'docs/a.md:3: broken link b.md#limits-2: docs/b.md has no such heading',
+  ])
+})
+
+test('checks paths, anchors and quoted headings of the manual in source files', () => {
+  const problems = brokenLinksIn(
+    'node.ts',
+    'See "Limits" in docs/b.md, docs/b.md#title and https://example.com/docs/gone.md.',
+    "read('../../docs/gone.md')",
+    'runbook: docs/b.md#gone',
+    "see 'Old heading' in docs/b.md",
+  )
+  expect(problems).toEqual([
+    'node.ts:2: broken link docs/gone.md: docs/gone.md does not exist',
+    'node.ts:3: broken link docs/b.md#gone: docs/b.md has no such heading',
+    "node.ts:4: broken link 'Old heading' in docs/b.md: docs/b.md has no such heading",
   ])
 })

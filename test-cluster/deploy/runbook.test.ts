@@ -22,6 +22,32 @@ test('every alert links to its runbook entry, which states the same severity', (
   expect(new Set(alerts)).toEqual(new Set(entries))
 })
 
+/** Installed copies of released alert rules link to these entries, so neither the page nor its headings may move. */
+const RELEASED_ALERTS = [
+  'KafkaBrokerDown',
+  'KafkaCertificateExpires',
+  'KafkaClusterDown',
+  'KafkaDeadLetterQueueBlocked',
+  'KafkaDiskFillsUp',
+  'KafkaGroupFallsBehind',
+  'KafkaLogDirectoryFailed',
+  'KafkaNoActiveController',
+  'KafkaNodeNotScraped',
+  'KafkaNodeOverloaded',
+  'KafkaPartitionsWithoutLeader',
+  'KafkaPlacementOperationStalled',
+  'KafkaProcessKeepsRestarting',
+  'KafkaReplicaMissing',
+  'KafkaTombstoneRemovalBlocked',
+  'KafkaUncleanElection',
+  'KafkaWritesRefused',
+]
+
+test('the runbook links of released alert rules resolve', () => {
+  const headings = read('docs/runbook.md').split('\n')
+  expect(RELEASED_ALERTS.filter((name) => !headings.includes(`## ${name}`))).toEqual([])
+})
+
 test('every aggregation and match by job also keeps the namespace', () => {
   const groupings = read('deploy/helm/kavka/monitoring/alerts.yaml').match(/\b(?:by|on) \([^)]*\bjob\b[^)]*\)/g)!
   expect(groupings.filter((labels) => !labels.includes('namespace'))).toEqual([])

@@ -9,7 +9,7 @@ import { ErrorCode } from '@kavka/protocol'
 const ROOT = join(__dirname, '../..')
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8')
 
-const page = read('docs/troubleshooting.md')
+const page = read('docs/diagnose/troubleshooting.md')
 const sources = globSync('packages/*/src/**/*.ts', { cwd: ROOT })
   .filter((path) => !path.endsWith('.test.ts'))
   .map((path) => codeOf(read(path)))

@@ -1,6 +1,6 @@
 /**
- * Runs the examples of docs/testing-with-kavka.md in their test runners, and a client in another process, all outside
- * the checkout.
+ * Runs the examples of docs/use/testing-with-kavka.md in their test runners, and a client in another process, all
+ * outside the checkout.
  */
 import { execFileSync } from 'node:child_process'
 import { cpSync, writeFileSync } from 'node:fs'

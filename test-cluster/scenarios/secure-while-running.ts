@@ -16,7 +16,7 @@ export interface ClosingReport {
   readonly isOpen: boolean
 }
 
-/** Secures a cluster node by node under write load, following docs/security.md. */
+/** Secures a cluster node by node under write load, following docs/operate/security.md. */
 export async function secureWhileRunning(log: (line: string) => void = () => {}): Promise<ClosingReport> {
   const cluster = await ProcessCluster.create()
   try {

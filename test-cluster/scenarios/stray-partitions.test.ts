@@ -1,4 +1,4 @@
-/** Tests the procedure in docs/recovery.md for partitions whose metadata is lost. */
+/** Tests the procedure in docs/diagnose/recovery.md for partitions whose metadata is lost. */
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

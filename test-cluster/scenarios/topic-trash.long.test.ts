@@ -1,4 +1,7 @@
-/** Deletes, restores and purges topics on three real nodes, and follows the cold backup procedure of docs/backup.md. */
+/**
+ * Deletes, restores and purges topics on three real nodes, and follows the cold backup procedure of
+ * docs/operate/backup.md.
+ */
 import { execFile } from 'node:child_process'
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

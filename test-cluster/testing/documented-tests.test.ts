@@ -14,7 +14,7 @@ test('the five tests pass', async () => {
 
 test('the documentation shows the same code', () => {
   const example = readFileSync(EXAMPLE, 'utf8')
-  const page = readFileSync(join(DOCS, 'testing-with-kavka.md'), 'utf8')
+  const page = readFileSync(join(DOCS, 'use/testing-with-kavka.md'), 'utf8')
   const shown = page
     .slice(page.indexOf('## Five tests'), page.indexOf('## Time'))
     .match(/(?<=```js\n)[^`]*(?:`(?!``)[^`]*)*(?=```)/g)!

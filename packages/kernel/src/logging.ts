@@ -7,7 +7,7 @@ import type { Logger as PinoLogger } from 'pino'
  */
 export type Logger = Pick<PinoLogger, 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal' | 'child' | 'level'>
 
-/** A state change that is relevant to operators. docs/logs.md lists the events. */
+/** A state change that is relevant to operators. docs/diagnose/logs.md lists the events. */
 export interface LogEvent {
   readonly level: 'info' | 'warn' | 'error'
   /** A stable name such as `isr-shrink`. Lines are rate-limited by this name: see `EventRateLimit`. */

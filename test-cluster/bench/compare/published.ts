@@ -1,4 +1,4 @@
-/** The measurements of the table in docs/performance.md. */
+/** The measurements of the table in docs/reference/performance.md. */
 import assert from 'node:assert/strict'
 import type { Measurement } from './measurement.ts'
 import type { ResultLine } from './results-file.ts'

@@ -2,7 +2,9 @@ import type { AcceptedDifference } from './accepted.ts'
 
 const NOT_YET = 'Not done yet'
 
-/** Intentional differences from Apache Kafka. docs/differences.md documents those that are visible to users. */
+/**
+ * Intentional differences from Apache Kafka. docs/reference/differences.md documents those that are visible to users.
+ */
 export const acceptedDifferences: readonly AcceptedDifference[] = [
   // Features that Kavka lacks. Remove each entry when its feature is implemented.
   {

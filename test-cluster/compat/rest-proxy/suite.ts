@@ -1,4 +1,4 @@
-/** Runs the examples of docs/rest-proxy.md as printed: with curl, with PHP and in Chromium. */
+/** Runs the examples of docs/use/rest-proxy.md as printed: with curl, with PHP and in Chromium. */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -40,7 +40,7 @@ export const restProxySuite: CompatSuite = {
 }
 
 function examples(language: string): readonly string[] {
-  const page = readFileSync(new URL('../../../docs/rest-proxy.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../docs/use/rest-proxy.md', import.meta.url), 'utf8')
   return Array.from(page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'gms')), ([, code]) => code!)
 }
 

@@ -20,7 +20,7 @@ export const replaceHost: Step = async (scene, random) => {
   await scene.heal()
 }
 
-/** Two of three hosts are lost for good, and the operator follows docs/controller-quorum.md. */
+/** Two of three hosts are lost for good, and the operator follows docs/operate/controller-quorum.md. */
 export const quorumRecover: Step = async (scene, random) => {
   const { hosts, cluster, world } = scene
   if (!(await hasThreeVoters(scene))) return

@@ -160,7 +160,7 @@ export class TrashKeeper {
     const { topic } = this.#deps.logs.trash.replicasOf(topicId)[0]!
     this.#deps.logger.warn(
       { event: 'trash-unknown', topic, topicId },
-      `The trash has logs of topic ${topic} (ID ${topicId}), which the metadata does not know. They are kept until the disk space is needed; see docs/backup.md to read or remove them`,
+      `The trash has logs of topic ${topic} (ID ${topicId}), which the metadata does not know. They are kept until the disk space is needed; see docs/operate/backup.md to read or remove them`,
     )
   }
 

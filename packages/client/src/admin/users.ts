@@ -121,7 +121,7 @@ function throwIfAny(credentials: readonly StaticCredential[], summary: string): 
     },
   )
   const advice = credentials.some(({ mechanism }) => mechanism === 'node')
-    ? 'The nodes authenticate each other with that password: give them a kavka.cluster.secret (docs/credentials.md)'
+    ? 'The nodes authenticate each other with that password: give them a kavka.cluster.secret (docs/operate/credentials.md)'
     : 'Change or remove the user there, and do a rolling restart'
   throw new BrokerError(
     ErrorCode.POLICY_VIOLATION,

@@ -1,4 +1,4 @@
-/** Parses the filter language of record searches; docs/http-api.md describes it. */
+/** Parses the filter language of record searches; docs/reference/http-api.md describes it. */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 

@@ -31,7 +31,7 @@ export function accepted<T>(result: Result<T, StorageProblem>, options: RaftOpti
     throw new Error(
       `the metadata log belongs to controllers ${voterIds.join(', ')}, but controller.quorum.voters names ${ids.join(', ')}. ` +
         'Editing this list does not add or remove controllers. Restore the former controller.quorum.voters on every node, ' +
-        'then use `kavka quorum add` or `kavka quorum remove` (docs/controller-quorum.md). Do not move or delete the metadata log: new controllers do not have your topics',
+        'then use `kavka quorum add` or `kavka quorum remove` (docs/operate/controller-quorum.md). Do not move or delete the metadata log: new controllers do not have your topics',
     )
   }
   throw new Error(
@@ -47,7 +47,7 @@ const REJOIN =
 export function foreignLogAdvice(from: number, own: LogIdentity, other: LogIdentity): string {
   return (
     `Ignoring node ${from}: it has another metadata log with the same cluster ID. Its log is ${describeLog(other)}, and the log of this node is ${describeLog(own)}. ` +
-    `Two logs never merge. To make a node with the wrong log rejoin, ${REJOIN}. See "Two metadata logs" in docs/controller-quorum.md`
+    `Two logs never merge. To make a node with the wrong log rejoin, ${REJOIN}. See "Two metadata logs" in docs/operate/controller-quorum.md`
   )
 }
 
@@ -59,7 +59,7 @@ export class SecondLogError extends Error {
       : ''
     super(
       `node ${from} has the original metadata log of this cluster, but this node or its quorum has created a metadata log of its own, probably on an empty disk.${detail} ` +
-        `To make this node rejoin, ${REJOIN}. See "Two metadata logs" in docs/controller-quorum.md`,
+        `To make this node rejoin, ${REJOIN}. See "Two metadata logs" in docs/operate/controller-quorum.md`,
     )
   }
 }

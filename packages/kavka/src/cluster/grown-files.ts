@@ -129,7 +129,7 @@ function problemOf(first: NodeSettings, addresses: readonly BrokerAddress[]): st
   if (hosts.some(isLoopbackHost) && !addresses.every(({ host }) => isLoopbackHost(host)))
     return `${node} advertises a loopback address, which other hosts cannot reach. Change advertised.listeners, and restart it`
   if (hosts.some((host) => !isSameHost(host, hosts[0]!)))
-    return `${node} advertises several host names, so the addresses of the new nodes cannot be derived. Write their files by hand (docs/controller-quorum.md)`
+    return `${node} advertises several host names, so the addresses of the new nodes cannot be derived. Write their files by hand (docs/operate/controller-quorum.md)`
   return null
 }
 

@@ -30,7 +30,7 @@ export function readSecuredDirectory(directory: string): SecuredDirectory {
   if (other !== undefined) {
     throw new UsageError(
       `kavka: \`kavka secure\` has not written ${other.file}, so this command cannot change its credentials. ` +
-        'docs/credentials.md describes the manual procedure; nothing was changed',
+        'docs/operate/credentials.md describes the manual procedure; nothing was changed',
     )
   }
   return { members, security: securityDirectoryIn(directory) }

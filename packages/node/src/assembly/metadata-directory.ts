@@ -63,7 +63,7 @@ export function missingMetadataError(
     return (
       `this node keeps partitions, but there is no metadata log in ${metadataDirectory}, and no other controller that has it. ` +
       `Set metadata.log.dir to the directory that contains ${METADATA_FOLDER}, or restore it from a backup. If it is lost, the records can ` +
-      'still be recovered: keep the partition directories and follow docs/recovery.md'
+      'still be recovered: keep the partition directories and follow docs/diagnose/recovery.md'
     )
   }
   if (voters.set.ids.length === 0) {
