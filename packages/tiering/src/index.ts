@@ -1,0 +1,2 @@
+/** Tiered storage: partition logs in a bucket. */
+export type { ObjectStore } from '@kavka/kernel'
