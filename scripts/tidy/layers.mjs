@@ -10,7 +10,8 @@ export const layers = {
   security: { packages: ['kernel'], outside: ['node-forge'] },
   client: { packages: ['kernel', 'protocol', 'security'], outside: [] },
   storage: { packages: ['kernel', 'protocol'], outside: ['level'] },
-  controller: { packages: ['kernel', 'protocol', 'storage'], outside: [] },
+  placement: { packages: ['kernel', 'protocol'], outside: [] },
+  controller: { packages: ['kernel', 'placement', 'protocol', 'storage'], outside: [] },
   replication: { packages: ['kernel', 'protocol', 'storage', 'controller'], outside: [] },
   'object-store': { packages: ['kernel'], outside: ['aws4', '@aws-sdk/credential-provider-node'] },
   tiering: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
@@ -33,6 +34,7 @@ export const layers = {
       'coordinator',
       'kernel',
       'network',
+      'placement',
       'protocol',
       'replication',
       'storage',
@@ -49,7 +51,7 @@ export const layers = {
     outside: ['re2js', 'zod'],
   },
   console: {
-    packages: ['controller', 'client', 'http', 'kernel', 'protocol', 'schema-registry', 'schemas'],
+    packages: ['controller', 'coordinator', 'client', 'http', 'kernel', 'protocol', 'schema-registry', 'schemas'],
     outside: ['zod'],
   },
   node: {
@@ -75,7 +77,7 @@ export const layers = {
     ],
     outside: [],
   },
-  tools: { packages: ['kernel', 'protocol', 'client'], outside: [] },
+  tools: { packages: ['kernel', 'placement', 'protocol', 'client'], outside: [] },
   kavka: {
     packages: [
       'kernel',

@@ -107,9 +107,6 @@ export { positionIn, resolvePosition } from './admin/positions.ts'
 export type { Position, ResolvedPosition } from './admin/positions.ts'
 export { AbortedTransactions, readFetched } from './consumer/fetched-records.ts'
 export type { FetchedRecords } from './consumer/fetched-records.ts'
-export { redrive, redriveSummary } from './redrive/redrive.ts'
-export type { Redriven, RedriveOptions } from './redrive/redrive.ts'
-export { RedriveError } from './redrive/redrive-error.ts'
 export {
   ACL_OPERATIONS,
   ACL_PATTERN_TYPES,
@@ -138,12 +135,4 @@ export {
 } from './admin/placement-requests.ts'
 export { deleteUser, describeUser, listUsers, setUserPassword } from './admin/users.ts'
 export type { ScramUser } from './admin/users.ts'
-export { planBrokerMoves, planned } from './placement/broker-plan.ts'
-export type { BrokerPlan, PlannedMove } from './placement/broker-plan.ts'
-export { planDiskMoves } from './placement/disk-plan.ts'
-export type { PlanDisk } from './placement/disk-plan.ts'
-export { DiskRooms } from './placement/disk-rooms.ts'
-export type { PlanDirectory } from './placement/disk-rooms.ts'
-export type { PlanBroker, PlanPartition } from './placement/layout.ts'
-export { groupedByHost } from './placement/process-hosts.ts'
-export type { PlanProblem } from './placement/required-moves.ts'
+export { groupedByHost } from './cluster/process-hosts.ts'

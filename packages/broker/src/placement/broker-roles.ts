@@ -1,5 +1,5 @@
 /** Decides which brokers an operation empties, fills or leaves alone. */
-import type { PlanBroker } from '@kavka/client'
+import type { PlanBroker } from '@kavka/placement'
 import { isActive, isBrokerCordoned, modeOf } from '@kavka/controller'
 import type { IndexedImage } from '@kavka/controller'
 import type { NodeId, PlacementIntent } from '@kavka/protocol'

@@ -1,5 +1,5 @@
 /** Directs each new replica to its disk just before its move starts. The plan may be hours old by then. */
-import { DiskRooms } from '@kavka/client'
+import { DiskRooms } from '@kavka/placement'
 import type { IndexedImage } from '@kavka/controller'
 import type { BrokerChannel } from '@kavka/coordinator'
 import type { NodeId, PlacementStall, PlacementStep } from '@kavka/protocol'

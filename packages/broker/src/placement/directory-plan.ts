@@ -1,6 +1,6 @@
 /** Plans the moves between the log directories of each broker. */
-import { planDiskMoves } from '@kavka/client'
-import type { PlanDisk, PlannedMove } from '@kavka/client'
+import { planDiskMoves } from '@kavka/placement'
+import type { PlanDisk, PlannedMove } from '@kavka/placement'
 import type { NodeId, PlacementStall } from '@kavka/protocol'
 import { diskUsage } from './disk-usage.ts'
 import type { UsedDirectory } from './disk-usage.ts'

@@ -1,5 +1,5 @@
 /** Derives the disks and their usable space from a survey. */
-import type { PlanDirectory } from '@kavka/client'
+import type { PlanDirectory } from '@kavka/placement'
 import { hostOf, rebuiltReplicaOf } from '@kavka/controller'
 import type { IndexedImage } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'

@@ -1,6 +1,6 @@
 /** Turns the metadata and a survey into the planner's input, and explains what the planner could not place. */
-import { planBrokerMoves } from '@kavka/client'
-import type { PlanBroker, PlannedMove, PlanPartition, PlanProblem } from '@kavka/client'
+import { planBrokerMoves } from '@kavka/placement'
+import type { PlanBroker, PlannedMove, PlanPartition, PlanProblem } from '@kavka/placement'
 import {
   hasNoReachableReplica,
   hostCount,

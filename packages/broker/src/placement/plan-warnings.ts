@@ -1,5 +1,5 @@
 /** The consequences of an operation that its moves do not show. */
-import type { PlannedMove } from '@kavka/client'
+import type { PlannedMove } from '@kavka/placement'
 import { hostCount, isActive, minInsyncReplicas, modeOf, resourceKey } from '@kavka/controller'
 import { isLogDirectoryIn, QUORUM_FILE } from '@kavka/kernel'
 import type { BrokerConfig } from '@kavka/kernel'

@@ -1,5 +1,5 @@
 /** Plans an operation without starting it. The runner uses the same planner, so it finds the same moves. */
-import type { PlannedMove, PlanPartition } from '@kavka/client'
+import type { PlannedMove, PlanPartition } from '@kavka/placement'
 import {
   conflictWith,
   hostCount,

@@ -3,7 +3,7 @@ import { processDirectoryName } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
-import { groupedByHost } from '../placement/process-hosts.ts'
+import { groupedByHost } from '../cluster/process-hosts.ts'
 
 const FENCED_SINCE = 2
 

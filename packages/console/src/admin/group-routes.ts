@@ -1,4 +1,5 @@
-import { alterShareGroupOffsets, commitOffsets, deleteGroup, redrive, RedriveError } from '@kavka/client'
+import { alterShareGroupOffsets, commitOffsets, deleteGroup } from '@kavka/client'
+import { redrive, RedriveError } from '@kavka/coordinator'
 import type { KafkaClient } from '@kavka/client'
 import { HttpError, route } from '@kavka/http'
 import type { Route } from '@kavka/http'

@@ -4,7 +4,7 @@ import type { NodeId } from '@kavka/protocol'
 import { TestCluster, testUuid } from '../testing/test-cluster.ts'
 import { hostCount } from './hosts.ts'
 import { placed, problemOfReplicas } from './partitions/replica-assignment.ts'
-import { placeReplicas } from './placement.ts'
+import { placeReplicas } from '@kavka/placement'
 
 const hostOfId = (id: number): number => id % 1000
 

@@ -1,4 +1,4 @@
-import { planBrokerMoves, planned } from '@kavka/client'
+import { planBrokerMoves, planned } from '@kavka/placement'
 
 export interface UsableBroker {
   readonly id: number

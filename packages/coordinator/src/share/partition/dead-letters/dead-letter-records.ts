@@ -3,7 +3,7 @@ import { batchesIn, recordsOf } from '@kavka/protocol'
 import type { LogRecord, RecordHeader, RecordToWrite, TopicPartition, Uuid } from '@kavka/protocol'
 import type { UndeliverableRange } from '../core/share-partition-core.ts'
 
-const PREFIX = '__dlq.errors.'
+export const HEADER_PREFIX = '__dlq.errors.'
 const REASONS = {
   rejected: 'rejected by the consumer',
   'delivered-too-often': 'delivered too often without an acknowledgment',
@@ -52,13 +52,13 @@ export function deadLetterRecord(
     'copy.omitted': omitted,
     placeholders: placeholders.length > 0 ? placeholders.join(',') : null,
   }).flatMap(([name, value]): RecordHeader[] => {
-    return value === null ? [] : [{ key: `${PREFIX}${name}`, value: Buffer.from(String(value)) }]
+    return value === null ? [] : [{ key: `${HEADER_PREFIX}${name}`, value: Buffer.from(String(value)) }]
   })
   return {
     timestamp: nowMs,
     key: copy.key ?? (isCompacted ? Buffer.from(`${groupId}:${topicId}:${partition}:${offset}`) : null),
     value: copy.value ?? (isCompacted ? EMPTY : null),
-    headers: [...copy.headers.filter(({ key }) => !key.startsWith(PREFIX)), ...own],
+    headers: [...copy.headers.filter(({ key }) => !key.startsWith(HEADER_PREFIX)), ...own],
   }
 }
 

@@ -1,7 +1,6 @@
 /** Reads the headers of a share group's dead-letter record (KIP-1191). */
-import type { ConsumerRecord } from '../consumer/consumer-record.ts'
-
-const PREFIX = '__dlq.errors.'
+import type { ConsumerRecord } from '@kavka/client'
+import { HEADER_PREFIX } from '../partition/dead-letters/dead-letter-records.ts'
 
 export interface DeadLetterOrigin {
   readonly topic: string
@@ -14,7 +13,7 @@ export interface DeadLetterOrigin {
 /** Returns null if the record is not a dead-letter record. */
 export function originOf({ headers }: Pick<ConsumerRecord, 'headers'>): DeadLetterOrigin | null {
   const header = (name: string): string | null =>
-    headers.findLast(({ key }) => key === `${PREFIX}${name}`)?.value?.toString() ?? null
+    headers.findLast(({ key }) => key === `${HEADER_PREFIX}${name}`)?.value?.toString() ?? null
   const [topic, partition, offset] = [
     header('topic'),
     Number(header('partition') ?? 'none'),
@@ -31,7 +30,7 @@ export function originOf({ headers }: Pick<ConsumerRecord, 'headers'>): DeadLett
 export function withoutPlaceholders(deadLetter: ConsumerRecord): ConsumerRecord {
   const parts =
     deadLetter.headers
-      .findLast(({ key }) => key === `${PREFIX}placeholders`)
+      .findLast(({ key }) => key === `${HEADER_PREFIX}placeholders`)
       ?.value?.toString()
       .split(',') ?? []
   return {
@@ -50,5 +49,5 @@ export function isOnlyReference({ key, value, headers }: Pick<ConsumerRecord, 'k
 }
 
 export function withoutOrigin(headers: ConsumerRecord['headers']): ConsumerRecord['headers'] {
-  return headers.filter(({ key }) => !key.startsWith(PREFIX))
+  return headers.filter(({ key }) => !key.startsWith(HEADER_PREFIX))
 }

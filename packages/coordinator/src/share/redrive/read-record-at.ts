@@ -1,10 +1,6 @@
 import { ErrorCode, errorName } from '@kavka/protocol'
-import { offsetsAt, OffsetTime } from '../admin/list-offsets.ts'
-import type { TopicView } from '../cluster/cluster-view.ts'
-import type { KafkaClient } from '../cluster/kafka-client.ts'
-import type { ConsumerRecord } from '../consumer/consumer-record.ts'
-import type { Consumer } from '../consumer/consumer.ts'
-import { BrokerError } from '../errors.ts'
+import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
+import type { Consumer, ConsumerRecord, KafkaClient, TopicView } from '@kavka/client'
 import type { DeadLetterOrigin } from './dead-letter.ts'
 
 const POLL_MS = 1_000

@@ -1,4 +1,4 @@
-import { ClientError } from '../errors.ts'
+import { ClientError } from '@kavka/client'
 
 /** A redrive cannot continue. The message says why, and what was already sent. */
 export class RedriveError extends ClientError {}

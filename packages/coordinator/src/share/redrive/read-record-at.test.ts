@@ -1,4 +1,4 @@
-import type { Consumer } from '../consumer/consumer.ts'
+import type { Consumer } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { readRecordAt } from './read-record-at.ts'
 

@@ -1,9 +1,7 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import type { ClientProperties } from '../config/load-config.ts'
-import { BrokerError } from '../errors.ts'
-import { commitOffsets } from '../group/committed-offsets.ts'
-import type { Producer, ProducerRecord } from '../producer/producer.ts'
+import type { ClientProperties, Producer, ProducerRecord } from '@kavka/client'
+import { BrokerError, commitOffsets } from '@kavka/client'
 import { RedriveError } from './redrive-error.ts'
 
 export interface SenderDeps {

@@ -1,7 +1,7 @@
 import { seededRandom } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
-import type { PlacementBroker } from './placement.ts'
-import { placeReplicas } from './placement.ts'
+import type { PlacementBroker } from './new-partitions.ts'
+import { placeReplicas } from './new-partitions.ts'
 
 function broker(id: number, rack: string | null = null, active = true): PlacementBroker {
   return { id: id as NodeId, rack, active }

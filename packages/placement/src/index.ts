@@ -1,0 +1,11 @@
+/** Chooses the brokers and log directories of replicas, for new partitions and for moves. */
+export { placeReplicas } from './new-partitions.ts'
+export type { PlacementBroker, PlacementRequest } from './new-partitions.ts'
+export { planBrokerMoves, planned } from './broker-plan.ts'
+export type { BrokerPlan, PlannedMove } from './broker-plan.ts'
+export { planDiskMoves } from './disk-plan.ts'
+export type { PlanDisk } from './disk-plan.ts'
+export { DiskRooms } from './disk-rooms.ts'
+export type { PlanDirectory } from './disk-rooms.ts'
+export type { PlanBroker, PlanPartition } from './layout.ts'
+export type { PlanProblem } from './required-moves.ts'
