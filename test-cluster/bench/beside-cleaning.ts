@@ -1,4 +1,4 @@
-// `npm run bench:cleaning [-- --gigabytes N] [-- --turns N]`: measures the effect of log compaction on clients by
+// `npm run bench -- cleaning [--gigabytes N] [--turns N]`: measures the effect of log compaction on clients by
 // alternating between an active and a paused cleaner. `--nodes N` uses N nodes and up to three replicas, which must
 // stay in the ISR.
 import { parseArgs } from 'node:util'

@@ -1,4 +1,4 @@
-// `npm run bench:members [-- --rounds N] [-- --against COMMIT]`: compares the CPU cost of classic group members with
+// `npm run bench -- members [--rounds N] [--against COMMIT]`: compares the CPU cost of classic group members with
 // another commit, in alternating rounds.
 import { parseArgs } from 'node:util'
 import { ClusterClient } from '../client/cluster-client.ts'

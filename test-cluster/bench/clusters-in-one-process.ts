@@ -1,4 +1,4 @@
-/** The part of `npm run bench:testing` that needs a fresh process, in which the package has not been loaded yet. */
+/** The part of `npm run bench -- testing` that needs a fresh process, in which the package has not been loaded yet. */
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import type { startCluster as StartCluster } from '@kavka/kavka/testing'

@@ -1,4 +1,4 @@
-// `npm run bench:testing [-- --rounds N]`: measures the cost of `startCluster`. Each round runs in a new process, as
+// `npm run bench -- testing [--rounds N]`: measures the cost of `startCluster`. Each round runs in a new process, as
 // under a test runner.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'

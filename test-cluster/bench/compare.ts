@@ -1,4 +1,4 @@
-// `npm run bench:compare`: runs Apache Kafka and Kavka alternately on this host under the same third-party load
+// `npm run bench -- compare`: runs Apache Kafka and Kavka alternately on this host under the same third-party load
 // generators. Absolute figures depend on the host and its other load, so only ratios within one run are meaningful.
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'

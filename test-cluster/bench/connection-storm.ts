@@ -1,4 +1,4 @@
-// `npm run bench:connections [-- --connections N --secured --memory-mb N --kavka PATH]`: opens all connections to one
+// `npm run bench -- connections [--connections N --secured --memory-mb N --kavka PATH]`: opens all connections to one
 // of three nodes at once. Each connection requests metadata. `--secured` uses TLS and SASL/SCRAM.
 import { join } from 'node:path'
 import { setImmediate as nextTick } from 'node:timers/promises'

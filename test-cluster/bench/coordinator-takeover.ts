@@ -1,4 +1,4 @@
-// `npm run bench:takeover [-- --commits N] [-- --partitions N]`: measures coordinator failover, from killing a broker
+// `npm run bench -- takeover [--commits N] [--partitions N]`: measures coordinator failover, from killing a broker
 // until another one serves its groups' offsets.
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'

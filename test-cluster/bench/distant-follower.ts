@@ -1,5 +1,5 @@
-// `npm run bench:link [-- --round-trip-ms N --partitions N --megabytes N --seconds N --leader PATH --follower PATH]`:
-// measures replication through a delaying proxy. PATH is the `kavka.cjs` of another build.
+// `npm run bench -- distant-follower [--round-trip-ms N --partitions N --megabytes N --seconds N --leader PATH
+// --follower PATH]`: measures replication through a delaying proxy. PATH is the `kavka.cjs` of another build.
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'

@@ -1,4 +1,4 @@
-// `npm run bench:processes [-- --rounds N --seconds N]`: compares one broker process with two (`kavka.processes`).
+// `npm run bench -- processes [--rounds N --seconds N]`: compares one broker process with two (`kavka.processes`).
 import { parseArgs } from 'node:util'
 import { ClusterClient } from '../client/cluster-client.ts'
 import { HostProcess } from '../process/host-process.ts'

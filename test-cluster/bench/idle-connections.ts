@@ -1,4 +1,4 @@
-// `npm run bench:idle [-- --connections N] [-- --secured]`: measures the cost of idle connections on one node, and the
+// `npm run bench -- idle [--connections N] [--secured]`: measures the cost of idle connections on one node, and the
 // latency for a new client.
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'

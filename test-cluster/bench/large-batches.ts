@@ -1,4 +1,4 @@
-// `npm run bench:stalls [-- --seconds N --only TEXT --synced --log-dir DIR --kavka PATH]`: measures the longest
+// `npm run bench -- stalls [--seconds N --only TEXT --synced --log-dir DIR --kavka PATH]`: measures the longest
 // event-loop stall of a node and the latency of a bystander while large batches arrive. `--synced` syncs those batches.
 // DIR is an empty directory on the disk to test, and PATH is the `kavka.cjs` of another build.
 import { setTimeout as sleep } from 'node:timers/promises'

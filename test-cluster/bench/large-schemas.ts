@@ -1,6 +1,6 @@
 /**
  * Measures the longest step of every operation on schemas near the limits. A step is the work between two chances to
- * return to the event loop. Usage: `npm run bench:schemas -- [NAME]`
+ * return to the event loop. Usage: `npm run bench -- schemas [NAME]`
  */
 import { parseSchemaInSteps, readableTextInSteps } from '@kavka/schemas'
 import type { Schema, SchemaType, Steps } from '@kavka/schemas'

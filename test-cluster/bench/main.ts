@@ -1,4 +1,4 @@
-// `npm run bench [-- --bootstrap HOST:PORT,…] [-- --seconds N]`: benchmarks a running cluster from this host.
+// `npm run bench -- [load] [--bootstrap HOST:PORT,…] [--seconds N]`: benchmarks a running cluster from this host.
 import { parseArgs } from 'node:util'
 import { ClusterClient } from '../client/cluster-client.ts'
 import { consumeLoad } from './consume-load.ts'

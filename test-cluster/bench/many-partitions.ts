@@ -1,4 +1,4 @@
-// `npm run bench:partitions [-- --partitions N --topics N --memory-mb N --trash --kavka PATH]`: measures the time, the
+// `npm run bench -- partitions [--partitions N --topics N --memory-mb N --trash --kavka PATH]`: measures the time, the
 // memory and the longest event-loop stall of operations on three nodes that each host every partition. PATH is the
 // `kavka.cjs` of another build.
 import { readdirSync } from 'node:fs'

@@ -1,4 +1,4 @@
-// `npm run bench:memory [-- --clients N --memory-mb N --kavka PATH]`: loads one node with clients that together would
+// `npm run bench -- memory [--clients N --memory-mb N --kavka PATH]`: loads one node with clients that together would
 // need gigabytes for their requests and responses. Meanwhile, a well-behaved client produces and fetches 1 MB.
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'

@@ -1,4 +1,4 @@
-// `npm run bench:start [-- --beside COMMIT|FOLDER] [-- --rounds N]`: compares one idle node with an older version, in
+// `npm run bench -- start [--beside COMMIT|FOLDER] [--rounds N]`: compares one idle node with an older version, in
 // alternating rounds. Measures the first start after installation, idle memory, and the second start.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

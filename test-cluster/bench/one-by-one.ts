@@ -1,4 +1,4 @@
-// `npm run bench:latency [-- --records N --kavka PATH]`: measures the time from producing one record with acks=all
+// `npm run bench -- latency [--records N --kavka PATH]`: measures the time from producing one record with acks=all
 // until a waiting consumer has it. The next record is sent only then. PATH is the `kavka.cjs` of another build.
 import { parseArgs } from 'node:util'
 import { buildBatch, errorName } from '@kavka/protocol'

@@ -1,4 +1,4 @@
-// `npm run bench:console [-- --rounds N] [-- --seconds N]`: compares produce latency with and without ten open consoles
+// `npm run bench -- console [--rounds N] [--seconds N]`: compares produce latency with and without ten open consoles
 // and one running search, in alternating rounds on one three-node cluster.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'

@@ -1,4 +1,4 @@
-// `npm run bench:reads [-- --rounds N --megabytes N --baseline PATH]`: the broker's CPU cost of serving consumers.
+// `npm run bench -- reads [--rounds N --megabytes N --baseline PATH]`: the broker's CPU cost of serving consumers.
 import { parseArgs } from 'node:util'
 import { batchesIn, batchLastOffset, buildBatch, errorName } from '@kavka/protocol'
 import { ClusterClient } from '../client/cluster-client.ts'
@@ -21,7 +21,7 @@ if (!Number.isInteger(rounds) || rounds < 1 || !(megabytes > 0))
   throw new Error('--rounds must be a positive integer, and --megabytes a positive number')
 
 const TOPIC = 'reads'
-/** One broker's share of the topic in `bench:compare`. */
+/** One broker's share of the topic in the comparison with Kafka. */
 const PARTITIONS = [0, 1, 2, 3]
 const RECORDS_PER_BATCH = 15
 const CASES = [

@@ -1,4 +1,4 @@
-// `npm run bench:groups [-- --groups N --protocol classic|consumer --resume --memory-mb N --kavka PATH]`: kills the one
+// `npm run bench -- groups [--groups N --protocol classic|consumer --resume --memory-mb N --kavka PATH]`: kills the one
 // of three nodes that coordinates all groups. Each group has one member with its own connection, which then rejoins and
 // commits. With `--resume`, members continue in their generation instead of rebalancing.
 import { parseArgs } from 'node:util'

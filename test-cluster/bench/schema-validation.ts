@@ -1,4 +1,4 @@
-// `npm run bench:validation [-- --rounds N] [-- --seconds N]`: measures the broker's CPU time per record without schema
+// `npm run bench -- validation [--rounds N] [--seconds N]`: measures the broker's CPU time per record without schema
 // validation, with the ID check and with the payload check, in alternating rounds on one node.
 import { parseArgs } from 'node:util'
 import { parseSchema, writeFramed } from '@kavka/schemas'

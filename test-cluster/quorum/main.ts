@@ -1,4 +1,4 @@
-// `npm run scenario:quorum -- [CASE…] [--released DIRECTORY]`: changes the voters of clusters of real processes.
+// `npm run scenario -- quorum [CASE…] [--released DIRECTORY]`: changes the voters of clusters of real processes.
 import { parseArgs } from 'node:util'
 import { ProcessCluster } from '../process/process-cluster.ts'
 import { buildOf, commandIn, STATIC_QUORUM_RELEASE } from '../process/released-build.ts'

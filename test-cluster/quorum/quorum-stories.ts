@@ -1,4 +1,4 @@
-/** The cases of `npm run scenario:quorum`. Each has a cluster of its own and throws if a step fails. */
+/** The cases of `npm run scenario -- quorum`. Each has a cluster of its own and throws if a step fails. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

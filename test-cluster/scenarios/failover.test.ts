@@ -1,6 +1,6 @@
 import { killBrokers } from './kill-brokers.ts'
 
-// `npm run scenario:kill` runs the long version, with fifty kills and a distribution of the write outages.
+// `npm run scenario -- kill` runs the long version, with fifty kills and a distribution of the write outages.
 test('no acknowledged record is lost, duplicated or reordered while random nodes are killed', async () => {
   const seed = Number(process.env['SEED'] ?? Date.now() % 2 ** 31)
   const { verdict } = await killBrokers({ kills: 4, seed })

@@ -1,4 +1,4 @@
-// `npm run scenario:kill [-- --kills N] [-- --seed S]`: repeatedly kills a random node under load and reports the write
+// `npm run scenario -- kill [--kills N] [--seed S]`: repeatedly kills a random node under load and reports the write
 // outages.
 import { parseArgs } from 'node:util'
 import { distribution, killBrokers } from './kill-brokers.ts'

@@ -1,4 +1,4 @@
-// `npm run scenario:upgrade [-- --from COMMIT|DIRECTORY] [-- --rest-seconds N]`: performs a rolling upgrade under
+// `npm run scenario -- upgrade [--from COMMIT|DIRECTORY] [--rest-seconds N]`: performs a rolling upgrade under
 // load, from an earlier commit or a built checkout.
 import { parseArgs } from 'node:util'
 import { buildOf, commandIn, LATEST_RELEASE } from '../process/released-build.ts'

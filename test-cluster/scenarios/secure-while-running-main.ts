@@ -1,4 +1,4 @@
-// `npm run scenario:secure`: secures a running cluster, grows a secured node and rotates credentials, under load.
+// `npm run scenario -- secure`: secures a running cluster, grows a secured node and rotates credentials, under load.
 import { rotateWhileRunning } from './rotate-while-running.ts'
 import { secureWhileRunning } from './secure-while-running.ts'
 

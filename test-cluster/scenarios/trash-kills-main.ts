@@ -1,6 +1,6 @@
 /**
  * Deletes and restores a topic under transactional load, and kills a node with SIGKILL at a random moment of each step.
- * Every restore must bring back exactly the committed records. Usage: `npm run scenario:trash -- [ROUNDS]`.
+ * Every restore must bring back exactly the committed records. Usage: `npm run scenario -- trash [ROUNDS]`.
  */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'

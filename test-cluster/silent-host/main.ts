@@ -1,4 +1,4 @@
-// `npm run scenario:silent`: checks that silent hosts fail over quickly and that healthy brokers are not fenced.
+// `npm run scenario -- silent`: checks that silent hosts fail over quickly and that healthy brokers are not fenced.
 import { parseArgs } from 'node:util'
 import { installTools, probeMachine } from '../chaos/machine/machine.ts'
 import { timeClients } from './clients.ts'
@@ -20,7 +20,7 @@ const parts: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
 }
 const chosen = positionals.length > 0 ? positionals : ['failover', 'acks', 'false-alarms', 'starvation']
 if (chosen.some((name) => !Object.hasOwn(parts, name)) || !(Number(values.rounds) >= 1)) {
-  console.error(`Usage: npm run scenario:silent -- [--rounds N] [--set KEY=VALUE]… [${Object.keys(parts).join('|')}]…`)
+  console.error(`Usage: npm run scenario -- silent [--rounds N] [--set KEY=VALUE]… [${Object.keys(parts).join('|')}]…`)
   process.exit(2)
 }
 

@@ -1,7 +1,7 @@
 /**
  * Measures compaction speed. After a build, run `node packages/storage/bench/cleaning.mjs [megabytes] [directory]`.
  * Half of the records are superseded. KEEP=1 only writes the log, and LOGS=directory,directory… compacts such logs.
- * `npm run bench:cleaners` does both.
+ * `npm run bench -- cleaners` does both.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// `npm run bench:cleaners [-- --megabytes N] [-- --rounds N]`: runs Kafka's and Kavka's log cleaners alternately on
+// `npm run bench -- cleaners [--megabytes N] [--rounds N]`: runs Kafka's and Kavka's log cleaners alternately on
 // copies of the same log, each on a dedicated core.
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'

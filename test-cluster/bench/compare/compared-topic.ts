@@ -1,5 +1,7 @@
 import { readdirSync } from 'node:fs'
+import { KafkaClient, listTrash, purgeTopic, readPropertiesFile, throwUnlessNone } from '@kavka/client'
 import { eventually } from '../../process/eventually.ts'
+import type { ComparedCluster } from './clusters/compared-cluster.ts'
 import { firstWrites } from './load/first-writes.ts'
 import type { Bench } from './measurement.ts'
 
@@ -48,11 +50,27 @@ export async function removeTopics({ cluster, client, topics }: Bench): Promise<
   const names = topics.splice(0)
   if (names.length === 0) return
   await client.deleteTopics(names)
+  if (cluster.side === 'kavka' || cluster.side === 'kavka-released') await purgeTrash(cluster)
   const running = cluster.nodeIds.filter((nodeId) => cluster.isRunning(nodeId))
   await eventually(
     () => running.every((nodeId) => !readdirSync(cluster.dataDirectory(nodeId)).some((entry) => isOf(entry, names))),
     { what: `the files of ${names.join(', ')} are gone`, withinMs: REMOVAL_MS_MAX, everyMs: 200 },
   )
+}
+
+/** Kavka keeps the files of deleted topics in its trash, and the comparison deletes gigabytes. */
+async function purgeTrash({ bootstrap, clientFile }: ComparedCluster): Promise<void> {
+  const client = new KafkaClient(
+    clientFile === undefined ? { 'bootstrap.servers': bootstrap } : readPropertiesFile(clientFile),
+  )
+  try {
+    for (const { topicId } of (await listTrash(client)).topics) {
+      const { errorCode, errorMessage } = await purgeTopic(client, topicId)
+      throwUnlessNone(errorCode, errorMessage)
+    }
+  } finally {
+    client.close()
+  }
 }
 
 /** Matches `topic-0` and directories pending deletion, `topic-0.<id>-delete`. */

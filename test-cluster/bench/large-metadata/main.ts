@@ -1,4 +1,4 @@
-// `npm run bench:metadata [-- --brokers N --partitions N --topics N --memory-mb N]`: measures the controller with the
+// `npm run bench -- metadata [--brokers N --partitions N --topics N --memory-mb N]`: measures the controller with the
 // metadata of a very large cluster. Three controllers and one observer run in this process, in virtual time.
 import { parseArgs } from 'node:util'
 import { assert } from '@kavka/kernel'

@@ -1,5 +1,5 @@
-// `npm run bench:sync [-- --cases PARTITIONSxKIB,… --modes NAME,… --rounds N --seconds N]`: compares synced produce
-// with unsynced produce and with prototypes of other sync strategies. Three nodes, replication factor 3. Linux only.
+// `npm run bench -- sync [--cases PARTITIONSxKIB,… --rounds N --seconds N]`: compares synced produce with unsynced
+// produce. Three nodes, replication factor 3. Linux only.
 import { parseArgs } from 'node:util'
 import { ClusterClient } from '../../client/cluster-client.ts'
 import { ProcessCluster } from '../../process/process-cluster.ts'
@@ -7,12 +7,10 @@ import { settleDisk } from '../compare/page-cache.ts'
 import { usageOf } from '../process-usage.ts'
 import { brokerLoad } from './broker-load.ts'
 
-/** The first two are the product. `install-prototypes.ts` implements the others. */
-const MODES = ['synced', 'unsynced', 'buffered-journal', 'direct-journal', 'rounds', 'event-loop']
+const MODES = ['synced', 'unsynced']
 const { values } = parseArgs({
   options: {
     cases: { type: 'string', default: '12x16,1x16,100x16,1000x16,12x128' },
-    modes: { type: 'string', default: MODES.join(',') },
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '1' },
   },
@@ -20,8 +18,6 @@ const { values } = parseArgs({
 const [rounds, seconds] = [Number(values.rounds), Number(values.seconds)]
 if (!Number.isInteger(rounds) || rounds < 1 || !(seconds > 0))
   throw new Error('--rounds must be a positive integer, and --seconds a positive number')
-const modes = values.modes.split(',')
-if (!modes.every((mode) => MODES.includes(mode))) throw new Error(`--modes must be a list of ${MODES.join(', ')}`)
 const cases = values.cases.split(',').map((name) => {
   const [partitions = 0, kibibytes = 0] = name.split('x').map(Number)
   if (!/^\d+x\d+$/.test(name) || partitions < 1 || kibibytes < 2 || kibibytes > 1000)
@@ -35,8 +31,7 @@ interface Figures {
   readonly writeAmplification: number
 }
 
-const environment = { NODE_OPTIONS: `--import ${new URL('install-prototypes.ts', import.meta.url).href}` }
-const cluster = await ProcessCluster.start({ launching: () => ({ environment }) })
+const cluster = await ProcessCluster.start()
 process.once('SIGTERM', () => void cluster.dispose().finally(() => process.exit(1)))
 const { bootstrap } = cluster
 const client = new ClusterClient(bootstrap)
@@ -57,7 +52,7 @@ async function measure(topic: string, batchBytes: number): Promise<Figures> {
 }
 
 async function compare({ name, partitions, kibibytes }: (typeof cases)[number]): Promise<void> {
-  const runs = modes.map((mode) => ({ mode, topic: `${mode}.${name}`, results: [] as Figures[] }))
+  const runs = MODES.map((mode) => ({ mode, topic: `${mode}.${name}`, results: [] as Figures[] }))
   for (const { mode, topic } of runs) {
     const configs = { 'flush.messages': mode === 'unsynced' ? '9223372036854775807' : '1' }
     await client.createTopic(topic, { partitions, replicationFactor: 3, configs })

@@ -1,4 +1,4 @@
-// `npm run bench:year [-- --days N --memory-mb N --verbose]`: runs two nodes for a year of virtual time, and fails if
+// `npm run bench -- year [--days N --memory-mb N --verbose]`: runs two nodes for a year of virtual time, and fails if
 // they end larger than they were when they reached their steady state.
 import { parseArgs } from 'node:util'
 import { enforceHeapCap } from '../heap-cap.ts'

@@ -4,19 +4,15 @@ import { buildOf, LATEST_RELEASE } from '../../../process/released-build.ts'
 import type { ComparedCluster } from './compared-cluster.ts'
 import type { SideOptions } from './kafka-side.ts'
 
-/** The comparison deletes gigabytes of topics and waits until their files are gone. */
-const WITHOUT_TRASH = { 'kavka.topic.trash.retention.ms': '0' }
-
 /** Kavka as `npm start` would start it: the built command. */
 export async function kavka(options: SideOptions): Promise<ComparedCluster> {
-  const properties = { ...options.properties, ...WITHOUT_TRASH }
-  return asCompared('kavka', await ProcessCluster.create({ ...options, properties }))
+  return asCompared('kavka', await ProcessCluster.create(options))
 }
 
 /** The baseline for finding regressions. */
 export async function releasedKavka(options: SideOptions): Promise<ComparedCluster> {
   const command = buildOf(LATEST_RELEASE, (line) => console.error(line))
-  const cluster = await ProcessCluster.create({ ...options, properties: { ...options.properties, ...WITHOUT_TRASH } })
+  const cluster = await ProcessCluster.create(options)
   for (const node of cluster.nodes) node.command = command
   return asCompared('kavka-released', cluster)
 }

@@ -1,4 +1,4 @@
-/** Tests the file changes of the rotations. `npm run scenario:secure` tests them with running nodes. */
+/** Tests the file changes of the rotations. `npm run scenario -- secure` tests them with running nodes. */
 import { generateKeyPairSync, X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
