@@ -17,9 +17,9 @@ export const requestMutants: readonly Mutant[] = [
   {
     name: 'partitions of a produce request get swapped responses',
     proves: 'P9 AckRule',
-    file: `${broker}/handlers/records/produce.ts`,
-    find: 'this.#appended(index, results[entry++]!, endpoints)',
-    replace: 'this.#appended(index, results[results.length - ++entry]!, endpoints)',
+    file: `${broker}/handlers/records/produce-response.ts`,
+    find: 'appended(index, results[entry++]!,',
+    replace: 'appended(index, results[results.length - ++entry]!,',
   },
   {
     name: 'a fetch session keeps its initial fetch offset',

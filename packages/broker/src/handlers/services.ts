@@ -26,7 +26,7 @@ import type { TopicCreation } from '../topic-creation/topic-creation.ts'
 import type { ApiTable } from './api-table.ts'
 import type { PartitionReaders } from './records/partition-readers.ts'
 import type { RecordChecks } from './records/record-checks.ts'
-import type { WaitingProduces } from './records/waiting-produces.ts'
+import type { ProduceGate } from './records/produce-gate.ts'
 import type { May } from '../security/permission.ts'
 
 /** Available on every node and listener. */
@@ -73,7 +73,7 @@ export interface BrokerServices extends NodeServices {
   readonly producerIds: ProducerIds
   readonly transactions: TransactionCoordinator
   readonly transactionAdmission: TransactionAdmission
-  readonly waitingProduces: WaitingProduces
+  readonly produceGate: ProduceGate
   readonly recordChecks: RecordChecks
   readonly schemaValidation: Pick<SchemaValidation, 'check'>
   readonly recentBrokers: Pick<RecentBrokers, 'has'>

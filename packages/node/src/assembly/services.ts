@@ -17,7 +17,7 @@ import {
   RecentBrokers,
   RecordChecks,
   SchemaValidation,
-  WaitingProduces,
+  ProduceGate,
 } from '@kavka/broker'
 import type {
   ApiTable,
@@ -188,7 +188,7 @@ function brokerServices(
     shareConsumption,
     endOffsets,
     telemetry,
-    waitingProduces: new WaitingProduces(),
+    produceGate: new ProduceGate(),
     recordChecks: new RecordChecks({ replicas, batchWorkers, scheduler, calendar }),
     ...(reporter === null ? {} : { reports: reporter }),
   }

@@ -13,7 +13,7 @@ import { TopicMeters } from '../../meters/topic-meters.ts'
 import { mayAll } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
 import { produceHandler } from './produce.ts'
-import { WaitingProduces } from './waiting-produces.ts'
+import { ProduceGate } from './produce-gate.ts'
 
 const orders = { name: 'orders', partitions: [{ leader: 1 }] } as unknown as TopicImage
 const RECORDS = [{ timestamp: 1, key: null, value: Buffer.from('a') }]
@@ -41,7 +41,7 @@ test.each([null, 'tx'])(
     const services = {
       replicas,
       scheduler,
-      waitingProduces: new WaitingProduces(),
+      produceGate: new ProduceGate(),
       recordChecks: { check: () => undefined, checkEarly: () => undefined },
       topicMeters: new TopicMeters(createMetrics()),
       image: () => ({ ...emptyImage, topics: { byId: new Map(), byName: new Map([['orders', orders]]) } }),

@@ -13,7 +13,7 @@ import { mayAll } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
 import { produceHandler } from './produce.ts'
 import { RecordChecks } from './record-checks.ts'
-import { WaitingProduces } from './waiting-produces.ts'
+import { ProduceGate } from './produce-gate.ts'
 
 const INLINE_BYTES = 4_000
 const topics = { byId: new Map(), byName: new Map([['orders', { name: 'orders', partitions: [{}] }]]) }
@@ -40,7 +40,7 @@ function setUp(config: Partial<LogConfig> = {}) {
     image: () => ({ ...emptyImage, topics }),
     topicMeters: new TopicMeters(createMetrics()),
     transactionAdmission: { isIdle: true },
-    waitingProduces: new WaitingProduces(),
+    produceGate: new ProduceGate(),
     recordChecks: new RecordChecks({ replicas, batchWorkers, scheduler, calendar: scheduler }),
   } as unknown as BrokerServices
   async function produce(batches: readonly Buffer[], { connectionId = 'one', acks = -1 } = {}) {

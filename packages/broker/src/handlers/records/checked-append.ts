@@ -1,73 +1,64 @@
-/** Appends the batches of one Produce request in order, each as soon as its records have been checked. */
+/** The last stage of Produce. It appends the batches in order, each as soon as its records have been checked. */
 import type { AppendEntry, AppendResult } from '@kavka/replication'
-import type { CheckedOnThread, RecordChecks } from './record-checks.ts'
+import { appendInOrder } from './append-in-order.ts'
+import type { ProduceState } from './produce-state.ts'
+import type { CheckedOnThread } from './record-checks.ts'
 
 type Results = Promise<readonly AppendResult[]>
 
-export interface CheckedAppendDependencies {
-  readonly checks: RecordChecks
-  readonly connectionId: string
-  /** Starts to append the entries before it returns. */
-  append(entries: readonly AppendEntry[]): Results
+/** Sets `results`. The stage ends when every append has started, so later requests do not wait for acknowledgments. */
+export function appendBatches(produce: ProduceState): Promise<void> | void {
+  if (produce.entries.length === 0) return
+  const ready: AppendEntry[] = []
+  const checking = takeReady(produce, 0, ready)
+  if (checking !== null) return appendInParts(produce, ready, checking)
+  produce.results = append(produce, ready)
 }
 
-/** Wraps the promise, so that waiting for the start of the append does not wait for its results. */
-export interface StartedAppend {
-  readonly results: Results
+/** Lets threads check the entries from index `from`, in parallel with the connection's earlier batches. */
+export function checkRecordsEarly(produce: ProduceState, from: number): void {
+  const { entries, services, context } = produce
+  produce.earlyChecks ??= new Map(
+    entries.slice(from).map((entry) => [entry, services.recordChecks.checkEarly(entry, context.connectionId)]),
+  )
 }
 
-export class CheckedAppend {
-  readonly #deps: CheckedAppendDependencies
-  #early: Map<AppendEntry, Promise<CheckedOnThread> | undefined> | null = null
-  /** The time that threads have spent on the request. */
-  threadMs = 0
-
-  constructor(deps: CheckedAppendDependencies) {
-    this.#deps = deps
+async function appendInParts(
+  produce: ProduceState,
+  ready: AppendEntry[],
+  first: Promise<CheckedOnThread>,
+): Promise<void> {
+  const parts: Results[] = []
+  let next = ready.length
+  checkRecordsEarly(produce, next + 1)
+  for (let checking: Promise<CheckedOnThread> | null = first; checking !== null;) {
+    if (ready.length > 0) parts.push(append(produce, ready.splice(0)))
+    const { checked, busyMs } = await checking
+    produce.threadMs += busyMs
+    ready.push({ ...produce.entries[next]!, checked })
+    checking = takeReady(produce, next + 1, ready)
+    next += ready.length
   }
+  parts.push(append(produce, ready))
+  produce.results = Promise.all(parts).then((results) => results.flat())
+}
 
-  /** Lets threads check these entries in parallel with the connection's earlier batches. */
-  checkEarly(entries: readonly AppendEntry[]): void {
-    const { checks, connectionId } = this.#deps
-    this.#early ??= new Map(entries.map((entry) => [entry, checks.checkEarly(entry, connectionId)]))
+/** Adds entries to `ready` until one has to wait. Returns the check of that entry, or null if there is none. */
+function takeReady(produce: ProduceState, from: number, ready: AppendEntry[]): Promise<CheckedOnThread> | null {
+  const { entries, earlyChecks, services, context } = produce
+  for (let index = from; index < entries.length; index++) {
+    const entry = entries[index]!
+    const checked = earlyChecks?.get(entry) ?? services.recordChecks.check(entry, context.connectionId)
+    if (checked instanceof Promise) return checked
+    ready.push(checked === undefined ? entry : { ...entry, checked })
   }
+  return null
+}
 
-  /** Returns a promise only if an entry waits for a thread. */
-  start(entries: readonly AppendEntry[]): StartedAppend | Promise<StartedAppend> {
-    const ready: AppendEntry[] = []
-    const checking = this.#takeReady(entries, 0, ready)
-    return checking === null ? { results: this.#deps.append(ready) } : this.#startInParts(entries, ready, checking)
-  }
-
-  async #startInParts(
-    entries: readonly AppendEntry[],
-    ready: AppendEntry[],
-    first: Promise<CheckedOnThread>,
-  ): Promise<StartedAppend> {
-    const parts: Results[] = []
-    let next = ready.length
-    this.checkEarly(entries.slice(next + 1))
-    for (let checking: Promise<CheckedOnThread> | null = first; checking !== null;) {
-      if (ready.length > 0) parts.push(this.#deps.append(ready.splice(0)))
-      const { checked, busyMs } = await checking
-      this.threadMs += busyMs
-      ready.push({ ...entries[next]!, checked })
-      checking = this.#takeReady(entries, next + 1, ready)
-      next += ready.length
-    }
-    parts.push(this.#deps.append(ready))
-    return { results: Promise.all(parts).then((results) => results.flat()) }
-  }
-
-  /** Adds entries to `ready` until one has to wait. Returns the check of that entry, or null if there is none. */
-  #takeReady(entries: readonly AppendEntry[], from: number, ready: AppendEntry[]): Promise<CheckedOnThread> | null {
-    const { checks, connectionId } = this.#deps
-    for (let index = from; index < entries.length; index++) {
-      const entry = entries[index]!
-      const checked = this.#early?.get(entry) ?? checks.check(entry, connectionId)
-      if (checked instanceof Promise) return checked
-      ready.push(checked === undefined ? entry : { ...entry, checked })
-    }
-    return null
-  }
+/** A wait for the transaction coordinator does not close the gate, because the admission orders each partition. */
+function append({ request, context, services }: ProduceState, entries: readonly AppendEntry[]): Results {
+  const { acks, timeoutMs, transactionalId } = request
+  const batches = { acks: acks as -1 | 0 | 1, timeoutMs: Math.max(0, timeoutMs), origin: 'client', entries } as const
+  const isPlain = transactionalId === null && services.transactionAdmission.isIdle
+  return isPlain ? services.replicas.append(batches) : appendInOrder(batches, transactionalId, context, services)
 }

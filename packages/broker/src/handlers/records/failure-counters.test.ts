@@ -14,7 +14,7 @@ import type { BrokerServices } from '../services.ts'
 import { fetchHandler } from './fetch.ts'
 import { PartitionReaders } from './partition-readers.ts'
 import { produceHandler } from './produce.ts'
-import { WaitingProduces } from './waiting-produces.ts'
+import { ProduceGate } from './produce-gate.ts'
 
 const VERSION = 12
 const LENGTH_BYTES = 4
@@ -40,7 +40,7 @@ function answeringWith(errorCode: number, meanwhile: (meters: TopicMeters) => vo
     image: () => ({ ...emptyImage, topics: { byId: new Map(), byName: new Map([['orders', orders]]) } }),
     replicas: { append: answer, fetch: answer },
     transactionAdmission: { isIdle: true },
-    waitingProduces: new WaitingProduces(),
+    produceGate: new ProduceGate(),
     recordChecks: { check: () => undefined, checkEarly: () => undefined },
   } as unknown as BrokerServices
   return { metrics, services }

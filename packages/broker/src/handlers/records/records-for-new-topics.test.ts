@@ -14,7 +14,7 @@ import { TopicMeters } from '../../meters/topic-meters.ts'
 import { mayAll } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
 import { produceHandler } from './produce.ts'
-import { WaitingProduces } from './waiting-produces.ts'
+import { ProduceGate } from './produce-gate.ts'
 
 const orders = { name: 'orders', partitions: [{ leader: 1 }] } as unknown as TopicImage
 const RECORDS = [{ timestamp: 1, key: null, value: Buffer.from('a') }]
@@ -27,7 +27,7 @@ test("a connection's batches keep their order when the first one waits for metad
     topicMeters: new TopicMeters(createMetrics()),
     image: () => image,
     transactionAdmission: { isIdle: true },
-    waitingProduces: new WaitingProduces(),
+    produceGate: new ProduceGate(),
     recordChecks: { check: () => undefined, checkEarly: () => undefined },
     metadata: { catchUp: () => new Promise<MetadataStanding>((resolve) => void asked.push(resolve)) },
     replicas: {

@@ -14,7 +14,7 @@ import { SchemaValidation } from '../../schema-validation/schema-validation.ts'
 import { mayAll } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
 import { produceHandler } from './produce.ts'
-import { WaitingProduces } from './waiting-produces.ts'
+import { ProduceGate } from './produce-gate.ts'
 
 type PartitionResponse = ProduceResponse['responses'][number]['partitionResponses'][number]
 
@@ -75,7 +75,7 @@ function setUp({ hasRegistry = true } = {}) {
     ...shared,
     topicMeters: new TopicMeters(metrics),
     transactionAdmission: { isIdle: true },
-    waitingProduces: new WaitingProduces(),
+    produceGate: new ProduceGate(),
     recordChecks: { check: () => undefined, checkEarly: () => undefined },
     schemaValidation: new SchemaValidation({
       ...shared,
