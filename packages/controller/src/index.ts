@@ -141,6 +141,7 @@ export {
   UNASSIGNED_DIRECTORY,
 } from './metadata/directories.ts'
 export { partitionsOn } from './metadata/partition-index.ts'
+export { grownReplicas } from './metadata/partitions/replica-assignment.ts'
 export { CORDONED_LOG_DIRS, isBrokerCordoned, isDirectoryCordoned } from './metadata/cordons.ts'
 export { allowsUncleanElection, minInsyncReplicas, topicOverrides } from './metadata/effective-configs.ts'
 export { listReassignments } from './metadata/partitions/list-reassignments.ts'

@@ -1,5 +1,6 @@
 /** Chooses the brokers and log directories of replicas, for new partitions and for moves. */
-export { placeReplicas } from './new-partitions.ts'
+export { withAddedReplicas } from './replica-rule.ts'
+export { placeReplicas, shuffled } from './new-partitions.ts'
 export type { PlacementBroker, PlacementRequest } from './new-partitions.ts'
 export { planBrokerMoves, planned } from './broker-plan.ts'
 export type { BrokerPlan, PlannedMove } from './broker-plan.ts'

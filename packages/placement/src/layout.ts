@@ -2,13 +2,10 @@
 import { assertPresent } from '@kavka/kernel'
 import { DiskRooms, mayFillForBalance } from './disk-rooms.ts'
 import type { PlanDirectory } from './disk-rooms.ts'
+import { hostOf } from './replica-rule.ts'
+import type { BrokerLocation } from './replica-rule.ts'
 
-export interface PlanBroker {
-  readonly id: number
-  /** Brokers without a rack are treated as one rack. */
-  readonly rack: string | null
-  /** Brokers with the same host never get replicas of the same partition. Default: `id`. */
-  readonly host?: number
+export interface PlanBroker extends BrokerLocation {
   /** A `target` may gain and lose replicas, a `frozen` broker keeps its replicas, and an `evicted` one loses all. */
   readonly role: 'target' | 'frozen' | 'evicted'
   /** The log directories that accept new replicas. Without this list, every replica is assumed to fit. */
@@ -86,8 +83,8 @@ export class Layout {
 
   /** Whether the partition has a replica on the host of broker `id`, apart from the replica on `except`. */
   isOnHostOf(id: number, { replicas }: Placed, except: number | null): boolean {
-    const host = this.load(id).broker.host ?? id
-    return replicas.some((other) => other !== except && (this.load(other).broker.host ?? other) === host)
+    const host = hostOf(this.load(id).broker)
+    return replicas.some((other) => other !== except && hostOf(this.load(other).broker) === host)
   }
 
   /** `leaving` is the broker whose replica the new one replaces. */

@@ -8,13 +8,11 @@ import { assert } from '@kavka/kernel'
 import type { Random, Result } from '@kavka/kernel'
 import { failure, success } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
+import { hostOf, withAddedReplicas } from './replica-rule.ts'
+import type { BrokerLocation } from './replica-rule.ts'
 
-export interface PlacementBroker {
+export interface PlacementBroker extends BrokerLocation {
   readonly id: NodeId
-  /** Brokers without a rack are treated as one rack. */
-  readonly rack: string | null
-  /** Brokers with the same host never share a partition. Default: `id`. */
-  readonly host?: number
   /** Unfenced and not shutting down. */
   readonly active: boolean
 }
@@ -25,8 +23,8 @@ export interface PlacementRequest {
 }
 
 interface Rack {
-  readonly active: readonly NodeId[]
-  readonly fenced: readonly NodeId[]
+  readonly active: readonly PlacementBroker[]
+  readonly fenced: readonly PlacementBroker[]
 }
 
 /** Returns one replica list per partition, or an error message if placement is impossible. */
@@ -60,7 +58,7 @@ export function placeReplicas(
 /** The candidates of each host: its active brokers, or all of them if none is active. */
 function hostsOf(brokers: readonly PlacementBroker[]): PlacementBroker[][] {
   const byHost = new Map<number, PlacementBroker[]>()
-  for (const one of brokers) byHost.set(one.host ?? one.id, [...(byHost.get(one.host ?? one.id) ?? []), one])
+  for (const one of brokers) byHost.set(hostOf(one), [...(byHost.get(hostOf(one)) ?? []), one])
   return [...byHost.values()].map((all) =>
     all.some(({ active }) => active) ? all.filter(({ active }) => active) : all,
   )
@@ -89,8 +87,8 @@ function racksOf(brokers: readonly PlacementBroker[], random: Random): Rack[] {
   const byRack = new Map<string | null, PlacementBroker[]>()
   for (const broker of shuffled(brokers, random)) byRack.set(broker.rack, [...(byRack.get(broker.rack) ?? []), broker])
   return [...byRack.values()].map((members) => ({
-    active: members.filter((broker) => broker.active).map(({ id }) => id),
-    fenced: members.filter((broker) => !broker.active).map(({ id }) => id),
+    active: members.filter((broker) => broker.active),
+    fenced: members.filter((broker) => !broker.active),
   }))
 }
 
@@ -99,18 +97,20 @@ function placePartition(racks: readonly Rack[], partition: number, replicationFa
   const leading = racks.filter((rack) => rack.active.length > 0)
   const round = Math.floor(partition / leading.length)
   const leaderRack = racks.indexOf(leading[partition % leading.length]!)
-  const queues = racks.map((_, distance) => {
-    return brokersInOrder(racks[(leaderRack + distance) % racks.length]!, round, distance, replicationFactor)
-  })
-  const replicas: NodeId[] = []
-  for (let i = 0; replicas.length < replicationFactor; i++) {
-    const next = queues[i % queues.length]!.shift()
-    if (next !== undefined) replicas.push(next)
-  }
-  return replicas
+  const candidates: PlacementBroker[] = []
+  for (const distance of racks.keys())
+    candidates.push(
+      ...brokersInOrder(racks[(leaderRack + distance) % racks.length]!, round, distance, replicationFactor),
+    )
+  return withAddedReplicas([], candidates, replicationFactor).map(({ id }) => id)
 }
 
-function brokersInOrder({ active, fenced }: Rack, round: number, distance: number, countMax: number): NodeId[] {
+function brokersInOrder(
+  { active, fenced }: Rack,
+  round: number,
+  distance: number,
+  countMax: number,
+): PlacementBroker[] {
   return [...rotated(active, round, distance, countMax), ...rotated(fenced, round, distance, countMax)]
 }
 
@@ -118,7 +118,7 @@ function brokersInOrder({ active, fenced }: Rack, round: number, distance: numbe
  * Orders the brokers of a rack round-robin. The brokers after the first one are rotated with each full pass over the
  * rack.
  */
-function rotated(brokers: readonly NodeId[], round: number, distance: number, countMax: number): NodeId[] {
+function rotated<T>(brokers: readonly T[], round: number, distance: number, countMax: number): T[] {
   if (brokers.length <= 1) return [...brokers]
   const lap = Math.floor(round / brokers.length)
   const first = round + distance * lap
@@ -129,7 +129,7 @@ function rotated(brokers: readonly NodeId[], round: number, distance: number, co
 }
 
 /** Fisher–Yates shuffle. */
-function shuffled<T>(items: readonly T[], random: Random): T[] {
+export function shuffled<T>(items: readonly T[], random: Random): T[] {
   const result = [...items]
   for (let i = result.length - 1; i > 0; i--) {
     const j = random.below(i + 1)

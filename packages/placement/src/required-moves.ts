@@ -2,6 +2,7 @@
 import { isFailedOn, isFixed, topicCount } from './layout.ts'
 import type { Layout, Load, Placed } from './layout.ts'
 import { lowest } from './lowest.ts'
+import { hostOf, nextReplica } from './replica-rule.ts'
 
 export interface PlanProblem {
   readonly topic: string
@@ -88,21 +89,20 @@ function grow(layout: Layout, placed: Placed): PlanProblem['cause'] | null {
 }
 
 function destinationOf(layout: Layout, placed: Placed): Load | null {
-  return lowest(
-    layout.targets.filter((load) => layout.canReceive(load, placed)),
-    (load) => [
-      layout.inRackOf(load.broker.id, placed, null),
-      Number(layout.isTightFor(load, placed)),
-      load.partitions.size,
-      topicCount(load, placed),
-      load.bytes,
-    ],
+  const chosen = nextReplica(
+    placed.replicas.map((id) => layout.load(id).broker),
+    layout.targets.filter((load) => layout.canReceive(load, placed)).map(({ broker }) => broker),
+    ({ id }) => {
+      const load = layout.load(id)
+      return [Number(layout.isTightFor(load, placed)), load.partitions.size, topicCount(load, placed), load.bytes]
+    },
   )
+  return chosen === null ? null : layout.load(chosen.id)
 }
 
 /** Separates replicas that were placed on one host before the cluster knew that their brokers share it. */
 export function* spreadOverHosts(layout: Layout): Generator<void> {
-  if (layout.targets.every(({ broker: { id, host = id } }) => host === id)) return
+  if (layout.targets.every(({ broker }) => hostOf(broker) === broker.id)) return
   for (const placed of layout.partitions) {
     for (const id of isFixed(placed) ? [] : placed.replicas.toReversed()) {
       const from = layout.load(id)

@@ -30,11 +30,6 @@ export interface SchemasTopic {
   readonly isReassigning: boolean
 }
 
-export interface AvailableBroker {
-  readonly id: number
-  readonly rack: string | null
-}
-
 export interface CommittedRecords extends FetchedRecords {
   /** The last stable offset. */
   readonly endOffset: number
@@ -79,8 +74,8 @@ export interface RegistryNode {
   reservedIds(): string
   /** Resolves with true once this node has all metadata that was committed before the call. */
   confirmMetadata(): Promise<boolean>
-  /** The brokers that accept new replicas. */
-  availableBrokers(): readonly AvailableBroker[]
+  /** Adds running brokers to a partition's replicas until there are `count`, as far as brokers are available. */
+  grownReplicas(replicas: readonly number[], count: number): readonly number[]
   /** The brokers that coordinate groups. Null stands for an offline partition of `__consumer_offsets`. */
   groupCoordinators(): readonly (number | null)[]
   permissionsOf(caller: RegistryCaller): CallerPermissions

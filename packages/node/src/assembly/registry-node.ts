@@ -4,8 +4,7 @@ import {
   AUDIT_LOGGER,
   authorizerOf,
   CLUSTER_RESOURCE,
-  hostOf,
-  isBrokerCordoned,
+  grownReplicas,
   minInsyncReplicas,
   restorableTopic,
   runningOperation,
@@ -48,7 +47,7 @@ export function registryNodeOf({ config }: NodeSettings, deps: ServiceDependenci
     isTopicInTrash: () => [...image().trash.keys()].some((id) => restorableTopic(image(), id)?.topic.name === name),
     reservedIds: () => deps.dynamicConfig.current.kavkaSchemaRegistryReservedIds,
     confirmMetadata: async () => (await broker.catchUp.catchUp()) === 'current',
-    availableBrokers: () => availableBrokers(name, deps),
+    grownReplicas: (replicas, count) => grownReplicas(image(), replicas, count, { activeOnly: true }),
     groupCoordinators: () => [
       ...new Set(
         image()
@@ -68,17 +67,6 @@ export function registryNodeOf({ config }: NodeSettings, deps: ServiceDependenci
       }
     },
   }
-}
-
-/** Returns one broker of each host. A host that has a replica of the topic offers only that broker. */
-function availableBrokers(name: string, deps: ServiceDependencies): ReturnType<RegistryNode['availableBrokers']> {
-  const image = deps.image()
-  const replicas = image.topics.byName.get(name)?.partitions[0]?.replicas ?? []
-  const usedHosts = replicas.map((id) => hostOf(image, id))
-  const available = [...image.brokers.values()]
-    .filter(({ id, fenced }) => !fenced && !isBrokerCordoned(image, id))
-    .filter(({ id }) => replicas.includes(id) || !usedHosts.includes(hostOf(image, id)))
-  return [...new Map(available.map((broker) => [hostOf(image, broker.id), broker])).values()]
 }
 
 function topicOf(name: string, { image, dynamicConfig }: ServiceDependencies): SchemasTopic | null {

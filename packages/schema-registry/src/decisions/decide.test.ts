@@ -1,5 +1,4 @@
 import { seededRandom } from '@kavka/kernel'
-import { grownReplicas } from '../log/topic-keeper.ts'
 import { ruleSetSchema } from '../state/data-contract.ts'
 import { effectiveConfig, effectiveMode } from '../state/settings.ts'
 import { contextOf } from '../state/subject-name.ts'
@@ -163,12 +162,4 @@ describe("another registry's topic", () => {
     registry.compact()
     expect(registry.listing()).toEqual(['a v1 id 3 deleted'])
   })
-})
-
-test('new replicas of the topic prefer unused racks', () => {
-  const brokers = ['a', 'a', 'b', 'c'].map((rack, index) => ({ id: index + 1, rack }))
-  expect([grownReplicas([1], brokers, 3), grownReplicas([2], brokers.slice(0, 2), 3)]).toEqual([
-    [1, 3, 4],
-    [2, 1],
-  ])
 })

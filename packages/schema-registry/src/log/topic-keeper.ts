@@ -2,7 +2,7 @@
 import { ClientError, throwUnlessNone } from '@kavka/client'
 import { RejectionLog, success } from '@kavka/kernel'
 import { ErrorCode, errorName } from '@kavka/protocol'
-import type { AvailableBroker, RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
+import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
 import type { RegistryResult } from '../schema-registry.ts'
 import { unavailable } from './leader-client.ts'
 import type { LeaderReply } from './leader-client.ts'
@@ -37,10 +37,7 @@ export class TopicKeeper {
     if (!sole.ok || !sole.value.ok) return sole
     if (this.#node.topic() !== null) return sole
     if (this.#node.isTopicInTrash()) return success(topicInTrash(this.#options))
-    const replicationFactor = Math.max(
-      1,
-      Math.min(this.#options.replicationFactor, this.#node.availableBrokers().length),
-    )
+    const replicationFactor = Math.max(1, this.#node.grownReplicas([], this.#options.replicationFactor).length)
     const configs = [
       { name: 'cleanup.policy', value: 'compact' },
       { name: 'unclean.leader.election.enable', value: 'false' },
@@ -79,7 +76,7 @@ export class TopicKeeper {
   #nextStep(): (() => Promise<void>) | null {
     const topic = this.#node.topic()
     if (topic?.leaderId !== this.#options.nodeId || topic.hasOwnMinIsr || topic.isReassigning) return null
-    const replicas = grownReplicas(topic.replicas, this.#node.availableBrokers(), this.#options.replicationFactor)
+    const replicas = this.#node.grownReplicas(topic.replicas, this.#options.replicationFactor)
     if (replicas.length > topic.replicas.length) return () => this.#reassign(replicas)
     const isComplete = replicas.length >= Math.max(FAULT_TOLERANT_REPLICAS, this.#options.replicationFactor)
     return isComplete && topic.isr.length >= FAULT_TOLERANT_REPLICAS ? () => this.#setMinIsr(topic) : null
@@ -110,21 +107,4 @@ export class TopicKeeper {
     const { responses } = await this.#node.kafka.toController('IncrementalAlterConfigs', { resources })
     throwUnlessNone(responses[0]!.errorCode, responses[0]!.errorMessage)
   }
-}
-
-/** Keeps the existing replicas, and prefers brokers in racks that have none. */
-export function grownReplicas(
-  existing: readonly number[],
-  brokers: readonly AvailableBroker[],
-  count: number,
-): number[] {
-  const replicas = [...existing]
-  while (replicas.length < count) {
-    const racks = brokers.filter(({ id }) => replicas.includes(id)).map(({ rack }) => rack)
-    const free = brokers.filter(({ id }) => !replicas.includes(id))
-    const next = free.find(({ rack }) => !racks.includes(rack)) ?? free[0]
-    if (next === undefined) break
-    replicas.push(next.id)
-  }
-  return replicas
 }

@@ -1,6 +1,6 @@
 /** Manual and automatic replica assignment for new partitions, and the records that create them. */
 import { failure, success } from '@kavka/kernel'
-import type { Result } from '@kavka/kernel'
+import type { Random, Result } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch, NodeId, PartitionEpoch, Uuid } from '@kavka/protocol'
 import { isBrokerCordoned } from '../cordons.ts'
@@ -11,20 +11,47 @@ import { hostOf } from '../hosts.ts'
 import type { MetadataImage } from '../image.ts'
 import { isActive } from './partition-changes.ts'
 import type { PlacementBroker, PlacementRequest } from '@kavka/placement'
-import { placeReplicas } from '@kavka/placement'
+import { placeReplicas, shuffled, withAddedReplicas } from '@kavka/placement'
 import { modeOf } from '../placement-part.ts'
 import type { PartitionRecord } from '../records.ts'
 
 export type Replicas = readonly NodeId[]
 
+function locatedBroker(image: MetadataImage, id: NodeId): PlacementBroker {
+  return { id, rack: image.brokers.get(id)?.rack ?? null, host: hostOf(image, id), active: isActive(image, id) }
+}
+
+/** The brokers that accept new replicas. A broker in maintenance counts as active only if no other broker is. */
+function placeableBrokers(image: MetadataImage): readonly PlacementBroker[] {
+  const available = [...image.brokers.keys()]
+    .filter((id) => !isBrokerCordoned(image, id) && modeOf(image, id) !== 'decommissioning')
+    .map((id) => locatedBroker(image, id))
+  const inService = available.map((one) => ({ ...one, active: one.active && modeOf(image, one.id) !== 'maintenance' }))
+  return inService.some(({ active }) => active) ? inService : available
+}
+
+/**
+ * Adds replicas to a partition until it has `count`, as far as brokers are available. `random` spreads the choices for
+ * many partitions. With `activeOnly`, fenced brokers are no candidates; otherwise they come last.
+ */
+export function grownReplicas(
+  image: MetadataImage,
+  replicas: readonly number[],
+  count: number,
+  { random, activeOnly = false }: { readonly random?: Random; readonly activeOnly?: boolean },
+): NodeId[] {
+  const brokers = placeableBrokers(image).filter(({ id }) => !activeOnly || isActive(image, id))
+  const candidates = (random === undefined ? brokers : shuffled(brokers, random)).toSorted(
+    (one, other) => Number(other.active) - Number(one.active),
+  )
+  const existing = replicas.map((id) => locatedBroker(image, id as NodeId))
+  return withAddedReplicas(existing, candidates, count).map(({ id }) => id)
+}
+
 /** Assigns replicas automatically. */
 export function placed(context: DecisionContext, request: PlacementRequest): Result<readonly Replicas[], ApiError> {
   const { image, random } = context
-  const available = [...image.brokers.values()]
-    .filter(({ id }) => !isBrokerCordoned(image, id) && modeOf(image, id) !== 'decommissioning')
-    .map(({ id, rack }) => ({ id, rack, host: hostOf(image, id), active: isActive(image, id) }))
-  const inService = available.map((one) => ({ ...one, active: one.active && modeOf(image, one.id) !== 'maintenance' }))
-  const brokers = inService.some(({ active }) => active) ? inService : available
+  const brokers = placeableBrokers(image)
   const replicas = placeReplicas(withRoom(context, brokers, request), request, random)
   if (replicas.ok) return replicas
   const { replicationFactor } = request

@@ -12,8 +12,7 @@ import { defaultDirectory, hasOnlineDirectory } from '../directories.ts'
 import { clusterOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
 import { isActive } from '../partitions/partition-changes.ts'
-import { hostOf } from '../hosts.ts'
-import { placed } from '../partitions/replica-assignment.ts'
+import { grownReplicas } from '../partitions/replica-assignment.ts'
 import type { PartitionRecord } from '../records.ts'
 import type { TrashEntry } from './trash-part.ts'
 
@@ -145,21 +144,5 @@ function restoredReplicas(context: DecisionContext, trashed: TrashedPartition, l
   const registered = original.filter((id) => brokers.has(id))
   const replicas = leader === null || registered.includes(leader) ? registered : [leader, ...registered]
   if (replicas.length >= original.length) return replicas.slice(0, original.length)
-  const hosts = new Set(replicas.map((id) => hostOf(context.image, id)))
-  const spare = placeableBrokers(context).filter((id) => !hosts.has(hostOf(context.image, id)))
-  while (replicas.length < original.length && spare.length > 0) {
-    const racks = new Set(replicas.map((id) => brokers.get(id)!.rack))
-    const inNewRack = spare.findIndex((id) => !racks.has(brokers.get(id)!.rack))
-    replicas.push(...spare.splice(Math.max(0, inNewRack), 1))
-  }
-  return replicas
-}
-
-/** Returns one broker of each host that accepts new replicas, in the order of a random placement. */
-function placeableBrokers(context: DecisionContext): readonly NodeId[] {
-  for (let replicationFactor = context.image.brokers.size; replicationFactor > 0; replicationFactor--) {
-    const placement = placed(context, { partitionCount: 1, replicationFactor })
-    if (placement.ok) return placement.value[0]!
-  }
-  return []
+  return grownReplicas(context.image, replicas, original.length, { random: context.random })
 }
