@@ -110,6 +110,16 @@ export function throwUnlessNone(code: number, brokerMessage: string | null = nul
   if (code !== ErrorCode.NONE) throw new BrokerError(code, brokerMessage)
 }
 
+/** The result of one item of an admin request. */
+export interface Outcome {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+}
+
+export function throwFirstError(outcomes: readonly Outcome[]): void {
+  for (const { errorCode, errorMessage } of outcomes) throwUnlessNone(errorCode, errorMessage)
+}
+
 function textOf(cause: unknown): string {
   return cause instanceof Error ? cause.message : String(cause)
 }

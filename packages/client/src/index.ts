@@ -15,6 +15,7 @@ export { ClientTls } from './connection/security/client-tls.ts'
 export { securityOf, UNSECURED } from './connection/security/connection-security.ts'
 export type { ConnectionSecurity } from './connection/security/connection-security.ts'
 export { credentialOf, credentialOfSalted } from '@kavka/security'
+export type { ScramMechanism } from '@kavka/security'
 export { scram } from './connection/security/login-methods.ts'
 export { tokenSourceOf } from './connection/security/token-source.ts'
 export type { ApiVersions, VersionRange } from './connection/api-versions.ts'
@@ -36,9 +37,11 @@ export {
   DeadlineError,
   NotConnectedError,
   RequestTimeoutError,
+  throwFirstError,
   throwUnlessNone,
   UnsupportedVersionError,
 } from './errors.ts'
+export type { Outcome } from './errors.ts'
 export { Producer } from './producer/producer.ts'
 export type { ProducerRecord } from './producer/producer.ts'
 export type { GroupMetadata } from './producer/transactions.ts'
@@ -63,14 +66,12 @@ export { AcknowledgeType } from './share-consumer/acknowledge-type.ts'
 export { commitOffsets, fetchCommitted } from './group/committed-offsets.ts'
 export type { CommittedOffset, OffsetToCommit } from './group/committed-offsets.ts'
 export { durationMs } from './consumer/iso-duration.ts'
-export { requestFromCoordinators } from './admin/coordinator-requests.ts'
-export { requestFromLeaders } from './admin/leader-requests.ts'
 export type { LeaderResult } from './admin/leader-requests.ts'
 export { deleteGroup } from './admin/delete-group.ts'
 export { deleteGroupOffsets } from './admin/delete-group-offsets.ts'
 export { deleteRecords } from './admin/delete-records.ts'
 export type { RecordsToDelete } from './admin/delete-records.ts'
-export { describeConsumerGroup } from './admin/describe-consumer-group.ts'
+export { describeConsumerGroup, requestClassicGroup } from './admin/describe-consumer-group.ts'
 export type { DescribedGroup, DescribedMember } from './admin/describe-consumer-group.ts'
 export { listGroups } from './admin/list-groups.ts'
 export type { ListedGroup } from './admin/list-groups.ts'
@@ -84,13 +85,19 @@ export {
 } from './admin/share-groups.ts'
 export type { DescribedShareGroup, ShareGroupOffset } from './admin/share-groups.ts'
 export type { Connect } from './cluster/connection-pool.ts'
-export { activeController, controllerIdOf, controllerIn, DESCRIBE_QUORUM_REQUEST } from './admin/active-controller.ts'
+export {
+  activeController,
+  controllerIdOf,
+  controllerIn,
+  DESCRIBE_QUORUM_REQUEST,
+  requestQuorum,
+} from './admin/active-controller.ts'
 export { addVoter, describeQuorum, QuorumChangeError, removeVoter, unregisterController } from './admin/quorum.ts'
 export type { QuorumDescription, QuorumMember } from './admin/quorum.ts'
 export type { ActiveController } from './admin/active-controller.ts'
 export { brokerReport } from './admin/broker-report.ts'
 export { clusterEvidence } from './admin/cluster-evidence.ts'
-export { fencedBrokers } from './admin/fenced-brokers.ts'
+export { describeCluster, fencedBrokers } from './admin/describe-cluster.ts'
 export { diagnoseCluster } from './diagnosis/cluster/diagnose-cluster.ts'
 export type { ClusterDiagnosis } from './diagnosis/cluster/diagnose-cluster.ts'
 export { missingReplicas, surveyTopics } from './diagnosis/cluster/topic-survey.ts'
@@ -107,19 +114,32 @@ export { positionIn, resolvePosition } from './admin/positions.ts'
 export type { Position, ResolvedPosition } from './admin/positions.ts'
 export { AbortedTransactions, readFetched } from './consumer/fetched-records.ts'
 export type { FetchedRecords } from './consumer/fetched-records.ts'
-export {
-  ACL_OPERATIONS,
-  ACL_PATTERN_TYPES,
-  ACL_PERMISSIONS,
-  ACL_RESOURCE_TYPES,
-  ACL_SUPPORTED_OPERATIONS,
-} from './admin/acl-names.ts'
+export { ACL_OPERATIONS, ACL_SUPPORTED_OPERATIONS } from './admin/acl-names.ts'
 export type { AclOperation, AclResourceType } from './admin/acl-names.ts'
+export { createAcls, deleteAcls, listAcls } from './admin/acls.ts'
+export type { Acl } from './admin/acls.ts'
+export { alterConfigs, describeConfigs } from './admin/configs.ts'
+export type { ConfigChange, ConfigEntry, ConfigResource } from './admin/configs.ts'
+export { describeStreamsGroup } from './admin/describe-streams-group.ts'
+export { describeLogDirs } from './admin/log-dirs.ts'
+export type { LogDir } from './admin/log-dirs.ts'
+export { alterQuotas, describeQuotas } from './admin/quotas.ts'
+export type { Quota, QuotaEntity } from './admin/quotas.ts'
+export { alterReassignments, electLeaders, listReassignments } from './admin/reassignments.ts'
+export type { ElectionType, Reassignment } from './admin/reassignments.ts'
+export { alterCredentials, describeCredentials } from './admin/scram-credentials.ts'
+export { createPartitions, createTopics, deleteTopics } from './admin/topics.ts'
 export { writeAbortMarker } from './admin/abort-marker.ts'
 export type { OpenTransaction } from './admin/abort-marker.ts'
-export { describeProducers } from './admin/describe-producers.ts'
+export { describeProducers, producersFromLeaders } from './admin/describe-producers.ts'
 export type { ProducerState } from './admin/describe-producers.ts'
-export { describeTransaction, findTransaction, listTransactions, terminateTransaction } from './admin/transactions.ts'
+export {
+  describeTransaction,
+  describeTransactionsOn,
+  findTransaction,
+  listTransactions,
+  terminateTransaction,
+} from './admin/transactions.ts'
 export { abortHangingTransaction, findHangingTransactions } from './admin/hanging-transactions.ts'
 export { listTrash, purgeTopic, requestTrash, restoreTopic, trashDisabledReason } from './admin/trash.ts'
 export type { RestoreOutcome } from './admin/trash.ts'

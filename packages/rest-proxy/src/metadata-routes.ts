@@ -1,14 +1,12 @@
 /** The routes that describe the cluster, its topics and their partitions. */
-import { offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
+import { BrokerError, describeConfigs, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient, PartitionView, TopicView } from '@kavka/client'
 import { publicUrlOf } from '@kavka/http'
 import type { ServiceContext, ServiceRoute } from '@kavka/http'
-import { ErrorCode, REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode, REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
 import { checkCluster, findPartition, findTopic } from './requests/find-topic.ts'
 import type { ProxyOptions } from './requests/proxy-node.ts'
 import { JSON_TYPE, jsonAnswer, V2_TYPE } from './requests/request-fields.ts'
-
-const TOPIC_RESOURCE = 2
 
 export function metadataRoutes({ clusterId, hasTls }: ProxyOptions): readonly ServiceRoute[] {
   const get = (path: string, describe: (context: ServiceContext) => unknown): ServiceRoute => ({
@@ -66,9 +64,12 @@ function describePartition({ partition, leaderId, replicas, isr }: PartitionView
 }
 
 /** Empty without DescribeConfigs permission, which producers and consumers rarely have. */
-async function configsOf(kafka: KafkaClient, resourceName: string): Promise<object> {
-  const resources = [{ resourceType: TOPIC_RESOURCE, resourceName, configurationKeys: null }]
-  const { errorCode, errorMessage, configs } = (await kafka.toAnyBroker('DescribeConfigs', { resources })).results[0]!
-  if (errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED) throwUnlessNone(errorCode, errorMessage)
-  return Object.fromEntries(configs.map(({ name, value }) => [name, value]))
+async function configsOf(kafka: KafkaClient, topic: string): Promise<object> {
+  try {
+    const configs = await describeConfigs(kafka, { type: ConfigResourceType.TOPIC, name: topic })
+    return Object.fromEntries(configs.map(({ name, value }) => [name, value]))
+  } catch (error) {
+    if (error instanceof BrokerError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return {}
+    throw error
+  }
 }

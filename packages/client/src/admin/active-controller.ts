@@ -6,6 +6,7 @@ import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { ControllerEvidence, DescribeQuorumResponse } from '@kavka/protocol'
 import { BrokerError, DeadlineError, UnsupportedVersionError } from '../errors.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
+import type { AdminOptions } from './admin-options.ts'
 
 export type ActiveController = ControllerEvidence
 
@@ -17,14 +18,17 @@ export const DESCRIBE_QUORUM_REQUEST = {
   topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
 }
 
+/** Retries until the quorum has a leader. */
+export function requestQuorum(client: KafkaClient, options: AdminOptions = {}): Promise<DescribeQuorumResponse> {
+  return client.toAnyBroker('DescribeQuorum', DESCRIBE_QUORUM_REQUEST, {
+    ...options,
+    errorOf: ({ errorCode, topics }) => errorCode || (topics[0]?.partitions[0]?.errorCode ?? ErrorCode.NONE),
+  })
+}
+
 export async function activeController(client: KafkaClient, timeoutMs = TIMEOUT_MS): Promise<ActiveController> {
   try {
-    const response = await client.toAnyBroker('DescribeQuorum', DESCRIBE_QUORUM_REQUEST, {
-      timeoutMs,
-      errorOf: ({ errorCode, topics: results }) =>
-        errorCode || (results[0]?.partitions[0]?.errorCode ?? ErrorCode.NONE),
-    })
-    return controllerIn(response)
+    return controllerIn(await requestQuorum(client, { timeoutMs }))
   } catch (error) {
     if (error instanceof DeadlineError) return { kind: 'none' }
     if (error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)

@@ -1,13 +1,15 @@
 /** Gathers the evidence for `diagnoseCluster`. */
-import { ConfigResourceType, reportIn, reportRequest, topicPartitionName } from '@kavka/protocol'
+import { reportIn, reportRequest, topicPartitionName } from '@kavka/protocol'
 import type { ClusterEvidence } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { surveyTopics } from '../diagnosis/cluster/topic-survey.ts'
 import { ClientError, UnsupportedVersionError } from '../errors.ts'
 import { activeController } from './active-controller.ts'
 import { brokerReport } from './broker-report.ts'
-import { fencedBrokers } from './fenced-brokers.ts'
+import { describeTopicSetting } from './configs.ts'
+import { fencedBrokers } from './describe-cluster.ts'
 import { brokersByHost } from './host-brokers.ts'
+import { listReassignments } from './reassignments.ts'
 
 /** Longer than a broker waits for other nodes. */
 const REPORT_TIMEOUT_MS = 7_000
@@ -41,22 +43,23 @@ async function evidenceFromKafkaApis(client: KafkaClient): Promise<ClusterEviden
   ])
   const names = metadata.topics.map(({ name }) => name ?? '')
   const running = client.cluster.brokers.map(({ nodeId }) => nodeId)
-  const [hosts, minIsrs, adding] = await Promise.all([
+  const [hosts, minIsrs, reassignments] = await Promise.all([
     brokersByHost(client).catch(nullIfFailed),
-    minIsrsOf(client, names).catch(nullIfFailed),
-    controller.kind === 'active' ? addingReplicas(client).catch(nullIfFailed) : null,
+    describeTopicSetting(client, names, 'min.insync.replicas', OPTIONAL_TIMEOUT).catch(nullIfFailed),
+    controller.kind === 'active' ? listReassignments(client, null, OPTIONAL_TIMEOUT).catch(nullIfFailed) : null,
   ])
+  const adding = new Map(reassignments?.map((one) => [topicPartitionName(one), one.adding]))
   const topics = names.map((name) => ({
     name,
     partitions: (client.cluster.topic(name)?.partitions ?? []).map((one) => ({
       ...one,
       leader: one.leaderId < 0 ? null : one.leaderId,
-      addingReplicas: adding?.get(topicPartitionName({ topic: name, partition: one.partition })) ?? [],
+      addingReplicas: adding.get(topicPartitionName({ topic: name, partition: one.partition })) ?? [],
     })),
   }))
   return {
     ...surveyTopics(topics, {
-      minIsrOf: (topic) => minIsrs?.get(topic) ?? null,
+      minIsrOf: (topic) => (minIsrs?.has(topic) === true ? Number(minIsrs.get(topic)) : null),
       shouldLead: () => true,
       detailsOf: ({ offlineReplicas }) => ({ elr: [], withoutDirectory: offlineReplicas, lost: [], rebuilt: [] }),
     }),
@@ -75,29 +78,6 @@ async function evidenceFromKafkaApis(client: KafkaClient): Promise<ClusterEviden
       })),
     operation: null,
   }
-}
-
-/** Leaves out the topics whose settings the user may not describe. */
-async function minIsrsOf(client: KafkaClient, topics: readonly string[]): Promise<ReadonlyMap<string, number>> {
-  const resources = topics.map((resourceName) => ({
-    resourceType: ConfigResourceType.TOPIC,
-    resourceName,
-    configurationKeys: ['min.insync.replicas'],
-  }))
-  const { results } = await client.toAnyBroker('DescribeConfigs', { resources }, OPTIONAL_TIMEOUT)
-  return new Map(
-    results.flatMap(({ resourceName, configs }) => configs.map(({ value }) => [resourceName, Number(value)])),
-  )
-}
-
-async function addingReplicas(client: KafkaClient): Promise<ReadonlyMap<string, readonly number[]>> {
-  const request = { ...OPTIONAL_TIMEOUT, topics: null }
-  const { topics } = await client.toController('ListPartitionReassignments', request, OPTIONAL_TIMEOUT)
-  return new Map(
-    topics.flatMap(({ name: topic, partitions }) =>
-      partitions.map((one) => [topicPartitionName({ topic, partition: one.partitionIndex }), one.addingReplicas]),
-    ),
-  )
 }
 
 function nullIfFailed(error: unknown): null {

@@ -5,6 +5,7 @@ import type { BrokerView } from '../cluster/cluster-view.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError, ClientError, throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
 import { decodeAssignment, decodeSubscription } from '../group/subscription.ts'
+import type { AdminOptions } from './admin-options.ts'
 
 export interface DescribedMember {
   readonly memberId: string
@@ -34,7 +35,7 @@ export interface DescribedGroup {
 export async function describeConsumerGroup(
   client: KafkaClient,
   groupId: string,
-  options: { readonly timeoutMs?: number } = {},
+  options: AdminOptions = {},
 ): Promise<DescribedGroup> {
   try {
     return await describeNewGroup(client, groupId, options)
@@ -48,11 +49,7 @@ export async function describeConsumerGroup(
   }
 }
 
-async function describeNewGroup(
-  client: KafkaClient,
-  groupId: string,
-  options: { readonly timeoutMs?: number },
-): Promise<DescribedGroup> {
+async function describeNewGroup(client: KafkaClient, groupId: string, options: AdminOptions): Promise<DescribedGroup> {
   const { groups } = await client.toCoordinator(
     { type: 'group', key: groupId },
     'ConsumerGroupDescribe',
@@ -82,18 +79,17 @@ async function describeNewGroup(
   }
 }
 
+/** Describes a classic group of any protocol, such as that of Kafka Connect. The caller checks `errorCode`. */
+export async function requestClassicGroup(client: KafkaClient, key: string, options: AdminOptions = {}) {
+  return (await client.toCoordinator({ type: 'group', key }, 'DescribeGroups', { groups: [key] }, options)).groups[0]!
+}
+
 async function describeClassicGroup(
   client: KafkaClient,
   groupId: string,
-  options: { readonly timeoutMs?: number },
+  options: AdminOptions,
 ): Promise<DescribedGroup> {
-  const { groups } = await client.toCoordinator(
-    { type: 'group', key: groupId },
-    'DescribeGroups',
-    { groups: [groupId] },
-    options,
-  )
-  const group = groups[0]!
+  const group = await requestClassicGroup(client, groupId, options)
   throwUnlessNone(group.errorCode, group.errorMessage)
   if (group.protocolType !== '' && group.protocolType !== 'consumer')
     throw new ClientError(`GroupId ${groupId} is not a consumer group (${group.protocolType}).`)

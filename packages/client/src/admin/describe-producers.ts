@@ -4,6 +4,7 @@ import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { BrokerError } from '../errors.ts'
+import type { AdminOptions } from './admin-options.ts'
 import { requestFromLeaders } from './leader-requests.ts'
 
 export type ProducerState = DescribeProducersResponse['topics'][number]['partitions'][number]['activeProducers'][number]
@@ -34,13 +35,22 @@ export async function describeProducers(
       return { topic, partition, producers: value }
     })
   }
-  const answers = await requestFromLeaders(client, partitions, { ask })
+  const answers = await producersFromLeaders(client, partitions)
   return answers.map(({ item, value, error }) => {
     if (error instanceof BrokerError && !error.retriable)
       throw new BrokerError(error.code, `${refusal(item)} ${reasonOf(error.code, item.topic)}`)
     if (error !== null) throw error
     return { topic: item.topic, partition: item.partition, producers: value! }
   })
+}
+
+/** Returns the producer states or the error of each partition. */
+export function producersFromLeaders(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  options: AdminOptions = {},
+) {
+  return requestFromLeaders(client, partitions, { ...options, ask })
 }
 
 async function ask(

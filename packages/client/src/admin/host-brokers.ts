@@ -4,14 +4,11 @@ import { ErrorCode } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
 import { groupedByHost } from '../cluster/process-hosts.ts'
-
-const FENCED_SINCE = 2
+import { describeCluster } from './describe-cluster.ts'
 
 /** Returns the broker IDs of each host in ascending order, including fenced brokers. */
 export async function brokersByHost(client: KafkaClient): Promise<number[][]> {
-  const { brokers } = await client.toAnyBroker('DescribeCluster', (version) =>
-    version < FENCED_SINCE ? {} : { includeFencedBrokers: true },
-  )
+  const brokers = await describeCluster(client, { includeFencedBrokers: true })
   return groupedByHost(brokers.map(({ brokerId, host }) => ({ id: brokerId, host })))
 }
 

@@ -18,6 +18,8 @@ import type {
 } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError, throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
+import { alterConfigs } from './configs.ts'
+import { describeLogDirs } from './log-dirs.ts'
 
 const UNSUPPORTED = 'this cluster does not support placement operations; every node must run Kavka 0.3.0 or later'
 const STATUS_TIMEOUT_MS = 10_000
@@ -67,27 +69,22 @@ export async function sendPlacementCommand(client: KafkaClient, command: Placeme
 export async function setContinuousRebalancing(client: KafkaClient, isOn: boolean): Promise<void> {
   // Apache Kafka would store the unknown setting and ignore it.
   await placementStatus(client)
-  const request = settingChange('', 'kavka.rebalance.continuous.enable', String(isOn))
-  const { responses } = await client.toController('IncrementalAlterConfigs', request)
-  for (const { errorCode, errorMessage } of responses) throwUnlessNone(errorCode, errorMessage)
+  const resource = { type: ConfigResourceType.BROKER, name: '' }
+  await alterConfigs(client, resource, [['kavka.rebalance.continuous.enable', String(isOn)]])
 }
 
 /** Keeps the directories that are already cordoned, also by the broker's properties file. */
 export async function cordonLogDir(client: KafkaClient, id: number, path: string): Promise<void> {
-  const { results } = await client.toBroker(id, 'DescribeLogDirs', { topics: [] })
+  const results = await describeLogDirs(client, id, [])
   const cordoned = results.filter(({ isCordoned }) => isCordoned).map(({ logDir }) => logDir)
   const own = results.find(({ logDir }) => isLogDirectoryIn(path, id, logDir))
   if (own === undefined || own.isCordoned) return
-  const request = settingChange(String(id), 'cordoned.log.dirs', [...cordoned, own.logDir].join(','))
-  const { responses } = await client.toBroker(id, 'IncrementalAlterConfigs', request)
-  for (const { errorCode, errorMessage } of responses)
-    if (errorCode !== ErrorCode.NONE)
-      throw new BrokerError(errorCode, `broker ${id}: ${new BrokerError(errorCode, errorMessage).message}`)
-}
-
-function settingChange(resourceName: string, name: string, value: string) {
-  const configs = [{ name, configOperation: 0, value }]
-  return { resources: [{ resourceType: ConfigResourceType.BROKER, resourceName, configs }] }
+  const resource = { type: ConfigResourceType.BROKER, name: String(id) }
+  await alterConfigs(client, resource, [['cordoned.log.dirs', [...cordoned, own.logDir].join(',')]]).catch(
+    (error: unknown) => {
+      throw error instanceof BrokerError ? new BrokerError(error.code, `broker ${id}: ${error.message}`) : error
+    },
+  )
 }
 
 async function report<Kind extends 'placement-status' | 'placement-plan'>(

@@ -4,6 +4,7 @@ import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
+import { requestQuorum } from './active-controller.ts'
 
 export interface QuorumMember {
   readonly id: number
@@ -37,11 +38,7 @@ const APPEAR_MS = 5_000
 const POLL_MS = 200
 
 export async function describeQuorum(client: KafkaClient): Promise<QuorumDescription> {
-  const { topics, nodes } = await client.toAnyBroker(
-    'DescribeQuorum',
-    { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
-    { errorOf: ({ errorCode, topics: all }) => errorCode || (all[0]?.partitions[0]?.errorCode ?? ErrorCode.NONE) },
-  )
+  const { topics, nodes } = await requestQuorum(client)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = topics[0]!.partitions[0]!
   const replicas = [...currentVoters, ...observers]
   // The leader reports its current time as its own last fetch time.

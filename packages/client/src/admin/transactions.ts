@@ -1,8 +1,9 @@
 import { ErrorCode, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
-import type { RequestBody } from '../connection/api.ts'
+import type { RequestBody, ResponseOf } from '../connection/api.ts'
 import { BrokerError } from '../errors.ts'
+import type { AdminOptions } from './admin-options.ts'
 import { requestFromCoordinators } from './coordinator-requests.ts'
 
 export interface ListedTransaction {
@@ -13,6 +14,7 @@ export interface ListedTransaction {
 }
 
 export interface DescribedTransaction {
+  readonly transactionalId: string
   readonly coordinatorId: number
   readonly producerId: number
   readonly producerEpoch: number
@@ -44,32 +46,43 @@ export async function listTransactions(
 /** Rejects with a BrokerError such as TRANSACTIONAL_ID_NOT_FOUND. */
 export async function describeTransaction(client: KafkaClient, transactionalId: string): Promise<DescribedTransaction> {
   const coordinated = { type: 'transaction', key: transactionalId } as const
-  const {
-    transactionStates: [found],
-  } = await client.toCoordinator(coordinated, 'DescribeTransactions', { transactionalIds: [transactionalId] })
-  const {
-    errorCode,
-    topics,
-    transactionState,
-    transactionTimeoutMs,
-    transactionStartTimeMs,
-    producerId,
-    producerEpoch,
-  } = found!
-  if (errorCode !== ErrorCode.NONE)
+  const request = { transactionalIds: [transactionalId] }
+  const found = (await client.toCoordinator(coordinated, 'DescribeTransactions', request)).transactionStates[0]!
+  if (found.errorCode !== ErrorCode.NONE)
     throw new BrokerError(
-      errorCode,
-      `DescribeTransactions request for transactionalId \`${transactionalId}\` ${reasonOf(errorCode)}`,
+      found.errorCode,
+      `DescribeTransactions request for transactionalId \`${transactionalId}\` ${reasonOf(found.errorCode)}`,
     )
-  const partitions = topics.flatMap((topic) => topic.partitions.map((partition) => ({ topic: topic.topic, partition })))
+  return describedOf(found, await client.coordinatorOf(coordinated))
+}
+
+/** Describes all transactional IDs of one coordinator in two requests. */
+export async function describeTransactionsOn(
+  client: KafkaClient,
+  coordinatorId: number,
+  options: AdminOptions = {},
+): Promise<DescribedTransaction[]> {
+  const listed = await client.toBroker(coordinatorId, 'ListTransactions', {}, options)
+  const request = { transactionalIds: listed.transactionStates.map(({ transactionalId }) => transactionalId) }
+  const { transactionStates } = await client.toBroker(coordinatorId, 'DescribeTransactions', request, options)
+  return transactionStates
+    .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+    .map((one) => describedOf(one, coordinatorId))
+}
+
+function describedOf(
+  one: ResponseOf<'DescribeTransactions'>['transactionStates'][number],
+  coordinatorId: number,
+): DescribedTransaction {
   return {
-    coordinatorId: await client.coordinatorOf(coordinated),
-    producerId,
-    producerEpoch,
-    state: transactionState,
-    timeoutMs: transactionTimeoutMs,
-    startTimeMs: transactionStartTimeMs,
-    partitions,
+    transactionalId: one.transactionalId,
+    coordinatorId,
+    producerId: one.producerId,
+    producerEpoch: one.producerEpoch,
+    state: one.transactionState,
+    timeoutMs: one.transactionTimeoutMs,
+    startTimeMs: one.transactionStartTimeMs,
+    partitions: one.topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition }))),
   }
 }
 

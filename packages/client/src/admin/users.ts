@@ -1,12 +1,11 @@
 /** SCRAM users. A password change or a deletion covers all mechanisms, and fails if the former password stays valid. */
-import { randomBytes } from 'node:crypto'
 import { ErrorCode } from '@kavka/protocol'
-import { saltedPassword, SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
+import { SCRAM_ITERATIONS_MIN, SCRAM_MECHANISMS } from '@kavka/security'
 import type { ScramMechanism } from '@kavka/security'
 import { groupBy } from '../cluster/group-by.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
-import type { RequestBody } from '../connection/api.ts'
-import { BrokerError, throwUnlessNone } from '../errors.ts'
+import { BrokerError } from '../errors.ts'
+import { alterCredentials, describeCredentials } from './scram-credentials.ts'
 
 export interface ScramUser {
   readonly user: string
@@ -28,21 +27,13 @@ interface StaticCredential {
   readonly matchesStored: boolean
 }
 
-const SALT_BYTES = 32
 /** A broker that has just failed stays in the metadata for some seconds. */
 const BROKER_TIMEOUT = { timeoutMs: 3_000 }
 
 /** Returns the users with stored credentials, in name order. */
 export async function listUsers(client: KafkaClient): Promise<readonly ScramUser[]> {
-  const { results } = await client.toAnyBroker('DescribeUserScramCredentials', { users: null })
-  return results
-    .map(({ user, credentialInfos }) => ({
-      user,
-      credentials: credentialInfos.map(({ mechanism, iterations }) => ({
-        mechanism: SCRAM_MECHANISMS[mechanism - 1]!,
-        iterations,
-      })),
-    }))
+  return (await describeCredentials(client, null))
+    .map(({ user, credentials }) => ({ user, credentials }))
     .toSorted((a, b) => (a.user < b.user ? -1 : 1))
 }
 
@@ -70,12 +61,8 @@ export async function setUserPassword(
     return [{ mechanism, iterations: iterations ?? existing?.iterations ?? SCRAM_ITERATIONS_MIN }]
   })
   // SCRAM-SHA-512 is the default. It goes first, so that the new password works if the change is interrupted.
-  for (const credential of credentials.toReversed()) {
-    const derivation = { salt: randomBytes(SALT_BYTES), iterations: credential.iterations }
-    const salted = await saltedPassword(credential.mechanism, password, derivation)
-    const mechanism = codeOf(credential.mechanism)
-    await alter(client, { upsertions: [{ name: user, mechanism, ...derivation, saltedPassword: salted }] })
-  }
+  for (const credential of credentials.toReversed())
+    await alterCredentials(client, user, { set: [{ ...credential, password }] })
   const remaining = before.length === 0 ? [] : await staticCredentials(client, user)
   throwIfAny(
     remaining.filter(({ mechanism, matchesStored }) => !matchesStored && !mechanism.startsWith('SCRAM')),
@@ -89,7 +76,7 @@ export async function deleteUser(client: KafkaClient, user: string): Promise<voi
   throwIfAny(await staticCredentials(client, user), `User ${user} was not deleted, because a password would stay valid`)
   const stored = await storedCredentials(client, user)
   if (stored.length === 0) throw new BrokerError(ErrorCode.RESOURCE_NOT_FOUND, `User ${user} has no SCRAM credentials`)
-  for (const { mechanism } of stored) await alter(client, { deletions: [{ name: user, mechanism: codeOf(mechanism) }] })
+  for (const { mechanism } of stored) await alterCredentials(client, user, { remove: [mechanism] })
 }
 
 async function storedCredentials(client: KafkaClient, user: string): Promise<ScramUser['credentials']> {
@@ -127,14 +114,4 @@ function throwIfAny(credentials: readonly StaticCredential[], summary: string): 
     ErrorCode.POLICY_VIOLATION,
     `${summary}: it is defined in ${places.join(' and in ')}. ${advice}`,
   )
-}
-
-/** One request can alter only one credential of a user. */
-async function alter(client: KafkaClient, request: RequestBody<'AlterUserScramCredentials'>): Promise<void> {
-  const { results } = await client.toController('AlterUserScramCredentials', request)
-  for (const { errorCode, errorMessage } of results) throwUnlessNone(errorCode, errorMessage)
-}
-
-function codeOf(mechanism: ScramMechanism): number {
-  return SCRAM_MECHANISMS.indexOf(mechanism) + 1
 }

@@ -26,7 +26,7 @@ export interface ClientDeps {
   readonly random?: Random
   /** Used by a client that runs inside a node. Such a client does not connect to the advertised addresses. */
   readonly connect?: Connect
-  /** If true, requests that any broker can serve are sent to the first bootstrap server. */
+  /** If true, requests that any broker can serve or forward are sent to the first bootstrap server. */
   readonly prefersBootstrap?: boolean
   /** Called once for each distinct error that is being retried, so that a waiting user can be informed. */
   readonly warn?: (message: string) => void
@@ -116,6 +116,7 @@ export class KafkaClient {
     options: Options<Name> = {},
   ): Promise<ResponseOf<Name>> {
     const target = this.#target('controller', async (timeoutMs) => {
+      if (this.#prefersBootstrap) return this.#connectToAny()
       if (this.#isStale) await this.refresh([], { timeoutMs })
       const { controllerId } = this.cluster
       return controllerId < 0 ? this.#connectToAny() : this.connectTo(controllerId, { timeoutMs })

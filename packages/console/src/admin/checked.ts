@@ -1,7 +1,8 @@
-import { throwUnlessNone } from '@kavka/client'
+import { throwFirstError } from '@kavka/client'
+import type { Outcome } from '@kavka/client'
 
-/** Throws the first error among the results of an admin request. */
-export function checked(results: readonly { readonly errorCode: number; readonly errorMessage?: string | null }[]) {
-  for (const { errorCode, errorMessage = null } of results) throwUnlessNone(errorCode, errorMessage)
+/** Throws the first error among the outcomes of an admin request. */
+export function checked(outcomes: readonly Outcome[]) {
+  throwFirstError(outcomes)
   return { ok: true } as const
 }

@@ -1,5 +1,13 @@
 /** Brokers, the quorum, reassignments and connected clients. */
-import { groupedByHost } from '@kavka/client'
+import {
+  alterReassignments,
+  describeCluster,
+  describeLogDirs,
+  electLeaders,
+  groupedByHost,
+  listReassignments,
+  requestQuorum,
+} from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
@@ -10,19 +18,15 @@ import { checked } from './checked.ts'
 import { BROKER_TIMEOUT, fromEveryBroker, nullIfFailed, reportsOf } from './every-broker.ts'
 import { READ_TIMEOUT, WRITE_TIMEOUT } from './partitions.ts'
 
-const PREFERRED_ELECTION = 0
-
 function known(value: number | undefined): number | null {
   return value === undefined || value < 0 ? null : value
 }
 
 async function listBrokers(node: ConsoleNode, context: RouteContext): Promise<contract.BrokerList> {
   const { kafka } = context
-  const [{ brokers }, directories] = await Promise.all([
-    kafka.toAnyBroker('DescribeCluster', { includeFencedBrokers: true }, READ_TIMEOUT),
-    fromEveryBroker(kafka, (id) =>
-      kafka.toBroker(id, 'DescribeLogDirs', { topics: null }, BROKER_TIMEOUT).catch(nullIfFailed),
-    ),
+  const [brokers, directories] = await Promise.all([
+    describeCluster(kafka, { ...READ_TIMEOUT, includeFencedBrokers: true }),
+    fromEveryBroker(kafka, (id) => describeLogDirs(kafka, id, null, BROKER_TIMEOUT).catch(nullIfFailed)),
   ])
   const access = node.accessOf(context)
   const partitions = [...node.image().topics.byName.values()].flatMap((topic) =>
@@ -39,12 +43,10 @@ async function listBrokers(node: ConsoleNode, context: RouteContext): Promise<co
       state: isFenced ? 'fenced' : 'up',
       leaders: partitions.filter(({ leader }) => leader === id).length,
       replicas: partitions.filter(({ replicas }) => replicas.some((replica) => replica === id)).length,
-      logDirs: (directories.find(({ broker }) => broker === id)?.value?.results ?? []).map((directory) => ({
+      logDirs: (directories.find(({ broker }) => broker === id)?.value ?? []).map((directory) => ({
         path: directory.logDir,
         state: directory.errorCode !== ErrorCode.NONE ? 'offline' : directory.isCordoned ? 'cordoned' : 'online',
-        sizeBytes: directory.topics
-          .flatMap((topic) => topic.partitions)
-          .reduce((sum, one) => sum + one.partitionSize, 0),
+        sizeBytes: directory.replicas.reduce((sum, one) => sum + one.partitionSize, 0),
         totalBytes: known(directory.totalBytes),
         usableBytes: known(directory.usableBytes),
       })),
@@ -53,11 +55,7 @@ async function listBrokers(node: ConsoleNode, context: RouteContext): Promise<co
 }
 
 async function describeQuorum(kafka: KafkaClient): Promise<contract.Quorum> {
-  const { topics } = await kafka.toAnyBroker(
-    'DescribeQuorum',
-    { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
-    { ...READ_TIMEOUT, errorOf: (response) => response.errorCode || response.topics[0]!.partitions[0]!.errorCode },
-  )
+  const { topics } = await requestQuorum(kafka, READ_TIMEOUT)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = topics[0]!.partitions[0]!
   const leaderEnd = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? highWatermark
   const replicas = [...currentVoters, ...observers].map(
@@ -75,42 +73,16 @@ async function describeQuorum(kafka: KafkaClient): Promise<contract.Quorum> {
 const reassignmentRoutes = [
   route({
     ...contract.listReassignments,
-    handle: async ({ kafka }) => {
-      const { topics } = await kafka.toAnyBroker(
-        'ListPartitionReassignments',
-        { topics: null, ...READ_TIMEOUT },
-        READ_TIMEOUT,
-      )
-      const reassignments = topics.flatMap(({ name, partitions }) =>
-        partitions.map((one) => ({
-          topic: name,
-          partition: one.partitionIndex,
-          replicas: [...one.replicas],
-          adding: [...one.addingReplicas],
-          removing: [...one.removingReplicas],
-        })),
-      )
-      return { reassignments }
-    },
+    handle: async ({ kafka }) => ({ reassignments: await listReassignments(kafka, null, READ_TIMEOUT) }),
   }),
   route({
     ...contract.reassignPartition,
-    handle: async ({ kafka, body: { topic, partition, replicas } }) => {
-      const topics = [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }]
-      const { responses } = await kafka.toAnyBroker(
-        'AlterPartitionReassignments',
-        { topics, ...WRITE_TIMEOUT },
-        WRITE_TIMEOUT,
-      )
-      return checked(responses.flatMap(({ partitions }) => partitions))
-    },
+    handle: async ({ kafka, body }) => checked(await alterReassignments(kafka, [body], WRITE_TIMEOUT)),
   }),
   route({
     ...contract.electLeaders,
     handle: async ({ kafka }) => {
-      const request = { electionType: PREFERRED_ELECTION, topicPartitions: null, ...WRITE_TIMEOUT }
-      const { replicaElectionResults } = await kafka.toAnyBroker('ElectLeaders', request, WRITE_TIMEOUT)
-      const results = replicaElectionResults.flatMap(({ partitionResult }) => partitionResult)
+      const results = await electLeaders(kafka, 'PREFERRED', null, WRITE_TIMEOUT)
       return { elected: results.filter(({ errorCode }) => errorCode === ErrorCode.NONE).length }
     },
   }),

@@ -1,15 +1,14 @@
 /** Reads and changes the settings of topics, brokers and groups. */
-import { throwUnlessNone } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
+import { alterConfigs, describeConfigs } from '@kavka/client'
+import type { ConfigResource, KafkaClient } from '@kavka/client'
 import { HttpError, route } from '@kavka/http'
+import { ConfigResourceType } from '@kavka/protocol'
 import { alterBrokerConfigs, getBrokerConfigs } from '../contracts/cluster.ts'
 import type { Config, ConfigChanges, ConfigList } from '../contracts/fields.ts'
 import { alterGroupConfigs, getGroupConfigs } from '../contracts/groups.ts'
 import { alterTopicConfigs, getTopicConfigs } from '../contracts/topics.ts'
 import { READ_TIMEOUT, WRITE_TIMEOUT } from './partitions.ts'
 
-const RESOURCE_TYPES = { topic: 2, broker: 4, group: 32 } as const
-const OPERATION = { SET: 0, DELETE: 1 } as const
 const SOURCES: Readonly<Record<number, Config['source']>> = {
   1: 'topic',
   2: 'broker',
@@ -19,22 +18,21 @@ const SOURCES: Readonly<Record<number, Config['source']>> = {
   8: 'group',
 }
 
-type ResourceType = keyof typeof RESOURCE_TYPES
+type ResourceType = 'TOPIC' | 'BROKER' | 'GROUP'
 
-async function runningBroker(kafka: KafkaClient, name: string): Promise<number> {
-  await kafka.refresh([], READ_TIMEOUT)
-  if (kafka.cluster.broker(Number(name)) !== null) return Number(name)
-  throw new HttpError(503, 'BROKER_NOT_AVAILABLE', `Broker ${name} is not running`)
+/** A request to a stopped broker would wait until it times out. */
+async function reachable(kafka: KafkaClient, type: ResourceType, name: string): Promise<ConfigResource> {
+  if (type === 'BROKER') {
+    await kafka.refresh([], READ_TIMEOUT)
+    if (kafka.cluster.broker(Number(name)) === null)
+      throw new HttpError(503, 'BROKER_NOT_AVAILABLE', `Broker ${name} is not running`)
+  }
+  return { type: ConfigResourceType[type], name }
 }
 
-export async function describeConfigs(kafka: KafkaClient, type: ResourceType, name: string): Promise<ConfigList> {
-  const resources = [{ resourceType: RESOURCE_TYPES[type], resourceName: name, configurationKeys: null }]
-  const request = { resources, includeDocumentation: true }
-  const { results } = await (type === 'broker'
-    ? kafka.toBroker(await runningBroker(kafka, name), 'DescribeConfigs', request, READ_TIMEOUT)
-    : kafka.toAnyBroker('DescribeConfigs', request, READ_TIMEOUT))
-  throwUnlessNone(results[0]!.errorCode, results[0]!.errorMessage)
-  const configs = results[0]!.configs.map((config) => ({
+async function list(kafka: KafkaClient, type: ResourceType, name: string): Promise<ConfigList> {
+  const options = { ...READ_TIMEOUT, includeDocumentation: true }
+  const configs = (await describeConfigs(kafka, await reachable(kafka, type, name), options)).map((config) => ({
     name: config.name,
     value: config.value,
     source: SOURCES[config.configSource] ?? 'unknown',
@@ -45,34 +43,19 @@ export async function describeConfigs(kafka: KafkaClient, type: ResourceType, na
   return { configs: configs.toSorted((a, b) => (a.name < b.name ? -1 : 1)) }
 }
 
-async function alterConfigs(kafka: KafkaClient, type: ResourceType, resourceName: string, changes: ConfigChanges) {
-  const configs = Object.entries(changes.configs).map(([name, value]) => ({
-    name,
-    value,
-    configOperation: value === null ? OPERATION.DELETE : OPERATION.SET,
-  }))
-  const request = { resources: [{ resourceType: RESOURCE_TYPES[type], resourceName, configs }] }
-  const { responses } = await (type === 'broker'
-    ? kafka.toBroker(await runningBroker(kafka, resourceName), 'IncrementalAlterConfigs', request, WRITE_TIMEOUT)
-    : kafka.toAnyBroker('IncrementalAlterConfigs', request, WRITE_TIMEOUT))
-  throwUnlessNone(responses[0]!.errorCode, responses[0]!.errorMessage)
+async function alter(kafka: KafkaClient, type: ResourceType, name: string, { configs }: ConfigChanges) {
+  await alterConfigs(kafka, await reachable(kafka, type, name), Object.entries(configs), WRITE_TIMEOUT)
   return { ok: true } as const
 }
 
 export const configRoutes = [
-  route({ ...getTopicConfigs, handle: ({ kafka, params }) => describeConfigs(kafka, 'topic', params.topic) }),
-  route({
-    ...alterTopicConfigs,
-    handle: ({ kafka, params, body }) => alterConfigs(kafka, 'topic', params.topic, body),
-  }),
-  route({ ...getGroupConfigs, handle: ({ kafka, params }) => describeConfigs(kafka, 'group', params.group) }),
-  route({
-    ...alterGroupConfigs,
-    handle: ({ kafka, params, body }) => alterConfigs(kafka, 'group', params.group, body),
-  }),
-  route({ ...getBrokerConfigs, handle: ({ kafka, params }) => describeConfigs(kafka, 'broker', String(params.id)) }),
+  route({ ...getTopicConfigs, handle: ({ kafka, params }) => list(kafka, 'TOPIC', params.topic) }),
+  route({ ...alterTopicConfigs, handle: ({ kafka, params, body }) => alter(kafka, 'TOPIC', params.topic, body) }),
+  route({ ...getGroupConfigs, handle: ({ kafka, params }) => list(kafka, 'GROUP', params.group) }),
+  route({ ...alterGroupConfigs, handle: ({ kafka, params, body }) => alter(kafka, 'GROUP', params.group, body) }),
+  route({ ...getBrokerConfigs, handle: ({ kafka, params }) => list(kafka, 'BROKER', String(params.id)) }),
   route({
     ...alterBrokerConfigs,
-    handle: ({ kafka, params, body }) => alterConfigs(kafka, 'broker', String(params.id), body),
+    handle: ({ kafka, params, body }) => alter(kafka, 'BROKER', String(params.id), body),
   }),
 ]

@@ -1,12 +1,19 @@
 /** Groups of every type. Lag comes from the coordinator's report, members from Kafka's describe APIs. */
-import { BrokerError, brokerReport, describeConsumerGroup, describeShareGroup } from '@kavka/client'
+import {
+  BrokerError,
+  brokerReport,
+  describeConfigs,
+  describeConsumerGroup,
+  describeShareGroup,
+  describeStreamsGroup,
+  requestClassicGroup,
+  throwUnlessNone,
+} from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { GroupDetailReport, GroupReport } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import type { GroupDetail, GroupList, GroupSummary } from '../contracts/groups.ts'
-import { checked } from './checked.ts'
-import { describeConfigs } from './configs.ts'
 import { nullIfFailed, reportsOf } from './every-broker.ts'
 import { READ_TIMEOUT } from './partitions.ts'
 
@@ -56,13 +63,8 @@ export async function reportOfGroup(
   key: string,
 ): Promise<GroupDetailReport & { readonly coordinator: number }> {
   // This request checks the ACLs and waits until a coordinator has loaded the group.
-  const { groups } = await kafka.toCoordinator(
-    { type: 'group', key },
-    'DescribeGroups',
-    { groups: [key] },
-    READ_TIMEOUT,
-  )
-  checked(groups.filter(({ errorCode }) => errorCode !== ErrorCode.GROUP_ID_NOT_FOUND))
+  const outcome = await requestClassicGroup(kafka, key, READ_TIMEOUT)
+  if (outcome.errorCode !== ErrorCode.GROUP_ID_NOT_FOUND) throwUnlessNone(outcome.errorCode, outcome.errorMessage)
   const coordinator = await kafka.coordinatorOf({ type: 'group', key }, READ_TIMEOUT)
   const report = await brokerReport(kafka, coordinator, 'group', key)
   if (report === null) throw new BrokerError(ErrorCode.GROUP_ID_NOT_FOUND, `Group ${key} does not exist`)
@@ -78,7 +80,9 @@ export async function describeGroup(
   const { coordinator, consumedPerSec, producedPerSec, history, rebalances } = report
   const [membership, configs] = await Promise.all([
     membershipOf(kafka, report).catch(nullIfFailed),
-    report.type === 'share' ? describeConfigs(kafka, 'group', id).catch(nullIfFailed) : null,
+    report.type === 'share'
+      ? describeConfigs(kafka, { type: ConfigResourceType.GROUP, name: id }, READ_TIMEOUT).catch(nullIfFailed)
+      : null,
   ])
   const members = (membership?.members ?? []).map((member) => ({
     ...member,
@@ -111,7 +115,7 @@ export async function describeGroup(
     members,
     partitions: sorted,
     rebalances,
-    deadLetterTopic: configs?.configs.find(({ name }) => name === DEAD_LETTER_TOPIC)?.value || null,
+    deadLetterTopic: configs?.find(({ name }) => name === DEAD_LETTER_TOPIC)?.value || null,
   }
 }
 
@@ -151,13 +155,7 @@ async function membershipOf(kafka: KafkaClient, { id, type }: GroupReport): Prom
  * are not partitions.
  */
 async function otherProtocolMembership(kafka: KafkaClient, key: string): Promise<Membership> {
-  const { groups } = await kafka.toCoordinator(
-    { type: 'group', key },
-    'DescribeGroups',
-    { groups: [key] },
-    READ_TIMEOUT,
-  )
-  const { protocolData, members } = groups[0]!
+  const { protocolData, members } = await requestClassicGroup(kafka, key, READ_TIMEOUT)
   return {
     assignor: protocolData,
     members: members.map(({ memberId, groupInstanceId, clientId, clientHost }) => ({
@@ -171,14 +169,7 @@ async function otherProtocolMembership(kafka: KafkaClient, key: string): Promise
 }
 
 async function streamsMembership(kafka: KafkaClient, key: string): Promise<Membership> {
-  const { groups } = await kafka.toCoordinator(
-    { type: 'group', key },
-    'StreamsGroupDescribe',
-    { groupIds: [key] },
-    READ_TIMEOUT,
-  )
-  checked(groups)
-  const { topology, members } = groups[0]!
+  const { topology, members } = await describeStreamsGroup(kafka, key, READ_TIMEOUT)
   const sources = new Map(
     topology?.subtopologies?.map(({ subtopologyId, sourceTopics, repartitionSourceTopics }) => [
       subtopologyId,

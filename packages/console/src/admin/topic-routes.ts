@@ -1,4 +1,4 @@
-import { deleteRecords } from '@kavka/client'
+import { createPartitions, createTopics, deleteRecords, deleteTopics } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route } from '@kavka/http'
 import { authorizedOperations } from '../authorized-operations.ts'
@@ -8,8 +8,6 @@ import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
 import { checked } from './checked.ts'
 import { existingTopic, partitionsOf, rejectInternalTopic, resolve, WRITE_TIMEOUT } from './partitions.ts'
 import { describeTopic, groupsOfTopic, producersOfTopic, summarize } from './topic-views.ts'
-
-const BROKER_DEFAULT = -1
 
 export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): readonly Route[] {
   return [
@@ -47,36 +45,19 @@ export function topicRoutes(node: ConsoleNode, recorder: TimelineRecorder): read
 const writeRoutes = (node: ConsoleNode): readonly Route[] => [
   route({
     ...contract.createTopic,
-    handle: async ({
-      kafka,
-      body: { name, partitions = BROKER_DEFAULT, replicationFactor = BROKER_DEFAULT, configs = {} },
-    }) => {
-      const topic = {
-        name,
-        numPartitions: partitions,
-        replicationFactor,
-        configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
-      }
-      return checked(
-        (await kafka.toAnyBroker('CreateTopics', { topics: [topic], ...WRITE_TIMEOUT }, WRITE_TIMEOUT)).topics,
-      )
-    },
+    handle: async ({ kafka, body }) => checked(await createTopics(kafka, [body], WRITE_TIMEOUT)),
   }),
   route({
     ...contract.deleteTopic,
-    handle: async ({ kafka, params }) =>
-      checked(
-        (await kafka.toAnyBroker('DeleteTopics', { topics: [{ name: params.topic }], ...WRITE_TIMEOUT }, WRITE_TIMEOUT))
-          .responses,
-      ),
+    handle: async ({ kafka, params }) => checked(await deleteTopics(kafka, [params.topic], WRITE_TIMEOUT)),
   }),
   route({
     ...contract.addPartitions,
     handle: async ({ kafka, params, body }) => {
       rejectInternalTopic(node, params.topic, 'add partitions to')
       const { name, partitions } = await existingTopic(kafka, params.topic)
-      const topics = [{ name, count: Math.min(2 ** 31 - 1, partitions.length + body.add), assignments: null }]
-      return checked((await kafka.toAnyBroker('CreatePartitions', { topics, ...WRITE_TIMEOUT }, WRITE_TIMEOUT)).results)
+      const count = Math.min(2 ** 31 - 1, partitions.length + body.add)
+      return checked(await createPartitions(kafka, [{ name, count }], WRITE_TIMEOUT))
     },
   }),
   route({

@@ -1,7 +1,15 @@
 /** The topic list and the details of one topic. */
-import { requestFromLeaders, BrokerError, listOffsets, missingReplicas, OffsetTime } from '@kavka/client'
+import {
+  BrokerError,
+  describeLogDirs,
+  listOffsets,
+  missingReplicas,
+  OffsetTime,
+  producersFromLeaders,
+} from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
+import type { TopicPartition } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
 import type { TopicDetail, TopicGroups, TopicProducers, TopicSummary } from '../contracts/topics.ts'
 import type { TimelineRecorder } from '../overview/timeline-recorder.ts'
@@ -89,7 +97,10 @@ export async function describeTopic(
     summarize(node, kafka, recorder, [{ name: topic, partitions }]),
     offsets(OffsetTime.EARLIEST),
     offsets(OffsetTime.LATEST),
-    replicaSizes(kafka, topic, [...partitions.keys()]),
+    replicaSizes(
+      kafka,
+      partitions.map(({ partition }) => ({ topic, partition })),
+    ),
   ])
   const partitionDetails = partitions.map((one, index) => ({
     ...one,
@@ -103,16 +114,15 @@ export async function describeTopic(
 /** By `broker partition`. */
 async function replicaSizes(
   kafka: KafkaClient,
-  topic: string,
-  partitions: number[],
+  partitions: readonly TopicPartition[],
 ): Promise<ReadonlyMap<string, number>> {
   const responses = await fromEveryBroker(kafka, (broker) =>
-    kafka.toBroker(broker, 'DescribeLogDirs', { topics: [{ topic, partitions }] }, BROKER_TIMEOUT).catch(nullIfFailed),
+    describeLogDirs(kafka, broker, partitions, BROKER_TIMEOUT).catch(nullIfFailed),
   )
   return new Map(
     responses.flatMap(({ broker, value }) =>
-      (value?.results ?? [])
-        .flatMap(({ topics }) => topics.flatMap((one) => one.partitions))
+      (value ?? [])
+        .flatMap(({ replicas }) => replicas)
         .filter(({ isFutureKey }) => !isFutureKey)
         .map(({ partitionIndex, partitionSize }) => [`${broker} ${partitionIndex}`, partitionSize] as const),
     ),
@@ -135,16 +145,7 @@ export async function groupsOfTopic(kafka: KafkaClient, topic: string): Promise<
 }
 
 export async function producersOfTopic(kafka: KafkaClient, topic: string): Promise<TopicProducers> {
-  const results = await requestFromLeaders(kafka, await partitionsOf(kafka, topic), {
-    ...BROKER_TIMEOUT,
-    ask: async (connection, [asked], timeoutMs) => {
-      const request = { topics: [{ name: topic, partitionIndexes: asked!.items.map(({ partition }) => partition) }] }
-      const { topics } = await connection.request('DescribeProducers', request, { timeoutMs })
-      return topics.flatMap(({ partitions }) =>
-        partitions.map((one) => ({ ...one, topic, partition: one.partitionIndex, value: one.activeProducers })),
-      )
-    },
-  })
+  const results = await producersFromLeaders(kafka, await partitionsOf(kafka, topic), BROKER_TIMEOUT)
   const denied = results.find(
     ({ error }) => error instanceof BrokerError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   )

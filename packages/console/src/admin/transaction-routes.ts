@@ -2,13 +2,13 @@
 import {
   abortHangingTransaction,
   describeTransaction,
+  describeTransactionsOn,
   findHangingTransactions,
   terminateTransaction,
 } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { HttpError, route } from '@kavka/http'
 import type { Route } from '@kavka/http'
-import { ErrorCode } from '@kavka/protocol'
 import type { Access, ConsoleNode } from '../console-node.ts'
 import * as contract from '../contracts/transactions.ts'
 import { BROKER_TIMEOUT, fromEveryBroker } from './every-broker.ts'
@@ -19,26 +19,16 @@ async function transactionsOn(
   access: Access,
   coordinator: number,
 ): Promise<contract.TransactionList['transactions']> {
-  const listed = await kafka.toBroker(coordinator, 'ListTransactions', {}, BROKER_TIMEOUT)
-  const transactionalIds = listed.transactionStates.map(({ transactionalId }) => transactionalId)
-  const { transactionStates } = await kafka.toBroker(
+  return (await describeTransactionsOn(kafka, coordinator, BROKER_TIMEOUT)).map((one) => ({
+    transactionalId: one.transactionalId,
+    state: one.state,
+    producerId: String(one.producerId),
     coordinator,
-    'DescribeTransactions',
-    { transactionalIds },
-    BROKER_TIMEOUT,
-  )
-  return transactionStates
-    .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
-    .map((one) => ({
-      transactionalId: one.transactionalId,
-      state: one.transactionState,
-      producerId: String(one.producerId),
-      coordinator,
-      timeoutMs: one.transactionTimeoutMs,
-      startedAtMs: one.transactionStartTimeMs < 0 ? null : one.transactionStartTimeMs,
-      mayTerminate: access.may('Write', { type: 'TransactionalId', name: one.transactionalId }),
-      partitions: one.topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition }))),
-    }))
+    timeoutMs: one.timeoutMs,
+    startedAtMs: one.startTimeMs < 0 ? null : one.startTimeMs,
+    mayTerminate: access.may('Write', { type: 'TransactionalId', name: one.transactionalId }),
+    partitions: [...one.partitions],
+  }))
 }
 
 /** Coordinators hide the IDs that the caller may not describe, so their transactions would look hanging. */

@@ -1,6 +1,6 @@
-import { ClientError } from '@kavka/client'
-import type { KafkaClient, ResponseOf } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { ClientError, describeLogDirs } from '@kavka/client'
+import type { KafkaClient, LogDir } from '@kavka/client'
+import type { TopicPartition } from '@kavka/protocol'
 
 /** An unresponsive broker must not delay the rest of a command's output for long. */
 const TIMEOUT = { timeoutMs: 3_000 } as const
@@ -9,11 +9,10 @@ const TIMEOUT = { timeoutMs: 3_000 } as const
 export async function logDirsOf(
   client: KafkaClient,
   broker: number,
-  topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null = null,
-): Promise<ResponseOf<'DescribeLogDirs'>['results'] | null> {
+  partitions: readonly TopicPartition[] | null = null,
+): Promise<readonly LogDir[] | null> {
   try {
-    const { errorCode, results } = await client.toBroker(broker, 'DescribeLogDirs', { topics }, TIMEOUT)
-    return errorCode === ErrorCode.NONE ? results : null
+    return await describeLogDirs(client, broker, partitions, TIMEOUT)
   } catch (error) {
     if (error instanceof ClientError) return null
     throw error

@@ -1,5 +1,6 @@
 /** Converts client errors to messages for the user. */
 import { BrokerError, ClientError, DeadlineError } from '@kavka/client'
+import type { Outcome } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { UsageError } from '../usage-error.ts'
 
@@ -29,14 +30,12 @@ export function errorMessageOf(error: Error): string {
   return error.brokerMessage || (ERROR_MESSAGES[error.code] ?? error.message)
 }
 
-export interface Outcome {
+export interface NamedOutcome extends Outcome {
   readonly about: string
-  readonly errorCode: number
-  readonly errorMessage: string | null
 }
 
 /** Resolves with the broker's error code and message. Rethrows other errors. */
-export async function outcomeOf(work: Promise<unknown>): Promise<Omit<Outcome, 'about'>> {
+export async function outcomeOf(work: Promise<unknown>): Promise<Outcome> {
   try {
     await work
     return { errorCode: ErrorCode.NONE, errorMessage: null }
@@ -50,7 +49,7 @@ export async function outcomeOf(work: Promise<unknown>): Promise<Omit<Outcome, '
  * Throws if any operation failed, listing both failures and successes. `done` is the verb for a success, such as
  * "created".
  */
-export function throwIfAnyFailed(outcomes: readonly Outcome[], done: string): void {
+export function throwIfAnyFailed(outcomes: readonly NamedOutcome[], done: string): void {
   const refused = outcomes.filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
   if (refused.length === 0) return
   const sentences = refused.map(

@@ -2,8 +2,9 @@
  * Keeps an upper bound of the assigned IDs in the cluster metadata, where it outlives the schemas topic. Records in
  * other topics still carry those IDs, so a new schemas topic starts above the bound.
  */
-import { ClientError, throwUnlessNone } from '@kavka/client'
+import { alterConfigs, ClientError } from '@kavka/client'
 import { RejectionLog, success } from '@kavka/kernel'
+import { ConfigResourceType } from '@kavka/protocol'
 import type { RegistryNode, RegistryOptions } from '../registry-node.ts'
 import { unavailable } from './leader-client.ts'
 import type { LeaderReply } from './leader-client.ts'
@@ -12,7 +13,7 @@ import type { LogFollower } from './log-follower.ts'
 const SETTING = 'kavka.schema.registry.reserved.ids'
 /** Only one registration in this many needs the controller. */
 const BLOCK_SIZE = 1_000
-const BROKER_RESOURCE = 4
+const ALL_BROKERS = { type: ConfigResourceType.BROKER, name: '' }
 const TIMEOUT_MS = 5_000
 const RETRY_MS = 30_000
 
@@ -89,13 +90,9 @@ export class IdReservation {
     const replaced = this.#node.reservedIds()
     const range = this.#rangeOf(topicId)
     const ceiling = Math.max(range.ceiling, Math.ceil(id / BLOCK_SIZE) * BLOCK_SIZE)
-    const configs = [{ name: SETTING, configOperation: 0, value: `${topicId}:${range.floor}:${ceiling}` }]
-    const request = { resources: [{ resourceType: BROKER_RESOURCE, resourceName: '', configs }] }
+    const value = `${topicId}:${range.floor}:${ceiling}`
     try {
-      const { responses } = await this.#node.kafka.toController('IncrementalAlterConfigs', request, {
-        timeoutMs: TIMEOUT_MS,
-      })
-      throwUnlessNone(responses[0]!.errorCode, responses[0]!.errorMessage)
+      await alterConfigs(this.#node.kafka, ALL_BROKERS, [[SETTING, value]], { timeoutMs: TIMEOUT_MS })
       this.#confirmed = { topicId, ceiling, replaced }
       return success(undefined)
     } catch (error) {

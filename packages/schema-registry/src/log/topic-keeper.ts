@@ -1,7 +1,7 @@
 /** Creates the schemas topic at the first write, and adds replicas to it when the cluster grows. */
-import { ClientError, throwUnlessNone } from '@kavka/client'
+import { alterConfigs, alterReassignments, ClientError, createTopics, throwFirstError } from '@kavka/client'
 import { RejectionLog, success } from '@kavka/kernel'
-import { ErrorCode, errorName } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode, errorName } from '@kavka/protocol'
 import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
 import type { RegistryResult } from '../schema-registry.ts'
 import { unavailable } from './leader-client.ts'
@@ -10,11 +10,10 @@ import type { LogFollower } from './log-follower.ts'
 import { checkSoleWriter } from './other-registries.ts'
 import { topicInTrash } from './trashed-topic.ts'
 
-const ADMIN_TIMEOUT_MS = 5_000
+const ADMIN_TIMEOUT = { timeoutMs: 5_000 }
 const RETRY_MS = 30_000
 /** With this many replicas, the topic stays writable without one of them when `min.insync.replicas` is 2. */
 const FAULT_TOLERANT_REPLICAS = 3
-const TOPIC_RESOURCE = 2
 
 export class TopicKeeper {
   readonly #options: RegistryOptions
@@ -38,13 +37,10 @@ export class TopicKeeper {
     if (this.#node.topic() !== null) return sole
     if (this.#node.isTopicInTrash()) return success(topicInTrash(this.#options))
     const replicationFactor = Math.max(1, this.#node.grownReplicas([], this.#options.replicationFactor).length)
-    const configs = [
-      { name: 'cleanup.policy', value: 'compact' },
-      { name: 'unclean.leader.election.enable', value: 'false' },
-    ]
-    const request = { topics: [{ name, numPartitions: 1, replicationFactor, configs }], timeoutMs: ADMIN_TIMEOUT_MS }
+    const configs = { 'cleanup.policy': 'compact', 'unclean.leader.election.enable': 'false' }
     try {
-      const { topics } = await this.#node.kafka.toController('CreateTopics', request, { timeoutMs: ADMIN_TIMEOUT_MS })
+      const topic = { name, partitions: 1, replicationFactor, configs }
+      const topics = await createTopics(this.#node.kafka, [topic], ADMIN_TIMEOUT)
       const { errorCode, errorMessage } = topics[0]!
       if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS)
         return success(success(undefined))
@@ -94,17 +90,14 @@ export class TopicKeeper {
 
   async #reassign(replicas: readonly number[]): Promise<void> {
     const { topic: name } = this.#options
-    const request = { topics: [{ name, partitions: [{ partitionIndex: 0, replicas }] }], timeoutMs: ADMIN_TIMEOUT_MS }
-    const { responses } = await this.#node.kafka.toController('AlterPartitionReassignments', request)
-    const { errorCode, errorMessage } = responses[0]!.partitions[0]!
-    throwUnlessNone(errorCode, errorMessage)
+    throwFirstError(
+      await alterReassignments(this.#node.kafka, [{ topic: name, partition: 0, replicas }], ADMIN_TIMEOUT),
+    )
     this.#node.logger.info({ topic: name, replicas }, `Raising the replication factor of ${name} to ${replicas.length}`)
   }
 
   async #setMinIsr({ minIsr }: SchemasTopic): Promise<void> {
-    const configs = [{ name: 'min.insync.replicas', configOperation: 0, value: String(Math.max(2, minIsr)) }]
-    const resources = [{ resourceType: TOPIC_RESOURCE, resourceName: this.#options.topic, configs }]
-    const { responses } = await this.#node.kafka.toController('IncrementalAlterConfigs', { resources })
-    throwUnlessNone(responses[0]!.errorCode, responses[0]!.errorMessage)
+    const topic = { type: ConfigResourceType.TOPIC, name: this.#options.topic }
+    await alterConfigs(this.#node.kafka, topic, [['min.insync.replicas', String(Math.max(2, minIsr))]])
   }
 }

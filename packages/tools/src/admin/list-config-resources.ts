@@ -1,7 +1,6 @@
 import { BrokerError, UnsupportedVersionError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
-import { resourceType } from './describe-configs.ts'
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 
 /**
  * Returns the names of all configuration resources of a type. For groups, returns an empty list if the broker does not
@@ -19,7 +18,7 @@ export async function listConfigResources(client: KafkaClient, type: number): Pr
     const isUnavailable =
       error instanceof UnsupportedVersionError ||
       (error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
-    if (isUnavailable && type === resourceType.group) return []
+    if (isUnavailable && type === ConfigResourceType.GROUP) return []
     throw error
   }
 }

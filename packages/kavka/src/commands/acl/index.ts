@@ -1,4 +1,6 @@
 import type { Command } from 'commander'
+import { createAcls, deleteAcls } from '@kavka/client'
+import type { Acl } from '@kavka/client'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { objectTable } from '../../output/table.ts'
@@ -7,9 +9,9 @@ import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { visibleText } from '@kavka/kernel'
 import { UsageError } from '../../usage-error.ts'
-import { createAcls, deleteAcls, listAcls } from './requests.ts'
+import { checkAcls, sortedAcls } from './requests.ts'
 import { aclsToCreate, deleteFilter, listFilter } from './selection.ts'
-import type { Acl, Selection } from './selection.ts'
+import type { Selection } from './selection.ts'
 
 type AclOptions = ClientOptions & Selection & ConfirmOptions
 
@@ -23,7 +25,7 @@ export function addAclCommands(program: Command): void {
     .option('--deny', 'list only DENY ACLs')
     .action((principals: readonly string[], options: AclOptions) =>
       runAndPrint(options, async (client) => {
-        const acls = (await listAcls(client)).filter(listFilter(principals, options))
+        const acls = (await sortedAcls(client)).filter(listFilter(principals, options))
         return { json: acls, text: acls.length === 0 ? 'No ACLs found: kavka acl create adds one.\n' : textOf(acls) }
       }),
     )
@@ -36,7 +38,7 @@ export function addAclCommands(program: Command): void {
     .action((principals: readonly string[], options: AclOptions) => {
       const acls = aclsToCreate(principals, options)
       return runAndPrint(options, async (client) => {
-        await createAcls(client, acls)
+        checkAcls(acls, await createAcls(client, acls), 'created')
         return { json: acls, text: textOf(acls) }
       })
     })
@@ -47,7 +49,7 @@ export function addAclCommands(program: Command): void {
     .action((principals: readonly string[], options: AclOptions & { readonly dryRun?: true }) => {
       const matches = deleteFilter(principals, options)
       return runAndPrint(options, async (client) => {
-        const acls = (await listAcls(client)).filter(matches)
+        const acls = (await sortedAcls(client)).filter(matches)
         if (acls.length === 0)
           throw new UsageError(
             'kavka: no ACL matches; DENY ACLs require --deny, and prefixed resources require --prefix',
@@ -56,7 +58,7 @@ export function addAclCommands(program: Command): void {
           process.stderr.write('Dry run: no ACLs were deleted.\n')
         } else {
           await confirm(`${visibleText(textOf(acls))}Delete these ACLs?`, options)
-          await deleteAcls(client, acls)
+          checkAcls(acls, await deleteAcls(client, acls), 'deleted')
         }
         return { json: acls, text: textOf(acls) }
       })

@@ -1,5 +1,6 @@
+import type { Acl } from '@kavka/client'
 import { aclsToCreate, deleteFilter, listFilter } from './selection.ts'
-import type { Acl, Selection } from './selection.ts'
+import type { Selection } from './selection.ts'
 
 const brief = (acl: Acl): string => `${acl.principal} ${acl.permission} ${acl.operation} ${acl.resourceName}`
 const ACLS = [

@@ -1,19 +1,9 @@
 /** Derives ACLs, or a filter for ACLs, from a command line. */
 import { isIP } from 'node:net'
 import { ACL_OPERATIONS, ACL_SUPPORTED_OPERATIONS } from '@kavka/client'
-import type { AclOperation, AclResourceType } from '@kavka/client'
+import type { Acl, AclOperation, AclResourceType } from '@kavka/client'
 import { isInAddressRange } from '@kavka/kernel'
 import { UsageError } from '../../usage-error.ts'
-
-export type Acl = {
-  readonly principal: string
-  readonly host: string
-  readonly resourceType: AclResourceType
-  readonly resourceName: string
-  readonly patternType: string
-  readonly operation: AclOperation
-  readonly permission: 'ALLOW' | 'DENY'
-}
 
 export interface Selection {
   readonly topic?: readonly string[]

@@ -99,17 +99,14 @@ function roleOf(id: number, controller: ActiveController): string | null {
 
 async function describe(client: KafkaClient, broker: Broker) {
   const results = broker.state === 'running' ? await logDirsOf(client, broker.id) : null
-  const logDirs = results?.map(({ logDir, errorCode, topics, usableBytes, totalBytes }) => {
-    const replicas = topics.flatMap(({ partitions }) => partitions)
-    return {
-      path: logDir,
-      state: errorCode === ErrorCode.NONE ? 'online' : 'offline',
-      replicas: replicas.length,
-      sizeBytes: replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0),
-      usableBytes: usableBytes < 0 ? null : usableBytes,
-      totalBytes: totalBytes < 0 ? null : totalBytes,
-    }
-  })
+  const logDirs = results?.map(({ logDir, errorCode, replicas, usableBytes, totalBytes }) => ({
+    path: logDir,
+    state: errorCode === ErrorCode.NONE ? 'online' : 'offline',
+    replicas: replicas.length,
+    sizeBytes: replicas.reduce((sum, { partitionSize }) => sum + partitionSize, 0),
+    usableBytes: usableBytes < 0 ? null : usableBytes,
+    totalBytes: totalBytes < 0 ? null : totalBytes,
+  }))
   return { ...broker, logDirs: logDirs ?? null }
 }
 

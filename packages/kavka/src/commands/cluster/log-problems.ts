@@ -1,6 +1,7 @@
 /** Problems that brokers report in DescribeLogDirs: uncleanable logs and blocked dead-letter queues (DLQs). */
+import { describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { blockedDeadLetterReasons, uncleanableReason } from '@kavka/protocol'
+import { blockedDeadLetterReasons, topicPartitionName, uncleanableReason } from '@kavka/protocol'
 
 export interface LogProblem {
   readonly broker: number
@@ -39,11 +40,8 @@ export async function logProblems(client: KafkaClient, brokers: readonly number[
 }
 
 async function logsOf(client: KafkaClient, broker: number): Promise<Omit<LogProblems, 'uncleanableUnknownOn'>> {
-  const { results } = await client.toBroker(broker, 'DescribeLogDirs', { topics: null })
-  const logs = results.flatMap(({ logDir, topics }) =>
-    topics.flatMap(({ name, partitions }) => {
-      return partitions.map((one) => ({ one, log: { broker, partition: `${name}-${one.partitionIndex}`, logDir } }))
-    }),
+  const logs = (await describeLogDirs(client, broker, null)).flatMap(({ logDir, replicas }) =>
+    replicas.map((one) => ({ one, log: { broker, partition: topicPartitionName(one), logDir } })),
   )
   return {
     uncleanable: logs.flatMap(({ one, log }) => {

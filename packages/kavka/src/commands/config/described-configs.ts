@@ -1,7 +1,8 @@
+import { BrokerError, describeConfigs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ConfigResourceType } from '@kavka/protocol'
-import { throwIfFailed } from '../../session/failures.ts'
-import { runningBroker } from './running-broker.ts'
+import type { ConfigResourceType } from '@kavka/protocol'
+import { asUsageError } from '../../session/failures.ts'
+import { requireRunning } from './running-broker.ts'
 
 export interface DescribedConfig {
   readonly name: string
@@ -23,24 +24,16 @@ const SOURCES = new Map([
   [8, 'group'],
 ])
 
-export async function describeConfigs(
+export async function describedConfigs(
   client: KafkaClient,
   type: ConfigResourceType,
   name: string,
 ): Promise<readonly DescribedConfig[]> {
-  const request = {
-    resources: [{ resourceType: type, resourceName: name, configurationKeys: null }],
-    includeSynonyms: false,
-    includeDocumentation: false,
-  }
-  // Only the broker itself knows its static configuration.
-  const { results } =
-    type === ConfigResourceType.BROKER && name !== ''
-      ? await client.toBroker(runningBroker(client, name), 'DescribeConfigs', request)
-      : await client.toAnyBroker('DescribeConfigs', request)
-  const [result] = results
-  throwIfFailed(result!.errorCode, result!.errorMessage, name)
-  return result!.configs
+  requireRunning(client, { type, name })
+  const configs = await describeConfigs(client, { type, name }).catch((error: unknown) => {
+    throw error instanceof BrokerError ? asUsageError(error, name) : error
+  })
+  return configs
     .map(({ name: key, value, configSource }) => ({
       name: key,
       value,

@@ -3,7 +3,7 @@ import { table } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { describeConfigs } from './described-configs.ts'
+import { describedConfigs } from './described-configs.ts'
 import { RESOURCE_ARGUMENTS, resourceOf } from './resource.ts'
 
 export function addListConfigCommand(config: Command): void {
@@ -12,7 +12,7 @@ export function addListConfigCommand(config: Command): void {
     .action((kind: string, name: string, options: ClientOptions & { readonly all?: true }) =>
       runAndPrint(options, async (client) => {
         const resource = resourceOf(kind, name)
-        const described = await describeConfigs(client, resource.type, resource.name)
+        const described = await describedConfigs(client, resource.type, resource.name)
         const rows = described
           .filter(({ isDefault }) => !isDefault || options.all === true)
           .map(({ name: key, value, source }) => ({ key, value, source }))

@@ -1,10 +1,6 @@
+import type { ConfigResource } from '@kavka/client'
 import { ConfigResourceType } from '@kavka/protocol'
 import { UsageError } from '../../usage-error.ts'
-
-export interface Resource {
-  readonly type: ConfigResourceType
-  readonly name: string
-}
 
 const TYPES = new Map<string, ConfigResourceType>([
   ['topic', ConfigResourceType.TOPIC],
@@ -13,7 +9,7 @@ const TYPES = new Map<string, ConfigResourceType>([
 ])
 
 /** Parses `topic orders`, `broker 2`, `group shop`, or `broker all` for the cluster-wide defaults. */
-export function resourceOf(kind: string, name: string): Resource {
+export function resourceOf(kind: string, name: string): ConfigResource {
   const type = TYPES.get(kind)
   if (type === undefined)
     throw new UsageError(`kavka: invalid resource type '${kind}': expected topic, broker or group`)

@@ -1,12 +1,10 @@
-import type { KafkaClient } from '@kavka/client'
+import type { ConfigResource, KafkaClient } from '@kavka/client'
+import { ConfigResourceType } from '@kavka/protocol'
 import { UsageError } from '../../usage-error.ts'
 
-/**
- * Returns the ID if the broker is running, otherwise throws. A request to a stopped broker would wait until it times
- * out.
- */
-export function runningBroker(client: KafkaClient, name: string): number {
+/** Throws if the resource is a stopped broker, because a request to it would wait until it times out. */
+export function requireRunning(client: KafkaClient, { type, name }: ConfigResource): void {
   const running = client.cluster.brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
-  if (running.includes(Number(name))) return Number(name)
+  if (type !== ConfigResourceType.BROKER || name === '' || running.includes(Number(name))) return
   throw new UsageError(`kavka: broker ${name} is not running; running brokers: ${running.join(', ')}`)
 }

@@ -5,7 +5,7 @@ import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { expandUnits } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
-import { alterConfigs } from './alter-configs.ts'
+import { changeSettings } from './change-settings.ts'
 import { RESOURCE_ARGUMENTS, resourceOf } from './resource.ts'
 import { unknownBrokerKeys } from './unknown-keys.ts'
 
@@ -28,7 +28,7 @@ export function addSetConfigCommand(config: Command): void {
         const unknown = isChecked ? await unknownBrokerKeys(client, Object.keys(changes)) : []
         if (unknown.length > 0)
           throw new UsageError(`kavka: ${unknown.join('; ')}. Nothing was changed; --force stores unknown settings`)
-        return alterConfigs(client, resource, changes)
+        return changeSettings(client, resource, changes)
       }),
     )
 }

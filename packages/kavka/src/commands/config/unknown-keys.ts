@@ -1,7 +1,7 @@
 import type { KafkaClient } from '@kavka/client'
 import { brokerConfigKeys, rowsOf, similarNames } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
-import { describeConfigs } from './described-configs.ts'
+import { describedConfigs } from './described-configs.ts'
 
 /** As in `listener.name.clients.ssl.keystore.location`. A SASL mechanism may follow the listener name. */
 const LISTENER_PREFIX = /^listener\.name\.[^.]+(?=\.)/
@@ -12,7 +12,7 @@ export async function unknownBrokerKeys(client: KafkaClient, keys: readonly stri
   const described =
     broker === undefined
       ? []
-      : await describeConfigs(client, ConfigResourceType.BROKER, String(broker.nodeId)).catch(() => [])
+      : await describedConfigs(client, ConfigResourceType.BROKER, String(broker.nodeId)).catch(() => [])
   // The broker may be newer than this command, or it may be Apache Kafka. The broker also lists unknown keys that it
   // has stored, with their values hidden.
   const ofBroker = described.filter(({ value, isDefault }) => value !== null || isDefault).map(({ name }) => name)

@@ -6,7 +6,7 @@ import { table } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { outcomeOf, throwIfAnyFailed } from '../../session/failures.ts'
-import type { Outcome } from '../../session/failures.ts'
+import type { NamedOutcome } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
 
 export function addDeleteGroupCommand(group: Command): void {
@@ -15,7 +15,7 @@ export function addDeleteGroupCommand(group: Command): void {
     .action((names: readonly string[], options: ClientOptions & ConfirmOptions) =>
       runAndPrint(options, async (client) => {
         await confirm(`Delete ${names.join(', ')} with all committed offsets?`, options)
-        const outcomes: Outcome[] = []
+        const outcomes: NamedOutcome[] = []
         for (const about of names) outcomes.push({ about, ...(await outcomeOf(deleteGroup(client, about))) })
         throwIfAnyFailed(outcomes, 'deleted')
         const rows = names.map((name) => ({ group: name, status: 'deleted' }))

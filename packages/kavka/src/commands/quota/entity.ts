@@ -1,4 +1,5 @@
 /** Derives a quota entity and quota values from a command line. */
+import type { QuotaEntity } from '@kavka/client'
 import { pairsOf } from '../../session/client-options.ts'
 import { expandUnits } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
@@ -12,15 +13,12 @@ export interface EntityOptions {
   readonly defaultIp?: true
 }
 
-/** A null name is the default entity of its type. */
-export type Entity = readonly { readonly type: string; readonly name: string | null }[]
-
 const CLIENT_KEYS = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate']
 const IP_KEYS = ['connection_creation_rate']
 
 /** Empty if no entity option is given. */
-export function entityOf(options: EntityOptions): Entity {
-  const part = (type: string, name: string | undefined, isDefault: true | undefined): Entity => {
+export function entityOf(options: EntityOptions): QuotaEntity {
+  const part = (type: string, name: string | undefined, isDefault: true | undefined): QuotaEntity => {
     if (name !== undefined && isDefault === true)
       throw new UsageError(`kavka: --${type} cannot be combined with --default-${type}`)
     return name === undefined && isDefault === undefined ? [] : [{ type, name: name ?? null }]
@@ -35,14 +33,14 @@ export function entityOf(options: EntityOptions): Entity {
   return [...client, ...ip]
 }
 
-export function requiredEntity(options: EntityOptions): Entity {
+export function requiredEntity(options: EntityOptions): QuotaEntity {
   const entity = entityOf(options)
   if (entity.length === 0)
     throw new UsageError('kavka: specify --user, --client-id or --ip, or a default such as --default-user')
   return entity
 }
 
-export function quotaValues(entity: Entity, settings: readonly string[]): Record<string, number> {
+export function quotaValues(entity: QuotaEntity, settings: readonly string[]): Record<string, number> {
   const keys = entity[0]?.type === 'ip' ? IP_KEYS : CLIENT_KEYS
   return Object.fromEntries(
     Object.entries(expandUnits(pairsOf(settings, 'the quota'))).map(([key, text]) => {
@@ -56,6 +54,6 @@ export function quotaValues(entity: Entity, settings: readonly string[]): Record
   )
 }
 
-export function entityText(entity: Entity): string {
+export function entityText(entity: QuotaEntity): string {
   return entity.map(({ type, name }) => `${type}=${name ?? '<default>'}`).join(',')
 }

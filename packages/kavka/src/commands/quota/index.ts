@@ -1,24 +1,18 @@
 import type { Command } from 'commander'
-import type { KafkaClient } from '@kavka/client'
+import { alterQuotas, describeQuotas } from '@kavka/client'
+import type { KafkaClient, Quota, QuotaEntity } from '@kavka/client'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { table } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
-import { throwIfFailed } from '../../session/failures.ts'
+import { outcomeOf, throwIfFailed } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { entityOf, entityText, quotaValues, requiredEntity } from './entity.ts'
-import type { Entity, EntityOptions } from './entity.ts'
+import type { EntityOptions } from './entity.ts'
 
 type QuotaOptions = ClientOptions & EntityOptions & ConfirmOptions
-
-interface Quota {
-  readonly entity: Entity
-  readonly values: Readonly<Record<string, number>>
-}
-
-const MATCH = { EXACT: 0, DEFAULT: 1 } as const
 
 export function addQuotaCommands(program: Command): void {
   const quota = program.command('quota').description('list, set and delete client quotas')
@@ -40,11 +34,7 @@ export function addQuotaCommands(program: Command): void {
     const entity = requiredEntity(options)
     const values = quotaValues(entity, settings)
     return runAndPrint(options, async (client) => {
-      await alter(
-        client,
-        entity,
-        Object.entries(values).map(([key, value]) => ({ key, value, remove: false })),
-      )
+      await alter(client, entity, Object.entries(values))
       return { json: { entity, values }, text: textOf([{ entity, values }]) }
     })
   })
@@ -68,7 +58,7 @@ export function addQuotaCommands(program: Command): void {
         await alter(
           client,
           entity,
-          keys.map((key) => ({ key, value: 0, remove: true })),
+          keys.map((key) => [key, null]),
         )
         return { json: { entity, deleted: keys }, text: `Deleted ${keys.join(', ')} of ${entityText(entity)}.\n` }
       })
@@ -88,34 +78,21 @@ function quotaCommand(quota: Command, nameAndArguments: string, description: str
 /** Unless `strict`, the result includes entities that have further parts. */
 async function findQuotas(
   client: KafkaClient,
-  wanted: Entity,
+  wanted: QuotaEntity,
   { strict }: { readonly strict: boolean },
 ): Promise<readonly Quota[]> {
-  const components = wanted.map(({ type, name }) => ({
-    entityType: type,
-    matchType: name === null ? MATCH.DEFAULT : MATCH.EXACT,
-    match: name,
-  }))
-  const { entries } = await client.toAnyBroker('DescribeClientQuotas', { components, strict })
-  return (entries ?? [])
-    .map(({ entity, values }) => ({
-      entity: entity
-        .map(({ entityType, entityName }) => ({ type: entityType, name: entityName }))
-        .toSorted((a, b) => (a.type > b.type ? -1 : 1)),
-      values: Object.fromEntries(values.map(({ key, value }) => [key, value])),
-    }))
+  return (await describeQuotas(client, wanted, { strict }))
+    .map(({ entity, values }) => ({ entity: entity.toSorted((a, b) => (a.type > b.type ? -1 : 1)), values }))
     .toSorted((a, b) => (entityText(a.entity) < entityText(b.entity) ? -1 : 1))
 }
 
 async function alter(
   client: KafkaClient,
-  entity: Entity,
-  ops: readonly { key: string; value: number; remove: boolean }[],
+  entity: QuotaEntity,
+  changes: readonly [string, number | null][],
 ): Promise<void> {
-  const { entries } = await client.toController('AlterClientQuotas', {
-    entries: [{ entity: entity.map(({ type, name }) => ({ entityType: type, entityName: name })), ops }],
-  })
-  for (const { errorCode, errorMessage } of entries) throwIfFailed(errorCode, errorMessage, entityText(entity))
+  const { errorCode, errorMessage } = await outcomeOf(alterQuotas(client, entity, changes))
+  throwIfFailed(errorCode, errorMessage, entityText(entity))
 }
 
 function textOf(quotas: readonly Quota[]): string {

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { createPartitions } from '@kavka/client'
 import { table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
@@ -19,10 +20,10 @@ export function addAddPartitionsCommand(topic: Command): void {
           topic: name,
           partitions: partitions.length + options.num,
         }))
-        const { results } = await client.toController('CreatePartitions', {
-          topics: rows.map(({ topic, partitions }) => ({ name: topic, count: partitions, assignments: null })),
-          timeoutMs: client.config.requestTimeoutMs,
-        })
+        const results = await createPartitions(
+          client,
+          rows.map(({ topic, partitions }) => ({ name: topic, count: partitions })),
+        )
         throwIfAnyFailed(
           results.map((one) => ({ ...one, about: one.name })),
           'expanded',

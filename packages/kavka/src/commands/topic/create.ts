@@ -1,5 +1,6 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
+import { createTopics } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { table } from '../../output/table.ts'
 import { appended, clientCommand, pairsOf, wholeNumber } from '../../session/client-options.ts'
@@ -15,9 +16,6 @@ interface CreateOptions extends ClientOptions {
   readonly config?: readonly string[]
   readonly ifNotExists?: true
 }
-
-/** Selects the broker default. */
-const BROKER_DEFAULT = -1
 
 export function addCreateTopicCommand(topic: Command): void {
   clientCommand(topic, 'create <topics...>', 'create topics')
@@ -42,15 +40,16 @@ export function addCreateTopicCommand(topic: Command): void {
     .option('--if-not-exists', 'skip topics that already exist')
     .action((names: readonly string[], options: CreateOptions) =>
       runAndPrint(options, async (client) => {
-        const configs = Object.entries(expandUnits(pairsOf(options.config, '--config'))).map(([name, value]) => ({
-          name,
-          value,
-        }))
-        const { partitions = BROKER_DEFAULT, replicas = options.replicationFactor ?? BROKER_DEFAULT } = options
-        const { topics } = await client.toController('CreateTopics', {
-          topics: names.map((name) => ({ name, numPartitions: partitions, replicationFactor: replicas, configs })),
-          timeoutMs: client.config.requestTimeoutMs,
-        })
+        const configs = expandUnits(pairsOf(options.config, '--config'))
+        const settings = {
+          partitions: options.partitions,
+          replicationFactor: options.replicas ?? options.replicationFactor,
+          configs,
+        }
+        const topics = await createTopics(
+          client,
+          names.map((name) => ({ name, ...settings })),
+        )
         const isSkipped = (errorCode: number): boolean =>
           errorCode === ErrorCode.TOPIC_ALREADY_EXISTS && options.ifNotExists === true
         throwIfAnyFailed(

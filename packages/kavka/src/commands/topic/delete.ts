@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { purgeTopic } from '@kavka/client'
+import { deleteTopics, purgeTopic } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
@@ -20,10 +20,7 @@ export function addDeleteTopicCommand(topic: Command): void {
         const isPurged = options.purge === true
         await confirm(`Delete ${names.join(', ')} and all records${isPurged ? ' permanently' : ''}?`, options)
         await unchangedTopics(client, views)
-        const { responses } = await client.toController('DeleteTopics', (version) => ({
-          ...(version >= 6 ? { topics: names.map((name) => ({ name })) } : { topicNames: names }),
-          timeoutMs: client.config.requestTimeoutMs,
-        }))
+        const responses = await deleteTopics(client, names)
         const deleted = views.filter(({ name }) =>
           responses.some((one) => one.name === name && one.errorCode === ErrorCode.NONE),
         )

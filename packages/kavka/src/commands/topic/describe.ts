@@ -8,7 +8,7 @@ import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
 import { logDirsOf } from '../log-dirs.ts'
-import { describeConfigs } from '../config/described-configs.ts'
+import { describedConfigs } from '../config/described-configs.ts'
 import { existingTopics } from './existing-topics.ts'
 
 interface PartitionRow {
@@ -39,7 +39,7 @@ export function addDescribeTopicCommand(topic: Command): void {
 type Described = Awaited<ReturnType<typeof describe>>
 
 async function describe(client: KafkaClient, view: TopicView) {
-  const changed = (await describeConfigs(client, ConfigResourceType.TOPIC, view.name)).filter(
+  const changed = (await describedConfigs(client, ConfigResourceType.TOPIC, view.name)).filter(
     ({ isDefault }) => !isDefault,
   )
   const offsetsAt = async (time: number): Promise<readonly (number | null)[]> => {
@@ -76,11 +76,12 @@ async function leaderSizes(client: KafkaClient, view: TopicView): Promise<Readon
   const leaders = new Set(view.partitions.map(({ leaderId }) => leaderId).filter((id) => id >= 0))
   const logDirs = await Promise.all(
     Array.from(leaders, async (leader) => {
-      const partitions = view.partitions.filter(({ leaderId }) => leaderId === leader).map(({ partition }) => partition)
-      return (await logDirsOf(client, leader, [{ topic: view.name, partitions }])) ?? []
+      const led = view.partitions.filter(({ leaderId }) => leaderId === leader)
+      const partitions = led.map(({ partition }) => ({ topic: view.name, partition }))
+      return (await logDirsOf(client, leader, partitions)) ?? []
     }),
   )
-  const replicas = logDirs.flat().flatMap(({ topics }) => topics.flatMap(({ partitions }) => partitions))
+  const replicas = logDirs.flat().flatMap((logDir) => logDir.replicas)
   return new Map(
     replicas.filter(({ isFutureKey }) => !isFutureKey).map((one) => [one.partitionIndex, one.partitionSize]),
   )

@@ -1,10 +1,9 @@
 /** The add, remove and list actions of `kafka-acls`. */
-import { throwUnlessNone } from '@kavka/client'
+import { createAcls, deleteAcls, listAcls, throwFirstError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import type { DescribeAclsRequest, Encodable } from '@kavka/protocol'
 import { linesOf } from '@kavka/kernel'
 import type { Terminal } from '../../tool.ts'
-import { ANY, describeEntry, describePattern } from './names.ts'
+import { describeEntry, describePattern } from './names.ts'
 import type { Entry, Pattern } from './names.ts'
 import type { WantedEntries } from './wanted-entries.ts'
 
@@ -29,14 +28,8 @@ export async function addEntries(
     const fresh = entries.filter((entry) => !isThere(entry))
     if (fresh.length === 0) continue
     terminal.out(`Adding ACLs for resource \`${describePattern(pattern)}\`: \n ${listOf(fresh)}\n\n`)
-    const creations = fresh.map((entry) => ({
-      resourceType: pattern.resourceType,
-      resourceName: pattern.name,
-      resourcePatternType: pattern.patternType,
-      ...entry,
-    }))
-    const { results } = await client.toController('CreateAcls', { creations })
-    for (const { errorCode, errorMessage } of results) throwUnlessNone(errorCode, errorMessage)
+    const acls = fresh.map((entry) => ({ ...pattern, ...entry }))
+    throwFirstError(await createAcls(client, acls))
   }
 }
 
@@ -65,9 +58,8 @@ async function removeOne(
       ? `Are you sure you want to delete all ACLs for resource filter \`${describePattern(pattern)}\`? (y/n)`
       : `Are you sure you want to remove ACLs: \n ${listOf(entries)}\n from resource filter \`${describePattern(pattern)}\`? (y/n)`
   if (answers !== 'forced' && !(await isConfirmed(question, answers, terminal))) return
-  const filters = entries.length === 0 ? [filterOf(pattern)] : entries.map((entry) => filterOf(pattern, entry))
-  const { filterResults } = await client.toController('DeleteAcls', { filters })
-  for (const { errorCode, errorMessage } of filterResults) throwUnlessNone(errorCode, errorMessage)
+  const filters = entries.length === 0 ? [pattern] : entries.map((entry) => ({ ...pattern, ...entry }))
+  throwFirstError(await deleteAcls(client, filters))
 }
 
 async function isConfirmed(question: string, answers: AsyncIterator<Buffer>, terminal: Terminal): Promise<boolean> {
@@ -105,28 +97,8 @@ function print(found: readonly Found[], terminal: Terminal): void {
 
 async function findEntries(client: KafkaClient, patterns: readonly Pattern[]): Promise<Found[]> {
   const found = new Map<string, Found>()
-  for (const pattern of patterns.length === 0 ? [null] : patterns) {
-    const { errorCode, errorMessage, resources } = await client.toAnyBroker('DescribeAcls', filterOf(pattern))
-    throwUnlessNone(errorCode, errorMessage)
-    for (const { resourceType, resourceName, patternType, acls } of resources) {
-      found.set(`${resourceType}:${patternType}:${resourceName}`, {
-        pattern: { resourceType, name: resourceName, patternType },
-        entries: acls,
-      })
-    }
-  }
+  for (const filter of patterns.length === 0 ? [{}] : patterns)
+    for (const [key, entries] of Map.groupBy(await listAcls(client, filter), describePattern))
+      found.set(key, { pattern: entries[0]!, entries })
   return [...found.values()]
-}
-
-/** A null argument matches anything. */
-function filterOf(pattern: Pattern | null, entry: Entry | null = null): Encodable<DescribeAclsRequest> {
-  return {
-    resourceTypeFilter: pattern?.resourceType ?? ANY,
-    resourceNameFilter: pattern?.name ?? null,
-    patternTypeFilter: pattern?.patternType ?? ANY,
-    principalFilter: entry?.principal ?? null,
-    hostFilter: entry?.host ?? null,
-    operation: entry?.operation ?? ANY,
-    permissionType: entry?.permissionType ?? ANY,
-  }
 }

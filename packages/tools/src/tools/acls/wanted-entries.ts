@@ -1,8 +1,8 @@
 /** Derives the resources and ACL entries from a `kafka-acls` command line. */
-import type { AclOperation } from '@kavka/client'
+import type { AclOperation, AclResourceType } from '@kavka/client'
 import { OptionError } from '../../options/parse-options.ts'
 import type { ParsedOptions } from '../../options/parse-options.ts'
-import { ALLOW, DENY, operationCode, patternOf, readOperation } from './names.ts'
+import { readOperation } from './names.ts'
 import type { Entry, Pattern } from './names.ts'
 import type { aclsOptions } from './options.ts'
 
@@ -13,16 +13,16 @@ export interface WantedEntries {
   readonly entries: readonly Entry[]
 }
 
-const CLUSTER = patternOf('CLUSTER', 'kafka-cluster', 'LITERAL')
+const CLUSTER: Pattern = { resourceType: 'CLUSTER', resourceName: 'kafka-cluster', patternType: 'LITERAL' }
 
 /** Returns the named resources, ordered by type. */
 export function patternsOf(options: Options): Pattern[] {
   const patternType = options.value('resource-pattern-type')
   const named = (
     option: 'topic' | 'group' | 'transactional-id' | 'delegation-token' | 'user-principal',
-    type: Parameters<typeof patternOf>[0],
+    type: AclResourceType,
   ): Pattern[] => {
-    return options.values(option).map((name) => patternOf(type, name.trim(), patternType))
+    return options.values(option).map((name) => ({ resourceType: type, resourceName: name.trim(), patternType }))
   }
   const isAboutCluster = patternType === 'LITERAL' && (options.has('cluster') || options.has('idempotent'))
   return [
@@ -49,14 +49,12 @@ export function wantedEntries(options: Options): WantedEntries[] {
 
 function producerEntries(options: Options): WantedEntries[] {
   const patterns = patternsOf(options)
-  const ofKind = (kind: Parameters<typeof patternOf>[0], ...names: readonly AclOperation[]): WantedEntries[] =>
+  const ofKind = (kind: AclResourceType, ...names: readonly AclOperation[]): WantedEntries[] =>
     forKind(options, patterns, kind, names)
   return [
     ...ofKind('TOPIC', 'WRITE', 'DESCRIBE', 'CREATE'),
     ...ofKind('TRANSACTIONAL_ID', 'WRITE', 'DESCRIBE'),
-    ...(options.has('idempotent')
-      ? [{ pattern: CLUSTER, entries: entriesFor(options, [operationCode('IDEMPOTENT_WRITE')]) }]
-      : []),
+    ...(options.has('idempotent') ? [{ pattern: CLUSTER, entries: entriesFor(options, ['IDEMPOTENT_WRITE']) }] : []),
   ]
 }
 
@@ -71,12 +69,11 @@ function consumerEntries(options: Options): WantedEntries[] {
 function forKind(
   options: Options,
   patterns: readonly Pattern[],
-  kind: Parameters<typeof patternOf>[0],
+  kind: AclResourceType,
   names: readonly AclOperation[],
 ): WantedEntries[] {
-  const { resourceType } = patternOf(kind, '', 'LITERAL')
-  const entries = entriesFor(options, names.map(operationCode))
-  return patterns.filter((pattern) => pattern.resourceType === resourceType).map((pattern) => ({ pattern, entries }))
+  const entries = entriesFor(options, names)
+  return patterns.filter((pattern) => pattern.resourceType === kind).map((pattern) => ({ pattern, entries }))
 }
 
 /** Merges the entries of each resource, because `--producer` and `--consumer` apply to the same topics. */
@@ -90,22 +87,22 @@ function joined(wanted: readonly WantedEntries[]): WantedEntries[] {
   return [...byPattern.values()]
 }
 
-function entriesFor(options: Options, operations: readonly number[]): Entry[] {
+function entriesFor(options: Options, operations: readonly AclOperation[]): Entry[] {
   return [
-    ...crossed(options.values('allow-principal'), options.values('allow-host'), operations, ALLOW),
-    ...crossed(options.values('deny-principal'), options.values('deny-host'), operations, DENY),
+    ...crossed(options.values('allow-principal'), options.values('allow-host'), operations, 'ALLOW'),
+    ...crossed(options.values('deny-principal'), options.values('deny-host'), operations, 'DENY'),
   ]
 }
 
 function crossed(
   principals: readonly string[],
   hosts: readonly string[],
-  operations: readonly number[],
-  permissionType: number,
+  operations: readonly AclOperation[],
+  permission: Entry['permission'],
 ): Entry[] {
   const from = hosts.length === 0 ? ['*'] : hosts.map((host) => host.trim())
   return principals.map(checkedPrincipal).flatMap((principal) => {
-    return operations.flatMap((operation) => from.map((host) => ({ principal, host, operation, permissionType })))
+    return operations.flatMap((operation) => from.map((host) => ({ principal, host, operation, permission })))
   })
 }
 

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { throwUnlessNone } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { alterConfigs } from '../../admin/alter-configs.ts'
-import { describeConfigs, resourceType } from '../../admin/describe-configs.ts'
+import { alterConfigs, describeConfigs } from '@kavka/client'
+import type { ConfigResource, KafkaClient } from '@kavka/client'
+import { ConfigResourceType } from '@kavka/protocol'
+import { configsInJavaOrder } from '../../admin/describe-configs.ts'
 import { messageOf } from '../../errors/java-exception.ts'
 import { listConfigResources } from '../../admin/list-config-resources.ts'
 import { withClient } from '../../connection/with-client.ts'
@@ -31,7 +31,7 @@ export async function clientMetrics(args: readonly string[], terminal: Terminal)
       if (options.has('alter')) await alter(client, options, terminal)
       else if (options.has('describe')) await describe(client, options.value('name'), terminal)
       else if (options.has('delete')) await remove(client, options.value('name')!, terminal)
-      else terminal.out(`${(await listConfigResources(client, resourceType.clientMetrics)).join('\n')}\n`)
+      else terminal.out(`${(await listConfigResources(client, ConfigResourceType.CLIENT_METRICS)).join('\n')}\n`)
       return 0
     } catch (error) {
       throw new Exit(1, `Error while executing client metrics command : ${messageOf(error)}\n`, 'out')
@@ -64,34 +64,36 @@ async function alter(client: KafkaClient, options: Options, terminal: Terminal):
     ...(options.has('metrics') ? [['metrics', options.values('metrics').join(',')] as const] : []),
     ...(options.has('match') ? [['match', options.values('match').join(',')] as const] : []),
   ])
-  const set = new Map([...given].filter(([, value]) => value !== ''))
-  await change(client, name, { set, remove: [...given.keys()].filter((key) => !set.has(key)) })
+  await alterConfigs(
+    client,
+    resourceOf(name),
+    Array.from(given, ([key, value]) => [key, value || null]),
+  )
   terminal.out(`Altered client metrics config for ${name}.\n`)
 }
 
 async function remove(client: KafkaClient, name: string, terminal: Terminal): Promise<void> {
-  const entries = await describeConfigs(client, resourceType.clientMetrics, name)
-  await change(client, name, { set: new Map(), remove: entries.map((entry) => entry.name) })
+  const deletions = (await describeConfigs(client, resourceOf(name))).map((entry) => [entry.name, null] as const)
+  await alterConfigs(client, resourceOf(name), deletions)
   terminal.out(`Deleted client metrics config for ${name}.\n`)
 }
 
 async function describe(client: KafkaClient, name: string | undefined, terminal: Terminal): Promise<void> {
-  const known = await listConfigResources(client, resourceType.clientMetrics)
+  const known = await listConfigResources(client, ConfigResourceType.CLIENT_METRICS)
   if (name !== undefined && !known.includes(name)) {
     terminal.out(`The client metric resource ${name} doesn't exist and doesn't have dynamic config.\n`)
     return
   }
   for (const one of name === undefined ? known : [name]) {
-    const entries = await describeConfigs(client, resourceType.clientMetrics, one)
+    const entries = await configsInJavaOrder(client, resourceOf(one))
     terminal.out(
       `Client metrics configs for ${one} are:\n${entries.map((entry) => `  ${entry.name}=${entry.value}\n`).join('')}`,
     )
   }
 }
 
-async function change(client: KafkaClient, name: string, changes: Parameters<typeof alterConfigs>[2]): Promise<void> {
-  const { errorCode, errorMessage } = await alterConfigs(client, { type: resourceType.clientMetrics, name }, changes)
-  throwUnlessNone(errorCode, errorMessage)
+function resourceOf(name: string): ConfigResource {
+  return { type: ConfigResourceType.CLIENT_METRICS, name }
 }
 
 function fail(message: string): never {

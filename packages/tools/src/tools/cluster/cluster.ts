@@ -1,4 +1,4 @@
-import { UnsupportedVersionError } from '@kavka/client'
+import { describeCluster, UnsupportedVersionError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { messageOf } from '../../errors/java-exception.ts'
 import { withClient } from '../../connection/with-client.ts'
@@ -7,9 +7,6 @@ import { readCommand } from '../../subcommands/read-command.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { clusterCommands } from './options.ts'
-
-/** The endpoint types of DescribeCluster. */
-const endpointType = { broker: 1, controller: 2 } as const
 
 /** `kafka-cluster`: prints the cluster ID, lists endpoints and unregisters brokers. */
 export async function cluster(args: readonly string[], terminal: Terminal): Promise<number> {
@@ -73,10 +70,8 @@ async function listEndpoints(client: KafkaClient, command: ParsedCommand, termin
   if (includeFencedBrokers && isOfControllers)
     throw new Exit(1, 'The option --include-fenced-brokers is only supported with --bootstrap-server option\n')
   try {
-    const { brokers } = await client.toAnyBroker('DescribeCluster', (version) => ({
-      ...(version >= 1 ? { endpointType: isOfControllers ? endpointType.controller : endpointType.broker } : {}),
-      ...(version >= 2 ? { includeFencedBrokers } : {}),
-    }))
+    const endpoints = isOfControllers ? 'controller' : 'broker'
+    const brokers = await describeCluster(client, { endpoints, includeFencedBrokers })
     const hostWidth = Math.max(...brokers.map(({ host }) => host.length), brokers.length === 0 ? 100 : 0)
     const racks = brokers.flatMap(({ rack }) => rack ?? [])
     const rackWidth = racks.length === 0 ? 10 : Math.max(...racks.map((rack) => rack.length))
@@ -86,14 +81,7 @@ async function listEndpoints(client: KafkaClient, command: ParsedCommand, termin
       )
     line('ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE')
     for (const { brokerId, host, port, rack, isFenced } of brokers) {
-      line(
-        String(brokerId),
-        host,
-        String(port),
-        String(rack),
-        isFenced ? 'fenced' : 'unfenced',
-        isOfControllers ? 'controller' : 'broker',
-      )
+      line(String(brokerId), host, String(port), String(rack), isFenced ? 'fenced' : 'unfenced', endpoints)
     }
   } catch (error) {
     if (!(error instanceof UnsupportedVersionError)) throw error

@@ -1,8 +1,8 @@
-import { throwUnlessNone } from '@kavka/client'
+import { alterQuotas } from '@kavka/client'
 import type { AlterContext } from './alter-resource.ts'
 import { refuse } from './check-options.ts'
 import { findQuotas, quotaEntities } from './describe-quotas.ts'
-import { alterCredentials } from './scram-credentials.ts'
+import { changeCredentials } from './scram-credentials.ts'
 
 const clientQuotas = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate']
 const ipQuotas = ['connection_creation_rate']
@@ -21,7 +21,7 @@ export async function alterQuotasOrCredentials(given: AlterContext): Promise<voi
       refuse(
         `Only connection quota configs can be added for 'ips' using --bootstrap-server. Unexpected config names: ${unknown.join(',')}`,
       )
-    return alterQuotas(given)
+    return changeQuotas(given)
   }
   const isForClients = types[0] === 'clients' || types.length === 2
   const kinds = isForClients ? 'quota' : 'quota and SCRAM credential'
@@ -36,7 +36,7 @@ export async function alterQuotasOrCredentials(given: AlterContext): Promise<voi
   if (unexpected(removed).length > 0)
     refuse(`Only ${kinds} configs can be deleted for ${who}: ArrayBuffer(${unexpected(removed).join(', ')})`)
   const isOfCredentials = [...added, ...removed].some((key) => scramKeys.includes(key))
-  if (!isOfCredentials) return alterQuotas(given)
+  if (!isOfCredentials) return changeQuotas(given)
   if (names.includes(''))
     refuse(
       'The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.',
@@ -44,29 +44,21 @@ export async function alterQuotasOrCredentials(given: AlterContext): Promise<voi
   if ([...added, ...removed].some((key) => clientQuotas.includes(key))) {
     refuse("Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.")
   }
-  return alterCredentials(given.client, names[0]!, changes)
+  return changeCredentials(given.client, names[0]!, changes)
 }
 
-async function alterQuotas({ client, entities, changes }: AlterContext): Promise<void> {
-  const before = (await findQuotas(client, entities))[0]?.values.map(({ key }) => key) ?? []
+async function changeQuotas({ client, entities, changes }: AlterContext): Promise<void> {
+  const before = Object.keys((await findQuotas(client, entities))[0]?.values ?? {})
   const unknown = changes.remove.filter((key) => !before.includes(key))
   if (unknown.length > 0) refuse(`Invalid config(s): ${unknown.join(',')}`)
-  const { entries } = await client.toController('AlterClientQuotas', {
-    entries: [
-      {
-        entity: entities.types.map((type, index) => ({
-          entityType: quotaEntities[type as keyof typeof quotaEntities].key,
-          entityName: entities.names[index] || null,
-        })),
-        ops: [
-          ...[...changes.set].map(([key, value]) => ({ key, value: parseQuota(key, value), remove: false })),
-          ...changes.remove.map((key) => ({ key, value: 0, remove: true })),
-        ],
-      },
-    ],
-    validateOnly: false,
-  })
-  for (const { errorCode, errorMessage } of entries) throwUnlessNone(errorCode, errorMessage)
+  const entity = entities.types.map((type, index) => ({
+    type: quotaEntities[type as keyof typeof quotaEntities].key,
+    name: entities.names[index] || null,
+  }))
+  await alterQuotas(client, entity, [
+    ...[...changes.set].map(([key, value]) => [key, parseQuota(key, value)] as const),
+    ...changes.remove.map((key) => [key, null] as const),
+  ])
 }
 
 function parseQuota(key: string, text: string): number {

@@ -1,6 +1,4 @@
-import { throwUnlessNone } from '@kavka/client'
-import { alterConfigs } from '../../admin/alter-configs.ts'
-import { describeConfigs, resourceType } from '../../admin/describe-configs.ts'
+import { alterConfigs, describeConfigs } from '@kavka/client'
 import { refuse } from './check-options.ts'
 import type { ConfigChanges } from './config-changes.ts'
 import { resources } from './describe-resources.ts'
@@ -11,12 +9,11 @@ export type AlterContext = Omit<DescribeContext, 'isWhole'> & { readonly changes
 /** `--alter` for topics, brokers, loggers, groups and client metrics. */
 export async function alterResource({ client, entities, changes }: AlterContext): Promise<void> {
   const kind = entities.types[0] as ResourceKind
-  const name = entities.names[0]!
+  const resource = { type: resources[kind].type, name: entities.names[0]! }
   if (kind === 'broker-loggers') {
-    const known = (await describeConfigs(client, resourceType.brokerLogger, name)).map((entry) => entry.name)
+    const known = (await describeConfigs(client, resource)).map((entry) => entry.name)
     const unknown = [...changes.remove, ...changes.set.keys()].filter((logger) => !known.includes(logger))
     if (unknown.length > 0) refuse(`Invalid broker logger(s): ${unknown.join(',')}`)
   }
-  const { errorCode, errorMessage } = await alterConfigs(client, { type: resources[kind].type, name }, changes)
-  throwUnlessNone(errorCode, errorMessage)
+  await alterConfigs(client, resource, [...changes.remove.map((key) => [key, null] as const), ...changes.set])
 }

@@ -6,7 +6,7 @@ import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { checkConfigsOptions, refuse } from './check-options.ts'
 import { changesOf } from './config-changes.ts'
-import { describeQuotas } from './describe-quotas.ts'
+import { printQuotas } from './describe-quotas.ts'
 import { describeResources } from './describe-resources.ts'
 import { entitiesOf, singular } from './entities.ts'
 import { configsOptions } from './options.ts'
@@ -43,7 +43,7 @@ export async function configs(args: readonly string[], terminal: Terminal): Prom
       const given = { client, entities, terminal }
       const run =
         changes === undefined
-          ? () => (isOfResource ? describeResources({ ...given, isWhole: options.has('all') }) : describeQuotas(given))
+          ? () => (isOfResource ? describeResources({ ...given, isWhole: options.has('all') }) : printQuotas(given))
           : () =>
               isOfResource ? alterResource({ ...given, changes }) : alterQuotasOrCredentials({ ...given, changes })
       await run().catch(fail)

@@ -1,6 +1,7 @@
-import { listGroups } from '@kavka/client'
+import { describeConfigs, listGroups } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { configSources, describeConfigs, resourceType, sourceOf } from '../../admin/describe-configs.ts'
+import { ConfigResourceType } from '@kavka/protocol'
+import { configSources, sourceOf } from '../../admin/describe-configs.ts'
 import { listConfigResources } from '../../admin/list-config-resources.ts'
 import { checkTopicName } from '../../admin/topic-name.ts'
 import type { Terminal } from '../../tool.ts'
@@ -10,11 +11,11 @@ import type { Entities } from './entities.ts'
 
 /** For each entity type, the resource type and the configuration source of its dynamic settings. */
 export const resources = {
-  topics: { type: resourceType.topic, source: 'DYNAMIC_TOPIC_CONFIG' },
-  brokers: { type: resourceType.broker, source: 'DYNAMIC_BROKER_CONFIG' },
-  'broker-loggers': { type: resourceType.brokerLogger, source: null },
-  'client-metrics': { type: resourceType.clientMetrics, source: 'DYNAMIC_CLIENT_METRICS_CONFIG' },
-  groups: { type: resourceType.group, source: 'DYNAMIC_GROUP_CONFIG' },
+  topics: { type: ConfigResourceType.TOPIC, source: 'DYNAMIC_TOPIC_CONFIG' },
+  brokers: { type: ConfigResourceType.BROKER, source: 'DYNAMIC_BROKER_CONFIG' },
+  'broker-loggers': { type: ConfigResourceType.BROKER_LOGGER, source: null },
+  'client-metrics': { type: ConfigResourceType.CLIENT_METRICS, source: 'DYNAMIC_CLIENT_METRICS_CONFIG' },
+  groups: { type: ConfigResourceType.GROUP, source: 'DYNAMIC_GROUP_CONFIG' },
 } as const
 export type ResourceKind = keyof typeof resources
 
@@ -42,7 +43,9 @@ export async function describeResources({ client, entities, terminal, isWhole }:
         : `${isWhole ? 'All' : 'Dynamic'} configs for ${singular(kind)} ${one} are:\n`,
     )
     const source = kind === 'brokers' && one === '' ? 'DYNAMIC_DEFAULT_BROKER_CONFIG' : resources[kind].source
-    const entries = (await describeConfigs(client, resources[kind].type, one, true))
+    const entries = (
+      await describeConfigs(client, { type: resources[kind].type, name: one }, { includeSynonyms: true })
+    )
       .filter((entry) => isWhole || source === null || sourceOf(entry) === source)
       .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     for (const { name: key, value, isSensitive, synonyms } of entries) {
@@ -75,9 +78,11 @@ async function namesOf(client: KafkaClient, kind: ResourceKind): Promise<string[
     case 'broker-loggers':
       return [...(await client.refresh([])).brokers.map(({ nodeId }) => String(nodeId)), '']
     case 'client-metrics':
-      return listConfigResources(client, resourceType.clientMetrics)
+      return listConfigResources(client, ConfigResourceType.CLIENT_METRICS)
     case 'groups':
-      return [...new Set([...(await groupsOf(client)), ...(await listConfigResources(client, resourceType.group))])]
+      return [
+        ...new Set([...(await groupsOf(client)), ...(await listConfigResources(client, ConfigResourceType.GROUP))]),
+      ]
   }
 }
 

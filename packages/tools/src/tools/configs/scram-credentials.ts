@@ -1,33 +1,17 @@
-import { throwUnlessNone } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { pbkdf2Sync, randomBytes } from 'node:crypto'
+import { alterCredentials } from '@kavka/client'
+import type { KafkaClient, ScramMechanism } from '@kavka/client'
 import { refuse } from './check-options.ts'
 import type { ConfigChanges } from './config-changes.ts'
 
 const ITERATIONS_MIN = 4096
-const mechanisms: Readonly<Record<string, { readonly code: number; readonly hash: string; readonly bytes: number }>> = {
-  'SCRAM-SHA-256': { code: 1, hash: 'sha256', bytes: 32 },
-  'SCRAM-SHA-512': { code: 2, hash: 'sha512', bytes: 64 },
-}
 
-/** Sets and deletes a user's SCRAM credentials. Only the salted password is sent. */
-export async function alterCredentials(client: KafkaClient, user: string, changes: ConfigChanges): Promise<void> {
-  const { results } = await client.toController('AlterUserScramCredentials', {
-    deletions: changes.remove.map((mechanism) => ({ name: user, mechanism: mechanisms[mechanism]!.code })),
-    upsertions: [...changes.set].map(([name, credential]) => {
-      const { code, hash, bytes } = mechanisms[name]!
-      const { iterations, password } = parseCredential(name, credential)
-      const salt = randomBytes(bytes)
-      return {
-        name: user,
-        mechanism: code,
-        iterations,
-        salt,
-        saltedPassword: pbkdf2Sync(password, salt, iterations, bytes, hash),
-      }
-    }),
-  })
-  for (const { errorCode, errorMessage } of results) throwUnlessNone(errorCode, errorMessage)
+/** Sets and deletes a user's SCRAM credentials. The caller has checked that all keys name mechanisms. */
+export async function changeCredentials(client: KafkaClient, user: string, changes: ConfigChanges): Promise<void> {
+  const set = [...changes.set].map(([key, text]) => ({
+    mechanism: key as ScramMechanism,
+    ...parseCredential(key, text),
+  }))
+  await alterCredentials(client, user, { set, remove: changes.remove as readonly ScramMechanism[] })
 }
 
 /** Parses `iterations=8192,password=secret`. The iteration count is optional. */

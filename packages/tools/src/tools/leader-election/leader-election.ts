@@ -1,5 +1,5 @@
-import { BrokerError, DeadlineError } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
+import { BrokerError, DeadlineError, electLeaders } from '@kavka/client'
+import type { ElectionType, KafkaClient } from '@kavka/client'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { withClient } from '../../connection/with-client.ts'
@@ -13,7 +13,6 @@ import { readPartitionsFile } from './partitions-file.ts'
 
 type Options = ParsedOptions<typeof leaderElectionOptions>
 
-const electionTypes = { PREFERRED: 0, UNCLEAN: 1 } as const
 const TIMEOUT_MS = 30_000
 
 /** `kafka-leader-election`: triggers a preferred or unclean leader election. */
@@ -25,7 +24,7 @@ export async function leaderElection(args: readonly string[], terminal: Terminal
     'alone',
   )
   checkOptions(options)
-  const type = options.value('election-type')!.toUpperCase() as keyof typeof electionTypes
+  const type = options.value('election-type')!.toUpperCase() as ElectionType
   const file = options.value('path-to-json-file')
   const partitions =
     file !== undefined
@@ -42,7 +41,7 @@ export async function leaderElection(args: readonly string[], terminal: Terminal
     bootstrapServers: options.value('bootstrap-server'),
     commandConfig: options.value('admin.config') ?? options.value('command-config'),
   }
-  return withClient(connection, terminal, (client) => electLeaders(client, type, partitions, terminal))
+  return withClient(connection, terminal, (client) => runElection(client, type, partitions, terminal))
 }
 
 function checkOptions(options: Options): void {
@@ -56,15 +55,16 @@ function checkOptions(options: Options): void {
   if (!options.has('topic') && options.has('partition')) fail('Option partition is only allowed if topic is used')
 }
 
-async function electLeaders(
+async function runElection(
   client: KafkaClient,
-  type: keyof typeof electionTypes,
+  type: ElectionType,
   partitions: readonly TopicPartition[] | null,
   terminal: Terminal,
 ): Promise<number> {
-  const results = (await ask(client, electionTypes[type], partitions, terminal)).flatMap(({ topic, partitionResult }) =>
-    partitionResult.map(({ partitionId, ...result }) => ({ name: `${topic}-${partitionId}`, ...result })),
-  )
+  const results = (await ask(client, type, partitions, terminal)).map((one) => ({
+    ...one,
+    name: topicPartitionName(one),
+  }))
   const namesOf = (code: number) =>
     inRequestOrder(
       results.filter(({ errorCode }) => errorCode === code).map(({ name }) => name),
@@ -92,24 +92,12 @@ function inRequestOrder(names: readonly string[], partitions: readonly TopicPart
 
 async function ask(
   client: KafkaClient,
-  electionType: number,
+  type: ElectionType,
   partitions: readonly TopicPartition[] | null,
   terminal: Terminal,
 ) {
-  const byTopic = partitions === null ? null : [...Map.groupBy(partitions, ({ topic }) => topic)]
   try {
-    const { replicaElectionResults } = await client.toController(
-      'ElectLeaders',
-      (version) => ({
-        ...(version === 0 ? {} : { electionType }),
-        topicPartitions:
-          byTopic?.map(([topic, ofTopic]) => ({ topic, partitions: ofTopic.map(({ partition }) => partition) })) ??
-          null,
-        timeoutMs: TIMEOUT_MS,
-      }),
-      { timeoutMs: TIMEOUT_MS },
-    )
-    return replicaElectionResults
+    return await electLeaders(client, type, partitions, { timeoutMs: TIMEOUT_MS })
   } catch (error) {
     const message =
       error instanceof DeadlineError

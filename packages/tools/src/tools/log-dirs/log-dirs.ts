@@ -1,4 +1,4 @@
-import { BrokerError } from '@kavka/client'
+import { BrokerError, describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { uncleanableReason } from '@kavka/protocol'
 import { withClient } from '../../connection/with-client.ts'
@@ -50,18 +50,10 @@ export async function logDirs(args: readonly string[], terminal: Terminal): Prom
  * compacted.
  */
 async function directoriesOf(client: KafkaClient, broker: number, wanted: readonly string[]) {
-  const { results } = await client.toBroker(broker, 'DescribeLogDirs', { topics: null })
-  return results.map(({ logDir, errorCode, topics }) => {
-    const found = topics
-      .filter(({ name }) => wanted.length === 0 || wanted.includes(name))
-      .flatMap(({ name, partitions }) =>
-        partitions.map((one) => ({
-          topic: name,
-          partition: one.partitionIndex,
-          ...one,
-          uncleanable: uncleanableReason(one),
-        })),
-      )
+  return (await describeLogDirs(client, broker, null)).map(({ logDir, errorCode, replicas }) => {
+    const found = replicas
+      .filter(({ topic }) => wanted.length === 0 || wanted.includes(topic))
+      .map((one) => ({ ...one, uncleanable: uncleanableReason(one) }))
     return {
       partitions: inHashOrder(found, topicPartitionHash).map(
         ({ topic, partition, partitionSize, offsetLag, isFutureKey, uncleanable }) => ({

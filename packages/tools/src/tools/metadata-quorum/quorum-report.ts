@@ -1,4 +1,4 @@
-import { throwUnlessNone } from '@kavka/client'
+import { DESCRIBE_QUORUM_REQUEST, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { DescribeQuorumResponse } from '@kavka/protocol'
 import { formatTable } from '../../text/print-table.ts'
@@ -7,7 +7,6 @@ import type { Terminal } from '../../tool.ts'
 type Quorum = DescribeQuorumResponse['topics'][number]['partitions'][number]
 type Replica = Quorum['currentVoters'][number]
 
-const METADATA_TOPIC = '__cluster_metadata'
 const ZERO_ID = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 /** `describe --status`. */
@@ -70,9 +69,8 @@ export async function printReplication(client: KafkaClient, isReadable: boolean,
 async function describeQuorum(
   client: KafkaClient,
 ): Promise<{ readonly quorum: Quorum; readonly nodes: DescribeQuorumResponse['nodes'] }> {
-  const { topics, nodes } = await client.toController('DescribeQuorum', {
-    topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }],
-  })
+  // With --bootstrap-controller, only the active controller can respond.
+  const { topics, nodes } = await client.toController('DescribeQuorum', DESCRIBE_QUORUM_REQUEST)
   const quorum = topics[0]!.partitions[0]!
   throwUnlessNone(quorum.errorCode, quorum.errorMessage)
   return { quorum, nodes }

@@ -1,6 +1,6 @@
-import { listReassignments } from '../../admin/reassignments.ts'
+import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { Exit } from '../../tool.ts'
-import { alterReassignments } from './alter-reassignments.ts'
+import { submitReassignments } from './alter-reassignments.ts'
 import { readAssignment } from './assignment-file.ts'
 import { inOrder, partitionName } from './partition.ts'
 import type { ReassignAction } from './reassign-action.ts'
@@ -10,15 +10,12 @@ import { clearThrottles } from './throttles.ts'
 /** `--cancel`: cancels the reassignments of the partitions in the file. */
 export const cancelReassignment: ReassignAction = async ({ client, options, terminal }) => {
   const { partitions, directories } = readAssignment(options.value('reassignment-json-file')!)
-  const ongoing = await listReassignments(
-    client,
-    partitions.map(({ topic, partition }) => ({ topic, partitions: [partition] })),
-  )
+  const ongoing = await ongoingReassignments(client, partitions)
   const active = [...ongoing.values()].filter(({ adding, removing }) => adding.length + removing.length > 0)
   if (active.length === 0) {
     terminal.out('None of the specified partition reassignments are active.\n')
   } else {
-    const errors = await alterReassignments(
+    const errors = await submitReassignments(
       client,
       active.map(({ topic, partition }) => ({ topic, partition, replicas: null })),
     )

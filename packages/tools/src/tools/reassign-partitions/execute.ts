@@ -1,6 +1,6 @@
-import { listReassignments } from '../../admin/reassignments.ts'
+import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { Exit } from '../../tool.ts'
-import { alterReassignments } from './alter-reassignments.ts'
+import { submitReassignments } from './alter-reassignments.ts'
 import { readProposedAssignment } from './assignment-file.ts'
 import { currentReplicasOf } from './current-assignment.ts'
 import { formatAssignment, inOrder, partitionName } from './partition.ts'
@@ -12,7 +12,7 @@ import { throttleDirectoryMoves, throttleReassignment } from './throttles.ts'
 /** `--execute`: prints the current assignment for rollback and starts the reassignment. */
 export const executeReassignment: ReassignAction = async ({ client, options, terminal }) => {
   const { partitions, directories } = readProposedAssignment(options.value('reassignment-json-file')!)
-  const ongoing = await listReassignments(client, null)
+  const ongoing = await ongoingReassignments(client, null)
   if (ongoing.size > 0 && !options.has('additional')) {
     throw new Exit(
       1,
@@ -48,7 +48,7 @@ export const executeReassignment: ReassignAction = async ({ client, options, ter
         terminal,
       )
   }
-  const errors = await alterReassignments(client, partitions, !options.has('disallow-replication-factor-change'))
+  const errors = await submitReassignments(client, partitions, !options.has('disallow-replication-factor-change'))
   if (errors.length > 0) throw new Exit(1, `Error reassigning partition(s):\n${errors.join('\n')}\n`, 'out')
   terminal.out(
     `Successfully started partition reassignment${partitions.length === 1 ? '' : 's'} for ${inOrder(partitions).map(partitionName).join(',')}\n`,

@@ -1,10 +1,10 @@
-import { listReassignments } from '../../admin/reassignments.ts'
+import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { inOrder, partitionName } from './partition.ts'
 import type { ReassignAction } from './reassign-action.ts'
 
 /** `--list`: prints the ongoing reassignments. */
 export const listAllReassignments: ReassignAction = async ({ client, terminal }) => {
-  const lines = inOrder([...(await listReassignments(client, null)).values()]).map((one) => {
+  const lines = inOrder([...(await ongoingReassignments(client, null)).values()]).map((one) => {
     const adding = one.adding.length === 0 ? '' : ` adding: ${one.adding.join(',')}.`
     const removing = one.removing.length === 0 ? '' : ` removing: ${one.removing.join(',')}.`
     return `${partitionName(one)}: replicas: ${one.replicas.join(',')}.${adding}${removing}`

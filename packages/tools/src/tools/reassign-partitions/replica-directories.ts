@@ -1,3 +1,4 @@
+import { describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { PartitionName, PartitionReplicas } from './partition.ts'
 
@@ -19,22 +20,11 @@ export async function findReplicaDirectories(
     .filter((broker) => partitions.some(({ replicas }) => replicas.includes(broker)))
   await Promise.all(
     asked.map(async (broker) => {
-      const topics = Map.groupBy(
-        partitions.filter(({ replicas }) => replicas.includes(broker)),
-        ({ topic }) => topic,
-      )
-      const { results } = await client.toBroker(broker, 'DescribeLogDirs', {
-        topics: Array.from(topics, ([topic, ofTopic]) => ({
-          topic,
-          partitions: ofTopic.map(({ partition }) => partition),
-        })),
-      })
-      for (const { logDir, topics: found } of results) {
-        for (const { name, partitions: replicas } of found) {
-          for (const { partitionIndex, isFutureKey } of replicas) {
-            const key = `${broker} ${name}-${partitionIndex}`
-            places.set(key, { ...places.get(key), [isFutureKey ? 'future' : 'current']: logDir })
-          }
+      const hosted = partitions.filter(({ replicas }) => replicas.includes(broker))
+      for (const { logDir, replicas } of await describeLogDirs(client, broker, hosted)) {
+        for (const { topic, partition, isFutureKey } of replicas) {
+          const key = `${broker} ${topic}-${partition}`
+          places.set(key, { ...places.get(key), [isFutureKey ? 'future' : 'current']: logDir })
         }
       }
     }),

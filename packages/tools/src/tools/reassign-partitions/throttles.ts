@@ -1,9 +1,6 @@
-import { throwUnlessNone } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { alterConfigs } from '../../admin/alter-configs.ts'
-import type { ResourceName } from '../../admin/alter-configs.ts'
-import { resourceType } from '../../admin/describe-configs.ts'
-import type { Reassignment } from '../../admin/reassignments.ts'
+import { alterConfigs } from '@kavka/client'
+import type { ConfigChange, ConfigResource, KafkaClient, Reassignment } from '@kavka/client'
+import { ConfigResourceType } from '@kavka/protocol'
 import type { Terminal } from '../../tool.ts'
 import { partitionName } from './partition.ts'
 import type { PartitionReplicas } from './partition.ts'
@@ -24,11 +21,15 @@ export async function clearThrottles(
   const brokers = [...new Set([...known, ...partitions.flatMap(({ replicas }) => replicas)])].toSorted((a, b) => a - b)
   terminal.out(`Clearing broker-level throttles on broker${brokers.length === 1 ? '' : 's'} ${brokers.join(',')}\n`)
   for (const broker of await liveOf(client, brokers, terminal))
-    await change(client, ofBroker(broker), {}, [LEADER_RATE, FOLLOWER_RATE, DIRECTORY_RATE])
+    await alterConfigs(client, ofBroker(broker), deleted(LEADER_RATE, FOLLOWER_RATE, DIRECTORY_RATE))
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   terminal.out(`Clearing topic-level throttles on topic${topics.length === 1 ? '' : 's'} ${topics.join(',')}\n`)
   for (const topic of topics)
-    await change(client, { type: resourceType.topic, name: topic }, {}, [LEADER_REPLICAS, FOLLOWER_REPLICAS])
+    await alterConfigs(
+      client,
+      { type: ConfigResourceType.TOPIC, name: topic },
+      deleted(LEADER_REPLICAS, FOLLOWER_REPLICAS),
+    )
 }
 
 /** A partition's original replicas and the replicas being added. */
@@ -78,15 +79,14 @@ export async function throttleReassignment(
         .flatMap((move) => move[side].map((id) => `${move.partition}:${id}`))
         .toSorted()
         .join(',')
-    await change(
-      client,
-      { type: resourceType.topic, name: topic },
-      { [LEADER_REPLICAS]: list('sources'), [FOLLOWER_REPLICAS]: list('destinations') },
-    )
+    await alterConfigs(client, { type: ConfigResourceType.TOPIC, name: topic }, [
+      [LEADER_REPLICAS, list('sources')],
+      [FOLLOWER_REPLICAS, list('destinations')],
+    ])
   }
   const brokers = new Set([...moves.values()].flatMap(({ sources, destinations }) => [...sources, ...destinations]))
-  const rates = { [LEADER_RATE]: String(bytesPerSecond), [FOLLOWER_RATE]: String(bytesPerSecond) }
-  for (const broker of await liveOf(client, brokers, terminal)) await change(client, ofBroker(broker), rates)
+  const rates = [LEADER_RATE, FOLLOWER_RATE].map((key) => [key, String(bytesPerSecond)] as const)
+  for (const broker of await liveOf(client, brokers, terminal)) await alterConfigs(client, ofBroker(broker), rates)
   terminal.out(`The inter-broker throttle limit was set to ${bytesPerSecond} B/s\n`)
 }
 
@@ -98,7 +98,7 @@ export async function throttleDirectoryMoves(
   terminal: Terminal,
 ): Promise<void> {
   for (const broker of await liveOf(client, brokers, terminal))
-    await change(client, ofBroker(broker), { [DIRECTORY_RATE]: String(bytesPerSecond) })
+    await alterConfigs(client, ofBroker(broker), [[DIRECTORY_RATE, String(bytesPerSecond)]])
   terminal.out(`The replica-alter-dir throttle limit was set to ${bytesPerSecond} B/s\n`)
 }
 
@@ -114,19 +114,10 @@ async function liveOf(client: KafkaClient, brokers: Iterable<number>, terminal: 
   return [...brokers].filter((broker) => live.has(broker))
 }
 
-function ofBroker(broker: number): ResourceName {
-  return { type: resourceType.broker, name: String(broker) }
+function ofBroker(broker: number): ConfigResource {
+  return { type: ConfigResourceType.BROKER, name: String(broker) }
 }
 
-async function change(
-  client: KafkaClient,
-  resource: ResourceName,
-  set: Readonly<Record<string, string>>,
-  remove: readonly string[] = [],
-): Promise<void> {
-  const { errorCode, errorMessage } = await alterConfigs(client, resource, {
-    set: new Map(Object.entries(set)),
-    remove,
-  })
-  throwUnlessNone(errorCode, errorMessage)
+function deleted(...keys: readonly string[]): ConfigChange[] {
+  return keys.map((key) => [key, null])
 }

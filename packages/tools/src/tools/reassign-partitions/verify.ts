@@ -1,4 +1,4 @@
-import { listReassignments } from '../../admin/reassignments.ts'
+import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { readAssignment } from './assignment-file.ts'
 import { inOrder, partitionName } from './partition.ts'
 import type { PartitionReplicas } from './partition.ts'
@@ -9,7 +9,7 @@ import { clearThrottles } from './throttles.ts'
 /** `--verify`: prints the status of each partition and replica, and removes the throttles when all are complete. */
 export const verifyReassignment: ReassignAction = async ({ client, options, terminal }) => {
   const { partitions, directories } = readAssignment(options.value('reassignment-json-file')!)
-  const ongoing = await listReassignments(client, null)
+  const ongoing = await ongoingReassignments(client, null)
   const current = await replicasNow(
     client,
     partitions.filter((one) => !ongoing.has(partitionName(one))),

@@ -1,11 +1,11 @@
 /**
  * `--delete`: deletes empty groups and, with `--delete-all-internal-topics`, their repartition and changelog topics.
  */
-import { BrokerError, deleteGroup } from '@kavka/client'
+import { BrokerError, deleteGroup, deleteTopics, throwFirstError } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { describeGroup } from './described-group.ts'
-import { deleteTopics, internalTopicsOf } from './internal-topics.ts'
+import { internalTopicsOf } from './internal-topics.ts'
 import { groupIdsOf, streamsGroupsOf } from './list-groups.ts'
 import { printError } from './print-error.ts'
 import type { Context } from './streams-groups.ts'
@@ -32,10 +32,12 @@ export async function deleteStreamsGroups(context: Context): Promise<void> {
     deleted.map(async ({ groupId }) => {
       return {
         groupId,
-        problem: await deleteTopics(context, topics.get(groupId)!).then(
-          () => null,
-          (error: unknown) => exceptionText(error),
-        ),
+        problem: await deleteTopics(context.client, topics.get(groupId)!)
+          .then(throwFirstError)
+          .then(
+            () => null,
+            (error: unknown) => exceptionText(error),
+          ),
       }
     }),
   )

@@ -1,4 +1,4 @@
-import { throwUnlessNone } from '@kavka/client'
+import { describeStreamsGroup } from '@kavka/client'
 import type { BrokerView, ResponseOf } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import type { Context } from './streams-groups.ts'
@@ -11,16 +11,8 @@ export interface DescribedGroup extends Group {
 }
 
 export async function describeGroup({ client, timeoutMs }: Context, groupId: string): Promise<DescribedGroup> {
-  const coordinated = { type: 'group', key: groupId } as const
-  const { groups } = await client.toCoordinator(
-    coordinated,
-    'StreamsGroupDescribe',
-    { groupIds: [groupId] },
-    { timeoutMs },
-  )
-  const group = groups[0]!
-  throwUnlessNone(group.errorCode, group.errorMessage)
-  return { ...group, coordinator: client.cluster.broker(await client.coordinatorOf(coordinated))! }
+  const group = await describeStreamsGroup(client, groupId, { timeoutMs })
+  return { ...group, coordinator: client.cluster.broker(await client.coordinatorOf({ type: 'group', key: groupId }))! }
 }
 
 /** Returns the input topics, excluding the application's internal topics. */

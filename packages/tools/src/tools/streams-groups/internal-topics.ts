@@ -1,4 +1,3 @@
-import { throwUnlessNone } from '@kavka/client'
 import type { DescribedGroup } from './described-group.ts'
 import { sourceTopics } from './described-group.ts'
 import { printError } from './print-error.ts'
@@ -29,12 +28,4 @@ export function internalTopicsOf({ terminal }: Context, group: DescribedGroup): 
         )
       return isOwn
     })
-}
-
-export async function deleteTopics({ client }: Context, names: readonly string[]): Promise<void> {
-  const { responses } = await client.toController('DeleteTopics', (version) => ({
-    ...(version >= 6 ? { topics: names.map((name) => ({ name })) } : { topicNames: names }),
-    timeoutMs: client.config.requestTimeoutMs,
-  }))
-  for (const { errorCode, errorMessage } of responses) throwUnlessNone(errorCode, errorMessage)
 }

@@ -1,5 +1,5 @@
 /** `--reset-offsets`: resets the offsets of stopped applications, or previews the result. */
-import { commitOffsets, fetchCommitted } from '@kavka/client'
+import { commitOffsets, deleteTopics, fetchCommitted, throwFirstError } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { exceptionText } from '../../errors/java-exception.ts'
@@ -10,7 +10,7 @@ import type { GroupOffset } from '../consumer-groups/reset/reset-plan.ts'
 import { describeGroup } from './described-group.ts'
 import type { DescribedGroup } from './described-group.ts'
 import { inputPartitions } from './input-partitions.ts'
-import { deleteTopics, internalTopicsOf } from './internal-topics.ts'
+import { internalTopicsOf } from './internal-topics.ts'
 import { groupIdsOf } from './list-groups.ts'
 import { printError } from './print-error.ts'
 import type { Context } from './streams-groups.ts'
@@ -68,7 +68,12 @@ async function deleteInternalTopics(context: Context, group: DescribedGroup): Pr
     ? internalTopicsOf(context, group)
     : options.values('delete-internal-topic')
   if (topics.length === 0) return
-  await deleteTopics(context, topics).catch((error: unknown) => {
-    printError(terminal, `Deleting internal topics for group '${group.groupId}' failed due to ${exceptionText(error)}`)
-  })
+  await deleteTopics(context.client, topics)
+    .then(throwFirstError)
+    .catch((error: unknown) => {
+      printError(
+        terminal,
+        `Deleting internal topics for group '${group.groupId}' failed due to ${exceptionText(error)}`,
+      )
+    })
 }

@@ -1,4 +1,4 @@
-import { BrokerError, throwUnlessNone } from '@kavka/client'
+import { createTopics, throwFirstError } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { parseReplicaAssignment } from './replica-assignment.ts'
 import type { TopicsAction, TopicsOptions } from './topics-action.ts'
@@ -23,40 +23,19 @@ export const createTopic: TopicsAction = async ({ options, client, terminal }) =
   }
   if (partitions !== undefined && partitions < 1) throw new Error('The partitions must be greater than 0')
   if (name === '') throw new Error("The given topic name '' cannot be represented in a request.")
-  const { topics } = await client.toController('CreateTopics', {
-    topics: [
-      {
-        name,
-        configs,
-        numPartitions: assignment.length > 0 ? -1 : (partitions ?? -1),
-        replicationFactor: assignment.length > 0 ? -1 : (replicationFactor ?? -1),
-        assignments: assignment.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds })),
-      },
-    ],
-    timeoutMs: client.config.requestTimeoutMs,
-  })
-  try {
-    for (const { errorCode, errorMessage } of topics) throwUnlessNone(errorCode, errorMessage)
-    terminal.out(`Created topic ${name}.\n`)
-  } catch (error) {
-    if (!(
-      options.has('if-not-exists') &&
-      error instanceof BrokerError &&
-      error.code === ErrorCode.TOPIC_ALREADY_EXISTS
-    ))
-      throw error
-  }
+  const layout = assignment.length > 0 ? { assignment } : { partitions, replicationFactor }
+  const outcomes = await createTopics(client, [{ name, configs, ...layout }])
+  if (options.has('if-not-exists') && outcomes[0]!.errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return
+  throwFirstError(outcomes)
+  terminal.out(`Created topic ${name}.\n`)
 }
 
-function parseConfigs(options: TopicsOptions): { name: string; value: string }[] {
+function parseConfigs(options: TopicsOptions): Record<string, string> {
   const pairs = options.values('config').map((text) => text.split(/\s*=\s*/))
   if (pairs.some((pair) => pair.length !== 2 || pair[1] === '')) {
     throw new Error(
       'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
     )
   }
-  return [...new Map(pairs.map(([name, value]) => [name!.trim(), value!.trim()]))].map(([name, value]) => ({
-    name,
-    value,
-  }))
+  return Object.fromEntries(pairs.map(([name, value]) => [name!.trim(), value!.trim()]))
 }

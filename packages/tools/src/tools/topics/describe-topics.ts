@@ -1,10 +1,9 @@
-import { javaStringHash } from '@kavka/protocol'
-import { describeConfigs, resourceType, sourceOf } from '../../admin/describe-configs.ts'
-import type { ConfigEntry } from '../../admin/describe-configs.ts'
+import { ConfigResourceType, javaStringHash } from '@kavka/protocol'
+import { configsInJavaOrder, sourceOf } from '../../admin/describe-configs.ts'
+import type { ConfigEntry, Reassignment } from '@kavka/client'
 import { describeFromMetadata, describeTopicsByName } from '../../admin/describe-topics.ts'
 import type { PartitionDescription, TopicDescription } from '../../admin/describe-topics.ts'
-import { listReassignments } from '../../admin/reassignments.ts'
-import type { Reassignment } from '../../admin/reassignments.ts'
+import { ongoingReassignments } from '../../admin/reassignments.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
 import { parseJavaUuid } from '../../text/uuid.ts'
 import { findExistingTopics } from './find-topics.ts'
@@ -17,15 +16,12 @@ const PAGE_SIZE = 2_000
 export const describeTopics: TopicsAction = async ({ options, client, terminal }) => {
   const described = await findDescribed(options, client)
   const live = new Set((await client.refresh([])).brokers.map(({ nodeId }) => nodeId as number))
-  const reassignments = await listReassignments(
+  const reassignments = await ongoingReassignments(
     client,
-    described.map(({ name, partitions }) => ({
-      topic: name,
-      partitions: partitions.map(({ partition }) => partition),
-    })),
+    described.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition }))),
   )
   for (const topic of described) {
-    const configs = await describeConfigs(client, resourceType.topic, topic.name)
+    const configs = await configsInJavaOrder(client, { type: ConfigResourceType.TOPIC, name: topic.name })
     const reassignmentOf = ({ partition }: PartitionDescription) => reassignments.get(`${topic.name}-${partition}`)
     const partitions = topic.partitions.toSorted((a, b) => a.partition - b.partition)
     if (isWholeTopicWanted(options))

@@ -7,7 +7,7 @@ import type { Terminal } from '../../tool.ts'
 import { alterTopics } from './alter-topics.ts'
 import { checkTopicsOptions } from './check-options.ts'
 import { createTopic } from './create-topic.ts'
-import { deleteTopics } from './delete-topics.ts'
+import { deleteMatchingTopics } from './delete-topics.ts'
 import { describeTopics } from './describe-topics.ts'
 import { topicsOptions } from './options.ts'
 import { findTopics } from './find-topics.ts'
@@ -18,7 +18,7 @@ const actions = {
   alter: alterTopics,
   list: listTopics,
   describe: describeTopics,
-  delete: deleteTopics,
+  delete: deleteMatchingTopics,
 } as const
 
 /** `kafka-topics`: creates, alters, lists, describes and deletes topics. */

@@ -1,8 +1,6 @@
-import { BrokerError, readPropertiesFile, ShareConsumer } from '@kavka/client'
+import { alterConfigs, readPropertiesFile, ShareConsumer } from '@kavka/client'
 import type { ClientProperties, ShareRecord } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
-import { alterConfigs } from '../../admin/alter-configs.ts'
-import { resourceType } from '../../admin/describe-configs.ts'
+import { ConfigResourceType } from '@kavka/protocol'
 import { messageOf } from '../../errors/java-exception.ts'
 import { printEvent } from '../../event-line.ts'
 import { warningsTo } from '../../log-line.ts'
@@ -86,12 +84,8 @@ class Reading {
   async #setOffsetReset(strategy: string): Promise<void> {
     if (strategy === '') return
     if (!RESET_STRATEGIES.includes(strategy)) throw new Error(`Unknown auto offset reset strategy: ${strategy}`)
-    const group = { type: resourceType.group, name: this.#command.text('groupId')! }
-    const { errorCode, errorMessage } = await alterConfigs(this.#consumer.client, group, {
-      set: new Map([['share.auto.offset.reset', strategy]]),
-      remove: [],
-    })
-    if (errorCode !== ErrorCode.NONE) throw new BrokerError(errorCode, errorMessage)
+    const group = { type: ConfigResourceType.GROUP, name: this.#command.text('groupId')! }
+    await alterConfigs(this.#consumer.client, group, [['share.auto.offset.reset', strategy]])
     printEvent(this.#terminal, 'offset_reset_strategy_set', { offsetResetStrategy: strategy })
   }
 

@@ -1,0 +1,11 @@
+import type { KafkaClient } from '../cluster/kafka-client.ts'
+
+export interface AdminOptions {
+  /** The timeout of the whole call, including retries. Default: `default.api.timeout.ms`. */
+  readonly timeoutMs?: number
+}
+
+/** The `timeoutMs` field of a request, which limits how long the broker waits for the controller. */
+export function brokerTimeoutMs({ config }: KafkaClient, { timeoutMs }: AdminOptions): number {
+  return timeoutMs ?? config.requestTimeoutMs
+}
