@@ -11,7 +11,7 @@ import { Comparison } from './compare/comparison.ts'
 import { thisMachine } from './compare/machine.ts'
 import { allMeasurements } from './compare/measurements/all-measurements.ts'
 import { commitProblem, commitsOf } from './compare/published.ts'
-import { withComparison } from './compare/report/document.ts'
+import { withComparison, withoutGoals } from './compare/report/document.ts'
 import { comparisonSvg } from './compare/report/picture.ts'
 import { comparisonMarkdown } from './compare/report/table.ts'
 import { ResultsFile, resultKey } from './compare/results-file.ts'
@@ -95,8 +95,9 @@ function commit(): string {
 }
 
 function writeReport({ action, directory }: CompareOptions, lines: readonly ResultLine[]): void {
-  const markdown = comparisonMarkdown(allMeasurements, lines)
-  const svg = comparisonSvg(allMeasurements, lines)
+  const measurements = action === 'measure' ? allMeasurements : withoutGoals(allMeasurements)
+  const markdown = comparisonMarkdown(measurements, lines)
+  const svg = comparisonSvg(measurements, lines)
   if (action === 'measure') {
     writeFileSync(join(directory, 'comparison.md'), `${markdown}\n`)
     writeFileSync(join(directory, 'comparison.svg'), svg)

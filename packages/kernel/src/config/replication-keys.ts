@@ -75,7 +75,11 @@ export const replicationKeys = {
     default: null,
     doc: 'org.apache.kafka.common.replica.RackAwareReplicaSelector lets consumers read from a follower in their rack.',
   }),
-  fetchMaxBytes: int('fetch.max.bytes', { default: 57671680, min: 1024, doc: 'Maximum size of a fetch response.' }),
+  fetchMaxBytes: int('fetch.max.bytes', {
+    default: 57671680,
+    min: 1024,
+    doc: 'Maximum size of a fetch response. A response has at most 8 MiB even if this value is higher. Its first batch may exceed both limits.',
+  }),
   maxIncrementalFetchSessionCacheSlots: int('max.incremental.fetch.session.cache.slots', {
     default: 1000,
     min: 0,

@@ -48,7 +48,7 @@ export function comparisonSvg(measurements: readonly Measurement[], lines: reado
     ...rows.flatMap((row, index) => bar(row, TOP + index * STEP, axis)),
     text(axis.x(1) + 8, bottom + 40, 'Kavka better →', 'class="faint"'),
     text(axis.x(1) - 8, bottom + 40, '← Kavka worse', 'class="faint" text-anchor="end"'),
-    ...legend(bottom + 62),
+    ...legend(bottom + 62, rows),
     '</svg>',
     '',
   ].join('\n')
@@ -119,12 +119,16 @@ function conditions(lines: readonly ResultLine[]): string {
   return `Three nodes per side on one host with ${machine.cores} cores and ${machine.memoryGigabytes} GiB; ${days.join(', ')}; values on the right: Kafka → Kavka`
 }
 
-function legend(y: number): string[] {
+function legend(y: number, rows: readonly ComparedRow[]): string[] {
+  const spread = (x: number): string[] => [
+    `<line class="spread" x1="${x}" y1="${y - 5}" x2="${x + 28}" y2="${y - 5}" stroke-width="2"/>`,
+    text(x + 36, y, 'range of the per-round ratios', 'class="faint"'),
+  ]
+  if (rows.every(({ goal }) => goal === null)) return spread(24)
   return [
     `<line class="goal" x1="24" y1="${y - 12}" x2="24" y2="${y + 2}" stroke-width="3"/>`,
     text(34, y, 'goal', 'class="goal-ink"'),
-    `<line class="spread" x1="84" y1="${y - 5}" x2="112" y2="${y - 5}" stroke-width="2"/>`,
-    text(120, y, 'range of the per-round ratios', 'class="faint"'),
+    ...spread(84),
   ]
 }
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { allMeasurements } from '../measurements/all-measurements.ts'
 import { comparedRows, short, timesBetter } from './compared-rows.ts'
-import { withComparison } from './document.ts'
+import { withComparison, withoutGoals } from './document.ts'
 import { sampleResults } from './sample-results.ts'
 import { comparisonMarkdown } from './table.ts'
 import type { MeasuredLine } from '../results-file.ts'
@@ -26,6 +26,14 @@ test('a row has medians, a ratio and a goal', () => {
   const failover = rows.find(({ group, row }) => group.startsWith('Scaling') && row.title.startsWith('Failover'))!
   expect(failover.ratio).toBeNull()
   expect(failover.goal).toEqual({ text: '≤ 1.5 s', reached: false })
+})
+
+test('the published table has ratios and no goals', () => {
+  const published = comparisonMarkdown(withoutGoals(allMeasurements), sampleResults)
+  const rows = published.split('\n').filter((line) => line.startsWith('|'))
+  expect(rows[0]).toContain('| Kavka ÷ Kafka | Rounds |')
+  expect(new Set(rows.map((row) => row.split('|').length)).size).toBe(1)
+  expect(published).not.toMatch(/goal|[✓✗]/i)
 })
 
 test('a later result for the same round replaces the earlier one', () => {

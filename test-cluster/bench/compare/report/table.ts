@@ -18,16 +18,18 @@ export function comparisonMarkdown(measurements: readonly Measurement[], lines: 
   const measured = lines.filter((line): line is MeasuredLine => line.kind === 'measured')
   const rows = comparedRows(measurements, measured)
   const sides = SIDES.filter((side) => rows.some(({ summaries }) => summaries[side] !== undefined))
+  const hasGoals = rows.some(({ goal }) => goal !== null)
+  const titles = [...sides.map((side) => sideTitles[side]), 'Kavka ÷ Kafka', ...(hasGoals ? ['Goal'] : []), 'Rounds']
   return [
     ...conditions(lines, measured),
     '',
     ...summary(rows),
     '',
-    `| | ${sides.map((side) => sideTitles[side]).join(' | ')} | Kavka ÷ Kafka | Goal | Rounds |`,
-    `|---|${sides.map(() => '---:').join('|')}|---:|---|---:|`,
+    `| | ${titles.join(' | ')} |`,
+    `|---|${titles.map((title) => (title === 'Goal' ? '---' : '---:')).join('|')}|`,
     ...rows.flatMap((row, index) => [
-      ...(rows[index - 1]?.group === row.group ? [] : [heading(row.group, sides)]),
-      tableRow(row, sides),
+      ...(rows[index - 1]?.group === row.group ? [] : [`| **${row.group}** |${' |'.repeat(titles.length)}`]),
+      tableRow(row, sides, hasGoals),
     ]),
     ...failures(lines),
   ].join('\n')
@@ -61,18 +63,15 @@ function behindText(row: ComparedRow): string {
   return `- ${row.group}: ${row.row.title} (${row.row.unit}, ${short(row.ratio!.ofMedians)}×)`
 }
 
-function heading(group: string, sides: readonly Side[]): string {
-  return `| **${group}** |${sides.map(() => ' |').join('')} | | |`
-}
-
-function tableRow({ row, summaries, ratio, goal }: ComparedRow, sides: readonly Side[]): string {
+function tableRow({ row, summaries, ratio, goal }: ComparedRow, sides: readonly Side[], hasGoals: boolean): string {
   const cells = sides.map((side) => (summaries[side] === undefined ? '' : spread(summaries[side])))
   const ratioText =
     ratio === null
       ? ''
       : `${short(ratio.ofMedians)}${ratio.ofRounds === null ? '' : ` (${short(ratio.ofRounds.min)}–${short(ratio.ofRounds.max)})`}`
   const runs = [...new Set(Object.values(summaries).map(({ count }) => count))].join('/')
-  return `| ${row.title}, ${row.unit} | ${cells.join(' | ')} | ${ratioText} | ${goal === null ? '' : `${goal.text} ${goal.reached ? '✓' : '✗'}`} | ${runs} |`
+  const goalText = goal === null ? '' : `${goal.text} ${goal.reached ? '✓' : '✗'}`
+  return `| ${row.title}, ${row.unit} | ${[...cells, ratioText, ...(hasGoals ? [goalText] : []), runs].join(' | ')} |`
 }
 
 function spread({ median, min, max, count }: Summary): string {
