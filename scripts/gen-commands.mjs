@@ -40,12 +40,19 @@ write(lockfile, `${JSON.stringify(lock, null, 2)}\n`)
 const SHARED = ['--brokers', '--profile', '--command-config', '--property', '--json']
 const MARK = '<!-- From here on written by `npm run gen:commands`. -->\n'
 const page = join(root, 'docs/reference/commands.md')
+const commands = (await commandTree()).commands.flatMap((command) => runnableCommands(command, 'kavka'))
+const common = commonOptions(commands)
 write(
   page,
   `${readFileSync(page, 'utf8').split(MARK)[0]}${MARK}
+## Common options
+
+Each command names those of these options that it takes.
+
+${tableOf([...common])}
 ## All commands
 
-${(await commandTree()).commands.flatMap((command) => describe(command, 'kavka')).join('\n')}
+${commands.map((command) => sectionOf(command)).join('\n')}
 ## Kafka's tools
 
 With the options, the output and the exit codes of Apache Kafka 4.3.1, each with and without \`.sh\`:
@@ -68,10 +75,12 @@ function write(path, text, mode = 0o644) {
   process.exitCode = 1
 }
 
-/** Returns a heading, description and option list for each runnable command. */
-function describe(command, parent) {
+/** Returns the usage, the description, and the `[term, text]` rows of the arguments and options of each command. */
+function runnableCommands(command, parent) {
   if (command._hidden === true) return []
   const name = `${parent} ${command.name()}`
+  const below = command.commands.flatMap((one) => runnableCommands(one, name))
+  if (command.commands.length > 0 && command.registeredArguments.length === 0) return below
   const help = command.createHelp()
   const speaksToCluster = command.options.some(({ long }) => long === '--profile')
   const options = command.options.filter(({ hidden, long }) => !hidden && !(speaksToCluster && SHARED.includes(long)))
@@ -81,19 +90,30 @@ function describe(command, parent) {
       .map((argument) => [argument.name(), help.argumentDescription(argument)]),
     ...options.map((option) => [option.flags, help.optionDescription(option).replace(' (default: [])', '')]),
   ]
-  const isGroup = command.commands.length > 0 && command.registeredArguments.length === 0
-  const own = isGroup
-    ? []
-    : [
-        `### \`${[name, ...command.registeredArguments.map((argument) => help.argumentTerm(argument)).map((term) => usageOf(command, term))].join(' ')}\`\n`,
-        `${command.description()[0].toUpperCase()}${command.description().slice(1)}.\n`,
-        ...(rows.length === 0
-          ? []
-          : [
-              `| option | |\n|---|---|\n${rows.map(([term, text]) => `| \`${term.replaceAll('|', '\\|')}\` | ${text.replaceAll('|', '\\|')} |`).join('\n')}\n`,
-            ]),
-      ]
-  return [...own, ...command.commands.flatMap((one) => describe(one, name))]
+  const terms = command.registeredArguments.map((argument) => usageOf(command, help.argumentTerm(argument)))
+  return [{ usage: [name, ...terms].join(' '), description: command.description(), rows }, ...below]
+}
+
+/** Maps the flags of each option that three or more commands share to its most frequent description. */
+function commonOptions(all) {
+  const options = all.flatMap(({ rows }) => rows).filter(([term]) => term.startsWith('-'))
+  const uses = ([term, text]) => options.filter((other) => other[0] === term && other[1] === text).length
+  const frequent = options.filter((row) => uses(row) >= 3)
+  return new Map(frequent.filter((row) => frequent.every((other) => other[0] !== row[0] || uses(other) <= uses(row))))
+}
+
+function sectionOf({ usage, description, rows }) {
+  const isCommon = ([term, text]) => common.get(term) === text
+  const names = rows.filter(isCommon).map(([term]) => `\`${/--[\w-]+/.exec(term)[0]}\``)
+  const takes = names.length === 0 ? '' : ` [Common options](#common-options): ${names.join(', ')}.`
+  const own = rows.filter((row) => !isCommon(row))
+  const head = `### \`${usage}\`\n\n${description[0].toUpperCase()}${description.slice(1)}.${takes}\n`
+  return own.length === 0 ? head : `${head}\n${tableOf(own)}`
+}
+
+function tableOf(rows) {
+  const lines = rows.map(([term, text]) => `| \`${term.replaceAll('|', '\\|')}\` | ${text.replaceAll('|', '\\|')} |\n`)
+  return `| option | |\n|---|---|\n${lines.join('')}`
 }
 
 function usageOf(command, term) {

@@ -16,8 +16,8 @@ test('the documentation shows the same code', () => {
   const example = readFileSync(EXAMPLE, 'utf8')
   const page = readFileSync(join(DOCS, 'use/testing-with-kavka.md'), 'utf8')
   const shown = page
-    .slice(page.indexOf('## Five tests'), page.indexOf('## Time'))
+    .slice(page.indexOf('## Example tests'), page.indexOf('## Time'))
     .match(/(?<=```js\n)[^`]*(?:`(?!``)[^`]*)*(?=```)/g)!
-  expect(shown).toHaveLength(6)
+  expect(shown).toHaveLength(4)
   expect(shown.map((code) => example.includes(code))).toEqual(shown.map(() => true))
 })

@@ -303,7 +303,7 @@ export const logKeys = {
     default: null,
     min: 0,
     scope: 'cluster-wide',
-    doc: 'How long a deleted topic stays in the trash, from which `kavka topic restore` brings it back. 0 disables the trash. If unset, the value is one day, or 0 on a cluster created before version 0.3.0. The active controller applies it to later deletions.',
+    doc: 'How long a deleted topic stays in the trash, from which `kavka topic restore` brings it back. 0 disables the trash. If unset, the value is one day, or 0 on a cluster created by a version without the trash. The active controller applies it to later deletions.',
   }),
   kavkaTopicTrashMinFreeDiskPercent: int('kavka.topic.trash.min.free.disk.percent', {
     default: 10,

@@ -59,7 +59,7 @@ function configureStandalone(properties: Map<string, string>, notes: string[]): 
     `${id}@${host.includes(':') ? `[${host}]` : host}:${controller?.port ?? 0}`,
   )
   notes.push(
-    `node ${id} runs as a single-node cluster because no other controllers are configured. To add nodes, or if you have added voters already, see 'Grow from one node to three' in docs/operate/operations.md`,
+    `node ${id} runs as a single-node cluster because no other controllers are configured. To add nodes, or if you have added voters already, see 'Grow from one node to three' in docs/start/three-machines.md`,
   )
   for (const key of REPLICATION_KEYS) {
     const wanted = properties.get(key)?.trim()
