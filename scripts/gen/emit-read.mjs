@@ -83,6 +83,7 @@ function readValue(model, field, version) {
   const nullable = field.isNullable(version)
   if (field.isArray) return readArray(model, field, version, compact, nullable)
   if (field.isStruct) return readStruct(field, version, nullable)
+  if (field.unprefixed) return 'r.stringUntil(end)'
   if (field.element === 'string') return `r.${methodName('String', compact, nullable)}()`
   if (field.element === 'bytes' || field.element === 'records') return `r.${methodName('Bytes', compact, nullable)}()`
   return `r.${field.readMethod}()`

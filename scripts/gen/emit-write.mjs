@@ -44,6 +44,7 @@ function writeValue(field, version) {
   if (field.isArray)
     return orNull(field, version, writeArray(field, compact), compact ? 'w.unsignedVarint(0)' : 'w.int32(-1)')
   if (field.isStruct) return writeStruct(field, version)
+  if (field.unprefixed) return [`w.unprefixedString(${field.local})`]
   if (field.element === 'string') return [`w.${methodName('String', compact, nullable)}(${field.local})`]
   if (field.element === 'bytes' || field.element === 'records')
     return [`w.${methodName('Bytes', compact, nullable)}(${field.local})`]

@@ -98,6 +98,7 @@ function readField(line, depth) {
     mapKey: false,
     entity: null,
     neverFlexible: false,
+    unprefixed: false,
     fields: null,
   }
   while (words.length > 0) readAttribute(field, words, line)
@@ -112,6 +113,7 @@ function readAttribute(field, words, line) {
   else if (word === 'ignorable') field.ignorable = true
   else if (word === 'key') field.mapKey = true
   else if (word === 'not-flexible') field.neverFlexible = true
+  else if (word === 'unprefixed') field.unprefixed = true
   else if (word === 'tag') {
     field.tag = Number(words.shift())
     field.tagged = /^\d/.test(words[0] ?? '') ? parseVersions(words.shift()) : field.versions

@@ -1,6 +1,6 @@
 /** Request dispatch, API handlers, configs and the broker lifecycle. */
 export { BrokerChannels } from './inter-broker/broker-channels.ts'
-export { brokerProofTags, hasBrokerProof } from './inter-broker/broker-proof.ts'
+export { brokerProofOf, isBrokerProof } from './inter-broker/broker-proof.ts'
 export { EndOffsets } from './inter-broker/end-offsets.ts'
 export { DynamicConfig } from './configs/dynamic-config.ts'
 export { LoggerLevels } from './configs/logger-levels.ts'
@@ -38,14 +38,9 @@ export { LoneBroker } from './topic-creation/single-broker.ts'
 export { servedTopics } from './topic-creation/served-topics.ts'
 export { TopicCreator } from './topic-creation/topic-creation.ts'
 export type { TopicCreation } from './topic-creation/topic-creation.ts'
-export { delegationTag, hasDelegationTag } from './inter-broker/delegation.ts'
-export { peerCallIn, peerCallTag } from './inter-broker/peer-call.ts'
-export {
-  answerReplicaBatches,
-  REPLICA_BATCHES_SERVICE,
-  requestReplicaBatches,
-} from './inter-broker/replica-batches-call.ts'
-export type { PeerCallHandler } from './inter-broker/peer-call.ts'
+export { delegationRequest } from './inter-broker/delegation.ts'
+export { requestReplicaBatches } from './inter-broker/replica-batches-call.ts'
+export type { PeerServices } from './handlers/services.ts'
 export { contextOfNode } from './controller-gateway/controller-gateway.ts'
 export type { Delegation } from './inter-broker/delegation.ts'
 export { BrokerReporter } from './reports/broker-reporter.ts'

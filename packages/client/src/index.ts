@@ -141,7 +141,8 @@ export {
   terminateTransaction,
 } from './admin/transactions.ts'
 export { abortHangingTransaction, findHangingTransactions } from './admin/hanging-transactions.ts'
-export { listTrash, purgeTopic, requestTrash, restoreTopic, trashDisabledReason } from './admin/trash.ts'
+export { listTrash, purgeTopic, restoreTopic, trashDisabledReason } from './admin/trash.ts'
+export type { TrashListing } from './admin/trash.ts'
 export type { RestoreOutcome } from './admin/trash.ts'
 export { brokersByHost, brokersOnDisk, otherProcesses, withAllProcesses } from './admin/host-brokers.ts'
 export { setMaintenance } from './admin/maintenance.ts'

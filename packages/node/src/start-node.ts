@@ -9,16 +9,14 @@ import { nodeId as brandedNodeId } from '@kavka/protocol'
 import {
   ClientGate,
   ControllerMembership,
-  answerReplicaBatches,
   DynamicConfig,
   LoggerLevels,
   newIncarnation,
   ReadinessProbe,
-  REPLICA_BATCHES_SERVICE,
   RequestMeters,
   TopicMeters,
 } from '@kavka/broker'
-import type { BrokerReporter, Incarnation, Membership } from '@kavka/broker'
+import type { BrokerReporter, Incarnation, Membership, PeerServices } from '@kavka/broker'
 import { registerMemoryPoolMetrics } from './metrics/memory-pool-metrics.ts'
 import { registerQuotaMetrics } from './metrics/quota-metrics.ts'
 import { registerSecurityMetrics } from './metrics/security-metrics.ts'
@@ -100,8 +98,6 @@ async function bringUp(
   const { config, layout } = settings
   const { broker } = opened.value
   const { reporter } = endpoints
-  if (broker !== null)
-    peerServices.set(REPLICA_BATCHES_SERVICE, (payload) => answerReplicaBatches(payload, broker.replicas))
   const httpApis = await createHttpApis(
     settings,
     broker &&
@@ -177,6 +173,7 @@ interface NodeState extends Pick<NodeParts, 'metadata' | 'broker' | 'failed'> {
 interface Endpoints extends NodeListeners, HttpPort {
   readonly memberships: readonly Membership[]
   readonly reporter: BrokerReporter | null
+  readonly peerServices: PeerServices
 }
 
 /** Opens the credentials, the logs and the metadata store, and builds the parts that own them. */
@@ -291,7 +288,8 @@ function createEndpoints(
       interBrokerListener: settings.layout.interBrokerListener,
       listeners: () => listeners,
     })
-  const tables = createTables(settings, metadata, broker, topicMeters, { ...deps, reporter })
+  const peerServices: PeerServices = new Map()
+  const tables = createTables(settings, metadata, broker, topicMeters, { ...deps, reporter, peerServices })
   const nodeListeners = createListeners(settings, {
     ...deps,
     ...nodeQuotas,
@@ -337,7 +335,7 @@ function createEndpoints(
   followMetadata(loader, broker, { dynamicConfig, listeners: nodeListeners, nodeSecurity, topicMeters })
   deps.assembled?.({ metadata, broker, tables, listeners, nodeSecurity, failed })
 
-  return { ...nodeListeners, http, logins, memberships, reporter }
+  return { ...nodeListeners, http, logins, memberships, reporter, peerServices }
 }
 
 /** Resolves when the quorum has an active controller and that controller has admitted this node. */

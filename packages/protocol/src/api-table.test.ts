@@ -1,4 +1,4 @@
-import { ApiKey, apis, ErrorCode, errorMessage, errorName, errorRow, errorRows } from './index.ts'
+import { ApiKey, apis, ErrorCode, errorMessage, errorName, errorRow, errorRows, standardApis } from './index.ts'
 import { goldenText } from './golden/load-golden.ts'
 import { LATER_VERSIONS } from './golden/departures.ts'
 import { productCodecs } from './golden/golden-message.ts'
@@ -37,7 +37,7 @@ test('every message of Kafka has a codec with its versions and first flexible ve
 })
 
 test('the API table pairs requests with their responses', () => {
-  expect(apis.size).toBe(91)
+  expect(standardApis).toHaveLength(91)
   for (const [key, api] of apis) {
     expect(key).toBe(api.key)
     expect(ApiKey[api.name as keyof typeof ApiKey]).toBe(key)

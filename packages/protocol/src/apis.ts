@@ -1,7 +1,8 @@
-import { apiRows } from './gen/apis.ts'
+import { apiRows, FIRST_EXTENSION_KEY } from './gen/apis.ts'
 import type { MessageCodec } from './wire/codec.ts'
 
 export { ApiKey } from './gen/apis.ts'
+export type { ExtensionApiName } from './gen/apis.ts'
 
 /** The kind of listener that serves an API. */
 export type ListenerKind = 'broker' | 'controller'
@@ -20,6 +21,8 @@ export interface ApiDescription {
   readonly forwardedToController: boolean
   /** True if the API requires the ClusterAction permission, which is meant for cluster nodes only. */
   readonly clusterAction: boolean
+  /** True for Kavka's own APIs. ApiVersions lists them only on request. */
+  readonly isExtension: boolean
   /** The last version is hidden unless unstable versions are enabled. */
   readonly latestVersionUnstable: boolean
 }
@@ -41,6 +44,9 @@ export type ApiMessages = {
 /** Every API with at least one supported version, in ascending order of API key. */
 export const apis: ReadonlyMap<number, ApiDescription> = new Map(apiRows.map((row) => [row.key, describe(row)]))
 
+/** The APIs that Apache Kafka defines. */
+export const standardApis: readonly ApiDescription[] = [...apis.values()].filter(({ isExtension }) => !isExtension)
+
 function describe(row: (typeof apiRows)[number]): ApiDescription {
   const { key, name, listeners, forwardedToController, clusterAction, latestVersionUnstable } = row
   // The table is keyed by number, so the message types of a row are not known here; typed callers use the
@@ -58,6 +64,7 @@ function describe(row: (typeof apiRows)[number]): ApiDescription {
     listeners,
     forwardedToController,
     clusterAction,
+    isExtension: key >= FIRST_EXTENSION_KEY,
     latestVersionUnstable,
   }
 }

@@ -1,19 +1,12 @@
 /**
- * Kavka's extension of DescribeCluster. It returns state that only one broker has and that no Kafka API returns. The
- * query and the report are JSON in a tagged field, which Apache Kafka and earlier Kavka versions ignore (KIP-482).
+ * The kinds of DescribeReport, which returns state that only one broker has. Queries and reports are JSON documents.
  * Fields may only be added, because nodes of different versions exchange reports.
  */
+import type { DescribeReportRequest, DescribeReportResponse } from './gen/index.ts'
 import type { BrokerSelfReport, ClusterEvidence } from './health-reports.ts'
 import type { TopicPartition } from './ids.ts'
 import type { PlacementIntent } from './placement-commands.ts'
 import type { PlacementPlanReport, PlacementStatusReport } from './placement-reports.ts'
-import type { UnknownTag } from './wire/unknown-tags.ts'
-
-/**
- * This tag number follows the tag numbers for the broker proof and for delegation, because all three tags can appear in
- * the same request.
- */
-const TAG = 10_002
 
 export const LAG_CAUSES = [
   'awaiting-redrive',
@@ -202,27 +195,14 @@ export type ReportKind = keyof BrokerReports
 export type QueryOf<Kind extends ReportKind> = BrokerReports[Kind]['query']
 export type ReportOf<Kind extends ReportKind> = BrokerReports[Kind]['report']
 
-interface Tagged {
-  readonly unknownTags?: readonly UnknownTag[]
+export function reportRequest<Kind extends ReportKind>(kind: Kind, query: QueryOf<Kind>): DescribeReportRequest {
+  return { kind, query: Buffer.from(JSON.stringify(query)) }
 }
 
-export function reportTags(content: unknown): UnknownTag[] {
-  return [{ tag: TAG, data: Buffer.from(JSON.stringify(content)) }]
-}
-
-export function reportRequest<Kind extends ReportKind>(
-  kind: Kind,
-  query: QueryOf<Kind>,
-): { unknownTags: UnknownTag[] } {
-  return { unknownTags: reportTags([kind, query]) }
-}
-
-export function reportField({ unknownTags }: Tagged): Buffer | null {
-  return unknownTags?.find(({ tag }) => tag === TAG)?.data ?? null
-}
-
-/** Null if the broker does not support the report. */
-export function reportIn<Kind extends ReportKind>(_kind: Kind, response: Tagged | null): ReportOf<Kind> | null {
-  const field = response === null ? null : reportField(response)
-  return field === null ? null : (JSON.parse(field.toString()) as ReportOf<Kind>)
+/** Returns null if the broker does not support the report. */
+export function reportIn<Kind extends ReportKind>(
+  _kind: Kind,
+  response: DescribeReportResponse | null,
+): ReportOf<Kind> | null {
+  return JSON.parse(response?.report?.toString() ?? 'null') as ReportOf<Kind> | null
 }

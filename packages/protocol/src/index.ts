@@ -18,7 +18,7 @@ export { ExactReader } from './wire/exact-reader.ts'
 export { Writer } from './wire/writer.ts'
 export type { Bytes } from './wire/writer.ts'
 export type { Encodable, MessageCodec } from './wire/codec.ts'
-export { PEER_CALL_TAG, UNKNOWN_TAGS_MAX, UNKNOWN_TAG_BYTES_MAX } from './wire/unknown-tags.ts'
+export { UNKNOWN_TAGS_MAX, UNKNOWN_TAG_BYTES_MAX } from './wire/unknown-tags.ts'
 export type { UnknownTag } from './wire/unknown-tags.ts'
 export {
   isReservedUuid,
@@ -41,10 +41,10 @@ export {
   readMetadataRecordHead,
 } from './stored-messages.ts'
 export type { MetadataRecordHead } from './stored-messages.ts'
-export { blockedDeadLetterReasons, blockedDeadLetterTags } from './blocked-dead-letters.ts'
-export { uncleanableReason, uncleanableTags } from './uncleanable-log.ts'
-export { ApiKey, apis } from './apis.ts'
-export type { ApiDescription, ApiMessages, ApiName, ListenerKind } from './apis.ts'
+export { fromLegacyForm, legacyProofIn, toLegacyForm, withLegacyProof } from './legacy-forms.ts'
+export type { ConvertedRequest } from './legacy-forms.ts'
+export { ApiKey, apis, standardApis } from './apis.ts'
+export type { ApiDescription, ApiMessages, ApiName, ExtensionApiName, ListenerKind } from './apis.ts'
 export { ErrorCode, errorMessage, errorName, errorRow, errorRows } from './error-codes.ts'
 export type { ErrorName, ErrorRow } from './error-codes.ts'
 export {
@@ -135,10 +135,10 @@ export {
   unifiedTopicName,
 } from './names/topic-name.ts'
 export { ConfigResourceType } from './config-resource-type.ts'
-export { TRASH_API_VERSION, trashContent, trashPieces, trashRequest } from './trash-messages.ts'
-export type { TrashedTopicSummary, TrashListing, TrashNote, TrashRequest, TrashRestored } from './trash-messages.ts'
+export { updateTrashRequest } from './trash-messages.ts'
+export type { TrashedTopicSummary, TrashNote } from './trash-messages.ts'
 export { redriveGroupOf } from './redrive-group.ts'
-export { LAG_CAUSES, reportField, reportIn, reportRequest, reportTags } from './broker-reports.ts'
+export { LAG_CAUSES, reportIn, reportRequest } from './broker-reports.ts'
 export type {
   ClientReport,
   GroupDetailReport,
@@ -158,11 +158,11 @@ export type {
 } from './broker-reports.ts'
 export {
   isPlacementIntent,
+  isWellFormedCommand,
   minIsrFor,
   placementCommandIn,
   placementIntent,
-  placementResultIn,
-  placementTags,
+  placementRequest,
 } from './placement-commands.ts'
 export type {
   AbandonedPartition,
@@ -170,7 +170,6 @@ export type {
   PlacementCommand,
   PlacementIntent,
   PlacementOperation,
-  PlacementResult,
   PlacementStep,
 } from './placement-commands.ts'
 export type {

@@ -1,12 +1,8 @@
-/**
- * Kavka's extension of AlterPartitionReassignments: commands for placement operations, such as a rebalance or a
- * decommission. A command and its result are JSON in a tagged field of a request without partitions, which Apache Kafka
- * and earlier Kavka versions accept and ignore (KIP-482). Fields may only be added.
- */
+/** The commands of AlterPlacement, which controls placement operations such as a rebalance or a decommission. */
+import type { AlterPlacementRequest } from './gen/index.ts'
 import type { Uuid } from './ids.ts'
-import type { UnknownTag } from './wire/unknown-tags.ts'
+import type { Encodable } from './wire/codec.ts'
 
-const TAG = 10_010
 const INT16_MAX = 2 ** 15 - 1
 const INT32_MAX = 2 ** 31 - 1
 
@@ -15,6 +11,17 @@ const INT32_MAX = 2 ** 31 - 1
  * those on the failed disks of brokers that are running.
  */
 const TYPES = ['rebalance', 'decommission', 'drain', 'rebuild', 'replication-factor'] as const
+const KINDS = [
+  'start',
+  'cancel',
+  'abandon',
+  'throttle',
+  'recommission',
+  'maintenance',
+  'step',
+  'complete',
+  'forget',
+] as const
 
 export interface PlacementIntent {
   readonly type: (typeof TYPES)[number]
@@ -59,7 +66,7 @@ export interface PlacementStep {
     readonly to: readonly number[]
     readonly bytes: number
     /** Instead of a reassignment: the replica of a failed disk starts empty in another directory of its broker. */
-    readonly rebuild?: { readonly broker: number; readonly directory: Uuid }
+    readonly rebuild?: { readonly broker: number; readonly directory: Uuid } | null
   }[]
   readonly abort: readonly { readonly topicId: Uuid; readonly partition: number }[]
   readonly diskMovesDone: number
@@ -77,7 +84,7 @@ export interface AbandonedPartition {
 
 export type PlacementCommand =
   | { readonly kind: 'start'; readonly intent: PlacementIntent; readonly throttleBytesPerSecond: number }
-  /** With `operationId`, another operation is not cancelled. */
+  /** With an `operationId` other than -1, another operation is not cancelled. */
   | { readonly kind: 'cancel'; readonly operationId?: number }
   /** Needs a running decommission of the brokers in `from`. */
   | { readonly kind: 'abandon'; readonly partitions: readonly AbandonedPartition[] }
@@ -90,15 +97,6 @@ export type PlacementCommand =
   /** Removes an operation that has ended from the metadata. */
   | { readonly kind: 'forget'; readonly operationId: number }
 
-export interface PlacementResult {
-  /** The operation that the command started or changed. */
-  readonly operationId: number | null
-}
-
-interface Tagged {
-  readonly unknownTags?: readonly UnknownTag[]
-}
-
 export function placementIntent(fields: Partial<PlacementIntent> & Pick<PlacementIntent, 'type'>): PlacementIntent {
   return { brokers: [], topics: null, replicationFactor: 0, mayLoseRacks: false, keepsController: false, ...fields }
 }
@@ -108,25 +106,16 @@ export function minIsrFor(replicationFactor: number, current: number): number {
   return replicationFactor < 3 ? 1 : Math.min(Math.max(current, 2), replicationFactor - 1)
 }
 
-export function placementTags(content: PlacementCommand | PlacementResult): UnknownTag[] {
-  return [{ tag: TAG, data: Buffer.from(JSON.stringify(content)) }]
+export function placementRequest({ kind, ...fields }: PlacementCommand): Encodable<AlterPlacementRequest> {
+  return { [kind]: fields }
 }
 
-/** Returns null if the request is an ordinary reassignment. */
-export function placementCommandIn(request: Tagged): PlacementCommand | 'malformed' | null {
-  const field = fieldOf(request)
-  if (field === null) return null
-  try {
-    const command = JSON.parse(field) as PlacementCommand
-    return isWellFormed(command) ? command : 'malformed'
-  } catch {
-    return 'malformed'
-  }
-}
-
-/** Returns null if the command was rejected, or if the controller does not know this extension. */
-export function placementResultIn(response: Tagged): PlacementResult | null {
-  return JSON.parse(fieldOf(response) ?? 'null') as PlacementResult | null
+/** Returns null unless the request has exactly one command, and that command is well-formed. */
+export function placementCommandIn(request: AlterPlacementRequest): PlacementCommand | null {
+  const [kind, ...others] = KINDS.filter((one) => request[one])
+  if (kind === undefined || others.length > 0) return null
+  const command = { kind, ...request[kind] } as PlacementCommand
+  return isWellFormedCommand(command) ? command : null
 }
 
 export function isPlacementIntent(value: unknown): value is PlacementIntent {
@@ -143,7 +132,7 @@ export function isPlacementIntent(value: unknown): value is PlacementIntent {
   )
 }
 
-function isWellFormed(command: PlacementCommand): boolean {
+export function isWellFormedCommand(command: PlacementCommand): boolean {
   switch (command.kind) {
     case 'start':
       return isPlacementIntent(command.intent) && isCount(command.throttleBytesPerSecond)
@@ -167,10 +156,6 @@ function isWellFormed(command: PlacementCommand): boolean {
     default:
       return false
   }
-}
-
-function fieldOf({ unknownTags }: Tagged): string | null {
-  return unknownTags?.find(({ tag }) => tag === TAG)?.data.toString() ?? null
 }
 
 function isCount(value: number, max = Number.MAX_SAFE_INTEGER): boolean {

@@ -1,5 +1,5 @@
 /** The operator deletes, re-creates, restores, purges and trims topics. */
-import { requestTrash } from '@kavka/client'
+import { listTrash as listDeletedTopics } from '@kavka/client'
 import type { Random } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
 import type { TrashedTopicSummary } from '@kavka/protocol'
@@ -24,8 +24,8 @@ export async function create({ commands, ledger, load }: Scene, name: string): P
 export async function listTrash({ commands, ledger }: Scene): Promise<Trashed[] | null> {
   let topics: readonly TrashedTopicSummary[] | undefined
   await commands.withClient('kavka topic trash', async (client) => {
-    topics = (await requestTrash(client, { kind: 'list' })).listing?.topics
-    return topics?.map(({ name }) => name)
+    topics = (await listDeletedTopics(client)).topics
+    return topics.map(({ name }) => name)
   })
   return (
     topics?.flatMap((topic) => {

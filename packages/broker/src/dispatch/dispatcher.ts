@@ -2,8 +2,22 @@
  * Decodes a frame, calls the handler of its API and encodes the response. An undecodable frame closes the connection.
  */
 import type { Clock, ReplyMemory } from '@kavka/kernel'
-import { ApiKey, DecodeError, decodeRequestHeader, encodeResponseFrame, ErrorCode } from '@kavka/protocol'
-import type { ApiVersionsRequest, RequestHead } from '@kavka/protocol'
+import {
+  ApiKey,
+  DecodeError,
+  decodeRequestHeader,
+  encodeResponseFrame,
+  ErrorCode,
+  fromLegacyForm,
+  legacyProofIn,
+} from '@kavka/protocol'
+import type {
+  ApiVersionsRequest,
+  ConvertedRequest,
+  DelegateConnectionRequest,
+  MessageCodec,
+  RequestHead,
+} from '@kavka/protocol'
 import { CONSOLE_CLIENT_ID, isClientSoftwareWord, Session, TOO_MANY_ATTEMPTS } from '@kavka/network'
 import type {
   Lane,
@@ -15,9 +29,7 @@ import type {
   RequestContext,
   RequestOutcome,
 } from '@kavka/network'
-import { DELEGATION_CONFIRMED, delegationIn, hasDelegationTag } from '../inter-broker/delegation.ts'
-import { peerCallIn, peerCallTag } from '../inter-broker/peer-call.ts'
-import type { PeerCallHandler } from '../inter-broker/peer-call.ts'
+import { delegationIn } from '../inter-broker/delegation.ts'
 import type { HandlerResult } from '../handlers/handler.ts'
 import type { BoundHandler } from '../handlers/api-table.ts'
 import type { ApiMeter, RequestMoments } from '../meters/request-meters.ts'
@@ -26,15 +38,9 @@ import type { ApiCallDeps } from './api-call.ts'
 import { LISTING_BYTES, replyLaneOf } from './large-responses.ts'
 
 export interface DispatcherDeps extends ApiCallDeps {
-  /** Whether a decoded request proves that another broker sent it. */
-  readonly isFromBroker: (request: unknown, peer: Peer) => boolean
-  /**
-   * Whether the peer is a node of this cluster and may therefore act on behalf of a user. If this function is absent,
-   * no peer may do so.
-   */
-  readonly mayDelegate?: (request: unknown, peer: Peer) => boolean
-  /** Called only for peers that pass `mayDelegate`. */
-  readonly answerPeer?: PeerCallHandler
+  readonly isFromBroker: (proof: Buffer, peer: Peer) => boolean
+  /** Whether the peer is a node of this cluster, and may therefore send the extension APIs that only nodes use. */
+  readonly isNode: (peer: Peer, isFromBroker: boolean) => boolean
 }
 
 export class RequestDispatcher {
@@ -59,6 +65,8 @@ class DispatchedRequest implements PipelinedRequest {
   readonly #moments: RequestMoments
   #meter: ApiMeter | null = null
   #memory!: ReplyMemory
+  /** Set if an extension request arrived in its legacy form, in which the sender also expects the response. */
+  #legacy: { codec: MessageCodec<unknown>; apiVersion: number; extension: ConvertedRequest } | null = null
 
   constructor(frame: Buffer, peer: Peer, deps: DispatcherDeps) {
     this.#frame = frame
@@ -116,17 +124,34 @@ class DispatchedRequest implements PipelinedRequest {
     if (refusal !== null) return close(refusal)
     if (!bound.serves(head.apiVersion)) return this.#unsupportedVersion(bound, head)
     this.#meter = this.#deps.meters.of(bound.api, head.apiVersion)
-    const decoded = bound.api.requestCodec.decode(head.body, head.apiVersion)
-    const isFromBroker = this.#deps.isFromBroker(decoded, this.#peer)
+    const decoded = bound.api.requestCodec.decode(head.body, head.apiVersion) as object
+    const proof = head.brokerProof ?? legacyProofIn(decoded)
+    const isFromBroker = proof !== null && this.#deps.isFromBroker(proof, this.#peer)
     if (isFromBroker) this.#peer.isBroker = true
-    if (head.apiKey === ApiKey.ApiVersions) {
-      const request = decoded as ApiVersionsRequest
-      if (hasDelegationTag(request)) return this.#delegate(bound, head, request)
-      if (peerCallIn(request) !== null) return this.#answerPeer(bound, head, request)
-      this.#noteSoftware(request, head.apiVersion)
-    }
-    const call = new ApiCall(bound, this.#contextOf(head, isFromBroker), this.#meter, this.#moments, this.#deps)
-    const result = call.handle(decoded)
+    // The controller converts the legacy forms that are forwarded to it.
+    const extension = bound.api.forwardedToController ? null : fromLegacyForm(head.apiKey, decoded, isFromBroker)
+    const handler = extension && table.handlerOf(extension.api.key)
+    if (!handler && head.apiKey === ApiKey.ApiVersions)
+      this.#noteSoftware(decoded as ApiVersionsRequest, head.apiVersion)
+    const context = this.#contextOf(head, isFromBroker)
+    if (!handler) return this.#call(bound, context, decoded)
+    this.#legacy = { codec: bound.api.responseCodec, apiVersion: head.apiVersion, extension }
+    this.#meter = this.#deps.meters.of(handler.api, extension.apiVersion)
+    return this.#call(
+      handler,
+      { ...context, apiKey: handler.api.key, apiVersion: extension.apiVersion },
+      extension.body,
+    )
+  }
+
+  #call(bound: BoundHandler, context: RequestContext, request: object): RequestOutcome | Promise<RequestOutcome> {
+    const { api } = bound
+    if (api.isExtension && api.clusterAction && !this.#deps.isNode(this.#peer, context.isFromBroker === true))
+      return close(`only a broker may send ${api.name}`)
+    if (api.key === ApiKey.DelegateConnection && !this.#delegate(request as DelegateConnectionRequest))
+      return close('malformed delegation')
+    const call = new ApiCall(bound, context, this.#meter!, this.#moments, this.#deps)
+    const result = call.handle(request)
     if (!(result instanceof Promise)) return this.#outcomeOf(call, result)
     return result.then(
       (settled) => this.#guardedOutcomeOf(call, settled),
@@ -162,42 +187,18 @@ class DispatchedRequest implements PipelinedRequest {
     return this.#reply(encodeResponseFrame({ codec: bound.api.responseCodec, apiVersion: 0, correlationId, response }))
   }
 
-  /** From here on, the connection acts as the user. */
-  #delegate(
-    bound: BoundHandler,
-    { apiVersion, correlationId }: RequestHead,
-    request: ApiVersionsRequest,
-  ): RequestOutcome {
-    const peer = this.#peer
-    if (this.#deps.mayDelegate?.(request, peer) !== true) return close('only a broker may act for another principal')
+  /** From the next request on, the connection acts as the user. Returns false if the request is malformed. */
+  #delegate(request: DelegateConnectionRequest): boolean {
     const delegation = delegationIn(request)
-    if (delegation === null) return close('malformed delegation')
+    if (delegation === null) return false
+    const peer = this.#peer
     peer.session = new Session(delegation.principal, null)
     peer.isBroker = false
     peer.isDelegated = true
     peer.host = delegation.host
     peer.listener = delegation.listener
     peer.securityProtocol = delegation.securityProtocol
-    const response = { errorCode: ErrorCode.NONE, unknownTags: DELEGATION_CONFIRMED }
-    return this.#reply(encodeResponseFrame({ codec: bound.api.responseCodec, apiVersion, correlationId, response }))
-  }
-
-  async #answerPeer(
-    bound: BoundHandler,
-    { apiVersion, correlationId }: RequestHead,
-    request: ApiVersionsRequest,
-  ): Promise<RequestOutcome> {
-    if (this.#deps.mayDelegate?.(request, this.#peer) !== true) return close('only a broker may send a peer call')
-    const { service, payload } = peerCallIn(request)!
-    const ended = new AbortController()
-    this.#peer.connectionEnd.on('peer-call', () => ended.abort())
-    try {
-      const reply = (await this.#deps.answerPeer?.(service, payload, ended.signal)) ?? null
-      const response = { errorCode: ErrorCode.NONE, unknownTags: reply === null ? [] : [peerCallTag(service, reply)] }
-      return this.#reply(encodeResponseFrame({ codec: bound.api.responseCodec, apiVersion, correlationId, response }))
-    } catch (error) {
-      return this.#failed(error)
-    }
+    return true
   }
 
   #guardedOutcomeOf(call: ApiCall, result: HandlerResult<unknown>): RequestOutcome {
@@ -214,12 +215,19 @@ class DispatchedRequest implements PipelinedRequest {
     if (result.kind === 'close') return close(result.reason)
     const { body, sent } = result
     call.record(body, result.errorCodes)
-    const buffers = encoded(call, body)
+    const buffers = this.#encoded(call, body)
     if (!call.hasQuota) return this.#reply(buffers, sent)
     const replyBytes = buffers.reduce((sum, { length }) => sum + length, 0)
     const throttleTimeMs = Math.max(throttleTimeOf(body), call.charge(requestBytes, replyBytes))
-    const reply = throttleTimeMs === throttleTimeOf(body) ? buffers : encoded(call, { ...body, throttleTimeMs })
+    const reply = throttleTimeMs === throttleTimeOf(body) ? buffers : this.#encoded(call, { ...body, throttleTimeMs })
     return this.#reply(reply, sent, call.pauseOf(throttleTimeMs))
+  }
+
+  #encoded({ bound, context: { apiVersion, correlationId } }: ApiCall, response: object): readonly Buffer[] {
+    const legacy = this.#legacy
+    if (legacy === null)
+      return encodeResponseFrame({ codec: bound.api.responseCodec, apiVersion, correlationId, response })
+    return encodeResponseFrame({ ...legacy, correlationId, response: legacy.extension.convertResponse(response) })
   }
 
   #reply(buffers: readonly Buffer[], sent?: () => void, pause: Pause | null = null): RequestOutcome {
@@ -263,11 +271,6 @@ class DispatchedRequest implements PipelinedRequest {
       clientSoftware: peer.software,
     }
   }
-}
-
-function encoded({ bound, context }: ApiCall, response: object): readonly Buffer[] {
-  const { apiVersion, correlationId } = context
-  return encodeResponseFrame({ codec: bound.api.responseCodec, apiVersion, correlationId, response })
 }
 
 /**

@@ -29,6 +29,7 @@ import { describeQuorumHandler } from './forwarded/describe-quorum.ts'
 import { describeTopicPartitionsHandler } from './cluster/describe-topic-partitions.ts'
 import { describeUserScramCredentialsHandler } from './security/describe-user-scram-credentials.ts'
 import { electLeadersHandler } from './forwarded/elect-leaders.ts'
+import { brokerExtensionHandlers, forwardedExtensionHandlers } from './extensions.ts'
 import { fetchHandler } from './records/fetch.ts'
 import { findCoordinatorHandler } from './groups/find-coordinator.ts'
 import { heartbeatHandler } from './groups/heartbeat.ts'
@@ -119,6 +120,7 @@ const sharedHandlers: readonly AnyApiHandler<NodeServices>[] = [
     renewDelegationTokenHandler,
     expireDelegationTokenHandler,
     describeDelegationTokenHandler,
+    ...forwardedExtensionHandlers,
   ]),
   // On a listener without SASL, these handlers return Kafka's error. Clients report that error more clearly than they
   // report a missing API.
@@ -130,6 +132,7 @@ export const controllerHandlers: readonly AnyApiHandler<NodeServices>[] = shared
 
 export const brokerHandlers: readonly AnyApiHandler<BrokerServices>[] = [
   ...sharedHandlers,
+  ...brokerExtensionHandlers,
   produceHandler,
   fetchHandler,
   withMetadataCatchUp(listOffsetsHandler),

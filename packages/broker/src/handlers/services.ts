@@ -2,8 +2,8 @@
 import type { BrokerConfig, Logger, Random, Result, Scheduler, Signal } from '@kavka/kernel'
 import type { AuditTrail, MetadataImage, SupportedFeature, VoterDirectory } from '@kavka/controller'
 import type { NodeAddress } from '@kavka/transport'
-import type { DescribeClusterResponse, Encodable, NodeId, TopicPartition } from '@kavka/protocol'
-import type { FetchSessionCache, ReplicaManager } from '@kavka/replication'
+import type { DescribeReportRequest, DescribeReportResponse, Encodable, NodeId, TopicPartition } from '@kavka/protocol'
+import type { FetchSessionCache, ReplicaManager, ReplicaManagerShell } from '@kavka/replication'
 import type {
   GroupCoordinator,
   ProducerIds,
@@ -57,13 +57,12 @@ export interface NodeServices {
   readonly lookUp: HostLookup
   /** The passwords that this node's JAAS settings define for a user. */
   staticCredentialsOf(user: string): readonly StaticCredential[]
-  /** Only on a broker listener. */
-  readonly reports?: ReportService
 }
 
 /** Available on the client listeners of a broker. */
 export interface BrokerServices extends NodeServices {
   readonly replicas: ReplicaManager
+  readonly readReplicaBatches: ReplicaManagerShell['readBatches']
   readonly fetchSessions: FetchSessionCache
   readonly readers: PartitionReaders
   readonly topicCreation: TopicCreation
@@ -82,6 +81,8 @@ export interface BrokerServices extends NodeServices {
   readonly shareCoordinator: ShareCoordinator
   readonly endOffsets: EndOffsets
   readonly telemetry: ClientTelemetry
+  readonly reports: ReportService
+  readonly peerServices: PeerServices
 }
 
 /** The data directories, for DescribeLogDirs, AlterReplicaLogDirs and metrics. */
@@ -128,7 +129,9 @@ export type ReportPermission =
   | 'Alter Cluster'
   | 'ClusterAction Cluster'
 
-/** Serves Kavka's broker reports, which extend DescribeCluster. */
 export interface ReportService {
-  respond(field: Buffer, may: May<ReportPermission>): Promise<Encodable<DescribeClusterResponse>>
+  respond(request: DescribeReportRequest, may: May<ReportPermission>): Promise<Encodable<DescribeReportResponse>>
 }
+
+/** The HTTP services that other brokers can call, by name. `signal` aborts if the caller disconnects. */
+export type PeerServices = Map<string, (payload: Buffer, signal: AbortSignal) => Promise<Buffer>>

@@ -10,8 +10,7 @@ import type { ApiName, NodeId, Uuid } from '@kavka/protocol'
 import type { Net, NodeTrust } from '@kavka/network'
 import type { BrokerChannel } from '@kavka/coordinator'
 import { addressOf } from '../metadata/cluster-view.ts'
-import { brokerProofTags } from './broker-proof.ts'
-import type { BrokerProof } from './broker-proof.ts'
+import { brokerProofOf } from './broker-proof.ts'
 
 export interface BrokerChannelsDependencies {
   readonly scheduler: Scheduler
@@ -82,15 +81,8 @@ export class BrokerChannels {
   ): Promise<ResponseOf<Name> | null> {
     try {
       const connection = await this.#connectionTo(`${traffic} ${nodeId}`, nodeId)
-      const proof = brokerProofTags(this.#deps.image(), this.#options.nodeId, nodeId)
-      const tagged = (apiVersion: number) => {
-        const fields = typeof body === 'function' ? body(apiVersion) : body
-        return {
-          ...fields,
-          unknownTags: [...proof, ...((fields as { readonly unknownTags?: BrokerProof }).unknownTags ?? [])],
-        }
-      }
-      return connection === null ? null : await connection.request(api, tagged)
+      const brokerProof = brokerProofOf(this.#deps.image(), this.#options.nodeId, nodeId)
+      return connection === null ? null : await connection.request(api, body, { brokerProof })
     } catch {
       // The next request replaces a failed connection, and the caller retries.
       return null

@@ -1,6 +1,6 @@
 /** The runner's requests to the active controller. Each returns null on success, or the reason for the failure. */
 import { nodeRequest } from '@kavka/controller'
-import { ApiKey, ErrorCode, errorName, placementTags } from '@kavka/protocol'
+import { ApiKey, ErrorCode, errorName, placementRequest } from '@kavka/protocol'
 import type { DescribeQuorumResponse, NodeId, PlacementCommand } from '@kavka/protocol'
 import type { PlacementDependencies } from './dependencies.ts'
 
@@ -16,8 +16,7 @@ interface Response {
 /** Also waits briefly for the change to reach this broker, so that the next step builds on it. */
 export async function sendCommand(deps: PlacementDependencies, command: PlacementCommand): Promise<string | null> {
   const before = deps.image().placement
-  const body = { timeoutMs: TIMEOUT_MS, topics: [], unknownTags: placementTags(command) }
-  const failure = failureOf(await call(deps, ApiKey.AlterPartitionReassignments, 1, body))
+  const failure = failureOf(await call(deps, ApiKey.AlterPlacement, 0, placementRequest(command)))
   if (failure === null) await deps.imageChanges.until(() => deps.image().placement !== before, deps.scheduler, 1_000)
   return failure
 }

@@ -44,7 +44,7 @@ export class PlacementService {
     const { nodeId, brokers } = this.#deps
     const runner = placementRunnerOf(this.#deps.image())
     if (runner === null || runner === nodeId || runningOperation(this.#deps.image()) === null) return this.localStatus
-    const response = await brokers.request(runner, 'DescribeCluster', reportRequest('placement-status', 'local'))
+    const response = await brokers.request(runner, 'DescribeReport', reportRequest('placement-status', 'local'))
     const [remote, local] = [reportIn('placement-status', response), this.localStatus]
     return remote !== null && remote.operation?.id === local.operation?.id ? remote : local
   }

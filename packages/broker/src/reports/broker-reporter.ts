@@ -8,12 +8,12 @@ import {
   isPlacementIntent,
   reportIn,
   reportRequest,
-  reportTags,
   topicPartitionName,
 } from '@kavka/protocol'
 import type {
   ClientReport,
-  DescribeClusterResponse,
+  DescribeReportRequest,
+  DescribeReportResponse,
   Encodable,
   NodeId,
   PositionQuery,
@@ -90,19 +90,23 @@ export class BrokerReporter {
     query: QueryOf<Kind>,
   ): Promise<ReportOf<Kind> | null> {
     if (nodeId === this.#deps.nodeId) return (await this.#report(kind, query, mayAll)) as ReportOf<Kind>
-    return reportIn(kind, await this.#deps.brokers.request(nodeId, 'DescribeCluster', reportRequest(kind, query)))
+    return reportIn(kind, await this.#deps.brokers.request(nodeId, 'DescribeReport', reportRequest(kind, query)))
   }
 
-  /** The fields to add to the DescribeCluster response. An unknown or malformed query is ignored. */
-  async respond(field: Buffer, may: May<ReportPermission>): Promise<Encodable<DescribeClusterResponse>> {
-    const [kind, query] = field.length <= QUERY_BYTES_MAX || may('ClusterAction Cluster', CLUSTER) ? parsed(field) : []
-    const report = await this.#report(kind, query, may)
-    if (report !== DENIED) return report === undefined ? {} : { unknownTags: reportTags(report) }
+  /** The response has no report if the kind is unknown or the query is malformed. */
+  async respond(
+    { kind, query }: DescribeReportRequest,
+    may: May<ReportPermission>,
+  ): Promise<Encodable<DescribeReportResponse>> {
+    const isAllowed = query.length <= QUERY_BYTES_MAX || may('ClusterAction Cluster', CLUSTER)
+    const parsedQuery = isAllowed ? parsed(query) : undefined
+    const report = parsedQuery === undefined ? undefined : await this.#report(kind, parsedQuery, may)
+    if (report !== DENIED) return report === undefined ? {} : { report: Buffer.from(JSON.stringify(report)) }
     const errorCode = ErrorCode.CLUSTER_AUTHORIZATION_FAILED
     return { errorCode, errorMessage: errorMessage(errorCode) }
   }
 
-  async #report(kind: unknown, query: unknown, may: May<ReportPermission>): Promise<unknown> {
+  async #report(kind: string, query: unknown, may: May<ReportPermission>): Promise<unknown> {
     const decided = new Map<string, boolean>()
     const isVisible = (topic: string): boolean =>
       decided.get(topic) ?? decided.set(topic, may('Describe Topic', topic)).get(topic)!
@@ -208,12 +212,11 @@ export class BrokerReporter {
   }
 }
 
-function parsed(field: Buffer): readonly unknown[] {
+function parsed(query: Buffer): unknown {
   try {
-    const content: unknown = JSON.parse(field.toString())
-    return Array.isArray(content) ? content : []
+    return JSON.parse(query.toString())
   } catch {
-    return []
+    return undefined
   }
 }
 

@@ -136,7 +136,7 @@ export class ClusterObserver {
     const askPeer = async (id: NodeId): Promise<BrokerSelfReport | null | undefined> => {
       // A broker that is fenced during the round is not asked again.
       if (this.#deps.image().brokers.get(id)?.fenced !== false) return null
-      const response = await probes.request(id, 'DescribeCluster', reportRequest('self', null))
+      const response = await probes.request(id, 'DescribeReport', reportRequest('self', null))
       return response === null ? undefined : reportIn('self', response)
     }
     const [quorum, peers] = await Promise.all([

@@ -1,8 +1,8 @@
 /** Sends a broker's reports and transaction outcomes for the trash to the active controller. */
 import { nodeRequest } from '@kavka/controller'
 import type { ControllerChannel } from '@kavka/controller'
-import { ApiKey, ErrorCode, TRASH_API_VERSION, trashRequest } from '@kavka/protocol'
-import type { DeleteTopicsResponse, NodeId, TrashNote } from '@kavka/protocol'
+import { ApiKey, ErrorCode, updateTrashRequest } from '@kavka/protocol'
+import type { NodeId, TrashNote, UpdateTrashResponse } from '@kavka/protocol'
 
 const TIMEOUT_MS = 10_000
 
@@ -11,8 +11,8 @@ export type SendTrashNotes = (notes: readonly TrashNote[]) => Promise<boolean>
 
 export function trashNoteSender(nodeId: NodeId, channel: ControllerChannel): SendTrashNotes {
   return async (notes) => {
-    const message = { apiKey: ApiKey.DeleteTopics, apiVersion: TRASH_API_VERSION, body: trashRequest(notes) }
+    const message = { apiKey: ApiKey.UpdateTrash, apiVersion: 0, body: updateTrashRequest(notes) }
     const reply = await channel.request(nodeRequest(nodeId, message), TIMEOUT_MS)
-    return reply.kind === 'answered' && (reply.body as DeleteTopicsResponse).responses[0]?.errorCode === ErrorCode.NONE
+    return reply.kind === 'answered' && (reply.body as UpdateTrashResponse).errorCode === ErrorCode.NONE
   }
 }

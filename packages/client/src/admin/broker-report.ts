@@ -18,7 +18,7 @@ export async function brokerReport<Kind extends ReportKind>(
 ): Promise<ReportOf<Kind> | null> {
   try {
     const connection = await client.connectTo(nodeId, { timeoutMs: TIMEOUT_MS })
-    const response = await connection.request('DescribeCluster', reportRequest(kind, query), { timeoutMs })
+    const response = await connection.request('DescribeReport', reportRequest(kind, query), { timeoutMs })
     throwUnlessNone(response.errorCode, response.errorMessage)
     return reportIn(kind, response)
   } catch (error) {

@@ -17,7 +17,7 @@ const OPTIONAL_TIMEOUT = { timeoutMs: 5_000 } as const
 
 /** Prefers the view of a broker that reaches the active controller, because an isolated broker has stale metadata. */
 export async function clusterEvidence(client: KafkaClient): Promise<ClusterEvidence> {
-  const first = await client.toAnyBroker('DescribeCluster', reportRequest('health', 'thorough')).then(
+  const first = await client.toAnyBroker('DescribeReport', reportRequest('health', 'thorough')).then(
     (response) => reportIn('health', response),
     (error: unknown) => {
       if (error instanceof UnsupportedVersionError) return null

@@ -3,19 +3,12 @@ import { isLogDirectoryIn } from '@kavka/kernel'
 import {
   ConfigResourceType,
   ErrorCode,
-  placementResultIn,
-  placementTags,
+  isWellFormedCommand,
+  placementRequest,
   reportIn,
   reportRequest,
 } from '@kavka/protocol'
-import type {
-  PlacementCommand,
-  PlacementPlanReport,
-  PlacementResult,
-  PlacementStatusReport,
-  QueryOf,
-  ReportOf,
-} from '@kavka/protocol'
+import type { PlacementCommand, PlacementPlanReport, PlacementStatusReport, QueryOf, ReportOf } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError, throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
 import { alterConfigs } from './configs.ts'
@@ -51,19 +44,25 @@ export function placementPlan(client: KafkaClient, query: QueryOf<'placement-pla
 }
 
 /** Every command may be repeated, so the client's retries after a controller failover are safe. */
-export async function sendPlacementCommand(client: KafkaClient, command: PlacementCommand): Promise<PlacementResult> {
-  const body = { timeoutMs: client.config.requestTimeoutMs, topics: [], unknownTags: placementTags(command) }
-  const response = await client.toController('AlterPartitionReassignments', body, {
+export async function sendPlacementCommand(
+  client: KafkaClient,
+  command: PlacementCommand,
+): Promise<{ readonly operationId: number | null }> {
+  if (!isWellFormedCommand(command))
+    throw new BrokerError(ErrorCode.INVALID_REQUEST, 'The placement command is malformed or unknown.')
+  const body = { ...placementRequest(command), timeoutMs: client.config.requestTimeoutMs }
+  const response = await client.toController('AlterPlacement', body, {
     errorOf: ({ errorCode }) => (REJECTIONS.has(errorCode) ? ErrorCode.NONE : errorCode),
   })
   if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) {
     const isForAll = command.kind === 'start' && command.intent.type === 'replication-factor' && !command.intent.topics
     throw denied(isForAll ? 'Alter and AlterConfigs' : 'Alter')
   }
-  throwUnlessNone(response.errorCode, response.errorMessage)
-  const result = placementResultIn(response)
-  if (result === null) throw new UnsupportedVersionError(UNSUPPORTED)
-  return result
+  const { errorCode, errorMessage, operationId } = response
+  if (errorCode === ErrorCode.UNSUPPORTED_VERSION && errorMessage === null)
+    throw new UnsupportedVersionError(UNSUPPORTED)
+  throwUnlessNone(errorCode, errorMessage)
+  return { operationId: operationId < 0 ? null : operationId }
 }
 
 export async function setContinuousRebalancing(client: KafkaClient, isOn: boolean): Promise<void> {
@@ -94,7 +93,7 @@ async function report<Kind extends 'placement-status' | 'placement-plan'>(
   options: { readonly timeoutMs?: number },
 ): Promise<ReportOf<Kind>> {
   const response = await client
-    .toAnyBroker('DescribeCluster', reportRequest(kind, query), options)
+    .toAnyBroker('DescribeReport', reportRequest(kind, query), options)
     .catch((error: unknown) => {
       const isDenied = error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
       throw isDenied ? denied(kind === 'placement-plan' ? 'Alter' : 'Describe') : error

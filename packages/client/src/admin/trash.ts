@@ -1,18 +1,12 @@
 /** Lists, restores and purges deleted topics in the trash of a Kavka cluster. */
-import { ErrorCode, TRASH_API_VERSION, trashContent, trashRequest } from '@kavka/protocol'
-import type { TrashListing, TrashRequest, TrashRestored, Uuid } from '@kavka/protocol'
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import type { ListTrashResponse, Uuid } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
-import { throwUnlessNone } from '../errors.ts'
+import type { RequestBody, ResponseOf } from '../connection/api.ts'
+import { codecsOf } from '../connection/api.ts'
+import { throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
 
-export interface TrashResponse {
-  /** UNSUPPORTED_VERSION if the cluster has no trash. */
-  readonly errorCode: number
-  readonly errorMessage: string | null
-  /** Only for a `list` request. */
-  readonly listing: TrashListing | null
-  /** Only for a `restore` request whose restore has completed. Version 0.3.0 does not return it. */
-  readonly restoredTopicId?: Uuid
-}
+export type TrashListing = Pick<ListTrashResponse, 'retentionMs' | 'outdatedNodeId' | 'topics'>
 
 export interface RestoreRequest {
   readonly topicId: Uuid
@@ -36,48 +30,48 @@ const POLL_INTERVAL_MS = 200
 /** The metadata of the contacted broker can lag behind the controller's. */
 const METADATA_ATTEMPTS_MAX = 25
 
-const UNSUPPORTED: TrashResponse = {
+const UNSUPPORTED = {
   errorCode: ErrorCode.UNSUPPORTED_VERSION,
   errorMessage: 'This cluster has no trash for deleted topics. The trash requires Kavka 0.3.0 or later on all nodes.',
-  listing: null,
 }
 
-/** A successful `restore` request has only started the restore. The listing shows its progress. */
-export async function requestTrash(client: KafkaClient, request: TrashRequest): Promise<TrashResponse> {
-  const { responses } = await client.toController('DeleteTopics', (version) =>
-    version < TRASH_API_VERSION ? { timeoutMs: client.config.requestTimeoutMs } : trashRequest(request),
-  )
-  const content = trashContent(responses)
-  const [first] = responses
-  // Earlier Kavka versions echo the request's tagged field. A controller with a trash returns `null` with an error.
-  if (first === undefined || (first.errorCode === ErrorCode.INVALID_REQUEST && content?.toString() !== 'null'))
-    return UNSUPPORTED
-  const body = content === null ? null : (JSON.parse(content.toString()) as TrashListing | TrashRestored | null)
-  const { errorCode, errorMessage } = first
-  if (body !== null && 'restoredTopicId' in body) return { errorCode, errorMessage, listing: null, ...body }
-  return { errorCode, errorMessage, listing: body }
+/** Returns errors in the response, because UNKNOWN_TOPIC_ID is final here although it is retriable elsewhere. */
+async function requestTrash<Name extends 'ListTrash' | 'RestoreTopic' | 'PurgeTopic'>(
+  client: KafkaClient,
+  name: Name,
+  body: RequestBody<Name>,
+): Promise<ResponseOf<Name>> {
+  try {
+    const response = await client.toController(name, body, {
+      errorOf: ({ errorCode }) => (errorCode === ErrorCode.NOT_CONTROLLER ? errorCode : ErrorCode.NONE),
+    })
+    if (response.errorCode !== ErrorCode.UNSUPPORTED_VERSION || response.errorMessage !== null) return response
+  } catch (error) {
+    if (!(error instanceof UnsupportedVersionError)) throw error
+  }
+  return { ...codecsOf(name).response.defaults(), ...UNSUPPORTED }
 }
 
 /** Returns why deleted topics do not enter the trash, or null if they do. */
 export function trashDisabledReason({ retentionMs, outdatedNodeId }: TrashListing): string | null {
-  if (outdatedNodeId !== null)
+  if (outdatedNodeId >= 0)
     return `The trash is disabled because node ${outdatedNodeId} runs a version before 0.3.0. Upgrade all nodes`
   if (retentionMs > 0) return null
   return 'The trash is disabled. Enable it with `kavka config set broker all kavka.topic.trash.retention.ms=1d`'
 }
 
 export async function listTrash(client: KafkaClient): Promise<TrashListing> {
-  const { errorCode, errorMessage, listing } = await requestTrash(client, { kind: 'list' })
+  const { errorCode, errorMessage, ...listing } = await requestTrash(client, 'ListTrash', {})
   throwUnlessNone(errorCode, errorMessage)
-  return listing!
+  return listing
 }
 
 /** A topic that is not in the trash counts as purged, because the brokers are already erasing it. */
 export async function purgeTopic(
   client: KafkaClient,
   topicId: Uuid,
-): Promise<Pick<TrashResponse, 'errorCode' | 'errorMessage'>> {
-  const { errorCode, errorMessage } = await requestTrash(client, { kind: 'purge', topicId })
+): Promise<{ readonly errorCode: number; readonly errorMessage: string | null }> {
+  const { errorCode, errorMessage } = await requestTrash(client, 'PurgeTopic', { topicId })
   const isGone = errorCode === ErrorCode.UNKNOWN_TOPIC_ID || errorCode === ErrorCode.UNSUPPORTED_VERSION
   return { errorCode: isGone ? ErrorCode.NONE : errorCode, errorMessage }
 }
@@ -100,7 +94,7 @@ async function attemptRestore(
   { topicId, name, allowDataLoss, onOpenTransactions }: RestoreRequest,
   deadlineMs: number,
 ): Promise<{ status: 'ended' } | { status: 'restoring' } | { status: 'failed'; problem: string }> {
-  const { errorCode, errorMessage } = await requestTrash(client, { kind: 'restore', topicId, name, allowDataLoss })
+  const { errorCode, errorMessage } = await requestTrash(client, 'RestoreTopic', { topicId, name, allowDataLoss })
   throwUnlessNone(errorCode, errorMessage)
   for (; ; await client.pause(POLL_INTERVAL_MS)) {
     const state = (await listTrash(client)).topics.find((topic) => topic.topicId === topicId)
@@ -113,10 +107,11 @@ async function attemptRestore(
 
 /** Returns the ID of the restored topic, after waiting briefly until the contacted broker knows the topic. */
 async function restoredTopicId(client: KafkaClient, { topicId, name }: RestoreRequest): Promise<Uuid | null> {
-  const response = await requestTrash(client, { kind: 'restore', topicId, name, allowDataLoss: false })
+  const response = await requestTrash(client, 'RestoreTopic', { topicId, name, allowDataLoss: false })
   if (response.errorCode === ErrorCode.UNKNOWN_TOPIC_ID) return null
   throwUnlessNone(response.errorCode, response.errorMessage)
-  const id = response.restoredTopicId ?? topicId
+  // Version 0.3.0 restores a topic with its former ID and returns none.
+  const id = response.restoredTopicId === ZERO_UUID ? topicId : response.restoredTopicId
   for (let attempt = 0; attempt < METADATA_ATTEMPTS_MAX; attempt++) {
     await client.refresh([name])
     if (client.cluster.topic(name)?.topicId === id) break

@@ -1,5 +1,5 @@
 /** API version negotiation between this client and a broker. */
-import { ErrorCode } from '@kavka/protocol'
+import { apis, ErrorCode } from '@kavka/protocol'
 import type { ApiName, ApiVersionsResponse } from '@kavka/protocol'
 import { UnsupportedVersionError } from '../errors.ts'
 import { codecsOf } from './api.ts'
@@ -12,10 +12,13 @@ export interface VersionRange {
 /** The API versions that a broker supports. */
 export class ApiVersions {
   readonly response: ApiVersionsResponse
+  /** False for Apache Kafka, and for Kavka up to version 0.3.0. */
+  readonly hasExtensions: boolean
   readonly #ranges: ReadonlyMap<number, VersionRange>
 
   constructor(response: ApiVersionsResponse) {
     this.response = response
+    this.hasExtensions = response.apiKeys.some(({ apiKey }) => apis.get(apiKey)?.isExtension)
     this.#ranges = new Map(
       response.apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, { min: minVersion, max: maxVersion }]),
     )

@@ -1,8 +1,23 @@
 /** A connection to one broker. It pipelines requests and uses the highest API version that both sides support. */
-import { DecodeError, decodeResponse, encodeRequestFrame, FrameAssembler } from '@kavka/protocol'
-import type { UnknownTag, ApiName, Encodable } from '@kavka/protocol'
+import {
+  ApiKey,
+  apis,
+  DecodeError,
+  decodeResponse,
+  encodeRequestFrame,
+  FrameAssembler,
+  toLegacyForm,
+  withLegacyProof,
+} from '@kavka/protocol'
+import type { ApiName, ConvertedRequest, Encodable, RequestToEncode } from '@kavka/protocol'
 import type { Scheduler } from '@kavka/kernel'
-import { ClientClosedError, ConnectionLostError, RequestTimeoutError, throwUnlessNone } from '../errors.ts'
+import {
+  ClientClosedError,
+  ConnectionLostError,
+  RequestTimeoutError,
+  throwUnlessNone,
+  UnsupportedVersionError,
+} from '../errors.ts'
 import { ResponseQueue } from './response-queue.ts'
 import { codecsOf } from './api.ts'
 import type { RequestBody, RequestOf, ResponseOf } from './api.ts'
@@ -37,15 +52,19 @@ export interface ConnectionOptions {
   readonly abandoned?: AbortSignal
   /** Called with the `throttle_time_ms` of a response whenever that value is above zero. */
   readonly onThrottle?: (throttleTimeMs: number) => void
-  /** Tagged fields that `request` adds to every request. They must precede the request's own tags. */
-  readonly tags?: readonly UnknownTag[]
+  /** The default of `RequestOptions.brokerProof`. */
+  readonly brokerProof?: Buffer | null
 }
 
 export interface RequestOptions {
   readonly timeoutMs?: number
   /** The highest version to use, for callers that need a field that later versions removed. */
   readonly versionMax?: number
+  /** Shows the receiver that another broker of its cluster sends the request. */
+  readonly brokerProof?: Buffer | null
 }
+
+type Outgoing<Name extends ApiName> = Pick<RequestToEncode<RequestOf<Name>>, 'apiVersion' | 'request' | 'brokerProof'>
 
 export class BrokerConnection {
   readonly address: BrokerAddress
@@ -125,30 +144,57 @@ export class BrokerConnection {
     options: RequestOptions = {},
   ): Promise<ResponseOf<Name>> {
     if (this.#scheduler.monotonicMs() >= this.#loginDueMs) await this.#renewLogin()
-    const version = this.versions.pick(name, addressText(this.address), options.versionMax)
-    return this.requestInVersion(name, version, this.#tagged(bodyOf(body, version)), options.timeoutMs)
+    const { brokerProof = this.#options.brokerProof ?? null, timeoutMs } = options
+    const { versions } = this
+    const legacy =
+      versions.hasExtensions || !apis.get(ApiKey[name])!.isExtension
+        ? null
+        : toLegacyForm(ApiKey[name], bodyOf(body, 0) as object)
+    if (legacy !== null) return this.#requestLegacyForm(name, legacy, options)
+    const version = versions.pick(name, addressText(this.address), options.versionMax)
+    const fields = bodyOf(body, version)
+    if (brokerProof === null || versions.hasExtensions)
+      return this.#exchange(name, { apiVersion: version, request: fields, brokerProof }, timeoutMs)
+    return this.requestInVersion(
+      name,
+      version,
+      withLegacyProof(fields as object, brokerProof) as typeof fields,
+      timeoutMs,
+    )
   }
 
-  #tagged<Body extends object>(body: Body): Body {
-    const { tags } = this.#options
-    if (tags === undefined) return body
-    const { unknownTags = [] } = body as { readonly unknownTags?: readonly UnknownTag[] }
-    return { ...body, unknownTags: [...tags, ...unknownTags] }
+  async #requestLegacyForm<Name extends ApiName>(
+    name: Name,
+    legacy: ConvertedRequest,
+    { versionMax: _, ...options }: RequestOptions,
+  ): Promise<ResponseOf<Name>> {
+    if ((this.versions.offered(legacy.api.key)?.max ?? -1) < legacy.apiVersion)
+      throw new UnsupportedVersionError(`${addressText(this.address)} does not support ${name}`)
+    const response = await this.request(legacy.api.name as ApiName, legacy.body, options)
+    return legacy.convertResponse(response) as ResponseOf<Name>
   }
 
   /** Sends a request in exactly this version, even if the broker does not advertise it. */
-  async requestInVersion<Name extends ApiName>(
+  requestInVersion<Name extends ApiName>(
     name: Name,
     apiVersion: number,
     body: Encodable<RequestOf<Name>>,
+    timeoutMs?: number,
+  ): Promise<ResponseOf<Name>> {
+    return this.#exchange(name, { apiVersion, request: body }, timeoutMs)
+  }
+
+  async #exchange<Name extends ApiName>(
+    name: Name,
+    message: Outgoing<Name>,
     timeoutMs = this.#options.requestTimeoutMs,
   ): Promise<ResponseOf<Name>> {
     if (this.#ended !== null) throw this.#ended
-    const correlationId = this.#write(name, apiVersion, body)
+    const correlationId = this.#write(name, message)
     const frame = await this.#responses.wait(correlationId, timeoutMs, () => {
       this.#end(new RequestTimeoutError(this.address, `no response to ${name} within ${Math.round(timeoutMs)} ms`))
     })
-    const response = this.#decode(name, apiVersion, frame)
+    const response = this.#decode(name, message.apiVersion, frame)
     const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number }
     if (throttleTimeMs > 0) this.#options.onThrottle?.(throttleTimeMs)
     return response
@@ -167,7 +213,9 @@ export class BrokerConnection {
     if (this.#ended !== null) throw this.#ended
     const version = this.versions.pick(name, addressText(this.address), options.versionMax)
     await new Promise<void>((resolve, reject) => {
-      this.#write(name, version, bodyOf(body, version), (error) => (error ? reject(this.#ended ?? error) : resolve()))
+      this.#write(name, { apiVersion: version, request: bodyOf(body, version) }, (error) =>
+        error ? reject(this.#ended ?? error) : resolve(),
+      )
     })
   }
 
@@ -190,15 +238,10 @@ export class BrokerConnection {
     return likelyCause === null ? 'closed the connection' : `closed the connection without a response: ${likelyCause}`
   }
 
-  #write<Name extends ApiName>(
-    name: Name,
-    apiVersion: number,
-    request: Encodable<RequestOf<Name>>,
-    written?: (error?: Error | null) => void,
-  ): number {
+  #write<Name extends ApiName>(name: Name, message: Outgoing<Name>, written?: (error?: Error | null) => void): number {
     const correlationId = this.#responses.nextCorrelationId()
     const { clientId } = this.#options
-    const pieces = encodeRequestFrame({ codec: codecsOf(name).request, apiVersion, correlationId, clientId, request })
+    const pieces = encodeRequestFrame({ codec: codecsOf(name).request, correlationId, clientId, ...message })
     this.#usedMs = this.#scheduler.monotonicMs()
     this.#socket.cork?.()
     const last = pieces.pop()!
@@ -241,7 +284,12 @@ export class BrokerConnection {
     // Version 5 only adds fields that this client leaves empty, and would cost a round trip with older brokers.
     for (let version: number | null = 4; version !== null;) {
       const timeoutMs = Math.min(this.#options.requestTimeoutMs, this.#options.setupTimeoutMs)
-      const response = await this.requestInVersion('ApiVersions', version, version >= 3 ? SOFTWARE : {}, timeoutMs)
+      const response = await this.requestInVersion(
+        'ApiVersions',
+        version,
+        { ...SOFTWARE, includeExtensions: true },
+        timeoutMs,
+      )
       const retry = apiVersionsToRetry(response, version)
       if (retry === null) throwUnlessNone(response.errorCode)
       if (retry === null) return new ApiVersions(response)

@@ -15,10 +15,12 @@ export interface ChangeCause {
 }
 
 const LEADER_PROPOSAL = { reason: 'leader-proposal', description: 'the leader proposed a new ISR' }
+const REASSIGNMENT = { reason: 'reassignment', description: 'the partition is being reassigned' }
 const CAUSE_BY_API_KEY = new Map<number, ChangeCause>([
   [ApiKey.AlterPartition, LEADER_PROPOSAL],
   [ApiKey.ElectLeaders, { reason: 'admin-election', description: 'an administrator requested a leader election' }],
-  [ApiKey.AlterPartitionReassignments, { reason: 'reassignment', description: 'the partition is being reassigned' }],
+  [ApiKey.AlterPartitionReassignments, REASSIGNMENT],
+  [ApiKey.AlterPlacement, REASSIGNMENT],
   [
     ApiKey.AssignReplicasToDirs,
     { reason: 'replica-offline', description: 'a broker reported a replica as lost or corrupt' },

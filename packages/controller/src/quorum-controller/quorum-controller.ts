@@ -4,7 +4,7 @@
  */
 import { logEvent, Signal } from '@kavka/kernel'
 import type { Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
-import { ApiKey, errorCodesIn } from '@kavka/protocol'
+import { ApiKey, errorCodesIn, fromLegacyForm } from '@kavka/protocol'
 import type { BrokerHeartbeatRequest, ElectLeadersRequest, NodeId } from '@kavka/protocol'
 import type { SilenceEvidence } from '../liveness/evidence.ts'
 import type { MetadataLoader, ReplayObserver } from '../loader/metadata-loader.ts'
@@ -25,6 +25,7 @@ import type { RecordCodec } from '../metadata/record-codec.ts'
 import type { BrokerChangeRecord, MetadataRecord } from '../metadata/records.ts'
 import { GRACE_MS } from '../metadata/unclean-recovery/choose-leader.ts'
 import { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
+import { sendConverted } from '../extension-requests.ts'
 import type { ControllerReply, ControllerRequest, ControllerService, LivenessProbe } from '../ports.ts'
 import type { Quorum } from '../quorum/driver-contract.ts'
 import type { RoleState } from '../raft/ready.ts'
@@ -177,6 +178,8 @@ export class QuorumController implements ControllerService, ReplayObserver {
   }
 
   handle(request: ControllerRequest): Promise<ControllerReply> {
+    const extension = fromLegacyForm(request.apiKey, request.body as object, isOfNode(request))
+    if (extension !== null) return sendConverted(request, extension, (converted) => this.#handleNow(converted))
     const isUnclean =
       request.apiKey === ApiKey.ElectLeaders && (request.body as ElectLeadersRequest).electionType === UNCLEAN
     if (isUnclean && this.#awaitsReports()) return this.#handleAfterReports(request)

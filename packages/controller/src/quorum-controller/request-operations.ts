@@ -1,8 +1,8 @@
 /** Maps each API key that the active controller handles to its decision function. */
 import type { Scheduler } from '@kavka/kernel'
-import { ApiKey, ErrorCode, placementCommandIn, trashContent } from '@kavka/protocol'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type {
-  AlterPartitionReassignmentsRequest,
+  AlterPlacementRequest,
   AlterUserScramCredentialsRequest,
   AssignReplicasToDirsRequest,
   BrokerEpoch,
@@ -15,6 +15,7 @@ import type {
   NodeId,
   UnregisterControllerRequest,
   UpdateFeaturesRequest,
+  UpdateTrashRequest,
 } from '@kavka/protocol'
 import type { AuditTrail } from '../audit/audit-trail.ts'
 import { onCluster } from '../metadata/access/api-access.ts'
@@ -49,8 +50,7 @@ import { decideAlterReassignments } from '../metadata/partitions/alter-reassignm
 import { decideAssignReplicasToDirs } from '../metadata/partitions/assign-replicas-to-dirs.ts'
 import { decideElectLeaders } from '../metadata/partitions/elect-leaders.ts'
 import { listReassignments } from '../metadata/partitions/list-reassignments.ts'
-import { reassignmentsAccess } from '../metadata/placement-operations/placement-access.ts'
-import { decidePlacementCommand } from '../metadata/placement-operations/placement-command.ts'
+import { decideAlterPlacement, placementAccess } from '../metadata/placement-operations/placement-command.ts'
 import { decideAllocateProducerIds } from '../metadata/producer-ids/allocate-producer-ids.ts'
 import { decideAlterClientQuotas } from '../metadata/quotas/alter-client-quotas.ts'
 import { refusalOfAll } from '../metadata/rejection.ts'
@@ -59,7 +59,13 @@ import { decideCreatePartitions } from '../metadata/topics/create-partitions.ts'
 import { decideCreateTopics } from '../metadata/topics/create-topics.ts'
 import { decideDeleteTopics } from '../metadata/topics/delete-topics.ts'
 import { createPartitionsAccess, createTopicsAccess, deleteTopicsAccess } from '../metadata/topics/topics-access.ts'
-import { decideTrashNotes, decideTrashRequest } from '../metadata/trash/trash-requests.ts'
+import {
+  decideListTrash,
+  decidePurgeTopic,
+  decideRestoreTopic,
+  decideUpdateTrash,
+  trashPermissions,
+} from '../metadata/trash/trash-requests.ts'
 import type { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import type { ControllerRequest } from '../ports.ts'
 import type { QuorumState } from '../quorum/driver-contract.ts'
@@ -108,11 +114,11 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.AlterPartition, ofNodes(decideAlterPartition)],
   [ApiKey.AssignReplicasToDirs, ofNodes(decideDirectoriesAndReports)],
   [ApiKey.UnregisterBroker, api(onCluster('Alter'), decideUnregisterBroker)],
-  [ApiKey.AlterPartitionReassignments, decideReassignmentsOrPlacement],
+  [ApiKey.AlterPartitionReassignments, api(onCluster('Alter'), decideAlterReassignments)],
   [ApiKey.ListPartitionReassignments, api(onCluster('Describe'), decideListReassignments)],
   [ApiKey.ElectLeaders, decideElections],
   [ApiKey.CreateTopics, api(createTopicsAccess, decideCreateTopics)],
-  [ApiKey.DeleteTopics, withTrashRequests(withPinnedTopicIds(api(deleteTopicsAccess, decideDeleteTopicsNow)))],
+  [ApiKey.DeleteTopics, withPinnedTopicIds(api(deleteTopicsAccess, decideDeleteTopicsNow))],
   [ApiKey.CreatePartitions, api(createPartitionsAccess, decideCreatePartitions)],
   [ApiKey.AlterConfigs, api(alterConfigsAccess, decideAlterConfigs)],
   [ApiKey.IncrementalAlterConfigs, api(incrementalAlterConfigsAccess, decideIncrementalAlterConfigs)],
@@ -129,6 +135,11 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.RemoveRaftVoter, api(onCluster('Alter'), decideRemoveVoter)],
   [ApiKey.UpdateRaftVoter, ofNodes(decideVoter)],
   [ApiKey.UnregisterController, api(onCluster('Alter'), decideUnregisterNonVoter)],
+  [ApiKey.AlterPlacement, decidePlacementNow],
+  [ApiKey.ListTrash, ofTrash(decideListTrash)],
+  [ApiKey.RestoreTopic, ofTrash(decideRestoreTopic)],
+  [ApiKey.PurgeTopic, ofTrash(decidePurgeTopic)],
+  [ApiKey.UpdateTrash, decideTrashOfNode],
 ])
 
 /** The supported APIs. `QuorumController.handle` returns UNSUPPORTED_VERSION for all others. */
@@ -194,18 +205,19 @@ function withPinnedTopicIds(decide: ControllerApi): ControllerApi {
   }
 }
 
-function withTrashRequests(decide: ControllerApi): ControllerApi {
+/** For trash requests, whose permissions depend on the name that the deleted topic had. */
+function ofTrash(
+  decide: (context: DecisionContext, body: never, may: ReturnType<typeof trashPermissions>) => Decision<unknown>,
+): ControllerApi {
   return (context, request, services) => {
-    const content = trashContent((request.body as DeleteTopicsRequest).topics)
-    if (content === null) return decide(context, request, services)
-    if (isOfNode(request)) return decideTrashNotes(context, content, nodeIdOf(request))
-    const { authorizer } = services
-    return decideTrashRequest(
-      context,
-      content,
-      authorizer && auditedPermissions(authorizer, context, request, services),
-    )
+    const permissions = services.authorizer && auditedPermissions(services.authorizer, context, request, services)
+    return decide(context, request.body as never, trashPermissions(permissions))
   }
+}
+
+function decideTrashOfNode(context: DecisionContext, request: IncomingRequest): Decision<unknown> {
+  if (!isOfNode(request)) return decided([], { errorCode: ErrorCode.INVALID_REQUEST })
+  return decideUpdateTrash(context, request.body as UpdateTrashRequest, nodeIdOf(request))
 }
 
 function decideDeleteTopicsNow(
@@ -276,17 +288,15 @@ function completed<Response>(
   }
 }
 
-function decideReassignmentsOrPlacement(
+function decidePlacementNow(
   context: DecisionContext,
   request: IncomingRequest,
   services: RequestServices,
 ): Decision<unknown> {
-  const decide = api<AlterPartitionReassignmentsRequest, unknown>(reassignmentsAccess, (_, body) => {
-    const command = placementCommandIn(body)
-    if (command === null) return decideAlterReassignments(context, body)
-    const node = isOfNode(request) ? nodeIdOf(request) : null
-    return decidePlacementCommand({ ...context, nowMs: services.scheduler.wallMs() }, command, node)
-  })
+  const node = isOfNode(request) ? nodeIdOf(request) : null
+  const decide = api<AlterPlacementRequest, unknown>(placementAccess, (_, body) =>
+    decideAlterPlacement({ ...context, nowMs: services.scheduler.wallMs() }, body, node),
+  )
   return decide(context, request, services)
 }
 

@@ -5,8 +5,13 @@
 import { sleep } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { NodeParts } from '@kavka/node'
-import { apis, ErrorCode, Reader, Writer } from '@kavka/protocol'
-import type { ApiDescription, ApiName as ProtocolApiName, ErrorName as ProtocolErrorName } from '@kavka/protocol'
+import { ErrorCode, Reader, standardApis, Writer } from '@kavka/protocol'
+import type {
+  ApiDescription,
+  ApiName as ProtocolApiName,
+  ErrorName as ProtocolErrorName,
+  ExtensionApiName,
+} from '@kavka/protocol'
 import type { Answer, ApiName, ErrorName, PendingAnswer } from '../testing.ts'
 import { errorResponseOf, withErrors } from './error-response.ts'
 import { checkNames } from '../library/known-names.ts'
@@ -63,7 +68,7 @@ export class FaultInjector {
     this.#scheduler = deps.scheduler
   }
 
-  add(api: Exact<ApiName, ProtocolApiName>, answer: Answer): PendingAnswer {
+  add(api: Exact<ApiName, Exclude<ProtocolApiName, ExtensionApiName>>, answer: Answer): PendingAnswer {
     checkNames('cluster.answer', answer, answerNames)
     const order: Fault = { apiKey: keyOf(api), answer, errorCode: codeOf(answer.error), given: 0, isOver: false }
     this.#faults.add(order)
@@ -158,7 +163,7 @@ function names(message: unknown, name: string, topicNameOf: RequestInfo['topicNa
 }
 
 function keyOf(name: string): number {
-  for (const api of apis.values()) if (api.name === name) return api.key
+  for (const api of standardApis) if (api.name === name) return api.key
   throw new Error(
     `cluster.answer: unknown API ${name}; use a Kafka protocol name, such as Produce, Fetch, Metadata or JoinGroup`,
   )

@@ -25,7 +25,7 @@ import type {
   MemoryPools,
   Peer,
 } from '@kavka/network'
-import { hasBrokerProof, RequestDispatcher } from '@kavka/broker'
+import { isBrokerProof, RequestDispatcher } from '@kavka/broker'
 import type { ApiTable, ClientGate, Delegation, DynamicConfig, RequestMeters, RequestQuotas } from '@kavka/broker'
 import type { NodeTransport } from '../world/node-transport.ts'
 import type { World } from '../world/world.ts'
@@ -47,8 +47,6 @@ export interface NodeListeners {
   readonly pools: MemoryPools
   /** Opens an in-memory Kafka connection to this broker for an HTTP user. */
   readonly connectLocally: (caller: Delegation) => ConnectionSocket
-  /** The services that other brokers can call, by name. */
-  readonly peerServices: Map<string, (payload: Buffer, signal: AbortSignal) => Promise<Buffer>>
   /** Applies the current `max.connections` settings. */
   settingsChanged(): void
 }
@@ -77,12 +75,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     descriptorsMax: deps.process.descriptorsMax,
   })
   const refusals = new RejectionLog({ logger, clock: scheduler })
-  const peerServices: NodeListeners['peerServices'] = new Map()
-  const dispatcher = new RequestDispatcher({
-    ...callDependencies(deps),
-    ...brokerChecks(settings, deps),
-    answerPeer: (service, payload, signal) => peerServices.get(service)?.(payload, signal) ?? null,
-  })
+  const dispatcher = new RequestDispatcher({ ...callDependencies(deps), ...brokerChecks(settings, deps) })
   const pendingLogins = new PendingLogins({ scheduler })
   const loginQueue = new LoginQueue({ scheduler, pendingLogins })
   const { queuedMaxRequestBytes: requestBytes, kavkaQueuedMaxResponseBytes: responseBytes } = settings.config
@@ -115,7 +108,6 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
     listeners,
     limits,
     pools,
-    peerServices,
     connectLocally: (caller) =>
       connectLocally(localPeerOf(caller, localCount++), connectionOptions(settings), {
         scheduler,
@@ -126,7 +118,7 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
   }
 }
 
-function callDependencies(deps: NodeListenersDependencies): Omit<DispatcherDeps, 'isFromBroker'> {
+function callDependencies(deps: NodeListenersDependencies): Omit<DispatcherDeps, 'isFromBroker' | 'isNode'> {
   const { meters, quotas, scheduler, clients, audit } = deps
   const logger = deps.loggers.get('kafka.request.logger')
   const trace = {
@@ -141,17 +133,16 @@ function callDependencies(deps: NodeListenersDependencies): Omit<DispatcherDeps,
 function brokerChecks(
   { config, layout }: NodeSettings,
   { trust, image }: NodeListenersDependencies,
-): Pick<DispatcherDeps, 'isFromBroker' | 'mayDelegate'> {
+): Pick<DispatcherDeps, 'isFromBroker' | 'isNode'> {
   const interBroker = layout.listeners.find(({ name }) => name === layout.interBrokerListener)
-  const isFromBroker = (request: unknown, { listener }: Peer): boolean =>
-    listener === layout.interBrokerListener && hasBrokerProof(request, image, nodeId(config.nodeId))
   return {
-    isFromBroker,
+    isFromBroker: (proof, { listener }) =>
+      listener === layout.interBrokerListener && isBrokerProof(proof, image(), nodeId(config.nodeId)),
     // Without node authentication, only the broker proof distinguishes brokers from clients.
-    mayDelegate: (request, peer) =>
+    isNode: (peer, isFromBroker) =>
       peer.listener === interBroker?.name &&
       trust.refusalOf(peer.session, interBroker, peer.host) === null &&
-      (peer.session.nodeId !== null || isFromBroker(request, peer)),
+      (peer.session.nodeId !== null || isFromBroker),
   }
 }
 

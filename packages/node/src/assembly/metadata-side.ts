@@ -11,9 +11,11 @@ import {
   SecondLogError,
   SilentHostDetector,
   VoterMembership,
+  withLegacyForms,
 } from '@kavka/controller'
 import type {
   AuditTrail,
+  ControllerChannel,
   LivenessProbe,
   QuorumDriverOptions,
   QuorumState,
@@ -49,7 +51,7 @@ export interface MetadataSide {
   /** Null without the controller role. */
   readonly controller: QuorumController | null
   /** The channel to the active controller. */
-  readonly channel: ControllerTransport
+  readonly channel: ControllerChannel
   readonly voterLease: VoterLease
   /** Joins the quorum. Messages received earlier are ignored. */
   start(bound: readonly ListenerLayout[]): Promise<void>
@@ -94,7 +96,7 @@ export async function createMetadataSide(
   loader.addPublisher({ publish: () => imageChanges.notify() })
   const roleChanges = new Signal()
   const stateMachine = withRoleListener(loader, ({ leaderId, epoch }) => {
-    channel.setLeader(leaderId, epoch)
+    remote.setLeader(leaderId, epoch)
     peers.setLeader(leaderId)
     detector.setEpoch(epoch)
     roleChanges.notify()
@@ -103,7 +105,8 @@ export async function createMetadataSide(
   let endpoints: readonly VoterEndpoint[] = []
   const addresses = voterAddressesOf(settings, { ...deps, ownEndpoints: () => endpoints })
   const controller = createController(settings, deps, { loader, probe: transport.probe, quorum, addresses })
-  const channel: ControllerTransport = transport.controllerChannel(controller)
+  const remote: ControllerTransport = transport.controllerChannel(controller)
+  const channel = withLegacyForms(remote, () => loader.image.controllers.get(quorum.role.leaderId ?? (-1 as NodeId)))
   const detector: SilentHostDetector = createDetector(settings, deps, { peers, quorum, controller, loader })
   const membership = new VoterMembership(
     {
@@ -143,7 +146,7 @@ export async function createMetadataSide(
       await quorum.stop()
       controller?.stop()
       peers.stop()
-      channel.close()
+      remote.close()
       await store.close()
     },
   }

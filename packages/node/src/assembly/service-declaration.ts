@@ -4,14 +4,13 @@ import type { ClientDeps } from '@kavka/client'
 import type { AuditTrail } from '@kavka/controller'
 import type { Metrics, Result } from '@kavka/kernel'
 import type { FailedAttempts, HttpLogins, NodeSecurity } from '@kavka/network'
-import type { RecordSchemas } from '@kavka/broker'
+import type { PeerServices, RecordSchemas } from '@kavka/broker'
 import type { SchemaRegistry } from '@kavka/schema-registry'
 import type { AdminHttp } from '../http/admin-http.ts'
 import type { BrokerConnectorDeps } from '../http/broker-connector.ts'
 import type { HttpFeature } from '../http/console-access.ts'
 import type { World } from '../world/world.ts'
 import type { ConsoleNodeDependencies } from './console-node.ts'
-import type { NodeListeners } from './listeners.ts'
 import type { NodeSettings } from './node-settings.ts'
 
 /** `current` is set before any port is bound, and stays null if the registry is disabled. */
@@ -22,11 +21,8 @@ export interface SchemaRegistrySlot {
 }
 
 export interface HttpApisDependencies
-  extends
-    ConsoleNodeDependencies,
-    Omit<BrokerConnectorDeps, 'scheduler' | 'net'>,
-    Pick<World, 'net'>,
-    Pick<NodeListeners, 'peerServices'> {
+  extends ConsoleNodeDependencies, Omit<BrokerConnectorDeps, 'scheduler' | 'net'>, Pick<World, 'net'> {
+  readonly peerServices: PeerServices
   readonly http: AdminHttp
   readonly schemaRegistry: SchemaRegistrySlot
   readonly audit: AuditTrail

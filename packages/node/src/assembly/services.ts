@@ -29,6 +29,7 @@ import type {
   LogDirectories,
   LogDirectoryView,
   NodeServices,
+  PeerServices,
   TopicMeters,
 } from '@kavka/broker'
 import type { BatchWorkers } from '@kavka/storage'
@@ -48,6 +49,7 @@ interface ServicesDependencies extends PartDependencies, Pick<World, 'random' | 
   readonly voters: VoterDirectory<NodeAddress>
   readonly audit: AuditTrail
   readonly reporter: BrokerReporter | null
+  readonly peerServices: PeerServices
 }
 
 /** A table is null if the node lacks that role. */
@@ -165,7 +167,7 @@ function brokerServices(
     schemaValidation,
     telemetry,
   }: Pick<BrokerServices, 'topicMeters' | 'recentBrokers' | 'schemaValidation' | 'telemetry'>,
-  { fs, reporter, batchWorkers, scheduler, calendar }: ServicesDependencies,
+  { fs, reporter, peerServices, batchWorkers, scheduler, calendar }: ServicesDependencies,
 ): BrokerServices {
   const { replicas, fetchSessions, groups, producerIds, topicCreation } = broker
   const { coordinator: transactions, admission: transactionAdmission } = broker.transactions
@@ -190,7 +192,9 @@ function brokerServices(
     telemetry,
     produceGate: new ProduceGate(),
     recordChecks: new RecordChecks({ replicas, batchWorkers, scheduler, calendar }),
-    ...(reporter === null ? {} : { reports: reporter }),
+    reports: reporter!,
+    peerServices,
+    readReplicaBatches: replicas.readBatches.bind(replicas),
   }
   // Spreading would evaluate the `config` getter only once.
   return Object.defineProperties(own, Object.getOwnPropertyDescriptors(services)) as typeof own & NodeServices

@@ -2,7 +2,7 @@
  * Connections on which Kafka requests run as an HTTP user. The connection to this broker is in memory. Connections to
  * other brokers use delegation, except those of the node itself, whose requests carry the broker proof.
  */
-import { brokerProofTags, delegationTag, hasDelegationTag } from '@kavka/broker'
+import { brokerProofOf, delegationRequest } from '@kavka/broker'
 import type { Delegation } from '@kavka/broker'
 import { BrokerConnection, NotConnectedError, UNSECURED, UnsupportedVersionError } from '@kavka/client'
 import type { BrokerAddress, ConnectionOptions, ConnectionSocket } from '@kavka/client'
@@ -10,6 +10,7 @@ import type { MetadataImage } from '@kavka/controller'
 import type { BrokerConnector } from '@kavka/http'
 import type { ListenerLayout, Scheduler } from '@kavka/kernel'
 import type { Net, NodeTrust } from '@kavka/network'
+import { ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 
 export interface BrokerConnectorOptions {
@@ -51,13 +52,12 @@ export function createBrokerConnector(options: BrokerConnectorOptions, deps: Bro
       const endpoint = broker?.endpoints.find((at) => at.listener === interBrokerListener)
       if (broker === undefined || endpoint === undefined)
         throw new NotConnectedError(address, 'no broker is registered at this address')
-      const proof = brokerProofTags(deps.image(), nodeId, broker.id)
-      if (client.principal.type === 'Node') return dialBroker(endpoint, { ...connectionOptions, tags: proof }, deps)
+      const brokerProof = brokerProofOf(deps.image(), nodeId, broker.id)
+      if (client.principal.type === 'Node') return dialBroker(endpoint, { ...connectionOptions, brokerProof }, deps)
       const connection = await dialBroker(endpoint, connectionOptions, deps)
       try {
-        const unknownTags = [...proof, delegationTag(caller)]
-        const software = { clientSoftwareName: 'kavka-console', clientSoftwareVersion: '1' }
-        if (hasDelegationTag(await connection.request('ApiVersions', { ...software, unknownTags }))) return connection
+        const { errorCode } = await connection.request('DelegateConnection', delegationRequest(caller), { brokerProof })
+        if (errorCode === ErrorCode.NONE) return connection
         throw new UnsupportedVersionError(`Broker ${broker.id} runs a version without the HTTP API; upgrade it`)
       } catch (error) {
         // The connection still has this node's privileges.

@@ -1,5 +1,5 @@
 /** Carries the calls of an HTTP service to other brokers. A connection carries one call at a time and is reused. */
-import { brokerProofTags, peerCallIn, peerCallTag } from '@kavka/broker'
+import { brokerProofOf } from '@kavka/broker'
 import { ClientClosedError, ClientError } from '@kavka/client'
 import type { BrokerConnection } from '@kavka/client'
 import type { PeerCallOptions, Peers } from '@kavka/http'
@@ -13,7 +13,6 @@ export interface PeerClientOptions extends Omit<BrokerConnectorOptions, 'listene
 
 const IDLE_CONNECTIONS_MAX = 8
 const CONNECTION = { clientId: 'kavka-broker', requestTimeoutMs: 5_000, setupTimeoutMs: 2_000 }
-const SOFTWARE = { clientSoftwareName: 'kavka-broker', clientSoftwareVersion: '1' }
 
 export class PeerClient implements Peers {
   readonly #options: PeerClientOptions
@@ -35,10 +34,8 @@ export class PeerClient implements Peers {
     signal?.addEventListener('abort', abort)
     try {
       if (this.#isClosed || signal?.aborted === true) throw new ClientClosedError()
-      const proof = brokerProofTags(this.#deps.image(), nodeId, brandedNodeId(brokerId))
-      const unknownTags = [...proof, peerCallTag(service, payload)]
-      const response = await connection.request('ApiVersions', { ...SOFTWARE, unknownTags }, { timeoutMs })
-      return peerCallIn(response)?.payload ?? null
+      const brokerProof = brokerProofOf(this.#deps.image(), nodeId, brandedNodeId(brokerId))
+      return (await connection.request('CallService', { service, payload }, { timeoutMs, brokerProof })).payload
     } finally {
       signal?.removeEventListener('abort', abort)
       this.#busy.delete(connection)

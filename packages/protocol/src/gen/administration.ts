@@ -2824,6 +2824,8 @@ export interface DescribeLogDirsResponseDescribeLogDirsPartition {
   readonly partitionSize: number
   readonly offsetLag: number
   readonly isFutureKey: boolean
+  readonly uncleanableReason: string
+  readonly blockedDeadLetters: string
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -3088,11 +3090,45 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
       const partitionSize: number = r.int64()
       const offsetLag: number = r.int64()
       const isFutureKey: boolean = r.bool()
-      const unknownTags = v >= 2 ? r.unknownTags() : undefined
-      if (unknownTags !== undefined) {
-        return { partitionIndex, partitionSize, offsetLag, isFutureKey, unknownTags }
+      let uncleanableReason: string = ''
+      let blockedDeadLetters: string = ''
+      let unknownTags: UnknownTag[] | undefined
+      if (v >= 2) {
+        for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+          const tag = r.unsignedVarint()
+          const end = r.tagEnd()
+          switch (tag) {
+            case 10000:
+              uncleanableReason = r.stringUntil(end)
+              break
+            case 10001:
+              blockedDeadLetters = r.stringUntil(end)
+              break
+            default:
+              unknownTags = r.unknownTag(unknownTags, tag, end)
+          }
+          r.finishTag(end)
+        }
       }
-      return { partitionIndex, partitionSize, offsetLag, isFutureKey }
+      if (unknownTags !== undefined) {
+        return {
+          partitionIndex,
+          partitionSize,
+          offsetLag,
+          isFutureKey,
+          uncleanableReason,
+          blockedDeadLetters,
+          unknownTags,
+        }
+      }
+      return {
+        partitionIndex,
+        partitionSize,
+        offsetLag,
+        isFutureKey,
+        uncleanableReason,
+        blockedDeadLetters,
+      }
     }
 
     function readDescribeLogDirsResponseDescribeLogDirsPartitionList(r: Reader, v: number, count: number): DescribeLogDirsResponseDescribeLogDirsPartition[] {
@@ -3110,8 +3146,28 @@ export const describeLogDirsResponseCodec: MessageCodec<DescribeLogDirsResponse>
       w.int64(offsetLag)
       const isFutureKey = x.isFutureKey ?? false
       w.bool(isFutureKey)
+      const uncleanableReason = x.uncleanableReason ?? ''
+      const blockedDeadLetters = x.blockedDeadLetters ?? ''
       if (v >= 2) {
-        w.unknownTagsOnly(x.unknownTags)
+        const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+        let tags = unknown.length
+        if (uncleanableReason !== '') tags++
+        if (blockedDeadLetters !== '') tags++
+        w.unsignedVarint(tags)
+        let next = 0
+        next = w.unknownTags(unknown, next, 10000)
+        if (uncleanableReason !== '') {
+          const start = w.beginTag(10000)
+          w.unprefixedString(uncleanableReason)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10001)
+        if (blockedDeadLetters !== '') {
+          const start = w.beginTag(10001)
+          w.unprefixedString(blockedDeadLetters)
+          w.endTag(start)
+        }
+        w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       }
     }
 

@@ -66,6 +66,26 @@ import {
   envelopeResponseCodec,
 } from './controllers.ts'
 import {
+  alterPlacementRequestCodec,
+  alterPlacementResponseCodec,
+  callServiceRequestCodec,
+  callServiceResponseCodec,
+  delegateConnectionRequestCodec,
+  delegateConnectionResponseCodec,
+  describeReportRequestCodec,
+  describeReportResponseCodec,
+  listTrashRequestCodec,
+  listTrashResponseCodec,
+  purgeTopicRequestCodec,
+  purgeTopicResponseCodec,
+  readReplicaBatchesRequestCodec,
+  readReplicaBatchesResponseCodec,
+  restoreTopicRequestCodec,
+  restoreTopicResponseCodec,
+  updateTrashRequestCodec,
+  updateTrashResponseCodec,
+} from './extensions.ts'
+import {
   consumerGroupDescribeRequestCodec,
   consumerGroupDescribeResponseCodec,
   consumerGroupHeartbeatRequestCodec,
@@ -299,7 +319,30 @@ export const ApiKey = {
   DeleteShareGroupOffsets: 92,
   StreamsGroupTopologyDescriptionUpdate: 93,
   UnregisterController: 94,
+  DescribeReport: 10000,
+  AlterPlacement: 10001,
+  ListTrash: 10002,
+  RestoreTopic: 10003,
+  PurgeTopic: 10004,
+  UpdateTrash: 10005,
+  DelegateConnection: 10006,
+  CallService: 10007,
+  ReadReplicaBatches: 10008,
 } as const
+
+/** Kavka's own APIs have the keys from this one on. */
+export const FIRST_EXTENSION_KEY = 10000
+
+export type ExtensionApiName =
+  | 'DescribeReport'
+  | 'AlterPlacement'
+  | 'ListTrash'
+  | 'RestoreTopic'
+  | 'PurgeTopic'
+  | 'UpdateTrash'
+  | 'DelegateConnection'
+  | 'CallService'
+  | 'ReadReplicaBatches'
 
 /** One row an API that still has versions: its facts and its two codecs. */
 export const apiRows = [
@@ -1212,5 +1255,95 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: unregisterControllerRequestCodec,
     responseCodec: unregisterControllerResponseCodec,
+  },
+  {
+    key: 10000,
+    name: 'DescribeReport',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: describeReportRequestCodec,
+    responseCodec: describeReportResponseCodec,
+  },
+  {
+    key: 10001,
+    name: 'AlterPlacement',
+    listeners: ['broker', 'controller'],
+    clusterAction: false,
+    forwardedToController: true,
+    latestVersionUnstable: false,
+    requestCodec: alterPlacementRequestCodec,
+    responseCodec: alterPlacementResponseCodec,
+  },
+  {
+    key: 10002,
+    name: 'ListTrash',
+    listeners: ['broker', 'controller'],
+    clusterAction: false,
+    forwardedToController: true,
+    latestVersionUnstable: false,
+    requestCodec: listTrashRequestCodec,
+    responseCodec: listTrashResponseCodec,
+  },
+  {
+    key: 10003,
+    name: 'RestoreTopic',
+    listeners: ['broker', 'controller'],
+    clusterAction: false,
+    forwardedToController: true,
+    latestVersionUnstable: false,
+    requestCodec: restoreTopicRequestCodec,
+    responseCodec: restoreTopicResponseCodec,
+  },
+  {
+    key: 10004,
+    name: 'PurgeTopic',
+    listeners: ['broker', 'controller'],
+    clusterAction: false,
+    forwardedToController: true,
+    latestVersionUnstable: false,
+    requestCodec: purgeTopicRequestCodec,
+    responseCodec: purgeTopicResponseCodec,
+  },
+  {
+    key: 10005,
+    name: 'UpdateTrash',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: updateTrashRequestCodec,
+    responseCodec: updateTrashResponseCodec,
+  },
+  {
+    key: 10006,
+    name: 'DelegateConnection',
+    listeners: ['broker'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: delegateConnectionRequestCodec,
+    responseCodec: delegateConnectionResponseCodec,
+  },
+  {
+    key: 10007,
+    name: 'CallService',
+    listeners: ['broker'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: callServiceRequestCodec,
+    responseCodec: callServiceResponseCodec,
+  },
+  {
+    key: 10008,
+    name: 'ReadReplicaBatches',
+    listeners: ['broker'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: readReplicaBatchesRequestCodec,
+    responseCodec: readReplicaBatchesResponseCodec,
   },
 ] as const

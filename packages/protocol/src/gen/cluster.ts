@@ -23,6 +23,7 @@ export interface ApiVersionsRequest {
   readonly clientSoftwareVersion: string
   readonly clusterId: string | null
   readonly nodeId: number
+  readonly includeExtensions: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -38,6 +39,7 @@ export const apiVersionsRequestCodec: MessageCodec<ApiVersionsRequest> = defineC
         clientSoftwareVersion: '',
         clusterId: null,
         nodeId: -1,
+        includeExtensions: false,
       }
     }
 
@@ -46,11 +48,33 @@ export const apiVersionsRequestCodec: MessageCodec<ApiVersionsRequest> = defineC
       const clientSoftwareVersion: string = v <= 2 ? '' : r.compactString()
       const clusterId: string | null = v <= 4 ? null : r.compactNullableString()
       const nodeId: number = v <= 4 ? -1 : r.int32()
-      const unknownTags = v >= 3 ? r.unknownTags() : undefined
-      if (unknownTags !== undefined) {
-        return { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId, unknownTags }
+      let includeExtensions: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      if (v >= 3) {
+        for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+          const tag = r.unsignedVarint()
+          const end = r.tagEnd()
+          switch (tag) {
+            case 10004:
+              includeExtensions = r.bool()
+              break
+            default:
+              unknownTags = r.unknownTag(unknownTags, tag, end)
+          }
+          r.finishTag(end)
+        }
       }
-      return { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId }
+      if (unknownTags !== undefined) {
+        return {
+          clientSoftwareName,
+          clientSoftwareVersion,
+          clusterId,
+          nodeId,
+          includeExtensions,
+          unknownTags,
+        }
+      }
+      return { clientSoftwareName, clientSoftwareVersion, clusterId, nodeId, includeExtensions }
     }
 
     function writeApiVersionsRequest(w: Writer, x: Encodable<ApiVersionsRequest>, v: number): void {
@@ -70,8 +94,20 @@ export const apiVersionsRequestCodec: MessageCodec<ApiVersionsRequest> = defineC
       if (v >= 5) {
         w.int32(nodeId)
       }
+      const includeExtensions = x.includeExtensions ?? false
       if (v >= 3) {
-        w.unknownTagsOnly(x.unknownTags)
+        const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+        let tags = unknown.length
+        if (includeExtensions) tags++
+        w.unsignedVarint(tags)
+        let next = 0
+        next = w.unknownTags(unknown, next, 10004)
+        if (includeExtensions) {
+          const start = w.beginTag(10004)
+          w.bool(includeExtensions)
+          w.endTag(start)
+        }
+        w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       }
     }
 

@@ -1,5 +1,6 @@
 import {
   apis,
+  standardApis,
   decodeBody,
   decodeRequestHeader,
   decodeResponse,
@@ -96,7 +97,7 @@ test('every frame written by Kafka round-trips', () => {
 
 test('the frames cover the request and response of every API version', () => {
   const covered = new Set(frames.map((frame) => `${frame.kind} ${frame.apiKey} ${frame.version}`))
-  for (const { key, name, versions } of apis.values()) {
+  for (const { key, name, versions } of standardApis) {
     const last = LATER_VERSIONS.has(name) ? LATER_VERSIONS.get(name)! - 1 : versions[1]
     for (let version = versions[0]; version <= last; version++) {
       expect(covered.has(`request ${key} ${version}`)).toBe(true)

@@ -8,10 +8,7 @@ export interface UnknownTag {
 export const UNKNOWN_TAGS_MAX = 64
 /** The maximum total size of the unknown tagged fields of one struct. */
 export const UNKNOWN_TAG_BYTES_MAX = 128 * 1024
-/**
- * The tag of ApiVersions that carries a call between the HTTP services of two brokers. It holds a whole HTTP body, so
- * only the frame size limits it.
- */
-export const PEER_CALL_TAG = 10_003
+/** Only the frame size limits this tag of ApiVersions, in which version 0.3.0 sends HTTP bodies (`legacy-forms.ts`). */
+export const UNBOUNDED_TAG = 10_003
 
 export const NO_UNKNOWN_TAGS: readonly UnknownTag[] = []

@@ -222,6 +222,10 @@ export class Writer {
     else this.compactString(value)
   }
 
+  unprefixedString(value: string): void {
+    this.#text(value, this.#textBytes(value))
+  }
+
   #textBytes(value: string): number {
     const size = Buffer.byteLength(value)
     if (size > STRING_BYTES_MAX) this.fail(`string of ${size} bytes`)

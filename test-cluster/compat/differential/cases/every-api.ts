@@ -1,5 +1,5 @@
 /** Cases for every API: an all-default request, a truncated body, a trailing byte, and unsupported versions. */
-import { apis } from '@kavka/protocol'
+import { standardApis } from '@kavka/protocol'
 import type { ApiCases, Scenario } from '../case.ts'
 
 const LENGTH_BYTES = 4
@@ -29,11 +29,9 @@ const scenarios = (versions: readonly [number, number]): ReadonlyMap<string, Sce
 
 /** `except` lists APIs for which an empty request would modify the cluster. */
 export function casesOfEveryApi(except: readonly string[] = []): ApiCases[] {
-  return Array.from(apis.values(), ({ key, name, versions }) => ({
-    apiKey: key,
-    api: name,
-    scenarios: scenarios(versions),
-  })).filter(({ api }) => !except.includes(api))
+  return standardApis
+    .map(({ key, name, versions }) => ({ apiKey: key, api: name, scenarios: scenarios(versions) }))
+    .filter(({ api }) => !except.includes(api))
 }
 
 function resized(frame: Buffer): Buffer {

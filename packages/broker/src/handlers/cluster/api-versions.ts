@@ -25,14 +25,21 @@ export const apiVersionsHandler: ApiHandler<ApiVersionsRequest, ApiVersionsRespo
       return { kind: 'response', body: { errorCode: ErrorCode.INVALID_REQUEST } }
     if (clusterId !== null && (clusterId !== services.clusterId || nodeId !== services.nodeId))
       return { kind: 'response', body: { errorCode: ErrorCode.REBOOTSTRAP_REQUIRED } }
-    return { kind: 'response', body: { apiKeys: apiKeys(services), ...features(services, context.apiVersion) } }
+    return {
+      kind: 'response',
+      body: { apiKeys: apiKeys(request, services), ...features(services, context.apiVersion) },
+    }
   },
 }
 
-function apiKeys(services: NodeServices): Encodable<ApiVersionsResponse['apiKeys']> {
+/** Lists Kavka's own APIs only on request, so that other clients and tools see only keys that they know. */
+function apiKeys(
+  { includeExtensions }: ApiVersionsRequest,
+  services: NodeServices,
+): Encodable<ApiVersionsResponse['apiKeys']> {
   return services
     .apiTable()
-    .handlers.filter((handler) => handler.isAdvertised())
+    .handlers.filter((handler) => handler.isAdvertised() && (includeExtensions || !handler.api.isExtension))
     .map(({ api, versions }) => ({
       apiKey: api.key,
       minVersion: api.key === ApiKey.Produce ? PRODUCE_VERSION_ADVERTISED_MIN : versions[0],

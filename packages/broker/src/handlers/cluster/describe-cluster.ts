@@ -5,7 +5,7 @@
  * include fenced brokers (KIP-1073).
  */
 import type { BrokerRegistration, Endpoint } from '@kavka/controller'
-import { ApiKey, ErrorCode, errorMessage, reportField } from '@kavka/protocol'
+import { ApiKey, ErrorCode, errorMessage } from '@kavka/protocol'
 import type { DescribeClusterRequest, DescribeClusterResponse, Encodable } from '@kavka/protocol'
 import type { RequestContext } from '@kavka/network'
 import { CLUSTER } from '../../security/authorizer.ts'
@@ -14,7 +14,7 @@ import type { ClusterPermission } from '../authorized-operations.ts'
 import { endpointOn } from '../../metadata/cluster-view.ts'
 import type { ApiHandler } from '../handler.ts'
 import type { May } from '../../security/permission.ts'
-import type { NodeServices, ReportPermission } from '../services.ts'
+import type { NodeServices } from '../services.ts'
 
 const ENDPOINT_BROKER = 1
 const ENDPOINT_CONTROLLER = 2
@@ -25,7 +25,7 @@ export const describeClusterHandler: ApiHandler<
   DescribeClusterRequest,
   DescribeClusterResponse,
   NodeServices,
-  ClusterPermission | ReportPermission
+  ClusterPermission
 > = {
   apiKey: ApiKey.DescribeCluster,
   versions: [0, 2],
@@ -50,9 +50,7 @@ export const describeClusterHandler: ApiHandler<
       brokers: nodes,
       ...operations(request, may),
     }
-    const query = reportField(request)
-    if (query === null || services.reports === undefined) return { kind: 'response', body }
-    return services.reports.respond(query, may).then((report) => ({ kind: 'response', body: { ...body, ...report } }))
+    return { kind: 'response', body }
   },
 }
 

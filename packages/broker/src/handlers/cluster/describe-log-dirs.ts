@@ -3,7 +3,7 @@
  * adds disk space (KIP-827) and v5 the cordoned flag. A replica that is moving also appears in its target directory, as
  * a future replica. Kavka's own request field `IncludeDisks` adds the identities of the disks, for placement plans.
  */
-import { ApiKey, blockedDeadLetterTags, ErrorCode, uncleanableTags } from '@kavka/protocol'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { DescribeLogDirsRequest, DescribeLogDirsResponse, Encodable } from '@kavka/protocol'
 import { CLUSTER } from '../../security/authorizer.ts'
 import type { ApiHandler } from '../handler.ts'
@@ -11,6 +11,11 @@ import { partitionsByTopic } from '../partitions-by-topic.ts'
 import type { BrokerServices, LogDirectoryView, LogView } from '../services.ts'
 
 const ERROR_FROM = 3
+
+/** These limits keep each text within the 32,767 bytes of a string, even if it contains long paths. */
+const REASON_LENGTH_MAX = 4_096
+const LINE_LENGTH_MAX = 1_024
+const LINES_MAX = 10
 
 type Directory = Encodable<DescribeLogDirsResponse['results'][number]>
 type Partition = NonNullable<NonNullable<Directory['topics']>[number]['partitions']>[number]
@@ -67,15 +72,15 @@ function describe(directory: LogDirectoryView, isWanted: Wanted): Directory {
 }
 
 function describeLog({ topicPartition, sizeBytes, offsetLag, uncleanable, blockedDeadLetters }: LogView): Partition {
-  const described = {
+  const lines = blockedDeadLetters
+    .slice(0, LINES_MAX)
+    .map((line) => line.slice(0, LINE_LENGTH_MAX).replaceAll('\n', ' '))
+  return {
     partitionIndex: topicPartition.partition,
     partitionSize: sizeBytes,
     offsetLag,
     isFutureKey: false,
+    uncleanableReason: uncleanable?.slice(0, REASON_LENGTH_MAX),
+    blockedDeadLetters: lines.join('\n'),
   }
-  const unknownTags = [
-    ...(uncleanable === null ? [] : uncleanableTags(uncleanable)),
-    ...blockedDeadLetterTags(blockedDeadLetters),
-  ]
-  return unknownTags.length === 0 ? described : { ...described, unknownTags }
 }

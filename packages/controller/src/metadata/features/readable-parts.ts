@@ -19,12 +19,16 @@ import { supportedFeatures } from './supported-features.ts'
 
 const partNames = Object.keys(imageParts) as PartName[]
 
+/** A node with this feature decodes Kavka's own APIs. */
+export const EXTENSION_APIS_FEATURE: SupportedFeature = { name: 'kavka.extension.apis', min: 0, max: 1 }
+
 /** The features that this version registers. Clients see only `supportedFeatures`. */
 export const registeredFeatures: readonly SupportedFeature[] = [
   ...supportedFeatures,
   SCHEMA_VALIDATION_FEATURE,
   UNCLEAN_RECOVERY_FEATURE,
   REPLICA_REBUILD_FEATURE,
+  EXTENSION_APIS_FEATURE,
   ...partNames.map((name) => ({ name: featureOf(name), min: 0, max: 1 })),
 ]
 

@@ -1,4 +1,4 @@
-import { ApiKey, ErrorCode, placementIntent, placementTags } from '@kavka/protocol'
+import { ApiKey, ErrorCode, placementIntent, placementRequest } from '@kavka/protocol'
 import type { PlacementCommand, PlacementIntent } from '@kavka/protocol'
 import { TestCluster, testUuid } from '../../testing/test-cluster.ts'
 import { REPLICA_REBUILD_FEATURE } from '../features/replica-rebuild.ts'
@@ -9,7 +9,7 @@ let cluster: TestCluster
 
 function send(command: PlacementCommand, principal = 'User:ANONYMOUS'): { errorCode: number; errorMessage: string } {
   cluster.principal = principal
-  return cluster.request(ApiKey.AlterPartitionReassignments, 1, { topics: [], unknownTags: placementTags(command) })
+  return cluster.request(ApiKey.AlterPlacement, 0, placementRequest(command))
 }
 
 function start(type: PlacementIntent['type'], brokers: number[] = []): void {

@@ -67,7 +67,7 @@ function startMove(context: DecisionContext, move: PlacementStep['start'][number
   const located = locate(context, move)
   if (located === null || context.image.placement.moves.has(moveKey(move.topicId, move.partition))) return []
   if (isReassigning(located.registration) || located.registration.replicas.join() !== move.from.join()) return []
-  if (move.rebuild !== undefined) {
+  if (move.rebuild) {
     const record = rebuildRecord(context, located, move.rebuild)
     const rebuiltOn = move.rebuild.broker as NodeId
     return record === null ? [] : [record, moveRecord({ ...move, replicas: move.from, rebuiltOn })]

@@ -1,4 +1,4 @@
-import { ApiKey, ConfigResourceType, ErrorCode, placementIntent, placementTags } from '@kavka/protocol'
+import { ApiKey, ConfigResourceType, ErrorCode, placementIntent, placementRequest } from '@kavka/protocol'
 import type { NodeId, PlacementCommand, PlacementIntent, PlacementStep } from '@kavka/protocol'
 import { TestCluster, testUuid } from '../../testing/test-cluster.ts'
 import { replayBatch } from '../delta.ts'
@@ -25,7 +25,7 @@ beforeEach(() => {
 
 function send(command: PlacementCommand, principal = 'User:ANONYMOUS'): Response {
   cluster.principal = principal
-  return cluster.request(ApiKey.AlterPartitionReassignments, 1, { topics: [], unknownTags: placementTags(command) })
+  return cluster.request(ApiKey.AlterPlacement, 0, placementRequest(command))
 }
 
 function start(intent: Parameters<typeof placementIntent>[0], principal?: string): Response {
@@ -116,7 +116,7 @@ test.each([
 test('only the runner may send steps, and malformed commands are rejected', () => {
   start({ type: 'rebalance' })
   const malformed = { ...placementIntent({ type: 'drain' }), brokers: 'all' } as unknown as PlacementIntent
-  const codes = [step({}, 'User:alice'), step({}, 'Node:2'), start(malformed), send(null as never)]
+  const codes = [step({}, 'User:alice'), step({}, 'Node:2'), start(malformed), send({} as never)]
   expect(codes.map(({ errorCode }) => errorCode)).toEqual(Array(4).fill(ErrorCode.INVALID_REQUEST))
 })
 

@@ -1,9 +1,17 @@
 /**
- * Decides the placement commands in AlterPartitionReassignments. The controller only stores the intent and applies
- * steps. One broker, the runner, plans the moves, because only brokers know the sizes of replicas.
+ * Decides AlterPlacement. The controller only stores the intent and applies steps. One broker, the runner, plans the
+ * moves, because only brokers know the sizes of replicas.
  */
-import { ErrorCode, placementTags } from '@kavka/protocol'
-import type { AlterPartitionReassignmentsResponse, Encodable, NodeId, PlacementCommand } from '@kavka/protocol'
+import { ErrorCode, placementCommandIn } from '@kavka/protocol'
+import type {
+  AlterPlacementRequest,
+  AlterPlacementResponse,
+  Encodable,
+  NodeId,
+  PlacementCommand,
+} from '@kavka/protocol'
+import { onCluster } from '../access/api-access.ts'
+import type { ApiAccess } from '../access/api-access.ts'
 import { decided } from '../decision.ts'
 import type { Decision } from '../decision.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
@@ -24,25 +32,32 @@ export function placementRunnerOf(image: MetadataImage): NodeId | null {
   return active.find((id) => modeOf(image, id) === null) ?? active[0] ?? null
 }
 
+/** A change of the replication factor of all topics ends by changing cluster-wide settings. */
+export const placementAccess: ApiAccess<AlterPlacementRequest, unknown> = (request, permissions) => {
+  const admission = onCluster('Alter')(request, permissions)
+  const intent = request.start?.intent
+  const changesSettings = intent?.type === 'replication-factor' && intent.topics === null
+  return admission.kind === 'admitted' && changesSettings ? onCluster('AlterConfigs')(request, permissions) : admission
+}
+
 /** `node` is the requesting node, or null for a client. */
-export function decidePlacementCommand(
+export function decideAlterPlacement(
   context: PlacementContext,
-  command: PlacementCommand | 'malformed',
+  request: AlterPlacementRequest,
   node: NodeId | null,
-): Decision<Encodable<AlterPartitionReassignmentsResponse>> {
+): Decision<Encodable<AlterPlacementResponse>> {
   const unreadable = checkAllNodesCanRead(context.image, 'placement')
   if (unreadable !== null) return decided([], unreadable)
+  const command = placementCommandIn(request)
   const outcome =
-    command === 'malformed'
-      ? rejected('The placement command is malformed or unknown.')
-      : decide(context, command, node)
+    command === null ? rejected('The placement command is malformed or unknown.') : decide(context, command, node)
   if (!outcome.ok) return decided([], outcome.error)
   const { records, operationId } = outcome.value
   return {
     records,
     // The elections may be too many for one entry. The mode of a maintenance comes first.
-    atomicity: command !== 'malformed' && ['maintenance', 'abandon'].includes(command.kind) ? 'any-prefix' : 'whole',
-    respond: () => ({ errorCode: ErrorCode.NONE, errorMessage: null, unknownTags: placementTags({ operationId }) }),
+    atomicity: command?.kind === 'maintenance' || command?.kind === 'abandon' ? 'any-prefix' : 'whole',
+    respond: () => ({ errorCode: ErrorCode.NONE, errorMessage: null, operationId: operationId ?? -1 }),
   }
 }
 
@@ -54,7 +69,7 @@ function decide(context: PlacementContext, command: PlacementCommand, node: Node
     case 'start':
       return startOperation(context, command.intent, { ...command, isAutomatic: node !== null })
     case 'cancel':
-      if (running === null || (command.operationId ?? running.id) !== running.id) return accepted([])
+      if (running === null || ![-1, running.id].includes(command.operationId ?? -1)) return accepted([])
       if (running.type === 'decommission') return recommission(context, running.brokers)
       return accepted(cancellationRecords(context, running, nowMs), running.id)
     case 'throttle':

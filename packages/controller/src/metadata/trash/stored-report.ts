@@ -2,21 +2,17 @@
  * A broker's report replaces its previous one. The stored report keeps what the previous ones knew about each replica,
  * because the broker loses that knowledge when it evicts the replica or when its manifest is corrupt.
  */
-import type { TrashReportRecord } from '@kavka/protocol'
+import type { TrashReportRecord, UpdateTrashRequestReport } from '@kavka/protocol'
 import type { MetadataRecord } from '../records.ts'
 import type { TrashEntry } from './trash-part.ts'
 
 type LostReplica = TrashReportRecord['lostReplicas'][number]
 
-/** Version 0.3.0 does not send these fields. */
-const TAGGED_DEFAULTS = { logStartOffset: 0, newMarkerCount: 0, isReadable: false, markers: [] }
-
-export function storedReport(entry: TrashEntry, report: TrashReportRecord): MetadataRecord {
+export function storedReport(entry: TrashEntry, report: UpdateTrashRequestReport): MetadataRecord {
   const before = entry.state === 'purged' ? undefined : entry.reports.get(report.brokerId)
   const earlier = [...(before?.lostReplicas ?? []), ...(before?.replicas.filter(({ isIntact }) => isIntact) ?? [])]
   const lost = new Map(earlier.map((replica) => [keyOf(replica), boundsOf(replica)]))
-  const replicas = report.replicas.map((reported) => {
-    const replica = { ...TAGGED_DEFAULTS, ...reported }
+  const replicas = report.replicas.map((replica) => {
     const known = lost.get(keyOf(replica))
     if (known === undefined) return replica
     const isIntact = replica.isIntact && replica.endOffset >= known.endOffset

@@ -1,12 +1,21 @@
 /**
- * Decides the trash requests that arrive in DeleteTopics (see `trash-messages.ts` in the protocol package).
+ * Decides ListTrash, RestoreTopic, PurgeTopic and UpdateTrash.
  *
  * ACLs apply to the topic's name at the time of its deletion. Listing needs Describe, and purging needs Delete.
  * Restoring needs Delete, and Create on the target name. Another name can have more readers, so restoring under another
  * name needs what copying the topic would need: Read and DescribeConfigs on the old name, and Write on the new name.
  */
-import { ErrorCode, trashPieces } from '@kavka/protocol'
-import type { NodeId, TrashedTopicSummary, TrashListing, TrashNote, TrashRequest, TrashRestored } from '@kavka/protocol'
+import { ErrorCode } from '@kavka/protocol'
+import type {
+  Encodable,
+  ListTrashResponse,
+  NodeId,
+  PurgeTopicRequest,
+  RestoreTopicRequest,
+  RestoreTopicResponse,
+  TrashedTopicSummary,
+  UpdateTrashRequest,
+} from '@kavka/protocol'
 import { topicOf } from '../access/api-access.ts'
 import type { Permissions } from '../access/permissions.ts'
 import { CLUSTER_RESOURCE } from '../acls/operations.ts'
@@ -24,73 +33,69 @@ import type { TrashEntry } from './trash-part.ts'
 import { openTransactionsIn } from './trash-upkeep.ts'
 import { checkRestoreIsSupported, isCoordinatorTopic, restorableTopic, trashRetentionMs } from './trashed-topics.ts'
 
-const REQUEST_BYTES_MAX = 4_096
 const DONE = apiError(ErrorCode.NONE)
 const NOT_IN_TRASH = apiError(ErrorCode.UNKNOWN_TOPIC_ID, 'The trash has no topic with this ID.')
 
 type May = (operation: AclOperation, topic: string) => boolean
 
 /** `permissions` is null if authorization is disabled. */
-export function decideTrashRequest(
-  context: DecisionContext,
-  content: Buffer,
-  permissions: Permissions | null,
-): Decision<unknown> {
-  const request = parseRequest(content)
-  if (request === null) return decided([], responseOf(apiError(ErrorCode.INVALID_REQUEST, 'Invalid trash request.')))
-  const may: May = (operation, topic) => {
+export function trashPermissions(permissions: Permissions | null): May {
+  return (operation, topic) => {
     if (permissions === null || permissions.may(operation, topicOf(topic))) return true
     return (operation === 'Create' || operation === 'Delete') && permissions.may(operation, CLUSTER_RESOURCE)
   }
-  if (request.kind === 'list') return decided([], responseOf(DONE, listing(context, may)))
-  const outcome = request.kind === 'purge' ? purge(context, request, may) : restore(context, request, may)
-  if (Array.isArray(outcome)) return decided(outcome, responseOf(DONE))
-  return decided([], 'errorCode' in outcome ? responseOf(outcome) : responseOf(DONE, outcome))
 }
 
 /** Appends a broker's reports and transaction outcomes, except those that are obsolete. */
-export function decideTrashNotes({ image }: DecisionContext, content: Buffer, sender: NodeId): Decision<unknown> {
-  const records = (JSON.parse(content.toString()) as readonly TrashNote[]).flatMap((note): MetadataRecord[] => {
-    const entry = image.trash.get(note.topicId)
-    if (entry === undefined) return []
-    if (note.kind === 'trash-report')
-      return note.brokerId === sender && note.brokerEpoch === image.brokers.get(sender)?.epoch
-        ? [storedReport(entry, note)]
-        : []
-    // Only a producer's first transaction to end after the deletion can be open in the deleted topic.
-    const partitions = note.partitions.filter((one) => trashedOutcomeOf(entry, note.producerId, one) === null)
-    return partitions.length === 0 ? [] : [{ ...note, partitions }]
+export function decideUpdateTrash(
+  { image }: DecisionContext,
+  request: UpdateTrashRequest,
+  sender: NodeId,
+): Decision<unknown> {
+  const reports = request.reports.flatMap((report) => {
+    const entry = image.trash.get(report.topicId)
+    const isCurrent = report.brokerId === sender && report.brokerEpoch === image.brokers.get(sender)?.epoch
+    return entry !== undefined && isCurrent ? [storedReport(entry, report)] : []
   })
-  return decidedInParts(records, responseOf(DONE))
+  const outcomes = request.outcomes.flatMap((outcome): MetadataRecord[] => {
+    const entry = image.trash.get(outcome.topicId)
+    if (entry === undefined) return []
+    // Only a producer's first transaction to end after the deletion can be open in the deleted topic.
+    const partitions = outcome.partitions.filter((one) => trashedOutcomeOf(entry, outcome.producerId, one) === null)
+    return partitions.length === 0 ? [] : [{ ...outcome, kind: 'trash-outcome', partitions }]
+  })
+  return decidedInParts([...reports, ...outcomes], DONE)
 }
 
-function responseOf(error: ApiError, content: TrashListing | TrashRestored | null = null): object {
-  return { responses: trashPieces(content).map((piece) => ({ ...piece, ...error })) }
-}
-
-function parseRequest(content: Buffer): TrashRequest | null {
-  if (content.length > REQUEST_BYTES_MAX) return null
-  try {
-    const request = JSON.parse(content.toString()) as Readonly<
-      Record<'kind' | 'topicId' | 'name' | 'allowDataLoss', unknown>
-    >
-    const hasId = typeof request.topicId === 'string'
-    const isRestore = hasId && typeof request.name === 'string' && typeof request.allowDataLoss === 'boolean'
-    const isValid = request.kind === 'restore' ? isRestore : request.kind === 'purge' ? hasId : request.kind === 'list'
-    return isValid ? (request as TrashRequest) : null
-  } catch {
-    return null
-  }
-}
-
-function listing(context: DecisionContext, may: May): TrashListing {
+export function decideListTrash(
+  context: DecisionContext,
+  _request: object,
+  may: May,
+): Decision<Encodable<ListTrashResponse>> {
   const { image } = context
   const topics = [...image.trash.keys()]
     .flatMap((topicId) => restorableTopic(image, topicId) ?? [])
     .filter(({ topic }) => may('Describe', topic.name))
     .map((entry) => summaryOf(context, entry))
     .toSorted((one, other) => other.deletedAtMs - one.deletedAtMs)
-  return { retentionMs: trashRetentionMs(context), outdatedNodeId: nodeThatCannotRead(image, 'trash'), topics }
+  const outdatedNodeId = nodeThatCannotRead(image, 'trash') ?? -1
+  return decided([], { ...DONE, retentionMs: trashRetentionMs(context), outdatedNodeId, topics })
+}
+
+export function decidePurgeTopic(context: DecisionContext, request: PurgeTopicRequest, may: May): Decision<unknown> {
+  return decisionOf(purge(context, request, may))
+}
+
+export function decideRestoreTopic(
+  context: DecisionContext,
+  request: RestoreTopicRequest,
+  may: May,
+): Decision<unknown> {
+  return decisionOf(restore(context, request, may))
+}
+
+function decisionOf(outcome: MetadataRecord[] | object): Decision<unknown> {
+  return Array.isArray(outcome) ? decided(outcome, DONE) : decided([], outcome)
 }
 
 function summaryOf(context: DecisionContext, entry: TrashEntry): TrashedTopicSummary {
@@ -113,7 +118,7 @@ function summaryOf(context: DecisionContext, entry: TrashEntry): TrashedTopicSum
 
 function purge(
   { image, settings }: DecisionContext,
-  { topicId }: TrashRequest & { readonly kind: 'purge' },
+  { topicId }: PurgeTopicRequest,
   may: May,
 ): MetadataRecord[] | ApiError {
   const entry = image.trash.get(topicId)
@@ -126,14 +131,14 @@ function purge(
 
 function restore(
   context: DecisionContext,
-  { topicId, name, allowDataLoss }: TrashRequest & { readonly kind: 'restore' },
+  { topicId, name, allowDataLoss }: RestoreTopicRequest,
   may: May,
-): MetadataRecord[] | TrashRestored | ApiError {
+): MetadataRecord[] | Encodable<RestoreTopicResponse> {
   const { image } = context
   if (!may('Create', name)) return denied('Restoring a topic needs the Create permission on the target name.')
   // A client repeats the request after the restore has completed, to learn the new ID.
   const restored = image.topics.byId.get(currentTopicId(image, topicId))
-  if (restored?.name === name) return { restoredTopicId: restored.id }
+  if (restored?.name === name) return { ...DONE, restoredTopicId: restored.id }
   const entry = restorableTopic(image, topicId)
   if (entry === null) return NOT_IN_TRASH
   const former = entry.topic.name

@@ -1,12 +1,5 @@
-import { ApiKey, ConfigResourceType, errorName, trashContent, trashRequest } from '@kavka/protocol'
-import type {
-  DeleteTopicsResponse,
-  TrashListing,
-  TrashNote,
-  TrashReportRecord,
-  TrashRequest,
-  Uuid,
-} from '@kavka/protocol'
+import { ApiKey, ConfigResourceType, errorName, updateTrashRequest } from '@kavka/protocol'
+import type { ListTrashResponse, TrashNote, TrashReportRecord, Uuid } from '@kavka/protocol'
 import { TestCluster, testUuid } from '../../testing/test-cluster.ts'
 import { registeredFeatures } from '../features/readable-parts.ts'
 import { decodePartRecord, encodePartRecord, isPartRecord } from '../part-records.ts'
@@ -41,16 +34,20 @@ class TrashCluster extends TestCluster {
     return this
   }
 
-  send(content: TrashRequest | readonly TrashNote[]): string {
-    return errorName(this.#responses(content)[0]!.errorCode)
+  send(notes: readonly TrashNote[]): string {
+    return this.#errorOf(ApiKey.UpdateTrash, updateTrashRequest(notes))
   }
 
-  list(): TrashListing {
-    return JSON.parse(trashContent(this.#responses({ kind: 'list' }))!.toString()) as TrashListing
+  list(): ListTrashResponse {
+    return this.request(ApiKey.ListTrash, 0, {})
   }
 
   restore(name = 'orders', allowDataLoss = false): string {
-    return this.send({ kind: 'restore', topicId: this.topicId, name, allowDataLoss })
+    return this.#errorOf(ApiKey.RestoreTopic, { topicId: this.topicId, name, allowDataLoss })
+  }
+
+  purge(): string {
+    return this.#errorOf(ApiKey.PurgeTopic, { topicId: this.topicId })
   }
 
   /** A null replica reports an empty trash. */
@@ -95,8 +92,8 @@ class TrashCluster extends TestCluster {
     this.commit(trashUpkeep(this.context, nowMs))
   }
 
-  #responses(content: TrashRequest | readonly TrashNote[]): DeleteTopicsResponse['responses'] {
-    return this.request<DeleteTopicsResponse>(ApiKey.DeleteTopics, 6, trashRequest(content)).responses
+  #errorOf(apiKey: number, body: object): string {
+    return errorName(this.request<{ errorCode: number }>(apiKey, 0, body).errorCode)
   }
 }
 
@@ -134,7 +131,7 @@ describe('deletion', () => {
 
   test('a purged topic stays in the metadata until an offline broker has erased it too', () => {
     const cluster = new TrashCluster().delete()
-    expect(cluster.send({ kind: 'purge', topicId: cluster.topicId })).toBe('NONE')
+    expect(cluster.purge()).toBe('NONE')
     cluster.report({ 1: null, 2: null })
     expect(cluster.image.trash.size).toBe(1)
     cluster.report({ 3: null })
@@ -311,7 +308,7 @@ describe('restore', () => {
     )
     expect(formerTopicIds(imageOf(records, 1, 1), cluster.topic('orders').id)).toEqual(formerIds)
     expect(isLiveOrRestorable(cluster.delete().image, formerIds[0]!)).toBe(true)
-    cluster.send({ kind: 'purge', topicId: cluster.topicId })
+    cluster.purge()
     expect(isLiveOrRestorable(cluster.image, formerIds[0]!)).toBe(false)
     cluster.report({ 1: null, 2: null, 3: null })
     cluster.tend()
@@ -390,11 +387,7 @@ test('ACLs: restoring under another name needs Read on the former name', () => {
   const DENIED = 'TOPIC_AUTHORIZATION_FAILED'
   allow('All', 'mine')
   expect(cluster.list().topics).toEqual([])
-  expect([
-    cluster.restore('mine'),
-    cluster.restore(),
-    cluster.send({ kind: 'purge', topicId: cluster.topicId }),
-  ]).toEqual([DENIED, DENIED, DENIED])
+  expect([cluster.restore('mine'), cluster.restore(), cluster.purge()]).toEqual([DENIED, DENIED, DENIED])
   for (const operation of ['Create', 'Delete', 'DescribeConfigs'] as const) allow(operation, 'orders')
   expect([cluster.restore('mine'), cluster.restore()]).toEqual([DENIED, 'NONE'])
   allow('Read', 'orders')

@@ -58,7 +58,7 @@ function stateText(id: number, isOn: boolean, leaders: number): string {
 async function countLeaderships(client: KafkaClient, id: number, isOn: boolean): Promise<number> {
   const deadlineMs = client.scheduler.monotonicMs() + PROPAGATION_MS_MAX
   while (client.scheduler.monotonicMs() < deadlineMs) {
-    const response = await client.toController('DescribeCluster', reportRequest('placement-status', 'local'))
+    const response = await client.toController('DescribeReport', reportRequest('placement-status', 'local'))
     const modes = reportIn('placement-status', response)?.modes ?? []
     if (modes.some(({ broker, mode }) => broker === id && mode === 'maintenance') === isOn) break
     await client.pause(POLL_MS)

@@ -1,7 +1,7 @@
 /** Problems that brokers report in DescribeLogDirs: uncleanable logs and blocked dead-letter queues (DLQs). */
 import { describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { blockedDeadLetterReasons, topicPartitionName, uncleanableReason } from '@kavka/protocol'
+import { topicPartitionName } from '@kavka/protocol'
 
 export interface LogProblem {
   readonly broker: number
@@ -44,12 +44,11 @@ async function logsOf(client: KafkaClient, broker: number): Promise<Omit<LogProb
     replicas.map((one) => ({ one, log: { broker, partition: topicPartitionName(one), logDir } })),
   )
   return {
-    uncleanable: logs.flatMap(({ one, log }) => {
-      const reason = uncleanableReason(one)
-      return reason === null ? [] : [{ ...log, reason }]
-    }),
-    blockedDeadLetters: logs.flatMap(({ one, log }) =>
-      blockedDeadLetterReasons(one).map((reason) => ({ ...log, reason })),
+    uncleanable: logs.flatMap(({ one: { uncleanableReason: reason }, log }) =>
+      reason === '' ? [] : [{ ...log, reason }],
+    ),
+    blockedDeadLetters: logs.flatMap(({ one: { blockedDeadLetters: lines }, log }) =>
+      lines === '' ? [] : lines.split('\n').map((reason) => ({ ...log, reason })),
     ),
   }
 }

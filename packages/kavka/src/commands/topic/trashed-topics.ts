@@ -1,6 +1,7 @@
 /** Finds topics in the trash. */
 import { trashDisabledReason } from '@kavka/client'
-import type { TrashedTopicSummary, TrashListing } from '@kavka/protocol'
+import type { TrashListing } from '@kavka/client'
+import type { TrashedTopicSummary } from '@kavka/protocol'
 import { formatSize } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
 

@@ -8,7 +8,7 @@ import type { RequestOptions } from 'node:https'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { delegationTag } from '@kavka/broker'
+import { delegationRequest } from '@kavka/broker'
 import { KafkaClient } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { testCaCertificate, testCertificates } from '@kavka/testkit'
@@ -138,9 +138,14 @@ test('deleting a SCRAM user ends its session', async () => {
 
 test('not even a super user can act for another principal', async () => {
   const principal = { type: 'User', name: 'paul' } as const
-  const tag = delegationTag({ principal, host: '127.0.0.1', listener: 'PLAINTEXT', securityProtocol: 'SASL_SSL' })
+  const request = delegationRequest({
+    principal,
+    host: '127.0.0.1',
+    listener: 'PLAINTEXT',
+    securityProtocol: 'SASL_SSL',
+  })
   const connection = await admin.connectTo(2)
-  await expect(connection.request('ApiVersions', { unknownTags: [tag] })).rejects.toThrow('closed the connection')
+  await expect(connection.request('DelegateConnection', request)).rejects.toThrow('closed the connection')
 })
 
 test('a user over the produce quota of another broker gets 429, and can still administer', async () => {

@@ -1,7 +1,7 @@
 /** The HTTP API on a cluster without authentication. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { delegationTag } from '@kavka/broker'
+import { delegationRequest } from '@kavka/broker'
 import { KafkaClient } from '@kavka/client'
 import { httpConnectionsMax } from '@kavka/network'
 import { probeRoutes } from '../../testing/probe-routes.ts'
@@ -46,9 +46,14 @@ test('every route is in the OpenAPI document', async () => {
 test('a Kafka client cannot act for another principal', async () => {
   const client = new KafkaClient({ 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(2)!.port}` })
   const principal = { type: 'User', name: 'admin' } as const
-  const tag = delegationTag({ principal, host: '127.0.0.1', listener: 'PLAINTEXT', securityProtocol: 'PLAINTEXT' })
+  const request = delegationRequest({
+    principal,
+    host: '127.0.0.1',
+    listener: 'PLAINTEXT',
+    securityProtocol: 'PLAINTEXT',
+  })
   const connection = await client.connectTo(2)
-  await expect(connection.request('ApiVersions', { unknownTags: [tag] })).rejects.toThrow('closed the connection')
+  await expect(connection.request('DelegateConnection', request)).rejects.toThrow('closed the connection')
   client.close()
 })
 

@@ -3,7 +3,7 @@
  * client.
  */
 import { sleep, systemScheduler } from '@kavka/kernel'
-import { ApiKey, blockedDeadLetterReasons, ErrorCode, errorCodesIn } from '@kavka/protocol'
+import { ApiKey, ErrorCode, errorCodesIn } from '@kavka/protocol'
 import type {
   CreateTopicsResponse,
   DescribeLogDirsResponse,
@@ -172,7 +172,9 @@ test('a blocked DLQ is reported, and a broker writes to it without Write permiss
   const { results } = await clientOf(1).ask<DescribeLogDirsResponse>(ApiKey.DescribeLogDirs, 4, {
     topics: [{ topic: 'jobs', partitions: [0] }],
   })
-  expect(blockedDeadLetterReasons(results[0]!.topics[0]!.partitions[0]!)).toEqual([expect.stringContaining(DLQ_ENABLE)])
+  expect(results[0]!.topics[0]!.partitions[0]!.blockedDeadLetters.split('\n')).toEqual([
+    expect.stringContaining(DLQ_ENABLE),
+  ])
   await configure(TOPIC, 'dlq.jobs', { [DLQ_ENABLE]: 'true' })
   expect(await rejected).toBe(ErrorCode.NONE)
   expect(await metricsOf(1)).toContain('deadletterqueuerecordcount_total 1')

@@ -1,5 +1,5 @@
 /** The REST API on one node. */
-import { KafkaClient, requestTrash } from '@kavka/client'
+import { KafkaClient, purgeTopic } from '@kavka/client'
 import { eventually } from '../../testing/console-client.ts'
 import { ANONYMOUS_REGISTRY, avro, RegistryClient } from '../../testing/registry-client.ts'
 import { TestNodes } from '../../testing/test-nodes.ts'
@@ -203,10 +203,10 @@ test('no ID is assigned again after the topic is deleted, restored or purged', a
     await fails(50001, `GET /schemas/ids/${id + 1}`)
     expect(await registry.register('kept', avro('Kept'))).toBe(id)
 
-    await requestTrash(kafka, { kind: 'restore', topicId, name: '_schemas', allowDataLoss: false })
+    await kafka.toController('RestoreTopic', { topicId, name: '_schemas', allowDataLoss: false })
     await eventually(async () => expect(await registry.register('new', avro('New'))).toBe(id + 1))
 
-    await requestTrash(kafka, { kind: 'purge', topicId: await deleteTopic() })
+    await purgeTopic(kafka, await deleteTopic())
     await eventually(async () => expect(await registry.register('new', avro('New'))).toBe(1_001))
     expect(await registry.register(':.other:new', avro('New'))).toBe(1_001)
   } finally {

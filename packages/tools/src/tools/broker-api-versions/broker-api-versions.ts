@@ -1,5 +1,5 @@
 import type { KafkaClient } from '@kavka/client'
-import { apis } from '@kavka/protocol'
+import { apis, standardApis } from '@kavka/protocol'
 import type { ApiVersionsResponse } from '@kavka/protocol'
 import { fetchApiVersions } from '../../admin/fetch-api-versions.ts'
 import { messageOf } from '../../errors/java-exception.ts'
@@ -45,7 +45,7 @@ async function describeBroker(client: KafkaClient, nodeId: number): Promise<stri
 
 /** Returns one line per API, including client APIs that the broker does not support. */
 function linesOf(offered: readonly Offered[]): string[] {
-  const missing = [...apis.values()].filter(
+  const missing = standardApis.filter(
     ({ key, listeners }) => listeners.includes('broker') && !offered.some(({ apiKey }) => apiKey === key),
   )
   return [

@@ -1,6 +1,5 @@
 import { BrokerError, describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { uncleanableReason } from '@kavka/protocol'
 import { withClient } from '../../connection/with-client.ts'
 import { exceptionClass } from '../../errors/java-exception.ts'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
@@ -53,7 +52,7 @@ async function directoriesOf(client: KafkaClient, broker: number, wanted: readon
   return (await describeLogDirs(client, broker, null)).map(({ logDir, errorCode, replicas }) => {
     const found = replicas
       .filter(({ topic }) => wanted.length === 0 || wanted.includes(topic))
-      .map((one) => ({ ...one, uncleanable: uncleanableReason(one) }))
+      .map((one) => ({ ...one, uncleanable: one.uncleanableReason || null }))
     return {
       partitions: inHashOrder(found, topicPartitionHash).map(
         ({ topic, partition, partitionSize, offsetLag, isFutureKey, uncleanable }) => ({
