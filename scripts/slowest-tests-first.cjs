@@ -5,7 +5,8 @@ const { default: Sequencer } = require('@jest/test-sequencer')
 /** I/O-bound cluster tests alternate with CPU-bound simulations, so that one of each runs at a time. */
 const slowest = [
   'simulation/simulation.test', 'raft.sim.test', 'whole-cluster-kill.test', 'cleaned-log-crash-recovery.test', 'failover.test',
-  'crash-recovery.test', 'returning-broker.test', 'replication.sim.test', 'files-as-found.test', 'seed-pool.test', 'peer-death.test',
+  'crash-recovery.test', 'replication.sim.test',
+  'chaos.long.test', 'year.long.test', 'redrive.long.test', 'everyday-commands.long.test', 'queues.long.test', 'placement.long.test',
 ]
 
 module.exports = class SlowestFirst extends Sequencer {

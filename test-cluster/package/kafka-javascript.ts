@@ -16,10 +16,16 @@ const VERSION = '1.11.1'
 /** The client's runtime dependencies. */
 const RUNTIME = [PACKAGE, 'bindings', 'file-uri-to-path']
 
-/** Copies the client into the directory's node_modules. */
-export function addKafkaJavascript(folder: string, root: string): void {
+/** Returns the directory of the built client. An existing build is reused. */
+export function builtKafkaJavascript(root: string): string {
   const built = join(root, '.cache', `kafka-javascript-${VERSION}-${process.versions.modules}`)
   if (!existsSync(join(built, 'built'))) build(built, root)
+  return built
+}
+
+/** Copies the client into the directory's node_modules. */
+export function addKafkaJavascript(folder: string, root: string): void {
+  const built = builtKafkaJavascript(root)
   for (const name of RUNTIME) {
     const isSource = (path: string): boolean => path.includes(`${PACKAGE}/deps`) || path.includes('obj.target')
     cpSync(join(built, 'node_modules', name), join(folder, 'node_modules', name), {

@@ -4,6 +4,7 @@
  */
 import { fork } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { RunResult } from '../simulate.ts'
 
@@ -125,7 +126,18 @@ class Worker {
       this.#child.send(seed)
     }
     if (this.#atHand.length === 0) this.#child.disconnect()
-    else this.#watch = setTimeout(() => this.#child.kill('SIGKILL'), SEED_MS_MAX)
+    else this.#killAt(this.#clockMs() + SEED_MS_MAX)
+  }
+
+  #killAt(deadlineMs: number): void {
+    const leftMs = deadlineMs - this.#clockMs()
+    if (leftMs <= 0) this.#child.kill('SIGKILL')
+    else this.#watch = setTimeout(() => this.#killAt(deadlineMs), leftMs)
+  }
+
+  /** This clock stops while the worker waits for a core, because CI runs the simulation at idle priority. */
+  #clockMs(): number {
+    return performance.now() - runQueueMs(this.#child.pid)
   }
 
   #ended(how: string): 'over' | 'lost' {
@@ -135,5 +147,14 @@ class Worker {
     this.#queue.returned.push(...notBegun)
     this.#events.lost(seed, how)
     return 'lost'
+  }
+}
+
+/** Returns the time that a process has waited for a core, or 0 if the operating system does not report it. */
+function runQueueMs(pid: number | undefined): number {
+  try {
+    return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6
+  } catch {
+    return 0
   }
 }
