@@ -28,7 +28,7 @@ const EXTERNAL = ['classic-level', '@node-rs/crc32', 'lz4-napi', 'snappy', '@grp
 const nodeInItsOwnBundle = {
   name: 'node-in-its-own-bundle',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /\/(run-node|run-host|run-child|recover|check-settings)\.js$/ }, () => ({
+    onResolve({ filter: /\/(run-node|run-host|run-child|recover|check-settings|examine-bucket)\.js$/ }, () => ({
       path: './kavka.cjs',
       external: true,
     })),

@@ -22,6 +22,7 @@ const AREAS = [
   ['SASL authentication', 'sasl-keys', 'saslKeys'],
   ['Authentication between nodes', 'node-trust-keys', 'nodeTrustKeys'],
   ['Log storage', 'log-keys', 'logKeys'],
+  ['Bucket', 'bucket-keys', 'bucketKeys'],
   ['Topics and replication', 'replication-keys', 'replicationKeys'],
   ['Consumer groups', 'group-keys', 'groupKeys'],
   ['Share groups', 'share-group-keys', 'shareGroupKeys'],

@@ -48,11 +48,14 @@ function homeOf(file) {
 
 /** A directory or a file of a package can have another license or copyright holder than the package. */
 function packageNotice(home, used) {
-  const { name, version, license } = JSON.parse(textOf(join(home, 'package.json')))
+  const { name, version, license, author } = JSON.parse(textOf(join(home, 'package.json')))
   const directories = new Set([home])
   for (const file of used) for (let at = dirname(file); at.length > home.length; at = dirname(at)) directories.add(at)
   const texts = [...directories].flatMap(legalTextsIn)
   const headers = used.flatMap((file) => copyrightCommentsIn(textOf(file)))
+  // Some packages of the AWS SDK ship no license file. Their authors and license are stated in package.json.
+  if (texts.length === 0 && license === 'Apache-2.0' && author?.name !== undefined)
+    texts.push(`Author: ${author.name}\n${APACHE}`)
   if (texts.length === 0 && headers.length === 0)
     throw new Error(`${name} ${version} is bundled, but has neither a license file nor a copyright comment`)
   return [`${name} ${version} (${license})`, ...new Set([...texts, ...headers])].join('\n\n')

@@ -9,6 +9,7 @@ import { emptyProgram } from './empty-program.ts'
 
 export { problemsOf } from './commands/check-settings.ts'
 export { recover } from './commands/quorum/recover.ts'
+export { examineBucket } from './doctor/examine-bucket.ts'
 export { startNode } from './index.ts'
 export { runNode, withNewClusterWarning } from './node/run-node.ts'
 export { runChild } from './processes/run-child.ts'

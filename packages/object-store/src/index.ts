@@ -1,2 +1,3 @@
-/** Object stores: S3 and a directory. */
-export type { ObjectStore } from '@kavka/kernel'
+export { openObjectStore } from './open-object-store.ts'
+export { probeBucket } from './probe-bucket.ts'
+export type { BucketFinding } from './probe-bucket.ts'

@@ -5,7 +5,14 @@ import type { File, FileMode, Metrics } from '@kavka/kernel'
 import { startNode, Switchboard } from '@kavka/node'
 import type { NodeSettings } from '@kavka/node'
 import type { NodeId } from '@kavka/protocol'
-import { MemoryFileSystem, MemoryKeyValueStore, Network, SimulatedProcess, VirtualScheduler } from '@kavka/testkit'
+import {
+  MemoryFileSystem,
+  MemoryKeyValueStore,
+  MemoryObjectStore,
+  Network,
+  SimulatedProcess,
+  VirtualScheduler,
+} from '@kavka/testkit'
 import type { Universe } from '@kavka/testkit'
 import { Sockets } from '../../simulation/world/sockets.ts'
 import { threadCpuMs } from '../thread-cpu.ts'
@@ -85,6 +92,7 @@ export class AgingCluster {
     },
     this.#universe,
   )
+  readonly #bucket = new MemoryObjectStore({}, { scheduler: this.#universe.scheduler, random: seededRandom(0) })
   readonly #sockets = new Sockets({ network: this.#network })
   readonly #switchboard = new Switchboard({
     wires: this.#network,
@@ -105,6 +113,7 @@ export class AgingCluster {
       version: 'simulated',
       fs: disk,
       openStore: () => Promise.resolve(store),
+      openObjectStore: () => this.#bucket.connect(process),
       processes: { id: 1, host: `node-${nodeId}`, incarnation: () => null },
       lockFile: () => () => {},
       mountPointOf: () => null,

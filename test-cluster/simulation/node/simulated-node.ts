@@ -133,6 +133,7 @@ export class SimulatedNode {
         if (!disk.exists(`${directory}/CURRENT`)) replaceFileDurably(disk, `${directory}/CURRENT`, '')
         return Promise.resolve(observer === null ? this.store : observedStore(this, observer))
       },
+      openObjectStore: () => world.bucket.connect(process),
       processes: { id: 1, host: `node-${this.id}`, incarnation: () => null },
       lockFile: () => () => {},
       mountPointOf: () => null,

@@ -5,7 +5,7 @@
 import { setImmediate } from 'node:timers'
 import { seededRandom } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
-import { VirtualScheduler } from '@kavka/testkit'
+import { MemoryObjectStore, VirtualScheduler } from '@kavka/testkit'
 import type { Universe } from '@kavka/testkit'
 import { ILLEGAL_STATE } from '../invariants/predicates.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
@@ -27,6 +27,8 @@ export class World implements Universe {
   readonly scheduler = new VirtualScheduler()
   readonly hash = new EventHash()
   readonly probes = new Probes()
+  /** The bucket that all nodes share. It survives the loss of every node and disk. */
+  readonly bucket: MemoryObjectStore
   readonly #seed: number
   readonly #only: string | null
   /** True after an ignored illegal state, which makes the rest of the run meaningless. */
@@ -44,6 +46,7 @@ export class World implements Universe {
   constructor(options: { readonly seed: number; readonly only?: string }) {
     this.#seed = options.seed
     this.#only = options.only ?? null
+    this.bucket = new MemoryObjectStore({}, { scheduler: this.scheduler, random: this.random('bucket') })
   }
 
   get nowMs(): number {

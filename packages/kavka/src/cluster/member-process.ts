@@ -40,10 +40,10 @@ const IS_WINDOWS = process.platform === 'win32'
 
 const kavkaCommand = fileURLToPath(new URL('../../bin/kavka.cjs', import.meta.url))
 
-/** Starts `kavka server` for each node. Starts none if any log file cannot be opened. */
-export function startMembers(members: readonly ClusterMember[]): readonly MemberProcess[] {
+/** Starts `kavka server` with `shared` arguments for each node. Starts none if any log file cannot be opened. */
+export function startMembers(members: readonly ClusterMember[], shared: readonly string[]): readonly MemberProcess[] {
   const logs = members.map(openLog)
-  return members.map((member, index) => startMember(member, logs[index]!))
+  return members.map((member, index) => startMember(member, logs[index]!, shared))
 }
 
 interface OpenLog {
@@ -63,9 +63,9 @@ function openLog({ name, settings }: ClusterMember): OpenLog {
   }
 }
 
-function startMember(member: ClusterMember, log: OpenLog): MemberProcess {
+function startMember(member: ClusterMember, log: OpenLog, shared: readonly string[]): MemberProcess {
   const overrides = localHttpProperties(member.settings).flatMap((pair) => ['--override', pair.join('=')])
-  const child = spawn(process.execPath, [kavkaCommand, 'server', member.file, ...overrides], {
+  const child = spawn(process.execPath, [kavkaCommand, 'server', member.file, ...overrides, ...shared], {
     stdio: ['ignore', 'pipe', log.descriptor, 'ipc'],
     env: { ...withoutNodeVariables(process.env), [SUPERVISED_VARIABLE]: '1' },
     // Ctrl-C signals the whole foreground process group. Only this process may signal the nodes. Otherwise the nodes

@@ -1,5 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { commandWithout, ignoredVariablesWarning } from '../node/left-over-variables.ts'
+import { bucketOfLocalCluster } from '../node/local-bucket.ts'
 import { readableLine } from '../node/readable-line.ts'
 import { stopSignal } from '../node/stop-signal.ts'
 import { commandName } from '../command-name.ts'
@@ -21,11 +22,15 @@ export async function runCluster(directory: string): Promise<void> {
   const leftOver = ignoredVariablesWarning(process.env)
   if (leftOver !== null) process.stdout.write(`${leftOver}\n`)
   const startedMs = performance.now()
-  const processes = startMembers(members)
+  const shared = bucketOfLocalCluster(members.map(({ settings }) => settings)).flatMap((pair) => [
+    '--override',
+    pair.join('='),
+  ])
+  const processes = startMembers(members, shared)
   let hasServed = false
   const supervisor = new ClusterSupervisor(processes, {
-    start: (member) => startMembers([member])[0]!,
-    exited: (one, exit) => reportExit(one, exit, hasServed),
+    start: (member) => startMembers([member], shared)[0]!,
+    exited: (one, exit) => reportExit(one, exit, hasServed, shared),
     print: (line) => process.stdout.write(`${line}\n`),
   })
   const stopRequested = stopSignal(() => {
@@ -52,7 +57,9 @@ function reportExit(
   { member, logFile, logFromByte, pid }: MemberProcess,
   { code, signal }: MemberExit,
   hasServed: boolean,
+  shared: readonly string[],
 ): void {
+  const words = [member.file, ...shared.map((word) => (/^[\w./:=\\-]+$/.test(word) ? word : `'${word}'`))]
   const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`
   process.stdout.write(
     `${member.name} (process ${pid}) ${how}; its log is ${logFile}\n${
@@ -62,6 +69,6 @@ function reportExit(
             .join('')
         : ''
     }` +
-      `  ${hasServed ? 'restart it with' : 'fix the error, then start it with'}: ${commandWithout(process.env, `${commandName()} server ${member.file}`)}\n`,
+      `  ${hasServed ? 'restart it with' : 'fix the error, then start it with'}: ${commandWithout(process.env, `${commandName()} server ${words.join(' ')}`)}\n`,
   )
 }

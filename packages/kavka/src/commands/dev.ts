@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { Command } from 'commander'
 import { commandName } from '../command-name.ts'
 import { ignoredVariablesWarning } from '../node/left-over-variables.ts'
+import { bucketOfSingleNode } from '../node/local-bucket.ts'
 import { localHttpProperties } from '../node/local-console.ts'
 import { parseOverride, settingsOf } from '../node/node-settings.ts'
 import { wholeNumber } from '../session/client-options.ts'
@@ -69,6 +70,7 @@ export function devProperties(port: number, dataDirectory: string): ReadonlyMap<
     ['listeners', `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${port + 100}`],
     ['controller.listener.names', 'CONTROLLER'],
     ['log.dirs', dataDirectory],
+    bucketOfSingleNode(dataDirectory),
     ['log.flush.interval.messages', '9223372036854775807'],
     ['offsets.topic.replication.factor', '1'],
     ['offsets.topic.num.partitions', '4'],

@@ -1,7 +1,10 @@
 import type { Command } from 'commander'
 import { parseBrokerAddress } from '@kavka/client'
 import type { BrokerAddress, ClientProperties } from '@kavka/client'
+import { bucketSettingsOf, propertiesOfEnvironment } from '@kavka/kernel'
+import type { Finding } from '../doctor/examine.ts'
 import type { Probe } from '../doctor/probe.ts'
+import type { LoadedNodeSettings } from '../node/node-settings.ts'
 import { clientCommand } from '../session/client-options.ts'
 import type { ClientOptions } from '../session/client-options.ts'
 import { clientPropertiesOf } from '../session/client-properties.ts'
@@ -10,33 +13,71 @@ import { UsageError } from '../usage-error.ts'
 
 const MARKS = { fine: '✓', problem: '✗', remark: '·' } as const
 
-/** `kavka doctor`: diagnoses connection problems and suggests fixes. */
+interface DoctorOptions extends ClientOptions {
+  readonly bucket?: boolean
+  readonly override: readonly string[]
+}
+
+/** `kavka doctor`: diagnoses problems with connections and with the bucket, and suggests fixes. */
 export function addDoctorCommand(program: Command): void {
-  clientCommand(program, 'doctor [file]', 'diagnose client connection problems on every listener and suggest fixes')
+  clientCommand(program, 'doctor [file]', 'diagnose problems with client connections and the bucket, and suggest fixes')
+    .option('--bucket', 'test only the bucket; no node needs to run')
+    .option(
+      '--override <key=value>',
+      'override a node setting; may be repeated',
+      (one, before: string[]) => [...before, one],
+      [],
+    )
     .addHelpText(
       'after',
-      '\nGiven a node properties file, the check starts at its listeners. The exit code is 1 if a problem is found.',
+      '\nGiven a node properties file, the check starts at its listeners. If the file, a KAFKA_* variable or --override\n' +
+        'sets kavka.bucket.url, the check also writes, reads, lists and deletes an object under probe/ in the bucket.\n' +
+        'The exit code is 1 if a problem is found.',
     )
-    .action(async (file: string | undefined, options: ClientOptions) => {
-      const properties = clientPropertiesOf(options)
-      const addresses =
-        file === undefined ? addressesOf(String(properties['bootstrap.servers'])) : await listenersOf(file)
-      const [{ examine }, { probeWith }] = await Promise.all([
-        import('../doctor/examine.ts'),
-        import('../doctor/probe.ts'),
-      ])
-      const findings = await examine(addresses, probeOf(properties, probeWith))
+    .action(async (file: string | undefined, options: DoctorOptions) => {
+      const node = await nodeSettingsOf(file, options)
+      const bucket = node === null ? null : bucketSettingsOf(node.config)
+      if (options.bucket === true && bucket === null)
+        throw new UsageError(
+          'kavka: no bucket is configured: name a node properties file that sets kavka.bucket.url, or add --override kavka.bucket.url=URL',
+        )
+      const findings = [
+        ...(options.bucket === true ? [] : await examineListeners(file === undefined ? null : node, options)),
+        ...(bucket === null ? [] : await (await import('../doctor/examine-bucket.ts')).examineBucket(bucket)),
+      ]
       const problems = findings.filter(({ kind }) => kind === 'problem').length
       if (problems > 0) process.exitCode = 1
+      const allClear = [
+        ...(options.bucket === true ? [] : ['Clients can reach every node from these bootstrap addresses.']),
+        ...(bucket === null ? [] : ['No problem was found with the bucket.']),
+      ]
       const verdict =
-        problems === 0
-          ? 'Clients can reach every node from these bootstrap addresses.'
-          : `${problems} ${problems === 1 ? 'problem' : 'problems'} found.`
+        problems === 0 ? allClear.join(' ') : `${problems} ${problems === 1 ? 'problem' : 'problems'} found.`
       const lines = findings.map(({ kind, address, text }) => `${MARKS[kind]} ${address}  ${text}\n`)
       process.stdout.write(
         options.json === true ? `${JSON.stringify(findings, null, 2)}\n` : `${lines.join('')}\n${verdict}\n`,
       )
     })
+}
+
+/** Without a file, settings are read only for a bucket, because a client's `KAFKA_*` variables can be invalid. */
+async function nodeSettingsOf(file: string | undefined, options: DoctorOptions): Promise<LoadedNodeSettings | null> {
+  const hasBucket = options.bucket === true || propertiesOfEnvironment(process.env).has('kavka.bucket.url')
+  if (file === undefined && !hasBucket && options.override.length === 0) return null
+  const { readNodeSettings } = await import('../node/node-settings.ts')
+  return readNodeSettings({ file: file ?? null, environment: process.env, overrides: options.override })
+}
+
+/** Starts at the advertised client listeners of `node`, or else at the bootstrap addresses. */
+async function examineListeners(node: LoadedNodeSettings | null, options: ClientOptions): Promise<readonly Finding[]> {
+  const properties = clientPropertiesOf(options)
+  const addresses =
+    node?.layout.listeners
+      .filter(({ role }) => role === 'broker')
+      .map(({ advertisedHost, advertisedPort }) => ({ host: advertisedHost, port: advertisedPort })) ??
+    addressesOf(String(properties['bootstrap.servers']))
+  const [{ examine }, { probeWith }] = await Promise.all([import('../doctor/examine.ts'), import('../doctor/probe.ts')])
+  return examine(addresses, probeOf(properties, probeWith))
 }
 
 function probeOf(properties: ClientProperties, probeWith: (properties: ClientProperties) => Probe): Probe {
@@ -56,13 +97,4 @@ function addressesOf(brokers: string): readonly BrokerAddress[] {
       if (address === null) throw new UsageError(`kavka: invalid address '${text}': expected host:port`)
       return address
     })
-}
-
-/** Returns the advertised client listeners of a node's properties file. */
-async function listenersOf(file: string): Promise<readonly BrokerAddress[]> {
-  const { readNodeSettings } = await import('../node/node-settings.ts')
-  const { layout } = readNodeSettings({ file, environment: process.env, overrides: [] })
-  return layout.listeners
-    .filter(({ role }) => role === 'broker')
-    .map(({ advertisedHost, advertisedPort }) => ({ host: advertisedHost, port: advertisedPort }))
 }

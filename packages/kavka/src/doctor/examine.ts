@@ -16,7 +16,7 @@ import type { Probe, NamedListener, ProbeResult, AdvertisedNode } from './probe.
 
 export interface Finding {
   readonly address: string
-  /** A problem prevents clients from connecting. A remark may describe an intended setup. */
+  /** A problem keeps clients from a node, or nodes from the bucket. A remark may describe an intended setup. */
   readonly kind: 'fine' | 'problem' | 'remark'
   readonly text: string
 }

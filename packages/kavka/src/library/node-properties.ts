@@ -1,4 +1,5 @@
 import type { NodeOptions } from '../index.ts'
+import { bucketOfSingleNode } from '../node/local-bucket.ts'
 import { ANONYMOUS_CONSOLE } from '../node/local-console.ts'
 
 /** Not derived from an address, so that the data can be reopened with different ports. */
@@ -21,6 +22,7 @@ export function propertiesOf(
     ['kavka.http.host', '127.0.0.1'],
     ['kavka.http.port', '0'],
     ['log.dirs', dataDirectory],
+    bucketOfSingleNode(dataDirectory),
     ['log.flush.interval.messages', '9223372036854775807'],
     ['offsets.topic.replication.factor', '1'],
     ['offsets.topic.num.partitions', '4'],

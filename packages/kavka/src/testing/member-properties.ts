@@ -31,6 +31,8 @@ export function memberProperties(
     // Tests choose with `broker.session.timeout.ms` how long an isolated node stays in the cluster.
     ['kavka.silent.host.detection', 'off'],
     ['log.dirs', '/data'],
+    // Every URL leads to the cluster's in-memory bucket.
+    ['kavka.bucket.url', '/bucket'],
     ['log.flush.interval.messages', NEVER],
     ['default.replication.factor', replicas],
     ['offsets.topic.replication.factor', replicas],

@@ -7,7 +7,7 @@ import { startNode } from '@kavka/node'
 import type { NodeParts, RunningNode, Switchboard } from '@kavka/node'
 import type { NodeId } from '@kavka/protocol'
 import { MemoryFileSystem, MemoryKeyValueStore, SimulatedProcess } from '@kavka/testkit'
-import type { Network, Universe } from '@kavka/testkit'
+import type { MemoryObjectStore, Network, Universe } from '@kavka/testkit'
 import { localHttpProperties, REST_PROXY, SCHEMA_REGISTRY } from '../node/local-console.ts'
 import { settingsOf } from '../node/node-settings.ts'
 import { KAVKA_VERSION } from '../version.ts'
@@ -18,6 +18,7 @@ export interface MemberDependencies {
   readonly calendar: Scheduler
   readonly network: Network
   readonly switchboard: Switchboard
+  readonly bucket: MemoryObjectStore
   readonly random: Random
   /** Shared by all nodes, so that the sequence continues after a controller failover. */
   readonly controllerRandom: Random
@@ -149,6 +150,7 @@ export class Member {
         if (!this.disk.exists(`${directory}/CURRENT`)) replaceFileDurably(this.disk, `${directory}/CURRENT`, '')
         return Promise.resolve(store)
       },
+      openObjectStore: () => this.#deps.bucket.connect(process),
       processes: { id: ++this.#incarnationCount, host: this.name, incarnation: () => null },
       lockFile: () => () => {},
       mountPointOf: () => null,

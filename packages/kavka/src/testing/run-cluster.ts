@@ -3,7 +3,7 @@ import { seededRandom, silentLogger, systemRandom, systemScheduler } from '@kavk
 import type { Random } from '@kavka/kernel'
 import { Switchboard } from '@kavka/node'
 import type { NodeId } from '@kavka/protocol'
-import { Network } from '@kavka/testkit'
+import { MemoryObjectStore, Network } from '@kavka/testkit'
 import type { Universe } from '@kavka/testkit'
 import { createLogger } from '../node/logger.ts'
 import type { Cluster, ClusterOptions } from '../testing.ts'
@@ -69,6 +69,7 @@ export async function runCluster(options: ClusterOptions): Promise<Cluster> {
     [...members.values()].find((member) => member.port === port)?.id ?? (0 as NodeId)
   const switchboard = new Switchboard({ wires: network, nodeAt, ends: 'told' })
   const answers = new FaultInjector({ scheduler: clock })
+  const bucket = new MemoryObjectStore({}, { scheduler: calendar, random: random('bucket') })
   const controllerRandom = random('controller')
   const logger = log === undefined ? silentLogger : createLogger({ KAVKA_LOG_LEVEL: log })
   for (let id = 1 as NodeId; id <= count; id = (id + 1) as NodeId) {
@@ -79,6 +80,7 @@ export async function runCluster(options: ClusterOptions): Promise<Cluster> {
         calendar,
         network,
         switchboard,
+        bucket,
         logger,
         random: random(`node ${id}`),
         controllerRandom,

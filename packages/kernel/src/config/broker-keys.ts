@@ -1,4 +1,5 @@
 import { accessKeys } from './access-keys.ts'
+import { bucketKeys } from './bucket-keys.ts'
 import type { ConfigValues } from './config-table.ts'
 import { consoleKeys } from './console-keys.ts'
 import { schemaRegistryKeys } from './schema-registry-keys.ts'
@@ -32,6 +33,7 @@ export const brokerConfigKeys = {
   ...saslKeys,
   ...nodeTrustKeys,
   ...logKeys,
+  ...bucketKeys,
   ...replicationKeys,
   ...rebalanceKeys,
   ...groupKeys,

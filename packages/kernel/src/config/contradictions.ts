@@ -1,4 +1,5 @@
 import type { BrokerConfig } from './broker-keys.ts'
+import { contradictionsOfBucket } from './bucket-keys.ts'
 import type { ConfigError } from './config-error.ts'
 
 /** Finds settings that are individually valid but conflict with each other. Runs at startup and for dynamic changes. */
@@ -33,6 +34,7 @@ export function contradictionsOf(config: BrokerConfig): ConfigError[] {
     ...contradictionsOfHeartbeats(config),
     ...contradictionOfRetention(config),
     ...contradictionsOfCleaner(config),
+    ...contradictionsOfBucket(config),
   ]
 }
 

@@ -1,5 +1,8 @@
 export { brokerConfigKeys } from './broker-keys.ts'
 export type { BrokerConfig } from './broker-keys.ts'
+export { bucketSettingsOf } from './bucket-keys.ts'
+export type { BucketSettings } from './bucket-keys.ts'
+export type { BucketLocation } from './bucket-location.ts'
 export { describeConfigError } from './config-error.ts'
 export type { ConfigError } from './config-error.ts'
 export * as configKey from './config-key.ts'

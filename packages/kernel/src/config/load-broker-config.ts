@@ -2,6 +2,7 @@ import { failure, success } from '../result.ts'
 import type { Result } from '../result.ts'
 import { brokerConfigKeys } from './broker-keys.ts'
 import type { BrokerConfig } from './broker-keys.ts'
+import { mayHoldBucketCredentials } from './bucket-keys.ts'
 import type { ConfigError } from './config-error.ts'
 import { rowsOf } from './config-table.ts'
 import type { AnyConfigKey } from './config-table.ts'
@@ -64,8 +65,8 @@ export function loadBrokerConfig(
 }
 
 /** Hides passwords, because errors are logged. */
-function shown({ type }: Pick<AnyConfigKey, 'type'>, text: string): string {
-  return type === 'PASSWORD' ? '…' : text
+function shown({ name, type }: Pick<AnyConfigKey, 'name' | 'type'>, text: string): string {
+  return type === 'PASSWORD' || mayHoldBucketCredentials(name, text) ? '…' : text
 }
 
 function asMeant(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {

@@ -3,6 +3,7 @@ import { getHeapStatistics } from 'node:v8'
 import { nodeFileSystem, systemRandom, systemScheduler } from '@kavka/kernel'
 import { LevelStore, systemProcesses, ThreadedBatchWorkers, ThreadedCleaningRunner } from '@kavka/storage'
 import { descriptorsMax, machineNet } from '@kavka/network'
+import { openObjectStore } from '@kavka/object-store'
 import { registerDiskMetrics } from '../metrics/disk-metrics.ts'
 import { registerProcessMetrics } from '../metrics/event-loop-metrics.ts'
 import { lockFile } from './file-lock.ts'
@@ -17,6 +18,7 @@ export const machineWorld: World = {
   random: systemRandom,
   fs: nodeFileSystem,
   openStore: (directory) => LevelStore.open(directory),
+  openObjectStore: (settings) => openObjectStore(settings, { scheduler: systemScheduler, random: systemRandom }),
   processes: systemProcesses,
   lockFile,
   mountPointOf,

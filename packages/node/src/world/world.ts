@@ -2,7 +2,16 @@
  * A node's interface to everything outside its own memory. `machineWorld` is the real implementation. Simulations and
  * test clusters run the same node code with their own implementations.
  */
-import type { FileSystem, KeyValueStore, Logger, Metrics, Random, Scheduler } from '@kavka/kernel'
+import type {
+  BucketSettings,
+  FileSystem,
+  KeyValueStore,
+  Logger,
+  Metrics,
+  ObjectStore,
+  Random,
+  Scheduler,
+} from '@kavka/kernel'
 import type { BatchWorkers, CleaningRunner, LockFile, MountPointOf, Processes } from '@kavka/storage'
 import type { Net } from '@kavka/network'
 import type { TransportFactory } from './node-transport.ts'
@@ -21,6 +30,8 @@ export interface World {
   readonly fs: FileSystem
   /** Opens the metadata log's store in this directory. Rejects if it is corrupt. */
   openStore(directory: string): Promise<KeyValueStore>
+  /** Returns a client of the bucket, which the caller closes. Opening performs no I/O and cannot fail. */
+  openObjectStore(settings: BucketSettings): ObjectStore
   /** Detects other processes that may hold a directory. */
   readonly processes: Processes
   readonly lockFile: LockFile

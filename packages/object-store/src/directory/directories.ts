@@ -1,0 +1,57 @@
+/** Asynchronous directory operations that tolerate other processes working in the same tree. */
+import { mkdir, open, rmdir } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { codeOf } from '../backend.ts'
+
+/** The path, or one of its directories, does not exist. */
+export const MISSING = ['ENOENT', 'ENOTDIR']
+
+/** Resolves with undefined if the operation fails with one of these codes. */
+export async function ignoring<T>(codes: readonly string[], operation: Promise<T>): Promise<T | undefined> {
+  try {
+    return await operation
+  } catch (error) {
+    if (codes.includes(codeOf(error))) return undefined
+    throw error
+  }
+}
+
+/** Returns `path` and its parents, from the bottom up, without `top` and without the root of the file system. */
+export function directoriesUpTo(path: string, top?: string): string[] {
+  return path === top || path === dirname(path) ? [] : [path, ...directoriesUpTo(dirname(path), top)]
+}
+
+/** Never creates `top`. Node's `recursive` option would, and it loops forever in automounter directories. */
+export async function makeDirectories(path: string, top?: string): Promise<void> {
+  if (path === top) return
+  try {
+    await ignoring(['EEXIST'], mkdir(path))
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT' || path === dirname(path)) throw error
+    await makeDirectories(dirname(path), top)
+    await ignoring(['EEXIST'], mkdir(path))
+  }
+}
+
+export async function syncDirectory(path: string): Promise<void> {
+  if (process.platform === 'win32') return
+  const directory = await open(path, 'r')
+  try {
+    // Some network file systems cannot sync a directory, because their server commits each rename.
+    await ignoring(['EINVAL', 'ENOTSUP'], directory.sync())
+  } finally {
+    await directory.close()
+  }
+}
+
+/** Removes `path` and its parents below `top` while they are empty. Returns the first directory that remains. */
+export async function pruneDirectories(path: string, top: string): Promise<string> {
+  for (const directory of directoriesUpTo(path, top)) {
+    try {
+      await ignoring(MISSING, rmdir(directory))
+    } catch {
+      return directory
+    }
+  }
+  return top
+}

@@ -1,0 +1,1 @@
+export { bucketSettings, onLoopback, TEST_KEYS } from './bucket-settings.ts'
