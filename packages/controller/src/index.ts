@@ -111,7 +111,7 @@ export type { AclOperation, AclResource, AclResourceType } from './metadata/acls
 export type { Requester, StandardAuthorizer } from './metadata/acls/standard-authorizer.ts'
 export { AUDIT_LOGGER, AuditTrail } from './audit/audit-trail.ts'
 export { registeredFeatures } from './metadata/features/readable-parts.ts'
-export { hostCount, hostFeature, hostOf } from './metadata/hosts.ts'
+export { hostCount, hostOf } from './metadata/hosts.ts'
 export { SCHEMA_REGISTRY_FEATURE } from './metadata/features/schema-validation.ts'
 export { describeClientQuotas } from './metadata/quotas/describe-client-quotas.ts'
 export { tokenKeysOf } from './quorum-controller/token-keys.ts'

@@ -41,7 +41,14 @@ export {
   readMetadataRecordHead,
 } from './stored-messages.ts'
 export type { MetadataRecordHead } from './stored-messages.ts'
-export { fromLegacyForm, legacyProofIn, toLegacyForm, withLegacyProof } from './legacy-forms.ts'
+export {
+  fromLegacyForm,
+  legacyHostFeatures,
+  legacyProofIn,
+  splitLegacyHost,
+  toLegacyForm,
+  withLegacyProof,
+} from './legacy-forms.ts'
 export type { ConvertedRequest } from './legacy-forms.ts'
 export { ApiKey, apis, standardApis } from './apis.ts'
 export type { ApiDescription, ApiMessages, ApiName, ExtensionApiName, ListenerKind } from './apis.ts'

@@ -4,8 +4,10 @@ import {
   apis,
   ErrorCode,
   fromLegacyForm,
+  legacyHostFeatures,
   placementRequest,
   Reader,
+  splitLegacyHost,
   toLegacyForm,
   Writer,
   ZERO_UUID,
@@ -120,6 +122,12 @@ test('a client cannot send trash reports or malformed requests in the legacy for
   const unknownTags = [{ tag: 10_010, data: Buffer.from('{"kind":"recommission","brokers":"all"}') }]
   const { body } = fromLegacyForm(ApiKey.AlterPartitionReassignments, { unknownTags }, false)!
   expect(body).toMatchObject({ recommission: null })
+})
+
+test('the host ID is a feature name', () => {
+  const features = [{ name: 'kraft.version', min: 0, max: 1 }]
+  expect(legacyHostFeatures(2)).toEqual([{ name: 'kavka.host.2', min: 0, max: 1 }])
+  expect(splitLegacyHost([...features, ...legacyHostFeatures(0)])).toEqual({ features, hostId: 0 })
 })
 
 test('the texts of DescribeLogDirs fill their tags without a length', () => {

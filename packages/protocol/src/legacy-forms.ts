@@ -22,6 +22,7 @@ const Tag = { proof: 10_000, delegation: 10_001, report: 10_002, call: UNBOUNDED
 /** Limits the JSON that any client can make the controller parse. */
 const TRASH_REQUEST_BYTES_MAX = 4_096
 const TRASH_PIECE_BYTES_MAX = UNKNOWN_TAG_BYTES_MAX / 2
+const HOST_FEATURE_PREFIX = 'kavka.host.'
 const SOFTWARE = { clientSoftwareName: 'kavka-broker', clientSoftwareVersion: '1' }
 const UNSUPPORTED = { errorCode: ErrorCode.UNSUPPORTED_VERSION }
 
@@ -167,6 +168,22 @@ export function withLegacyProof<Body extends object>(request: Body, proof: Buffe
 
 export function legacyProofIn(request: object): Buffer | null {
   return dataIn(request, Tag.proof)
+}
+
+/**
+ * Version 0.3.0 reads a broker's host ID from a supported feature of its registration. The metadata log keeps that
+ * form, because such a node drops unknown fields when it writes a snapshot.
+ */
+export function legacyHostFeatures(hostId: number | undefined): { name: string; min: number; max: number }[] {
+  return hostId === undefined ? [] : [{ name: `${HOST_FEATURE_PREFIX}${hostId}`, min: 0, max: 1 }]
+}
+
+export function splitLegacyHost<Feature extends { readonly name: string }>(
+  all: readonly Feature[],
+): { features: readonly Feature[]; hostId?: number } {
+  const host = all.find(({ name }) => name.startsWith(HOST_FEATURE_PREFIX))
+  const features = all.filter((feature) => feature !== host)
+  return host === undefined ? { features } : { features, hostId: Number(host.name.slice(HOST_FEATURE_PREFIX.length)) }
 }
 
 function form<Name extends ApiName, Carrier extends ApiName>(

@@ -59,6 +59,8 @@ const OWN_TAGGED_FIELDS = new Set([
   'device',
   'metadataLogDir',
   'metadataDevice',
+  'uncleanableReason',
+  'blockedDeadLetters',
 ])
 
 const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g

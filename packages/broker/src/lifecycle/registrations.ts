@@ -1,7 +1,8 @@
 /** Builds broker and controller registration requests. */
 import type { BrokerConfig, ListenerLayout } from '@kavka/kernel'
-import { hostFeature, registeredFeatures, SCHEMA_REGISTRY_FEATURE } from '@kavka/controller'
+import { registeredFeatures, SCHEMA_REGISTRY_FEATURE } from '@kavka/controller'
 import type { SupportedFeature } from '@kavka/controller'
+import { legacyHostFeatures } from '@kavka/protocol'
 import type { BrokerRegistrationRequest, ControllerRegistrationRequest, Encodable, Uuid } from '@kavka/protocol'
 
 const securityProtocolCodes = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const
@@ -29,8 +30,9 @@ export function brokerRegistration(facts: BrokerRegistrationFacts): Encodable<Br
     listeners: registeredListeners(listeners, 'broker'),
     features: wireFeatures([
       ...(config.kavkaSchemaRegistryEnable ? [SCHEMA_REGISTRY_FEATURE] : []),
-      ...(config.kavkaHostId === null ? [] : [hostFeature(config.kavkaHostId)]),
+      ...legacyHostFeatures(config.kavkaHostId ?? undefined),
     ]),
+    hostId: config.kavkaHostId ?? -1,
     rack: config.brokerRack,
     logDirs: logDirs.toSorted(),
     previousBrokerEpoch,

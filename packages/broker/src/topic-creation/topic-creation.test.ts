@@ -92,7 +92,8 @@ test('a single broker falls back to replication factor 1 after a wait, unless ot
     lone.replicationFactorOf('t', -1),
     oneOfThree.replicationFactorOf('t', 3),
   ]).toEqual([1, -1, 3])
-  brokers.set(1001, { features: new Map([['kavka.host.1', {}]]) })
+  const further = { features: new Map(), hostId: 1 }
+  brokers.set(1001, further)
   expect(lone.replicationFactorOf('t', 3)).toBe(1)
   brokers.set(2, { features: new Map() })
   expect(lone.replicationFactorOf('t', 3)).toBe(3)

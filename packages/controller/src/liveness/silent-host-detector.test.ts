@@ -1,7 +1,6 @@
 import { seededRandom, silentLogger } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
-import { hostFeature } from '../metadata/hosts.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { VoterDirectory } from '../quorum/voter-directory.ts'
 import { settingsOf } from '../testing/test-cluster.ts'
@@ -39,8 +38,7 @@ class Nodes {
     this.#layout = layout
     const { voters = [1, 2, 3], brokers = [1, 2, 3, 4], hosts = {}, old = [] } = layout
     const registrations = brokers.map((id) => {
-      const features = new Map(id in hosts ? [[hostFeature(hosts[id]!).name, {}]] : [])
-      return [id, { id, epoch: 10, fenced: false, features, endpoints: [{ host: '', port: id }] }] as const
+      return [id, { id, epoch: 10, fenced: false, hostId: hosts[id], endpoints: [{ host: '', port: id }] }] as const
     })
     const image = { brokers: new Map(registrations) } as unknown as MetadataImage
     for (const id of new Set([...voters, ...brokers])) if (!old.includes(id)) this.#start(id as NodeId, voters, image)

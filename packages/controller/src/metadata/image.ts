@@ -69,6 +69,8 @@ export interface BrokerRegistration {
   readonly incarnationId: Uuid
   readonly endpoints: readonly Endpoint[]
   readonly rack: string | null
+  /** Absent if the broker is its own host. See `hosts.ts`. */
+  readonly hostId?: number
   readonly features: ReadonlyMap<string, { readonly min: number; readonly max: number }>
   readonly logDirs: readonly Uuid[]
   /** The directories that accept no new replicas, as last reported by the broker. See `cordons.ts`. */

@@ -41,6 +41,7 @@ export interface RegisterBrokerRecord {
   readonly incarnationId: Uuid
   readonly endpoints: readonly Endpoint[]
   readonly rack: string | null
+  readonly hostId?: number
   readonly features: readonly SupportedFeature[]
   readonly logDirs: readonly Uuid[]
   readonly cordonedLogDirs: readonly Uuid[]

@@ -18,7 +18,6 @@ import type { ControllerSettings, Decision, DecisionContext } from '../metadata/
 import { replayBatch } from '../metadata/delta.ts'
 import { bootstrapRecords } from '../metadata/bootstrap.ts'
 import type { PartitionRegistration, TopicImage } from '../metadata/image.ts'
-import { hostFeature } from '../metadata/hosts.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import { emptyIndexedImage } from '../metadata/partition-index.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
@@ -147,12 +146,8 @@ export class TestCluster {
       clusterId: CLUSTER_ID,
       incarnationId: testUuid(1000 + (broker.incarnation ?? 100 + ++this.#incarnations)),
       listeners: [{ name: 'PLAINTEXT', host: 'localhost', port: broker.port ?? 9000 + id, securityProtocol: 0 }],
-      features: [
-        ...wireFeatures.filter(({ name }) => name !== broker.lacks),
-        ...(broker.host === undefined
-          ? []
-          : [{ name: hostFeature(broker.host).name, minSupportedVersion: 0, maxSupportedVersion: 1 }]),
-      ],
+      features: wireFeatures.filter(({ name }) => name !== broker.lacks),
+      hostId: broker.host ?? -1,
       rack: broker.rack ?? null,
       isMigratingZkBroker: false,
       logDirs: broker.logDirs ?? [testUuid(id)],

@@ -1129,6 +1129,7 @@ export interface BrokerRegistrationRequest {
   readonly isMigratingZkBroker: boolean
   readonly logDirs: readonly Uuid[]
   readonly previousBrokerEpoch: number
+  readonly hostId: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1164,6 +1165,7 @@ export const brokerRegistrationRequestCodec: MessageCodec<BrokerRegistrationRequ
         isMigratingZkBroker: false,
         logDirs: [],
         previousBrokerEpoch: -1,
+        hostId: -1,
       }
     }
 
@@ -1177,7 +1179,20 @@ export const brokerRegistrationRequestCodec: MessageCodec<BrokerRegistrationRequ
       const isMigratingZkBroker: boolean = v <= 0 ? false : r.bool()
       const logDirs: readonly Uuid[] = v <= 1 ? [] : r.uuids(r.compactArrayCount(16))
       const previousBrokerEpoch: number = v <= 2 ? -1 : r.int64()
-      const unknownTags = r.unknownTags()
+      let hostId: number = -1
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 10000:
+            hostId = r.int32()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           brokerId,
@@ -1189,6 +1204,7 @@ export const brokerRegistrationRequestCodec: MessageCodec<BrokerRegistrationRequ
           isMigratingZkBroker,
           logDirs,
           previousBrokerEpoch,
+          hostId,
           unknownTags,
         }
       }
@@ -1202,6 +1218,7 @@ export const brokerRegistrationRequestCodec: MessageCodec<BrokerRegistrationRequ
         isMigratingZkBroker,
         logDirs,
         previousBrokerEpoch,
+        hostId,
       }
     }
 
@@ -1235,7 +1252,19 @@ export const brokerRegistrationRequestCodec: MessageCodec<BrokerRegistrationRequ
       if (v >= 3) {
         w.int64(previousBrokerEpoch)
       }
-      w.unknownTagsOnly(x.unknownTags)
+      const hostId = x.hostId ?? -1
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (hostId !== -1) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 10000)
+      if (hostId !== -1) {
+        const start = w.beginTag(10000)
+        w.int32(hostId)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readBrokerRegistrationRequestListener(r: Reader, _v: number): BrokerRegistrationRequestListener {

@@ -43,6 +43,7 @@ const records: readonly MetadataRecord[] = [
     incarnationId: topicId,
     endpoints: [],
     rack: '',
+    hostId: 0,
     features,
     logDirs: [],
     cordonedLogDirs: [],

@@ -9,7 +9,7 @@ import type {
 import { decodePartRecord } from '@kavka/controller'
 import { assertNever } from '@kavka/kernel'
 import type { BrokerEpoch, LeaderEpoch, NodeId, PartitionEpoch } from '@kavka/protocol'
-import { DecodeError, ZERO_UUID } from '@kavka/protocol'
+import { DecodeError, splitLegacyHost, ZERO_UUID } from '@kavka/protocol'
 import type * as wire from '../gen/metadata.ts'
 import { WireDecodeError, required } from '../proto-runtime.ts'
 import { uuid } from '../wire-uuid.ts'
@@ -89,7 +89,7 @@ function registerBroker(value: wire.RegisterBrokerRecord): RegisterBrokerRecord 
     incarnationId: uuid(value.incarnationId),
     endpoints: value.endpoints.map(endpoint),
     rack: value.rack,
-    features: value.features,
+    ...splitLegacyHost(value.features),
     logDirs: value.logDirs.map(uuid),
     cordonedLogDirs: value.cordonedLogDirs.map(uuid),
     fenced: value.fenced,

@@ -2,7 +2,7 @@ import type { MetadataRecord, PartitionChangeRecord, PartitionRecord, RegisterBr
 import { encodePartRecord, isPartRecord } from '@kavka/controller'
 import { assertNever } from '@kavka/kernel'
 import type { NodeId, Uuid } from '@kavka/protocol'
-import { uuidToBytes, ZERO_UUID } from '@kavka/protocol'
+import { legacyHostFeatures, uuidToBytes, ZERO_UUID } from '@kavka/protocol'
 import type * as wire from '../gen/metadata.ts'
 import { directoryToWire } from './directory-ids.ts'
 
@@ -56,6 +56,7 @@ export function recordToWire(record: MetadataRecord): WireRecord {
 function registerBroker(record: RegisterBrokerRecord): wire.RegisterBrokerRecord {
   return {
     ...record,
+    features: [...record.features, ...legacyHostFeatures(record.hostId)],
     brokerEpoch: record.brokerEpoch === 'offset-of-batch' ? null : record.brokerEpoch,
     incarnationId: uuidToBytes(record.incarnationId),
     logDirs: directories(record.logDirs),

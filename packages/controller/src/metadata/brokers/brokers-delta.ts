@@ -34,6 +34,7 @@ export class BrokersDelta {
       incarnationId: record.incarnationId,
       endpoints: record.endpoints,
       rack: record.rack,
+      ...(record.hostId === undefined ? {} : { hostId: record.hostId }),
       features: new Map(record.features.map(({ name, min, max }) => [name, { min, max }])),
       logDirs: record.logDirs,
       cordonedLogDirs: record.cordonedLogDirs,

@@ -17,13 +17,12 @@ import type {
   Encodable,
   NodeId,
 } from '@kavka/protocol'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, splitLegacyHost } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { apiError, decided } from '../decision.ts'
 import type { BrokerRegistration, Endpoint } from '../image.ts'
 import { checkReadableParts } from '../features/readable-parts.ts'
 import { checkEnforcesValidation } from '../features/schema-validation.ts'
-import { hostNamedIn } from '../hosts.ts'
 import { modeRecord } from '../placement-part.ts'
 import type { MetadataRecord, RegisterBrokerRecord } from '../records.ts'
 import type { BrokerSessions } from './broker-sessions.ts'
@@ -94,11 +93,18 @@ function registrationOf(
     incarnationId: request.incarnationId,
     endpoints,
     rack: request.rack,
-    features: featuresOf(request.features),
+    ...hostAndFeaturesOf(request),
     logDirs: request.logDirs,
     fenced: again?.fenced ?? true,
     inControlledShutdown: again?.inControlledShutdown ?? false,
   }
+}
+
+function hostAndFeaturesOf({
+  hostId,
+  features,
+}: BrokerRegistrationRequest): Pick<RegisterBrokerRecord, 'hostId' | 'features'> {
+  return { ...splitLegacyHost(featuresOf(features)), ...(hostId >= 0 ? { hostId } : {}) }
 }
 
 function refused({ errorCode }: ApiError): Decision<Response> {
@@ -117,9 +123,11 @@ function isOccupied(
 }
 
 /** A broker that keeps one of its directories may change its host. */
-function isOfAnotherHost({ id, features, logDirs }: BrokerRegistration, request: BrokerRegistrationRequest): boolean {
-  const names = request.features.map(({ name }) => name)
-  const isSameHost = hostNamedIn(features.keys(), id) === hostNamedIn(names, id)
+function isOfAnotherHost(
+  { id, hostId = id, logDirs }: BrokerRegistration,
+  request: BrokerRegistrationRequest,
+): boolean {
+  const isSameHost = hostId === (hostAndFeaturesOf(request).hostId ?? id)
   return !isSameHost && !logDirs.some((directory) => request.logDirs.includes(directory))
 }
 
