@@ -23,6 +23,7 @@ const AREAS = [
   ['Authentication between nodes', 'node-trust-keys', 'nodeTrustKeys'],
   ['Log storage', 'log-keys', 'logKeys'],
   ['Bucket', 'bucket-keys', 'bucketKeys'],
+  ['Tiered storage', 'tiering-keys', 'tieringKeys'],
   ['Topics and replication', 'replication-keys', 'replicationKeys'],
   ['Consumer groups', 'group-keys', 'groupKeys'],
   ['Share groups', 'share-group-keys', 'shareGroupKeys'],

@@ -1,7 +1,15 @@
 import type { MetadataPublisher } from '@kavka/controller'
 import type { ReplyMemory } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset, TopicPartition, Uuid } from '@kavka/protocol'
-import type { AbortedTransaction, AppendOrigin, CheckedRecords, LentMemory, PartitionLog } from '@kavka/storage'
+import type {
+  AbortedTransaction,
+  AppendOrigin,
+  CheckedRecords,
+  LentMemory,
+  LogReadOutcome,
+  LogReadRequest,
+  PartitionLog,
+} from '@kavka/storage'
 
 /** Manages the replicas on this broker. It serves request handlers and coordinators and applies metadata changes. */
 export interface ReplicaManager extends MetadataPublisher {
@@ -166,7 +174,9 @@ export interface LeaderEpochAnswer {
 export interface PartitionView {
   readonly topicPartition: TopicPartition
   readonly topicId: Uuid
+  /** The local log. Use `records` to read on behalf of clients. */
   readonly log: PartitionLog
+  readonly records: RecordSource
   readonly role: 'leader' | 'follower' | 'offline'
   readonly leaderId: NodeId | null
   readonly leaderEpoch: LeaderEpoch
@@ -176,4 +186,18 @@ export interface PartitionView {
   readonly isUnderReplicated: boolean
   readonly isUnderMinIsr: boolean
   readonly isAtMinIsr: boolean
+  /** On a leader: raises the start offset of the local log, and of the followers' logs. */
+  deleteRecordsBefore(offset: Offset): void
+  /** Wakes the fetches that wait for this partition. */
+  recordsLoaded(): void
+}
+
+/** The records of a partition, on the local disk and in the bucket. */
+export interface RecordSource {
+  /** The log start offset that clients see. */
+  readonly startOffset: Offset
+  /** Never waits for the bucket: the outcome then has `isLoading`, and the partition's watchers are called later. */
+  read(request: LogReadRequest): LogReadOutcome | Promise<LogReadOutcome>
+  /** Like `read`, but waits up to 30 s for the bucket. */
+  readOrWait(request: LogReadRequest): Promise<LogReadOutcome>
 }

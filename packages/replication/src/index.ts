@@ -14,8 +14,11 @@ export type {
   OffsetQuery,
   PartitionView,
   PartitionWatch,
+  RecordSource,
   ReplicaManager,
 } from './api.ts'
+export type { PartitionTier } from './tier-port.ts'
+export { epochBefore } from './core/followed-log.ts'
 export type {
   FollowerFrame,
   FollowerHello,

@@ -42,7 +42,9 @@ import type { LogStore } from './log-store.ts'
 import { readMetrics } from './metrics-view.ts'
 import type { ReplicationMetricsView } from './metrics-view.ts'
 import { listOffset, offsetForLeaderEpoch } from './requests/offset-queries.ts'
-import type { Partition, PartitionDependencies } from './partition/partition.ts'
+import type { Partition } from './partition/partition.ts'
+import type { PartitionDependencies } from './partition/partition-dependencies.ts'
+import type { TierOf } from './tier-port.ts'
 import type { PartitionDirectory } from './requests/partition-lookup.ts'
 import type { ReadReplica, ReplicaBatchesRequest, ReplicationTransport } from './ports.ts'
 import { NOT_THROTTLED } from './streams/replication-throttle.ts'
@@ -96,6 +98,8 @@ export interface ReplicaManagerDependencies {
   readonly onDeferredReplica?: () => void
   /** Calls `readBatches` on another broker. By default, no broker responds. */
   readonly readReplica?: ReadReplica
+  /** By default, no topic has a tier. */
+  readonly tierOf?: TierOf
 }
 
 export class ReplicaManagerShell implements ReplicaManager {
@@ -309,13 +313,14 @@ export class ReplicaManagerShell implements ReplicaManager {
   }
 
   /** The broker metadata and event handlers for each replica. */
-  #partitionDependencies(dependencies: ReplicaManagerDependencies): PartitionDependencies {
+  #partitionDependencies(dependencies: ReplicaManagerDependencies): PartitionDependencies<Partition> {
     const { scheduler, logger, brokerEpoch, readReplica = () => Promise.resolve({ kind: 'unknown' }) } = dependencies
     const brokers = this.#brokers
     return {
       scheduler,
       logger,
       readReplica,
+      tierOf: dependencies.tierOf,
       isEligible: (id, brokerEpoch) => brokers.isEligible(id, brokerEpoch),
       isRegistered: (id) => brokers.isRegistered(id),
       controllersCompareLogs: () => controllersCompareLogs(brokers.image),

@@ -2,15 +2,16 @@
 export { CorruptStoreError, LevelStore } from './level-store.ts'
 export type { LogConfig } from './log-config.ts'
 export type {
+  AbortedRange,
   AbortedTransaction,
   AppendOrigin,
   EpochEndOffset,
   FollowerAppendOutcome,
   LeaderAppendOutcome,
   LogCorruption,
-  LogOrigin,
   LogReadOutcome,
   LogReadRequest,
+  LogTiering,
   MissingBatches,
   PartitionLog,
   ProducerStateView,
@@ -43,3 +44,6 @@ export { ThreadedBatchWorkers } from './log/batch-workers/threaded-batch-workers
 export type { LogTrash, TrashedReplica, VerifiedReplica, WantedLog } from './manager/log-trash.ts'
 export type { TrashEviction } from './manager/trash-space.ts'
 export { isCorruptTopicId } from './files/partition-metadata.ts'
+export { planRetention } from './log/retention/retention-plan.ts'
+export { BatchView } from './log/batches/batch-view.ts'
+export { searchBatch } from './log/batches/timestamp-search.ts'

@@ -13,6 +13,8 @@ export interface LogConfig {
   readonly flushMs: number
   readonly retentionBytes: number
   readonly retentionMs: number
+  /** Retention by time and size is then left to tiered storage, which advances the log start offset. */
+  readonly remoteStorageEnable?: boolean
   readonly deleteRetentionMs: number
   readonly minCleanableDirtyRatio: number
   readonly minCompactionLagMs: number

@@ -3,7 +3,7 @@ import type { LentMemory } from './log/read/read-memory.ts'
 import type { CheckedRecords } from './log/batches/record-check.ts'
 import type { LogConfig } from './log-config.ts'
 import type { TruncationReason } from './log/deletion/deletion-reasons.ts'
-import type { ProducerEntry } from './log/producers/producer-state.ts'
+import type { RetentionSegment } from './log/retention/retention-plan.ts'
 
 /**
  * The log of one partition replica, as seen by the replication layer and the coordinators.
@@ -17,13 +17,8 @@ export interface PartitionLog {
   readonly topicId: Uuid
   readonly config: LogConfig
 
-  /** The first offset of the partition, as reported to clients. */
+  /** The first offset that `read` can return. With tiered storage, the bucket can have earlier records. */
   readonly logStartOffset: Offset
-  /**
-   * The first offset that `read` can return. It is above `logStartOffset` only if the earlier records are stored
-   * elsewhere (see `LogOrigin`).
-   */
-  readonly localStartOffset: Offset
   /** The offset of the next record. */
   readonly logEndOffset: Offset
   /** All records below this offset are as durable as the configuration requires. Acknowledgments must not exceed it. */
@@ -97,11 +92,6 @@ export interface PartitionLog {
    */
   truncateFullyAndStartAt(startOffset: Offset, reason: TruncationReason): void
   /**
-   * Like `truncateFullyAndStartAt`, but the log continues a history that it does not hold. The state is durable on
-   * return. A crash before that can leave an empty log without this state, so call it again while the log is empty.
-   */
-  startFrom(origin: LogOrigin, reason: TruncationReason): void
-  /**
    * Used for DeleteRecords and by followers. Returns false if `startOffset` is not above the current log start offset.
    */
   advanceLogStartOffset(startOffset: Offset): boolean
@@ -126,6 +116,8 @@ export interface PartitionLog {
   readonly corruption: LogCorruption | null
   /** Absent if the log can only be re-replicated. */
   readonly repair?: LogRepair
+  /** Absent if the log cannot be tiered. */
+  readonly tiering?: LogTiering
   readonly sizeBytes: number
   readonly segmentCount: number
   readonly directory: string
@@ -186,6 +178,30 @@ export interface LogRepair {
   forgetMissingTail(): void
 }
 
+/** The access that tiered storage needs to copy a log to a bucket, and to continue a log whose start is there. */
+export interface LogTiering {
+  /** Oldest first. The last one is the active segment. */
+  segments(): readonly RetentionSegment[]
+  /** Closes the active segment if it has records. */
+  roll(): void
+  /** Returns the aborted transactions that overlap [start, end), or null if they cannot be determined. */
+  abortedRanges(start: number, end: number): readonly AbortedRange[] | null
+  /**
+   * Returns the producer snapshot at the base offset of a segment, which must not be above the last stable offset.
+   * Returns null if that state is unknown.
+   */
+  producersAt(baseOffset: number): Buffer | null
+  /** True if the log is empty, starts above offset 0, and knows nothing of the producers of the earlier records. */
+  readonly lacksProducers: boolean
+  /** Durably gives such a log a result of `producersAt`. Null stands for no producers. */
+  loadProducers(snapshot: Buffer | null): void
+}
+
+export interface AbortedRange extends AbortedTransaction {
+  /** The offset of the abort marker. */
+  readonly lastOffset: number
+}
+
 export interface MissingBatches {
   readonly firstOffset: number
   readonly endOffset: number
@@ -200,17 +216,6 @@ export type ReplicaBatches =
   | { readonly kind: 'none'; readonly nextOffset?: number }
   /** A replica that may have the batches does not respond. */
   | { readonly kind: 'unknown' }
-
-/** The state of a partition at the offset where a local log begins. */
-export interface LogOrigin {
-  readonly logStartOffset: Offset
-  /** The offset of the first record to append. All earlier records are committed. */
-  readonly localStartOffset: Offset
-  /** The leader epochs of the records from `logStartOffset` to `localStartOffset`, in ascending order. */
-  readonly epochs: readonly { readonly epoch: LeaderEpoch; readonly startOffset: Offset }[]
-  /** The producer state at `localStartOffset`. */
-  readonly producers: readonly ProducerEntry[]
-}
 
 /** The source of an append. Only client batches get the full validation. */
 export type AppendOrigin = 'client' | 'coordinator' | 'transaction-marker'
@@ -272,6 +277,8 @@ export type LogReadOutcome =
        * can have extra entries, but omits none.
        */
       readonly aborted?: readonly AbortedTransaction[]
+      /** Set if there are no records because they are being downloaded. The partition's watchers are told of them. */
+      readonly isLoading?: true
     }
   | { readonly kind: 'offset-out-of-range' }
   | { readonly kind: 'failed'; readonly errorCode: number; readonly message: string }

@@ -1,2 +1,3 @@
-/** Tiered storage: partition logs in a bucket. */
-export type { ObjectStore } from '@kavka/kernel'
+/** Tiered storage: the older records of a partition in a bucket. */
+export { Tiering } from './tiering.ts'
+export type { ReplicaTier } from './replica-tier.ts'

@@ -97,9 +97,9 @@ export const replicationMutants: readonly Mutant[] = [
   {
     name: 'a new leader does not record its epoch start offset',
     seed: 1,
-    file: `${replication}/partition/partition.ts`,
-    find: '    log.assignEpochStart(registration.leaderEpoch)\n',
-    replace: '',
+    file: `${replication}/partition/leader-start.ts`,
+    find: '  log.assignEpochStart(epoch)\n  log.repair?.skipMissingTail(epoch)\n',
+    replace: '  log.repair?.skipMissingTail(epoch)\n',
   },
   {
     name: 'acknowledge before replication',

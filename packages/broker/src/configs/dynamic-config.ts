@@ -93,7 +93,10 @@ export class DynamicConfig {
     const known = this.#resolved.get(overrides)
     if (known !== undefined) return known
     const { internalSegmentBytes, ...values } = resolveTopicConfig(this.#static, this.#overrides, overrides)
-    const resolved = { ...values, internalSegmentBytes, segmentBytes: internalSegmentBytes ?? values.segmentBytes }
+    // A later change of the broker default must not compact a tiered topic, whose uploaded records cannot be compacted.
+    const cleanupPolicy = values.cleanupPolicy.filter((policy) => policy !== 'compact' || !values.remoteStorageEnable)
+    const segmentBytes = internalSegmentBytes ?? values.segmentBytes
+    const resolved = { ...values, cleanupPolicy, internalSegmentBytes, segmentBytes }
     this.#resolved.set(overrides, resolved)
     return resolved
   }

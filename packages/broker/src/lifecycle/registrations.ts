@@ -1,6 +1,6 @@
 /** Builds broker and controller registration requests. */
 import type { BrokerConfig, ListenerLayout } from '@kavka/kernel'
-import { registeredFeatures, SCHEMA_REGISTRY_FEATURE } from '@kavka/controller'
+import { BUCKET_FEATURE, registeredFeatures, SCHEMA_REGISTRY_FEATURE } from '@kavka/controller'
 import type { SupportedFeature } from '@kavka/controller'
 import { legacyHostFeatures } from '@kavka/protocol'
 import type { BrokerRegistrationRequest, ControllerRegistrationRequest, Encodable, Uuid } from '@kavka/protocol'
@@ -30,6 +30,7 @@ export function brokerRegistration(facts: BrokerRegistrationFacts): Encodable<Br
     listeners: registeredListeners(listeners, 'broker'),
     features: wireFeatures([
       ...(config.kavkaSchemaRegistryEnable ? [SCHEMA_REGISTRY_FEATURE] : []),
+      ...(config.kavkaBucketUrl === null ? [] : [BUCKET_FEATURE]),
       ...legacyHostFeatures(config.kavkaHostId ?? undefined),
     ]),
     hostId: config.kavkaHostId ?? -1,

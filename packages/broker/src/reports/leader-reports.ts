@@ -25,20 +25,23 @@ export class LeaderReports {
       ({ role, topicPartition }) => role === 'leader' && isWanted(topicPartition.topic),
     )
     const topics = new Map<string, TopicReport>()
-    await this.#each(led, async ({ topicPartition: { topic }, log, highWatermark: end }, _, mayRead) => {
-      if (mayRead() && end > log.logStartOffset && this.#lastRecords.get(log)?.end !== end)
-        this.#lastRecords.set(log, { end, timeMs: await lastRecordMs(log, end) })
-      const [, records = 0, sizeBytes, lastMs, count = 0] = topics.get(topic) ?? []
-      const newestMs = Math.max(lastMs ?? NO_RECORD, this.#lastRecords.get(log)?.timeMs ?? NO_RECORD)
-      const size = withSizes ? (sizeBytes ?? 0) + log.sizeBytes : null
-      topics.set(topic, [
-        topic,
-        records + Math.max(0, end - log.logStartOffset),
-        size,
-        newestMs < 0 ? null : newestMs,
-        count + 1,
-      ])
-    })
+    await this.#each(
+      led,
+      async ({ topicPartition: { topic }, log, records: source, highWatermark: end }, _, mayRead) => {
+        if (mayRead() && end > log.logStartOffset && this.#lastRecords.get(log)?.end !== end)
+          this.#lastRecords.set(log, { end, timeMs: await lastRecordMs(log, end) })
+        const [, records = 0, sizeBytes, lastMs, count = 0] = topics.get(topic) ?? []
+        const newestMs = Math.max(lastMs ?? NO_RECORD, this.#lastRecords.get(log)?.timeMs ?? NO_RECORD)
+        const size = withSizes ? (sizeBytes ?? 0) + log.sizeBytes : null
+        topics.set(topic, [
+          topic,
+          records + Math.max(0, end - source.startOffset),
+          size,
+          newestMs < 0 ? null : newestMs,
+          count + 1,
+        ])
+      },
+    )
     return [...topics.values()]
   }
 
@@ -55,9 +58,10 @@ export class LeaderReports {
       const view = replicas.partition({ topic, partition })
       if (view?.role !== 'leader') return
       const { log, highWatermark, topicId } = view
-      const { lastStableOffset, logStartOffset, quietestTransactionMs, corruption } = log
+      const { lastStableOffset, quietestTransactionMs, corruption } = log
+      const logStartOffset = view.records.startOffset
       const unread =
-        offset === null ? null : await this.#unread.after(log, offset, highWatermark, scheduler.monotonicMs(), mayRead)
+        offset === null ? null : await this.#unread.after(view, offset, highWatermark, scheduler.monotonicMs(), mayRead)
       const { first = null, records = null } = unread ?? {}
       const isBlocked = first !== null && first.offset >= lastStableOffset
       const holder = isBlocked

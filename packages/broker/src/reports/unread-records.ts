@@ -16,9 +16,9 @@ import {
   batchTimestampType,
 } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
-import type { PartitionLog } from '@kavka/storage'
+import type { PartitionView } from '@kavka/replication'
 
-type Log = Pick<PartitionLog, 'read' | 'logStartOffset' | 'lastStableOffset' | 'cleaner' | 'activeProducers'>
+type Source = Pick<PartitionView, 'log' | 'records'>
 
 export interface Unread {
   /** Null if no record was found. `timestampMs` is negative if the record has none. */
@@ -44,44 +44,48 @@ const SCAN_AGE_MS_MAX = 60_000
 
 export class UnreadRecords {
   /** Scans end at the last stable offset (LSO), so a later measurement of the same offset can continue them. */
-  readonly #scans = new WeakMap<Log, Map<number, Scan & { readonly startedMs: number }>>()
+  readonly #scans = new WeakMap<Source['log'], Map<number, Scan & { readonly startedMs: number }>>()
 
   /** Reads while `mayRead` returns true. */
-  async after(log: Log, offset: number, end: number, nowMs: number, mayRead: () => boolean): Promise<Unread> {
-    const start = Math.max(offset, log.logStartOffset)
+  async after(source: Source, offset: number, end: number, nowMs: number, mayRead: () => boolean): Promise<Unread> {
+    const { log } = source
+    const start = Math.max(offset, source.records.startOffset)
     if (start >= end) return { first: null, records: 0 }
     const scans = this.#scans.get(log) ?? new Map<number, ReturnType<typeof newScan>>()
     this.#scans.set(log, scans)
     const kept = scans.get(start)
-    const isFresh = kept !== undefined && (kept.first === null || nowMs - kept.startedMs < SCAN_AGE_MS_MAX)
+    // Uploaded records never change, and a new scan would download them again.
+    const isUploaded = start < log.logStartOffset
+    const isFresh =
+      kept !== undefined && (kept.first === null || isUploaded || nowMs - kept.startedMs < SCAN_AGE_MS_MAX)
     // The copy keeps concurrent measurements apart.
     const scan = isFresh && kept.scannedTo <= end ? { ...kept } : newScan(log, start, nowMs)
     const stableEnd = Math.min(end, log.lastStableOffset)
     const isShort = end - start <= COUNTED.offsetsMax
     for (let bytes = 0; scan.scannedTo < stableEnd && mayRead(); bytes += READ_BYTES) {
       if (scan.first !== null && !(scan.hasGaps && isShort && bytes < COUNTED.bytesMax)) break
-      if (!(await readInto(scan, log, stableEnd, scan.hasGaps ? READ_BYTES : 1))) break
+      if (!(await readInto(scan, source, stableEnd, scan.hasGaps ? READ_BYTES : 1))) break
     }
     scans.delete(start)
     scans.set(start, { ...scan })
     if (scans.size > SCANS_PER_LOG_MAX) scans.delete(scans.keys().next().value!)
     // The records of an open transaction count, because they may still be committed.
     while (scan.first === null && scan.scannedTo >= stableEnd && scan.scannedTo < end && mayRead())
-      if (!(await readInto(scan, log, end, 1))) break
+      if (!(await readInto(scan, source, end, 1))) break
     return { first: scan.first, records: scan.counted + end - scan.scannedTo }
   }
 }
 
-function newScan(log: Log, start: number, startedMs: number): Scan & { readonly startedMs: number } {
+function newScan(log: Source['log'], start: number, startedMs: number): Scan & { readonly startedMs: number } {
   // Only a transaction marker sets the coordinator epoch of a producer.
   const hasGaps = log.cleaner.isCompacted || log.activeProducers.some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)
   return { first: null, counted: 0, scannedTo: start, hasGaps, startedMs }
 }
 
 /** Returns false if the log cannot be read there. */
-async function readInto(scan: Scan, log: Log, end: number, bytesMax: number): Promise<boolean> {
+async function readInto(scan: Scan, { log, records: source }: Source, end: number, bytesMax: number): Promise<boolean> {
   const from = scan.scannedTo
-  const read = await log.read({
+  const read = await source.read({
     startOffset: from as Offset,
     endOffsetMax: end as Offset,
     bytesMax,

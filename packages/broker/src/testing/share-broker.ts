@@ -44,18 +44,15 @@ export async function shareBroker() {
     await store.write(key, { stateEpoch: 0, leaderEpoch: 1, startOffset: 0, deliveryCompleteCount: 0, batches: [] })
   const reads: (() => void)[] = []
   const read = { kind: 'read', records: [batchOf('a')], sizeBytes: 70, nextOffset: 1 }
-  const log = {
-    logStartOffset: 0,
-    logEndOffset: 1,
-    read: () => new Promise((resolve) => reads.push(() => resolve(read))),
-  }
+  const records = { startOffset: 0, read: () => new Promise((resolve) => reads.push(() => resolve(read))) }
   const view = {
     role: 'leader',
     leaderEpoch: 1,
     topicId: TOPIC_ID,
     topicPartition: { topic: 't', partition: 0 },
     highWatermark: 1,
-    log,
+    log: { logEndOffset: 1 },
+    records,
   }
   const defaults = {
     groupShareDeliveryCountLimit: 5,

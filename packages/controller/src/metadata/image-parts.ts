@@ -5,6 +5,7 @@ import { delegationTokensPart } from './delegation-tokens/delegation-tokens-part
 import { placementPart } from './placement-part.ts'
 import { quotasPart } from './quotas/quotas-part.ts'
 import { scramPart } from './scram/scram-part.ts'
+import { tiersPart } from './tiers-part.ts'
 import { restoredTopicsPart } from './trash/restored-topics-part.ts'
 import { trashPart } from './trash/trash-part.ts'
 
@@ -16,6 +17,7 @@ export const imageParts = {
   placement: placementPart,
   restoredTopics: restoredTopicsPart,
   scram: scramPart,
+  tiers: tiersPart,
   trash: trashPart,
 }
 

@@ -16,6 +16,8 @@ import {
   preferredElections,
 } from '../metadata/partitions/maintenance.ts'
 import type { PartitionChangeRecord } from '../metadata/records.ts'
+import type { MetadataImage } from '../metadata/image.ts'
+import { isTierUpkeepDue, tierUpkeep } from '../metadata/tiers/tier-upkeep.ts'
 import { trashUpkeep } from '../metadata/trash/trash-upkeep.ts'
 import type { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import type { Operation } from './operation.ts'
@@ -95,9 +97,21 @@ export function uncleanRecoveryDuty(recovery: UncleanRecovery, again: () => void
   return duty(cause, (context) => passOf(recovery.elections(context), again))
 }
 
-export function trashDuty(nowMs: number): Operation {
+/** Returns the duties for the trash and the tiers that may be due. */
+export function topicDuties(image: MetadataImage, nowMs: number): Operation[] {
+  const hasTrash = image.trash.size + image.restoredTopics.byId.size > 0
+  return [...(hasTrash ? [trashDuty(nowMs)] : []), ...(isTierUpkeepDue(image) ? [tierDuty()] : [])]
+}
+
+function trashDuty(nowMs: number): Operation {
   return duty({ reason: 'trash', description: 'a topic in the trash was restored or has expired' }, (context) =>
     decided(trashUpkeep(context, nowMs), null),
+  )
+}
+
+function tierDuty(): Operation {
+  return duty({ reason: 'tiers', description: 'tiered storage was enabled, or a tiered topic was erased' }, (context) =>
+    decided(tierUpkeep(context), null),
   )
 }
 

@@ -3,7 +3,7 @@ import { every } from '@kavka/kernel'
 import type { BrokerConfig, Scheduler, TimerHandle } from '@kavka/kernel'
 import type { BrokerRegistration } from '../metadata/image.ts'
 
-const TRASH_CHECK_INTERVAL_MS = 1_000
+const TOPIC_CHECK_INTERVAL_MS = 1_000
 const RECOVERY_CHECK_INTERVAL_MS_MAX = 1_000
 const SESSION_CHECK_INTERVAL_MS_MAX = 1_000
 /** Time allowed for reading heartbeats that have already arrived. */
@@ -13,7 +13,8 @@ export interface PeriodicDuties {
   expiredBrokers(): readonly BrokerRegistration[]
   fence(broker: BrokerRegistration): void
   recover(): void
-  tendTrash(): void
+  /** The trash and the tiers. */
+  tendTopics(): void
   electPreferred(): void
 }
 
@@ -23,7 +24,7 @@ export function startPeriodicDuties(config: BrokerConfig, scheduler: Scheduler, 
   const timers = [
     every(scheduler, sessionCheckMs, () => fenceExpiredBrokers(scheduler, duties)),
     every(scheduler, recoveryCheckMs, () => duties.recover()),
-    every(scheduler, TRASH_CHECK_INTERVAL_MS, () => duties.tendTrash()),
+    every(scheduler, TOPIC_CHECK_INTERVAL_MS, () => duties.tendTopics()),
   ]
   if (!config.autoLeaderRebalanceEnable) return timers
   return [...timers, every(scheduler, config.leaderImbalanceCheckIntervalSeconds * 1000, () => duties.electPreferred())]

@@ -41,7 +41,7 @@ import {
   overdueElectionDuty,
   preferredElectionDuty,
   silenceDuty,
-  trashDuty,
+  topicDuties,
   uncleanRecoveryDuty,
 } from './duties.ts'
 import { LeadershipHandback } from './leadership-handback.ts'
@@ -367,7 +367,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
         this.#recovery.prune(this.#deps.loader.image)
         this.#recover()
       },
-      tendTrash: () => this.#tendTrash(),
+      tendTopics: () => this.#tendTopics(),
       electPreferred: () => this.#electPreferred(() => true),
     })
   }
@@ -400,10 +400,9 @@ export class QuorumController implements ControllerService, ReplayObserver {
     return (this.#queue()?.speculativeImage.index.leaderless.size ?? 0) > 0
   }
 
-  #tendTrash(): void {
+  #tendTopics(): void {
     const image = this.#queue()?.speculativeImage
-    if (image !== undefined && image.trash.size + image.restoredTopics.byId.size > 0)
-      this.#run(trashDuty(this.#deps.scheduler.wallMs()))
+    if (image !== undefined) for (const due of topicDuties(image, this.#deps.scheduler.wallMs())) this.#run(due)
   }
 
   /** As in Kafka, every election outside the ISR and ELR counts as unclean. */
@@ -424,7 +423,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     }
     // Enabling unclean election takes effect immediately instead of at the next periodic pass.
     if (records.some(allowsUncleanElection)) this.#recover()
-    if (records.some(({ kind }) => kind === 'trash-report')) this.#tendTrash()
+    if (records.some(({ kind }) => kind === 'trash-report')) this.#tendTopics()
     this.#handback.arm()
   }
 

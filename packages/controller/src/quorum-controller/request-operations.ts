@@ -55,6 +55,7 @@ import { decideAllocateProducerIds } from '../metadata/producer-ids/allocate-pro
 import { decideAlterClientQuotas } from '../metadata/quotas/alter-client-quotas.ts'
 import { refusalOfAll } from '../metadata/rejection.ts'
 import { decideAlterScramCredentials } from '../metadata/scram/alter-scram-credentials.ts'
+import { decideCommitTier, decideRemoveTier } from '../metadata/tiers/commit-tier.ts'
 import { decideCreatePartitions } from '../metadata/topics/create-partitions.ts'
 import { decideCreateTopics } from '../metadata/topics/create-topics.ts'
 import { decideDeleteTopics } from '../metadata/topics/delete-topics.ts'
@@ -140,6 +141,8 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.RestoreTopic, ofTrash(decideRestoreTopic)],
   [ApiKey.PurgeTopic, ofTrash(decidePurgeTopic)],
   [ApiKey.UpdateTrash, decideTrashOfNode],
+  [ApiKey.CommitTier, ofNodes(decideCommitTier)],
+  [ApiKey.RemoveTier, ofNodes(decideRemoveTier)],
 ])
 
 /** The supported APIs. `QuorumController.handle` returns UNSUPPORTED_VERSION for all others. */

@@ -86,8 +86,8 @@ export class LogBackedGroupCoordinator implements GroupCoordinator, MetadataPubl
             newUuid: () => newUuidText(random),
             image: () => dependencies.image(),
             isEmptyLog: (topic, partition) => {
-              const log = replicas.partition({ topic, partition })?.log
-              return log === undefined ? null : log.logEndOffset === log.logStartOffset
+              const view = replicas.partition({ topic, partition })
+              return view === null ? null : view.log.logEndOffset === view.records.startOffset
             },
             groupDefaults: () => dependencies.groupDefaults(),
             rebalances: this.#rebalances,

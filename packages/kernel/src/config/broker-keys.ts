@@ -12,6 +12,7 @@ import { nodeTrustKeys } from './node-trust-keys.ts'
 import { processKeys } from './process-keys.ts'
 import { quotaKeys } from './quota-keys.ts'
 import { rebalanceKeys } from './rebalance-keys.ts'
+import { tieringKeys } from './tiering-keys.ts'
 import { replicationKeys } from './replication-keys.ts'
 import { saslKeys } from './sasl-keys.ts'
 import { shareGroupKeys } from './share-group-keys.ts'
@@ -36,6 +37,7 @@ export const brokerConfigKeys = {
   ...bucketKeys,
   ...replicationKeys,
   ...rebalanceKeys,
+  ...tieringKeys,
   ...groupKeys,
   ...transactionKeys,
   ...accessKeys,

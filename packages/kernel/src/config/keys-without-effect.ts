@@ -18,26 +18,26 @@ export const keysWithoutEffect: ReadonlySet<string> = new Set(
     group.coordinator.cached.buffer.max.bytes
     group.coordinator.threads group.share.persister.class.name
     kafka.metrics.polling.interval.secs kafka.metrics.reporters
-    log.cleaner.threads log.dir.failure.timeout.ms log.initial.task.delay.ms log.local.retention.bytes
-    log.local.retention.ms log.preallocate metadata.log.segment.bytes
+    log.cleaner.threads log.dir.failure.timeout.ms log.initial.task.delay.ms
+    log.preallocate metadata.log.segment.bytes
     metadata.log.segment.ms metadata.max.idle.interval.ms metadata.max.retention.bytes
     metadata.max.retention.ms metric.reporters metrics.num.samples metrics.recording.level
     metrics.sample.window.ms num.io.threads num.network.threads num.replica.alter.log.dirs.threads
     num.replica.fetchers offsets.topic.compression.codec principal.builder.class
     producer.purgatory.purge.interval.requests queued.max.requests
     remote.fetch.max.wait.ms
-    remote.list.offsets.request.timeout.ms remote.log.index.file.cache.total.size.bytes
-    remote.log.index.file.cache.ttl.ms remote.log.manager.copier.thread.pool.size
-    remote.log.manager.copy.max.bytes.per.second remote.log.manager.copy.quota.window.num
+    remote.log.index.file.cache.total.size.bytes
+    remote.log.index.file.cache.ttl.ms
+    remote.log.manager.copy.quota.window.num
     remote.log.manager.copy.quota.window.size.seconds remote.log.manager.expiration.thread.pool.size
-    remote.log.manager.fetch.max.bytes.per.second remote.log.manager.fetch.quota.window.num
+    remote.log.manager.fetch.quota.window.num
     remote.log.manager.fetch.quota.window.size.seconds remote.log.manager.follower.thread.pool.size
-    remote.log.manager.task.interval.ms remote.log.manager.task.retry.backoff.max.ms
+    remote.log.manager.task.retry.backoff.max.ms
     remote.log.manager.task.retry.backoff.ms remote.log.manager.task.retry.jitter
     remote.log.manager.thread.pool.size remote.log.metadata.custom.metadata.max.bytes
     remote.log.metadata.manager.class.name remote.log.metadata.manager.class.path
     remote.log.metadata.manager.impl.prefix remote.log.metadata.manager.listener.name
-    remote.log.reader.max.pending.tasks remote.log.reader.threads remote.log.storage.manager.class.name
+    remote.log.reader.max.pending.tasks remote.log.storage.manager.class.name
     remote.log.storage.manager.class.path remote.log.storage.manager.impl.prefix
     remote.log.storage.system.enable
     replica.fetch.min.bytes replica.fetch.response.max.bytes replica.fetch.wait.max.ms

@@ -29,6 +29,8 @@ const brokerSynonyms: ReadonlyMap<string, ReadonlyArray<readonly [key: string, f
     ],
   ],
   ['index.interval.bytes', [['log.index.interval.bytes', 1]]],
+  ['local.retention.bytes', [['log.local.retention.bytes', 1]]],
+  ['local.retention.ms', [['log.local.retention.ms', 1]]],
   ['max.compaction.lag.ms', [['log.cleaner.max.compaction.lag.ms', 1]]],
   ['max.message.bytes', [['message.max.bytes', 1]]],
   ['message.timestamp.after.max.ms', [['log.message.timestamp.after.max.ms', 1]]],
@@ -90,9 +92,6 @@ export function validateTopicConfig(name: string, value: string): string | null 
   if (!parsed.ok) return `Invalid value ${value} for configuration ${name}: ${parsed.error}`
   const refusal = row.refusal(value)
   if (refusal !== null) return `Invalid value ${value} for configuration ${name}: ${refusal}`
-  if (name === 'remote.storage.enable' && parsed.value === true) {
-    return `Invalid value ${value} for configuration ${name}: tiered storage is not supported`
-  }
   return null
 }
 

@@ -112,13 +112,13 @@ export const topicConfigKeys = {
     ...topic,
     default: -2,
     min: -2,
-    doc: 'Accepted for compatibility. Tiered storage is not supported.',
+    doc: 'With tiered storage, the size beyond which a partition deletes uploaded segments from its local disks; -2 uses retention.bytes.',
   }),
   localRetentionMs: long('local.retention.ms', {
     ...topic,
     default: -2,
     min: -2,
-    doc: 'Accepted for compatibility. Tiered storage is not supported.',
+    doc: 'With tiered storage, the age after which a partition deletes uploaded segments from its local disks; -2 uses retention.ms.',
   }),
   maxCompactionLagMs: long('max.compaction.lag.ms', {
     ...topic,
@@ -172,17 +172,17 @@ export const topicConfigKeys = {
   remoteLogCopyDisable: boolean('remote.log.copy.disable', {
     ...topic,
     default: false,
-    doc: 'Accepted for compatibility. Tiered storage is not supported.',
+    doc: 'Stops the uploads of a tiered topic. The records in the bucket stay readable until they expire.',
   }),
   remoteLogDeleteOnDisable: boolean('remote.log.delete.on.disable', {
     ...topic,
     default: false,
-    doc: 'Accepted for compatibility. Tiered storage is not supported.',
+    doc: 'Must be true to set remote.storage.enable back to false, which deletes the records in the bucket.',
   }),
   remoteStorageEnable: boolean('remote.storage.enable', {
     ...topic,
     default: false,
-    doc: 'Must stay false: tiered storage is not supported.',
+    doc: 'Whether closed segments are uploaded to the bucket (kavka.bucket.url). retention.ms and retention.bytes then cover both tiers.',
   }),
   retentionBytes: long('retention.bytes', {
     ...topic,

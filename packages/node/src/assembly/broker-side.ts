@@ -5,6 +5,7 @@ import { nodeId as brandedNodeId } from '@kavka/protocol'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
+import type { Tiering } from '@kavka/tiering'
 import { BrokerMembership, requestReplicaBatches, TrashKeeper, trashNoteSender } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import type { NodeTransport } from '../world/node-transport.ts'
@@ -18,6 +19,8 @@ import { watchReplication } from './replication-check.ts'
 import type { ReplicationCheck } from './replication-check.ts'
 import { replicationThrottles } from './replication-throttles.ts'
 import type { NodeThrottles } from './replication-throttles.ts'
+import { createTiering } from './tiering-side.ts'
+import type { TieringSideDependencies } from './tiering-side.ts'
 import { createCoordinatorSide } from './coordinator-side.ts'
 import type { CoordinatorSide, CoordinatorSideDependencies } from './coordinator-side.ts'
 
@@ -38,6 +41,7 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
   readonly replicas: ReplicaManagerShell
   readonly replicationCheck: ReplicationCheck | null
   readonly throttles: NodeThrottles
+  readonly tiering: Tiering
   readonly trash: TrashKeeper
   readonly placement: PlacementService
   readonly fetchSessions: FetchSessionCache
@@ -45,7 +49,7 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
   stop(): Promise<void>
 }
 
-interface BrokerSideDependencies extends CoordinatorSideDependencies {
+interface BrokerSideDependencies extends CoordinatorSideDependencies, TieringSideDependencies {
   readonly logger: Logger
   readonly transport: Pick<NodeTransport, 'replication' | 'probeReplication'>
   /** Reports a fatal error. */
@@ -78,7 +82,8 @@ export async function openLogs(
         const limit = dynamicConfig.current.replicaAlterLogDirsIoMaxBytesPerSecond
         return Math.min(limit === LONG_MAX ? Infinity : limit, directoryMoveBytesPerSecond(dynamicConfig))
       },
-      configOf: (topic) => dynamicConfig.topicConfig(topic),
+      // The topic's own settings are unknown until the metadata arrives, so nothing may expire or be compacted before.
+      configOf: (topic) => ({ ...dynamicConfig.topicConfig(topic), cleanupPolicy: [] }),
       retentionCheckIntervalMs: config.logRetentionCheckIntervalMs,
       highWatermarkCheckpointIntervalMs: config.replicaHighWatermarkCheckpointIntervalMs,
       recoveryPointCheckpointIntervalMs: Math.max(FLUSH_CHECK_INTERVAL_MS, config.logFlushOffsetCheckpointIntervalMs),
@@ -138,6 +143,7 @@ export function createBrokerSide(
   metadata.imageChanges.subscribe(() => servingChanges.notify())
   const throttles = replicationThrottles(dynamicConfig, scheduler)
   const logger = loggers.get('kafka.server.ReplicaManager')
+  const tiering = createTiering(settings, { channel, dynamicConfig, partitions: () => replicas.partitions() }, deps)
   const replicas: ReplicaManagerShell = new ReplicaManagerShell(replicaManagerOptions(settings), {
     logs,
     transport: deps.transport.replication(),
@@ -150,6 +156,7 @@ export function createBrokerSide(
     // The dynamic configuration is updated before the replica manager receives the same image.
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
     throttles: withFullDiskPause(withMoveThrottles(throttles, dynamicConfig, scheduler), dynamicConfig, logs, logger),
+    tierOf: (partition) => tiering.tierOf(partition),
     onDeferredReplica: () => servingChanges.notify(),
     readReplica: (replica, request) => requestReplicaBatches(coordinators.channels.channel('repair'), replica, request),
   })
@@ -164,22 +171,27 @@ export function createBrokerSide(
     { logs, replicas, dynamicConfig, isCurrentBroker, servingChanges },
     deps,
   )
-  logs.onDirectoryFailed(({ path }, cause) => {
-    deps.logger.fatal({ directory: path, err: cause }, `Log directory ${path} failed and is offline`)
-    if (logs.directories.every(({ state }) => state === 'offline')) deps.fail(cause)
-    else membership.directoryFailed()
-  })
+  handleFailedDirectories(logs, membership, deps)
   const trash = createTrashKeeper(settings, metadata, { ...opened, replicas }, deps)
   const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
   const stop = async (): Promise<void> => {
+    tiering.stop()
     placement.stop()
     trash.stop()
     coordinators.stop()
     replicationCheck?.stop()
     await replicas.stop()
   }
-  const parts = { logs, membership, replicas, replicationCheck, throttles, trash, placement, fetchSessions }
+  const parts = { logs, membership, replicas, replicationCheck, throttles, tiering, trash, placement, fetchSessions }
   return { ...coordinators, ...parts, stop }
+}
+
+function handleFailedDirectories(logs: LogManager, membership: BrokerMembership, deps: BrokerSideDependencies): void {
+  logs.onDirectoryFailed(({ path }, cause) => {
+    deps.logger.fatal({ directory: path, err: cause }, `Log directory ${path} failed and is offline`)
+    if (logs.directories.every(({ state }) => state === 'offline')) deps.fail(cause)
+    else membership.directoryFailed()
+  })
 }
 
 function createTrashKeeper(

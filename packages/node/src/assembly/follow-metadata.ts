@@ -1,4 +1,4 @@
-/** Applies metadata updates in order: settings, then replicas, then coordinators. */
+/** Applies metadata updates in order: settings, then tiers, then replicas, then coordinators. */
 import type { MetadataLoader } from '@kavka/controller'
 import type { NodeSecurity } from '@kavka/network'
 import type { DynamicConfig, TopicMeters } from '@kavka/broker'
@@ -34,6 +34,7 @@ export function followMetadata(
   broker.membership.follow({
     publish: (image, changes, previous) => {
       dynamicConfig.update(image, changes, events)
+      broker.tiering.publish(image)
       broker.replicas.publish(image, changes, previous)
       broker.trash.publish(image, changes, previous)
       broker.groups.publish(image, changes, previous)

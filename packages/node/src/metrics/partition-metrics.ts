@@ -92,7 +92,7 @@ function registerLogs(metrics: Metrics, source: PartitionMetricsSource): void {
   }
   gauge('size', 'Size of the log on disk, in bytes.', ({ log }) => log.sizeBytes)
   gauge('numlogsegments', 'Number of log segments.', ({ log }) => log.segmentCount)
-  gauge('logstartoffset', 'Log start offset.', ({ log }) => log.logStartOffset)
+  gauge('logstartoffset', 'Log start offset.', ({ records }) => records.startOffset)
   gauge('logendoffset', 'Log end offset: the offset of the next record.', ({ log }) => log.logEndOffset)
 }
 

@@ -22,7 +22,7 @@ const led = {
   isr: [1, 2, 3],
   isUnderReplicated: false,
   highWatermark: 5,
-  log: { logStartOffset: 0 },
+  records: { startOffset: 0 },
 } as unknown as PartitionView
 
 async function scrape(node: {

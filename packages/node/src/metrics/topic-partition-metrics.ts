@@ -53,7 +53,7 @@ function registerLogs(metrics: Metrics, source: TopicPartitionMetricsSource): vo
     'High watermark: offset after the last record that consumers may read.',
     (view) => view.highWatermark,
   )
-  gauge('oldest_offset', 'Log start offset.', (view) => view.log.logStartOffset)
+  gauge('oldest_offset', 'Log start offset.', (view) => view.records.startOffset)
   gauge('leader', 'Node id of the leader.', (view) => view.leaderId ?? -1)
 }
 

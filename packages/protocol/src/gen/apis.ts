@@ -70,6 +70,8 @@ import {
   alterPlacementResponseCodec,
   callServiceRequestCodec,
   callServiceResponseCodec,
+  commitTierRequestCodec,
+  commitTierResponseCodec,
   delegateConnectionRequestCodec,
   delegateConnectionResponseCodec,
   describeReportRequestCodec,
@@ -80,6 +82,8 @@ import {
   purgeTopicResponseCodec,
   readReplicaBatchesRequestCodec,
   readReplicaBatchesResponseCodec,
+  removeTierRequestCodec,
+  removeTierResponseCodec,
   restoreTopicRequestCodec,
   restoreTopicResponseCodec,
   updateTrashRequestCodec,
@@ -328,6 +332,8 @@ export const ApiKey = {
   DelegateConnection: 10006,
   CallService: 10007,
   ReadReplicaBatches: 10008,
+  CommitTier: 10020,
+  RemoveTier: 10021,
 } as const
 
 /** Kavka's own APIs have the keys from this one on. */
@@ -343,6 +349,8 @@ export type ExtensionApiName =
   | 'DelegateConnection'
   | 'CallService'
   | 'ReadReplicaBatches'
+  | 'CommitTier'
+  | 'RemoveTier'
 
 /** One row an API that still has versions: its facts and its two codecs. */
 export const apiRows = [
@@ -1345,5 +1353,25 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: readReplicaBatchesRequestCodec,
     responseCodec: readReplicaBatchesResponseCodec,
+  },
+  {
+    key: 10020,
+    name: 'CommitTier',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: commitTierRequestCodec,
+    responseCodec: commitTierResponseCodec,
+  },
+  {
+    key: 10021,
+    name: 'RemoveTier',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: removeTierRequestCodec,
+    responseCodec: removeTierResponseCodec,
   },
 ] as const

@@ -3,6 +3,8 @@
 //   schema/extensions/alter-placement-response.kschema
 //   schema/extensions/call-service-request.kschema
 //   schema/extensions/call-service-response.kschema
+//   schema/extensions/commit-tier-request.kschema
+//   schema/extensions/commit-tier-response.kschema
 //   schema/extensions/delegate-connection-request.kschema
 //   schema/extensions/delegate-connection-response.kschema
 //   schema/extensions/describe-report-request.kschema
@@ -13,6 +15,8 @@
 //   schema/extensions/purge-topic-response.kschema
 //   schema/extensions/read-replica-batches-request.kschema
 //   schema/extensions/read-replica-batches-response.kschema
+//   schema/extensions/remove-tier-request.kschema
+//   schema/extensions/remove-tier-response.kschema
 //   schema/extensions/restore-topic-request.kschema
 //   schema/extensions/restore-topic-response.kschema
 //   schema/extensions/update-trash-request.kschema
@@ -713,6 +717,153 @@ export const callServiceResponseCodec: MessageCodec<CallServiceResponse> = defin
   },
 })
 
+export interface CommitTierRequest {
+  readonly brokerId: number
+  readonly tierId: Uuid
+  readonly partition: number
+  readonly leaderEpoch: number
+  readonly startOffset: number
+  readonly endOffset: number
+  readonly lastEpoch: number
+  readonly manifestVersion: number
+  readonly manifestAttempt: string
+  readonly sizeBytes: number
+  readonly maxTimestampMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCodec({
+  name: 'CommitTierRequest',
+  apiKey: 10020,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultCommitTierRequest(): CommitTierRequest {
+      return {
+        brokerId: 0,
+        tierId: ZERO_UUID,
+        partition: 0,
+        leaderEpoch: 0,
+        startOffset: 0,
+        endOffset: 0,
+        lastEpoch: -1,
+        manifestVersion: -1,
+        manifestAttempt: '',
+        sizeBytes: 0,
+        maxTimestampMs: 0,
+      }
+    }
+
+    function readCommitTierRequest(r: Reader, _v: number): CommitTierRequest {
+      const brokerId: number = r.int32()
+      const tierId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const leaderEpoch: number = r.int32()
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const lastEpoch: number = r.int32()
+      const manifestVersion: number = r.int64()
+      const manifestAttempt: string = r.compactString()
+      const sizeBytes: number = r.int64()
+      const maxTimestampMs: number = r.float64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          brokerId,
+          tierId,
+          partition,
+          leaderEpoch,
+          startOffset,
+          endOffset,
+          lastEpoch,
+          manifestVersion,
+          manifestAttempt,
+          sizeBytes,
+          maxTimestampMs,
+          unknownTags,
+        }
+      }
+      return {
+        brokerId,
+        tierId,
+        partition,
+        leaderEpoch,
+        startOffset,
+        endOffset,
+        lastEpoch,
+        manifestVersion,
+        manifestAttempt,
+        sizeBytes,
+        maxTimestampMs,
+      }
+    }
+
+    function writeCommitTierRequest(w: Writer, x: Encodable<CommitTierRequest>, _v: number): void {
+      const brokerId = x.brokerId ?? 0
+      w.int32(brokerId)
+      const tierId = x.tierId ?? ZERO_UUID
+      w.uuid(tierId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const leaderEpoch = x.leaderEpoch ?? 0
+      w.int32(leaderEpoch)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const lastEpoch = x.lastEpoch ?? -1
+      w.int32(lastEpoch)
+      const manifestVersion = x.manifestVersion ?? -1
+      w.int64(manifestVersion)
+      const manifestAttempt = x.manifestAttempt ?? ''
+      w.compactString(manifestAttempt)
+      const sizeBytes = x.sizeBytes ?? 0
+      w.int64(sizeBytes)
+      const maxTimestampMs = x.maxTimestampMs ?? 0
+      w.float64(maxTimestampMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readCommitTierRequest, write: writeCommitTierRequest, defaults: defaultCommitTierRequest }
+  },
+})
+
+export interface CommitTierResponse {
+  readonly errorCode: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const commitTierResponseCodec: MessageCodec<CommitTierResponse> = defineCodec({
+  name: 'CommitTierResponse',
+  apiKey: 10020,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultCommitTierResponse(): CommitTierResponse {
+      return {
+        errorCode: 0,
+      }
+    }
+
+    function readCommitTierResponse(r: Reader, _v: number): CommitTierResponse {
+      const errorCode: number = r.int16()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { errorCode, unknownTags }
+      }
+      return { errorCode }
+    }
+
+    function writeCommitTierResponse(w: Writer, x: Encodable<CommitTierResponse>, _v: number): void {
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readCommitTierResponse, write: writeCommitTierResponse, defaults: defaultCommitTierResponse }
+  },
+})
+
 export interface DelegateConnectionRequest {
   readonly userName: string
   readonly legacyUserName: string
@@ -1287,6 +1438,78 @@ export const readReplicaBatchesResponseCodec: MessageCodec<ReadReplicaBatchesRes
     }
 
     return { read: readReadReplicaBatchesResponse, write: writeReadReplicaBatchesResponse, defaults: defaultReadReplicaBatchesResponse }
+  },
+})
+
+export interface RemoveTierRequest {
+  readonly tierId: Uuid
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const removeTierRequestCodec: MessageCodec<RemoveTierRequest> = defineCodec({
+  name: 'RemoveTierRequest',
+  apiKey: 10021,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultRemoveTierRequest(): RemoveTierRequest {
+      return {
+        tierId: ZERO_UUID,
+      }
+    }
+
+    function readRemoveTierRequest(r: Reader, _v: number): RemoveTierRequest {
+      const tierId: Uuid = r.uuid()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { tierId, unknownTags }
+      }
+      return { tierId }
+    }
+
+    function writeRemoveTierRequest(w: Writer, x: Encodable<RemoveTierRequest>, _v: number): void {
+      const tierId = x.tierId ?? ZERO_UUID
+      w.uuid(tierId)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readRemoveTierRequest, write: writeRemoveTierRequest, defaults: defaultRemoveTierRequest }
+  },
+})
+
+export interface RemoveTierResponse {
+  readonly errorCode: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const removeTierResponseCodec: MessageCodec<RemoveTierResponse> = defineCodec({
+  name: 'RemoveTierResponse',
+  apiKey: 10021,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultRemoveTierResponse(): RemoveTierResponse {
+      return {
+        errorCode: 0,
+      }
+    }
+
+    function readRemoveTierResponse(r: Reader, _v: number): RemoveTierResponse {
+      const errorCode: number = r.int16()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { errorCode, unknownTags }
+      }
+      return { errorCode }
+    }
+
+    function writeRemoveTierResponse(w: Writer, x: Encodable<RemoveTierResponse>, _v: number): void {
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readRemoveTierResponse, write: writeRemoveTierResponse, defaults: defaultRemoveTierResponse }
   },
 })
 

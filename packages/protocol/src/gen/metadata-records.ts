@@ -22,6 +22,8 @@
 //   schema/metadata-records/remove-topic-record.kschema
 //   schema/metadata-records/remove-user-scram-credential-record.kschema
 //   schema/metadata-records/restored-topic-record.kschema
+//   schema/metadata-records/tier-partition-record.kschema
+//   schema/metadata-records/tier-record.kschema
 //   schema/metadata-records/topic-record.kschema
 //   schema/metadata-records/trash-outcome-record.kschema
 //   schema/metadata-records/trash-report-record.kschema
@@ -2211,6 +2213,149 @@ export const restoredTopicRecordCodec: MessageCodec<RestoredTopicRecord> = defin
     }
 
     return { read: readRestoredTopicRecord, write: writeRestoredTopicRecord, defaults: defaultRestoredTopicRecord }
+  },
+})
+
+export interface TierPartitionRecord {
+  readonly tierId: Uuid
+  readonly partition: number
+  readonly startOffset: number
+  readonly endOffset: number
+  readonly lastEpoch: number
+  readonly sizeBytes: number
+  readonly maxTimestampMs: number
+  readonly manifestVersion: number
+  readonly manifestAttempt: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defineCodec({
+  name: 'TierPartitionRecord',
+  apiKey: 1041,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultTierPartitionRecord(): TierPartitionRecord {
+      return {
+        tierId: ZERO_UUID,
+        partition: 0,
+        startOffset: 0,
+        endOffset: 0,
+        lastEpoch: 0,
+        sizeBytes: 0,
+        maxTimestampMs: 0,
+        manifestVersion: 0,
+        manifestAttempt: '',
+      }
+    }
+
+    function readTierPartitionRecord(r: Reader, _v: number): TierPartitionRecord {
+      const tierId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const lastEpoch: number = r.int32()
+      const sizeBytes: number = r.int64()
+      const maxTimestampMs: number = r.float64()
+      const manifestVersion: number = r.int64()
+      const manifestAttempt: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          tierId,
+          partition,
+          startOffset,
+          endOffset,
+          lastEpoch,
+          sizeBytes,
+          maxTimestampMs,
+          manifestVersion,
+          manifestAttempt,
+          unknownTags,
+        }
+      }
+      return {
+        tierId,
+        partition,
+        startOffset,
+        endOffset,
+        lastEpoch,
+        sizeBytes,
+        maxTimestampMs,
+        manifestVersion,
+        manifestAttempt,
+      }
+    }
+
+    function writeTierPartitionRecord(w: Writer, x: Encodable<TierPartitionRecord>, _v: number): void {
+      const tierId = x.tierId ?? ZERO_UUID
+      w.uuid(tierId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const lastEpoch = x.lastEpoch ?? 0
+      w.int32(lastEpoch)
+      const sizeBytes = x.sizeBytes ?? 0
+      w.int64(sizeBytes)
+      const maxTimestampMs = x.maxTimestampMs ?? 0
+      w.float64(maxTimestampMs)
+      const manifestVersion = x.manifestVersion ?? 0
+      w.int64(manifestVersion)
+      const manifestAttempt = x.manifestAttempt ?? ''
+      w.compactString(manifestAttempt)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readTierPartitionRecord, write: writeTierPartitionRecord, defaults: defaultTierPartitionRecord }
+  },
+})
+
+export interface TierRecord {
+  readonly tierId: Uuid
+  readonly topicId: Uuid
+  readonly state: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const tierRecordCodec: MessageCodec<TierRecord> = defineCodec({
+  name: 'TierRecord',
+  apiKey: 1040,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultTierRecord(): TierRecord {
+      return {
+        tierId: ZERO_UUID,
+        topicId: ZERO_UUID,
+        state: '',
+      }
+    }
+
+    function readTierRecord(r: Reader, _v: number): TierRecord {
+      const tierId: Uuid = r.uuid()
+      const topicId: Uuid = r.uuid()
+      const state: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { tierId, topicId, state, unknownTags }
+      }
+      return { tierId, topicId, state }
+    }
+
+    function writeTierRecord(w: Writer, x: Encodable<TierRecord>, _v: number): void {
+      const tierId = x.tierId ?? ZERO_UUID
+      w.uuid(tierId)
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const state = x.state ?? ''
+      w.compactString(state)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readTierRecord, write: writeTierRecord, defaults: defaultTierRecord }
   },
 })
 

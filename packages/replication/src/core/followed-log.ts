@@ -29,7 +29,7 @@ export function unacknowledgedCommitted(log: FollowedLog): FollowedLog {
 }
 
 /** Returns the leader epoch of the record before `endOffset`. */
-function epochBefore(log: FollowedLog, endOffset: number): LeaderEpoch | null {
+export function epochBefore(log: FollowedLog, endOffset: number): LeaderEpoch | null {
   let epoch = log.latestEpoch
   while (epoch !== null && epoch > 0) {
     const earlier = log.endOffsetForEpoch(leaderEpoch(epoch - 1))

@@ -19,7 +19,7 @@ import type { LeaderStreams } from '../streams/leader-streams.ts'
 import type { LeadershipListeners } from './leadership-listeners.ts'
 import type { LogStore } from '../log-store.ts'
 import { Partition } from '../partition/partition.ts'
-import type { PartitionDependencies } from '../partition/partition.ts'
+import type { PartitionDependencies } from '../partition/partition-dependencies.ts'
 import type { PartitionKey } from '../ports.ts'
 import { missingDirectories } from './missing-directories.ts'
 import { ReplicaCreations } from './replica-creations.ts'
@@ -51,7 +51,7 @@ export interface ReplicaHostingDependencies {
   readonly reports: LogReports
   readonly elections: LegacyElections
   /** The dependencies passed to each replica. */
-  readonly partition: PartitionDependencies
+  readonly partition: PartitionDependencies<Partition>
   readonly onDeferredReplica?: () => void
 }
 

@@ -1,6 +1,5 @@
 /** One replica on this broker: its log, its role and its waiting requests. */
 import { assert } from '@kavka/kernel'
-import type { Logger, Scheduler } from '@kavka/kernel'
 import { directoryOf, LOST_DIRECTORY } from '@kavka/controller'
 import type { PartitionRegistration } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
@@ -18,54 +17,26 @@ import { LeaderRepair } from './leader-repair.ts'
 import { LeaderVerification } from './leader-verification.ts'
 import type { VerificationState } from './leader-verification.ts'
 import { leaderStateAt, NO_CHANGE } from './partition-role.ts'
-import type { BrokerKnowledge, PartitionRole, RoleChange } from './partition-role.ts'
+import type { PartitionRole, RoleChange } from './partition-role.ts'
+import type { PartitionDependencies, PartitionOptions } from './partition-dependencies.ts'
+import { PartitionRecords } from './partition-records.ts'
+import { startLeading } from './leader-start.ts'
 import { PartitionWaiters } from './partition-waiters.ts'
-import type { LeaderPartitionFrame, ReadReplica } from '../ports.ts'
-import type { KnownBrokers, NewDirectoryAction } from './legacy-new-disk.ts'
+import type { LeaderPartitionFrame } from '../ports.ts'
+import type { NewDirectoryAction } from './legacy-new-disk.ts'
 import { logReportOf } from './log-report.ts'
 import type { LogReport } from './log-report.ts'
 import { ReplicaHealth } from './replica-health.ts'
 import { TombstoneGuard } from './tombstone-guard.ts'
-
-/** Events that a partition reports to the replica manager. */
-export interface PartitionEvents {
-  proposed(partition: Partition, proposal: IsrProposal): void
-  /** On a follower: the durable end, log start or cleaned offset changed and must be acknowledged. */
-  acknowledge(partition: Partition): void
-  failed(partition: Partition, cause: Error): void
-  /** A read detected corruption in the log, or a repair removed it. */
-  corruptionChanged(partition: Partition): void
-  /** A follower's corrupt log was truncated, and re-replication begins. */
-  emptied(partition: Partition): void
-  /** On a leader: the result of `verificationFor` may have changed. */
-  verified(partition: Partition): void
-}
-
-export interface PartitionOptions {
-  readonly topicPartition: TopicPartition
-  readonly topicId: Uuid
-  readonly localId: NodeId
-  readonly lagMsMax: number
-  /** The log replaces the one of a failed disk of this broker. */
-  readonly isRebuilding?: boolean
-}
-
-export interface PartitionDependencies extends BrokerKnowledge, KnownBrokers {
-  /** False while a controller of an older release is registered. */
-  readonly controllersCompareLogs: () => boolean
-  readonly scheduler: Scheduler
-  readonly logger: Logger
-  readonly events: PartitionEvents
-  readonly readReplica: ReadReplica
-}
 
 export class Partition implements PartitionView {
   readonly topicPartition: TopicPartition
   readonly name: string
   readonly topicId: Uuid
   readonly waiters = new PartitionWaiters()
+  readonly records: PartitionRecords
   readonly #options: PartitionOptions
-  readonly #dependencies: PartitionDependencies
+  readonly #dependencies: PartitionDependencies<Partition>
   readonly #health: ReplicaHealth
   readonly #verification: LeaderVerification
   readonly #tombstones: TombstoneGuard
@@ -74,13 +45,18 @@ export class Partition implements PartitionView {
   #registration: PartitionRegistration
   #current: PartitionRole = { kind: 'follower', state: null }
 
-  constructor(options: PartitionOptions, registration: PartitionRegistration, dependencies: PartitionDependencies) {
+  constructor(
+    options: PartitionOptions,
+    registration: PartitionRegistration,
+    dependencies: PartitionDependencies<Partition>,
+  ) {
     this.topicPartition = options.topicPartition
     this.name = topicPartitionName(options.topicPartition)
     this.topicId = options.topicId
     this.#options = options
     this.#registration = registration
     this.#dependencies = dependencies
+    this.records = new PartitionRecords(this, dependencies.tierOf)
     this.#health = new ReplicaHealth(options.localId, registration, options.isRebuilding)
     this.#tombstones = new TombstoneGuard({ localId: options.localId, partition: this.name }, dependencies.logger)
     this.#verification = new LeaderVerification({
@@ -359,6 +335,10 @@ export class Partition implements PartitionView {
     if (this.log.advanceLogStartOffset(offset)) this.waiters.notifyProgress()
   }
 
+  recordsLoaded(): void {
+    this.waiters.wakeFetches()
+  }
+
   /** The smallest log start offset of all live replicas. */
   get lowWatermark(): number {
     let low: number = this.log.logStartOffset
@@ -394,6 +374,7 @@ export class Partition implements PartitionView {
       soleLog: () => (this.leaderState !== null && this.isr.length === 1 ? this.log : null),
       otherReplicas: () => this.replicas.filter((id) => id !== this.#options.localId && isRegistered(id)),
       readReplica: (replica, missing) => readReplica(replica, { topicId, partition, ...missing }),
+      tier: () => this.records.tier,
       repaired: () => {
         this.#verification.reset()
         events.verified(this)
@@ -422,8 +403,7 @@ export class Partition implements PartitionView {
 
   #becomeLeader(registration: PartitionRegistration): void {
     const log = this.log
-    log.assignEpochStart(registration.leaderEpoch)
-    log.repair?.skipMissingTail(registration.leaderEpoch)
+    startLeading(log, registration.leaderEpoch, this.records.tier, this.#dependencies.logger)
     const { localId, lagMsMax } = this.#options
     const state = leaderStateAt(
       { localId, lagMsMax, nowMs: this.#nowMs(), log },

@@ -1,6 +1,6 @@
 /**
  * Handles DeleteRecords. Raises the log start offset of partitions that this broker leads, and waits until the new
- * offset is durable on every live replica.
+ * offset is durable on every live replica. For a tiered topic, the controller stores the offset first.
  */
 import type { Scheduler } from '@kavka/kernel'
 import { ErrorCode, offset } from '@kavka/protocol'
@@ -25,6 +25,9 @@ export interface DeleteRecordsResult {
   readonly lowWatermark: number
 }
 
+/** `errorCode` is the result of the step in the tier. */
+type LocalEntry = DeleteRecordsEntry & { readonly errorCode?: number }
+
 type Deletion =
   | { readonly kind: 'deleted'; readonly errorCode: number; readonly partition: Partition; readonly offset: number }
   | { readonly kind: 'refused'; readonly errorCode: number }
@@ -33,6 +36,7 @@ export class DeleteRecordsPath {
   readonly purgatory: Purgatory
   readonly #timer: PurgatoryTimer
   readonly #directory: PartitionDirectory
+  readonly #scheduler: Scheduler
 
   constructor(
     options: { readonly parkedMax: number },
@@ -41,9 +45,30 @@ export class DeleteRecordsPath {
     this.purgatory = new Purgatory(options)
     this.#timer = new PurgatoryTimer(this.purgatory, dependencies)
     this.#directory = dependencies.directory
+    this.#scheduler = dependencies.scheduler
   }
 
   async delete(entries: readonly DeleteRecordsEntry[], timeoutMs: number): Promise<readonly DeleteRecordsResult[]> {
+    const steps = entries.map((entry) => this.#deleteInTier(entry, timeoutMs))
+    if (steps.every((step) => step === null)) return this.#deleteLocally(entries, timeoutMs)
+    const startedMs = this.#scheduler.monotonicMs()
+    const remaining = await Promise.all(steps.map((step, index) => step ?? Promise.resolve(entries[index]!)))
+    return this.#deleteLocally(remaining, Math.max(0, timeoutMs - (this.#scheduler.monotonicMs() - startedMs)))
+  }
+
+  /** Returns null if the partition has no tier, or if the local step refuses the entry. */
+  #deleteInTier(entry: DeleteRecordsEntry, timeoutMs: number): Promise<LocalEntry> | null {
+    const found = findLed(this.#directory, entry.topicPartition)
+    if (found.kind === 'error' || problemWith(found.partition, found.state, entry.offset) !== null) return null
+    const { tier, startOffset } = found.partition.records
+    if (tier === null) return null
+    const offset = entry.offset === -1 ? found.state.highWatermark : entry.offset
+    return tier
+      .raiseStartOffset(Math.max(offset, startOffset), timeoutMs)
+      .then((errorCode) => ({ ...entry, offset, errorCode }))
+  }
+
+  async #deleteLocally(entries: readonly LocalEntry[], timeoutMs: number): Promise<readonly DeleteRecordsResult[]> {
     const results: DeleteRecordsResult[] = []
     const waiting: (Partition | null)[] = []
     const replicated = new Promise<void>((resolve) => {
@@ -63,7 +88,10 @@ export class DeleteRecordsPath {
         const outcome = this.#deleteEntry(entry)
         waiting.push(outcome.kind === 'deleted' ? outcome.partition : null)
         const { errorCode } = outcome
-        results.push({ errorCode, lowWatermark: outcome.kind === 'deleted' ? outcome.partition.lowWatermark : -1 })
+        results.push({
+          errorCode,
+          lowWatermark: outcome.kind === 'deleted' ? lowWatermarkFor(outcome.partition, errorCode) : -1,
+        })
         if (outcome.kind === 'deleted' && outcome.partition.lowWatermark < outcome.offset) {
           const waiter = pending.waitFor(results.length - 1, outcome.offset)
           outcome.partition.waiters.deleted.add(waiter)
@@ -86,7 +114,8 @@ export class DeleteRecordsPath {
     this.#timer.stop()
   }
 
-  #deleteEntry(entry: DeleteRecordsEntry): Deletion {
+  #deleteEntry(entry: LocalEntry): Deletion {
+    if (entry.errorCode !== undefined && entry.errorCode !== ErrorCode.NONE) return refusal(entry.errorCode)
     const found = findLed(this.#directory, entry.topicPartition)
     if (found.kind === 'error') return refusal(found.errorCode)
     const { partition, state } = found
@@ -108,7 +137,8 @@ function problemWith(partition: Partition, state: LeaderState, wanted: number): 
 
 /** A timed-out request still reports the low watermark that was reached. */
 function lowWatermarkFor(partition: Partition, errorCode: number): number {
-  return errorCode === ErrorCode.NONE || errorCode === ErrorCode.REQUEST_TIMED_OUT ? partition.lowWatermark : -1
+  if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.REQUEST_TIMED_OUT) return -1
+  return Math.min(partition.lowWatermark, partition.records.startOffset)
 }
 
 function refusal(errorCode: number): Deletion {

@@ -19,6 +19,7 @@ function partition(onAppend: () => void = () => {}) {
     role: 'leader',
     current: { kind: 'leader' },
     log: {},
+    records: { startOffset: 0 },
   }
   return { waiters, led: led as unknown as Partition }
 }

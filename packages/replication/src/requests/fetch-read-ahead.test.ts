@@ -28,6 +28,7 @@ class SlowLog {
 function partitionOf(log: SlowLog): Partition {
   const partition = {
     log,
+    records: { startOffset: 0, read: (request: LogReadRequest) => log.read(request) },
     role: 'leader',
     current: { kind: 'leader' },
     leaderEpoch: 3,

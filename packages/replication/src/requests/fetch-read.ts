@@ -61,6 +61,8 @@ export class FetchRead {
    * size limit.
    */
   #isUrgent = false
+  /** The latest error from the bucket. It does not end the wait, because clients would retry in a busy loop. */
+  #bucketFailure: FetchPartitionResult | null = null
 
   constructor(parameters: FetchParameters, bytesMax: number, dependencies: FetchReadDependencies) {
     this.#parameters = parameters
@@ -129,7 +131,7 @@ export class FetchRead {
     const bytesMax = Math.min(limitOf(wanted), Math.max(0, this.#bytesLeft))
     const isFirst = this.#sizeBytes === 0
     if (startOffset >= visibleEnd || (bytesMax === 0 && !isFirst)) return nothingRead(startOffset)
-    return partition.log.read({
+    return partition.records.read({
       startOffset,
       endOffsetMax: offset(visibleEnd),
       bytesMax,
@@ -152,7 +154,7 @@ export class FetchRead {
       if (checked?.kind !== 'readable' || bytesMax === 0 || wanted.fetchOffset >= checked.visibleEnd) continue
       const { partition, visibleEnd } = checked
       const range = { startOffset: offset(wanted.fetchOffset), endOffsetMax: offset(visibleEnd), bytesMax }
-      this.#ahead.add(index, partition, partition.log.read({ ...range, minimum: 'none', isolation }))
+      this.#ahead.add(index, partition, partition.records.read({ ...range, minimum: 'none', isolation }))
     }
   }
 
@@ -182,6 +184,7 @@ export class FetchRead {
     this.results.push(result)
     this.#bytesLeft -= result.recordsSizeBytes
     this.#sizeBytes += result.recordsSizeBytes
+    if (result === this.#bucketFailure) return null
     if (result.errorCode !== ErrorCode.NONE || result.divergingEpoch !== null || result.preferredReadReplica !== null) {
       this.#isUrgent = true
     }
@@ -209,9 +212,12 @@ export class FetchRead {
     if (preferred !== null) {
       return settled({ ...this.#result(partition, NO_RECORD_BYTES), preferredReadReplica: preferred })
     }
-    const verdict = validatePosition(partition.log, wanted.fetchOffset, wanted.lastFetchedEpoch)
-    if (verdict.kind === 'out-of-range') return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
-    if (verdict.kind === 'diverging') {
+    if (wanted.fetchOffset < partition.records.startOffset) return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
+    // Uploaded records are never truncated, so a position among them cannot diverge.
+    const isRemote = wanted.fetchOffset < partition.log.logStartOffset
+    const verdict = isRemote ? null : validatePosition(partition.log, wanted.fetchOffset, wanted.lastFetchedEpoch)
+    if (verdict?.kind === 'out-of-range') return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
+    if (verdict?.kind === 'diverging') {
       const { epoch, endOffset } = verdict
       return settled({ ...this.#result(partition, NO_RECORD_BYTES), divergingEpoch: { epoch, endOffset } })
     }
@@ -229,12 +235,16 @@ export class FetchRead {
     visibleEnd: number,
     outcome: LogReadOutcome,
   ): FetchPartitionResult {
-    if (outcome.kind === 'failed') return failure(outcome.errorCode, null)
+    if (outcome.kind === 'failed') {
+      const result = failure(outcome.errorCode, null)
+      if (wanted.fetchOffset < partition.log.logStartOffset) this.#bucketFailure = result
+      return result
+    }
     if (outcome.kind === 'offset-out-of-range') return failure(ErrorCode.OFFSET_OUT_OF_RANGE, null)
     // The replica went offline during the read and has no high watermark to report.
     const offline = offlineFailure(partition)
     if (offline !== null) return offline
-    if (outcome.nextOffset < visibleEnd) this.#noteLimit(outcome.sizeBytes, wanted)
+    if (outcome.nextOffset < visibleEnd && outcome.isLoading !== true) this.#noteLimit(outcome.sizeBytes, wanted)
     const result = this.#result(partition, outcome)
     return outcome.aborted === undefined ? result : { ...result, abortedTransactions: outcome.aborted }
   }
@@ -253,7 +263,7 @@ export class FetchRead {
       errorCode: ErrorCode.NONE,
       highWatermark: partition.highWatermark,
       lastStableOffset: partition.visibleEnd('read_committed'),
-      logStartOffset: partition.log.logStartOffset,
+      logStartOffset: partition.records.startOffset,
       divergingEpoch: null,
       abortedTransactions: this.#parameters.isolation === 'read_committed' ? [] : null,
       preferredReadReplica: null,

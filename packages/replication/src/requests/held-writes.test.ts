@@ -15,6 +15,7 @@ function write(acks: 1 | -1, durableEndOffset = 1) {
     role: 'leader',
     current: { kind: 'leader' },
     log: { durableEndOffset },
+    records: { startOffset: 0 },
   }
   const broker = { mayBeFencedEarly: true }
   const directory = { find: () => leader } as never

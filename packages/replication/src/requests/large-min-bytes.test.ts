@@ -25,7 +25,8 @@ function world() {
   }
   const waiters = new PartitionWaiters()
   const partition = {
-    log: { logStartOffset: 0, logEndOffset: 100, read },
+    log: { logStartOffset: 0, logEndOffset: 100 },
+    records: { startOffset: 0, read },
     waiters,
     role: 'leader',
     current: { kind: 'leader' },

@@ -1,11 +1,12 @@
 /** ListOffsets and OffsetForLeaderEpoch on a partition leader. */
 import { ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch } from '@kavka/protocol'
-import type { PartitionLog, TimestampedOffset } from '@kavka/storage'
+import type { PartitionLog } from '@kavka/storage'
 import type { LeaderEpochAnswer, LeaderEpochQuery, OffsetAnswer, OffsetQuery } from '../api.ts'
 import { checkLeaderEpoch, findLed } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
 import type { Partition } from '../partition/partition.ts'
+import type { TimestampLookup } from '../partition/partition-records.ts'
 
 /** Special ListOffsets timestamps that denote a position. */
 export const LATEST = -1
@@ -26,17 +27,23 @@ export async function listOffset(directory: PartitionDirectory, query: OffsetQue
     case LATEST:
       return latest(partition, query.isolation)
     case EARLIEST:
+      return positionAt(partition.log, partition.records.startOffset)
     case EARLIEST_LOCAL:
-      return at(partition.log.logStartOffset, -1, epochAt(partition.log, partition.log.logStartOffset))
-    // Tiered storage is not supported, so these offsets never exist.
-    case LATEST_TIERED:
-    case EARLIEST_PENDING_UPLOAD:
-      return at(-1, -1, -1)
+      return positionAt(partition.log, Math.max(partition.log.logStartOffset, partition.records.startOffset))
+    case LATEST_TIERED: {
+      const state = partition.records.tier?.state
+      return state != null && state.lastEpoch >= 0 ? at(state.endOffset - 1, -1, state.lastEpoch) : at(-1, -1, -1)
+    }
+    case EARLIEST_PENDING_UPLOAD: {
+      const { log, records } = partition
+      if (log.config.remoteStorageEnable !== true) return at(-1, -1, -1)
+      return positionAt(log, records.tier?.state?.endOffset ?? records.startOffset)
+    }
     case MAX_TIMESTAMP:
-      return visible(partition, query, await partition.log.offsetOfMaxTimestamp())
+      return visible(partition, query, await partition.records.offsetOfMaxTimestamp())
     default:
       if (query.timestamp < 0) return failed(ErrorCode.UNSUPPORTED_VERSION)
-      return visible(partition, query, await partition.log.offsetForTimestamp(query.timestamp))
+      return visible(partition, query, await partition.records.offsetForTimestamp(query.timestamp))
   }
 }
 
@@ -59,16 +66,22 @@ function latest(partition: Partition, isolation: OffsetQuery['isolation']): Offs
  * Returns the offset that was found only if consumers can see it. If a new leader's high watermark has not caught up,
  * the leader must not report "not found", because the record may be committed (KIP-207).
  */
-function visible(partition: Partition, query: OffsetQuery, found: TimestampedOffset | 'corrupt' | null): OffsetAnswer {
+function visible(partition: Partition, query: OffsetQuery, lookup: TimestampLookup): OffsetAnswer {
   // The leader may have changed during the file lookup.
   if (partition.current.kind === 'offline') return failed(partition.current.errorCode)
   const state = partition.leaderState
   if (state === null) return failed(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-  if (found === 'corrupt') return failed(ErrorCode.CORRUPT_MESSAGE)
+  if (!lookup.ok) return failed(lookup.error)
+  const found = lookup.value
   if (found !== null && found.offset < partition.visibleEnd(query.isolation)) {
     return at(found.offset, found.timestampMs, found.leaderEpoch ?? -1)
   }
   return state.knowsCommitted ? at(-1, -1, -1) : failed(ErrorCode.OFFSET_NOT_AVAILABLE)
+}
+
+/** The local log does not know the leader epochs of the records in the bucket. */
+function positionAt(log: PartitionLog, offset: number): OffsetAnswer {
+  return at(offset, -1, offset < log.logStartOffset ? -1 : epochAt(log, offset))
 }
 
 /** The epoch that `offset` belongs to, found by walking the epochs back from the latest; -1 when unknown. */

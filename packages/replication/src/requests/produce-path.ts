@@ -128,7 +128,7 @@ export class ProducePath {
   ): AppendResult {
     const outcome = partition.appendAsLeader(entry.records, request.origin, request.transactionVersion, entry.checked)
     if (outcome.kind === 'refused') {
-      const logStartOffset = byLog.has(outcome.errorCode) ? partition.log.logStartOffset : -1
+      const logStartOffset = byLog.has(outcome.errorCode) ? partition.records.startOffset : -1
       return {
         ...refusal(outcome.errorCode, outcome.message, null),
         logStartOffset,
@@ -143,7 +143,7 @@ export class ProducePath {
       baseOffset: outcome.firstOffset,
       endOffset,
       logAppendTimeMs: outcome.logAppendTimeMs,
-      logStartOffset: outcome.logStartOffset,
+      logStartOffset: partition.records.startOffset,
       recordErrors: NO_RECORD_ERRORS,
       currentLeader: null,
     }

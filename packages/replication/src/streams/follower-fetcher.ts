@@ -354,6 +354,10 @@ export class FollowerFetcher {
     for (const followed of this.#toSend) {
       if (positions.length === POSITIONS_PER_FRAME_MAX) break
       this.#toSend.delete(followed)
+      if (followed.announce === 'now' && followed.hosted.hasLog && followed.hosted.records.awaitsProducers()) {
+        this.#announceLater(followed)
+        continue
+      }
       const position = positionOf(followed)
       if (position !== null) positions.push(position)
     }

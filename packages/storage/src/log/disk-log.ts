@@ -14,7 +14,6 @@ import type {
   FollowerAppendOutcome,
   LeaderAppendOutcome,
   LogCorruption,
-  LogOrigin,
   LogReadOutcome,
   LogReadRequest,
   PartitionLog,
@@ -38,6 +37,7 @@ import { LogCopier } from './copy/log-copier.ts'
 import { syncSoon } from './append/segment-roll.ts'
 import { readFromTail } from './read/tail-read.ts'
 import type { TruncationReason } from './deletion/deletion-reasons.ts'
+import { TieredLog } from './tiering/tiered-log.ts'
 import { readCommitted } from './read/committed-read.ts'
 
 export class DiskLog implements PartitionLog {
@@ -46,6 +46,7 @@ export class DiskLog implements PartitionLog {
   /** The cleaner's view of this log. */
   readonly cleaner: CleanedLog
   readonly repair: LogRepairer
+  readonly tiering: TieredLog
   readonly #appender: LogAppender
   readonly #truncation: LogTruncation
   #unsubscribe: () => void
@@ -58,6 +59,7 @@ export class DiskLog implements PartitionLog {
     this.cleaner = new CleanedLog(this.#state)
     this.#appender = new LogAppender(this.#state, this.#truncation)
     this.repair = new LogRepairer(this.#state, this.#appender)
+    this.tiering = new TieredLog(this.#state)
     if (loaded.hasUnsyncedNames) this.#state.coverNames()
     if (loaded.hasUnsyncedCut) this.#state.coverSegment(this.#state.segments.active)
     if (loaded.isRecovered) this.#syncRecovered(loaded.recoveryPoint)
@@ -78,10 +80,6 @@ export class DiskLog implements PartitionLog {
 
   get logStartOffset(): Offset {
     return this.#state.logStartOffset as Offset
-  }
-
-  get localStartOffset(): Offset {
-    return this.#state.localStartOffset as Offset
   }
 
   get logEndOffset(): Offset {
@@ -195,7 +193,7 @@ export class DiskLog implements PartitionLog {
     const { startOffset } = request
     const unavailable = log.unavailable()
     if (unavailable !== null) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: unavailable }
-    if (startOffset < log.localStartOffset || startOffset > log.logEndOffset) return { kind: 'offset-out-of-range' }
+    if (startOffset < log.logStartOffset || startOffset > log.logEndOffset) return { kind: 'offset-out-of-range' }
     if (startOffset >= log.logEndOffset || startOffset >= request.endOffsetMax) return emptyRead(startOffset)
     const runs = log.tail.from(startOffset)
     return runs === null ? readStored(log, request) : readFromTail(runs, request)
@@ -236,19 +234,13 @@ export class DiskLog implements PartitionLog {
     this.#truncation.startAt(startOffset, startOffset, reason)
   }
 
-  startFrom(origin: LogOrigin, reason: TruncationReason): void {
-    if (this.#state.ports.logDirectory.failure !== null || this.#state.isClosed) return
-    this.#truncation.startFrom(origin, reason)
-  }
-
   advanceLogStartOffset(startOffset: Offset): boolean {
     return this.#state.advanceLogStart(startOffset)
   }
 
   get durableLogStartOffset(): Offset {
     const { logStartOffset, checkpointedLogStart } = this.#state.bounds
-    const implied = this.firstSegmentOffset <= logStartOffset ? this.firstSegmentOffset : 0
-    return Math.min(logStartOffset, Math.max(checkpointedLogStart, implied)) as Offset
+    return Math.min(logStartOffset, Math.max(checkpointedLogStart, this.firstSegmentOffset)) as Offset
   }
 
   async syncLogStartOffset(): Promise<boolean> {

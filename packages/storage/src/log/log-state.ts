@@ -31,7 +31,6 @@ import { LogBounds } from './state/log-bounds.ts'
 import { RecoveryPoints } from './state/recovery-points.ts'
 import { SegmentAccess } from './state/segment-access.ts'
 import { StoredEpochs } from './state/stored-epochs.ts'
-import { removeRemoteStart } from '../files/remote-start-file.ts'
 
 export interface DiskLogOptions {
   readonly topicPartition: TopicPartition
@@ -135,10 +134,6 @@ export class LogState {
     return this.bounds.logStartOffset
   }
 
-  get localStartOffset(): number {
-    return Math.max(this.bounds.logStartOffset, this.segments.first.baseOffset)
-  }
-
   get logEndOffset(): number {
     return this.bounds.logEndOffset
   }
@@ -221,9 +216,6 @@ export class LogState {
     const { logEndOffset, name } = this
     assert(startOffset <= logEndOffset, 'log start beyond the log end', { startOffset, logEndOffset, log: name })
     if (startOffset <= this.logStartOffset || this.unavailable() !== null) return false
-    const { baseOffset } = this.segments.first
-    if (this.logStartOffset < baseOffset && startOffset >= baseOffset)
-      this.guarded(() => removeRemoteStart(this.ports.fs, this.directory))
     this.bounds.advanceLogStart(startOffset)
     if (this.highWatermark < startOffset) this.moveHighWatermark(startOffset)
     this.epochs.dropBelow(startOffset)

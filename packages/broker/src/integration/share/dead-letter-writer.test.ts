@@ -16,16 +16,16 @@ const [OLD, NEW, DEAD] = ['iJ0hhef6ROGLWYRK633lsg', '4DU8j8PfR-68nAgze_nQvg', 'H
 const MAX_MESSAGE_BYTES = 10_000
 
 /** One record per batch; null stands for a record that compaction has removed. */
-function logOf(values: readonly (string | Buffer | null)[]) {
-  return {
-    logStartOffset: 0,
-    logEndOffset: values.length,
-    read: async ({ startOffset }: { readonly startOffset: number }) => {
+function partitionOf(values: readonly (string | Buffer | null)[]) {
+  const records = {
+    startOffset: 0,
+    readOrWait: async ({ startOffset }: { readonly startOffset: number }) => {
       const baseOffset = values.findIndex((value, index) => index >= startOffset && value !== null)
       const record = { timestamp: 0, key: null, value: Buffer.from(values[baseOffset]!), headers: [] }
       return { kind: 'read', records: [buildBatch([record], { baseOffset })], nextOffset: baseOffset + 1 }
     },
   }
+  return { log: { logEndOffset: values.length }, records }
 }
 
 function queueWith(...values: readonly (string | Buffer | null)[]) {
@@ -40,7 +40,11 @@ function queueWith(...values: readonly (string | Buffer | null)[]) {
   ])
   const image = { ...imageOf(topic('jobs', OLD, 1), topic('dlq', DEAD, 1)), configs }
   const scheduler = new VirtualScheduler()
-  const state = { jobs: { topicId: OLD, log: logOf(values) }, errorCode: ErrorCode.NONE as number, appended: () => {} }
+  const state = {
+    jobs: { topicId: OLD, ...partitionOf(values) },
+    errorCode: ErrorCode.NONE as number,
+    appended: () => {},
+  }
   const stored: LogRecord[] = []
   const errors: string[] = []
   const errorOf = (batch: Buffer): number => {
@@ -97,7 +101,7 @@ function queueWith(...values: readonly (string | Buffer | null)[]) {
 test('a copy never comes from a new topic with the same name', async () => {
   const { state, copyAll, values } = queueWith('old 0', 'old 1')
   state.appended = () => {
-    state.jobs = { topicId: NEW, log: logOf(['new 0', 'new 1']) }
+    state.jobs = { topicId: NEW, ...partitionOf(['new 0', 'new 1']) }
   }
   expect([await copyAll(), values()]).toEqual([false, ['old 0']])
 })
@@ -120,7 +124,7 @@ test('references are split into batches that the DLQ topic accepts', async () =>
 
 test('a record that compaction or retention has removed gets a reference', async () => {
   const { state, copyAll, values, headers } = queueWith('expired', 'a', null, 'b')
-  state.jobs.log.logStartOffset = 1
+  state.jobs.records.startOffset = 1
   expect([await copyAll(), values(), headers('offset')]).toEqual([true, [null, 'a', null, 'b'], ['0', '1', '2', '3']])
 })
 

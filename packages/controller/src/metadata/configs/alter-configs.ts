@@ -30,6 +30,7 @@ import type { ConfigRecord } from '../records.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
 import { checkSchemaValidation } from '../features/schema-validation.ts'
+import { checkTiering, tiersDisabledBy } from '../tiers/tier-settings.ts'
 import { elrAfterMinIsrChange } from './min-isr-change.ts'
 
 type Overrides = ReadonlyMap<string, string>
@@ -88,9 +89,10 @@ function decideResources(
     ...outcomes[i]!.error,
   }))
   // The ELR changes come first. Under the new minimum, a stale ELR member could be elected although it lacks records.
-  return decidedInParts([...elrAfterMinIsrChange(context, records as readonly ConfigRecord[]), ...records], {
-    responses,
-  })
+  const elrChanges = elrAfterMinIsrChange(context, records as readonly ConfigRecord[])
+  // A tier ends before its setting does, because the setting keeps brokers from deleting records that it lacks.
+  const endedTiers = tiersDisabledBy(context.image, records as readonly ConfigRecord[])
+  return decidedInParts([...elrChanges, ...endedTiers, ...records], { responses })
 }
 
 function alterResource(
@@ -214,7 +216,11 @@ function checkOverrides(
     if (problem !== null) return apiError(codeOfProblem(type, name, value), problem)
   }
   if (type === ConfigResourceType.TOPIC) {
-    return checkTopic(context, before, after) ?? checkSchemaValidation(context, resource, before, after)
+    return (
+      checkTopic(context, before, after) ??
+      checkSchemaValidation(context, resource, before, after) ??
+      checkTiering(context, resource, before, after)
+    )
   }
   if (type === ConfigResourceType.GROUP) {
     const contradiction = contradictionInGroupConfig(before, after, context.settings.config)

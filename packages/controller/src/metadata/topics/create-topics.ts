@@ -24,6 +24,7 @@ import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { apiError, decided, distinct, repeatedAmong, withoutRecords } from '../decision.ts'
 import type { MetadataRecord } from '../records.ts'
+import { checkTiering } from '../tiers/tier-settings.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { PARTITIONS_PER_REQUEST_MAX } from './limits.ts'
 import type { Replicas } from '../partitions/replica-assignment.ts'
@@ -134,7 +135,8 @@ function topicConfigs(
     values.set(name, value!)
   }
   const { image, settings } = context
-  const unenforced = checkSchemaValidation(context, topic, new Map(), values)
+  const unenforced =
+    checkSchemaValidation(context, topic, new Map(), values) ?? checkTiering(context, topic, new Map(), values)
   if (unenforced !== null) return failure(unenforced)
   const contradiction = contradictionInTopicConfig(resolveTopicConfig(settings.config, clusterOverrides(image), values))
   return contradiction === null ? success(values) : failure(apiError(ErrorCode.INVALID_CONFIG, contradiction))

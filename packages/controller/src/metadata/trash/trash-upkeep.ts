@@ -27,7 +27,7 @@ export function trashUpkeep(context: DecisionContext, nowMs: number): MetadataRe
   const { image } = context
   const records: MetadataRecord[] = []
   let partitions = 0
-  for (const [index, { entry, isExpendable }] of rankedEntries(image.trash.values()).entries()) {
+  for (const [index, { entry, isExpendable }] of rankedEntries(image).entries()) {
     partitions += entry.topic.partitions.length
     // An offline broker must not keep purged entries in memory without a limit.
     const excess = Math.max((index + 1) / TRASHED_TOPICS_MAX, partitions / TRASHED_PARTITIONS_MAX)

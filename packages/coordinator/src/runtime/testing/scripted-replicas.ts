@@ -91,7 +91,7 @@ export class ScriptedReplicas {
       { logEndOffset: { get: () => this.logEndOffset } },
     )
     const view = Object.defineProperties(
-      { topicPartition: { topic: this.topic, partition: 0 }, log },
+      { topicPartition: { topic: this.topic, partition: 0 }, log, records: { startOffset: 0, read: log.read } },
       { role: { get: () => this.role }, highWatermark: { get: () => this.highWatermark } },
     )
     return view as unknown as PartitionView

@@ -14,7 +14,8 @@ function leader(leaderEpoch: number, logEndOffset: number): PartitionView {
     role: 'leader',
     leaderEpoch,
     topicPartition: { topic: 't', partition: 0 },
-    log: { logStartOffset: 0, logEndOffset },
+    log: { logEndOffset },
+    records: { startOffset: 0 },
   } as never
 }
 
@@ -62,7 +63,7 @@ test('a leader that is replaced while it reads the state does not change it', as
   ])
   const view = leader(2, 9)
   const loading = loadSharePartition(KEY, view, dependencies)
-  Object.assign(view, { role: 'follower', leaderEpoch: 3, log: { logStartOffset: 0, logEndOffset: 5 } })
+  Object.assign(view, { role: 'follower', leaderEpoch: 3, log: { logEndOffset: 5 } })
   expect(await loading).toEqual({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })
   expect(await store.read(KEY, 3)).toMatchObject({ startOffset: 9 })
 })

@@ -42,7 +42,8 @@ export async function loadSharePartition(
   if ('errorCode' in start) return start
   // Leadership has moved and the local log may have been truncated, so it cannot be compared with the state.
   if (view.role !== 'leader' || view.leaderEpoch !== leaderEpoch) return { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }
-  const { logEndOffset, logStartOffset } = view.log
+  const { logEndOffset } = view.log
+  const logStartOffset = view.records.startOffset
   const startOffset = Math.max(logStartOffset, Math.min(start.offset, logEndOffset))
   const undone = await forgetBeyond(logEndOffset, key, leaderEpoch, stored, dependencies)
   if (undone !== ErrorCode.NONE) return { errorCode: memberErrorOf(undone) }

@@ -11,7 +11,6 @@ import type {
   LeaderAppendOutcome,
   LogConfig,
   LogCorruption,
-  LogOrigin,
   LogReadOutcome,
   LogReadRequest,
   PartitionLog,
@@ -239,16 +238,6 @@ export class MemoryPartitionLog implements PartitionLog {
     this.#highWatermark = startOffset
     this.#end = startOffset
     if (this.#syncing !== null) this.#syncing = startOffset
-  }
-
-  /** The model has no producers and no remote records. */
-  startFrom({ logStartOffset, localStartOffset, producers }: LogOrigin): void {
-    assert(logStartOffset === localStartOffset && producers.length === 0, 'the model log holds all its records')
-    this.truncateFullyAndStartAt(localStartOffset)
-  }
-
-  get localStartOffset(): Offset {
-    return this.logStartOffset
   }
 
   get durableLogStartOffset(): Offset {

@@ -13,7 +13,6 @@ import { LEADER_EPOCH_FILE } from '../epochs/leader-epoch-file.ts'
 import { writeFileFrom } from '../index/index-files.ts'
 import type { LogState } from '../log-state.ts'
 import { syncFile } from '../sync/background-sync.ts'
-import { REMOTE_START_FILE } from '../../files/remote-start-file.ts'
 
 /** As in `LogWriter`, larger synchronous writes can block the event loop. */
 const CHUNK_BYTES = 256 * 1024
@@ -124,7 +123,7 @@ export class LogCopier {
   /** Removes the copies of deleted files. Returns the names of the files to copy. */
   #removeObsolete(): readonly string[] {
     const names = this.#fromSource(() => this.#fs.list(this.#log.directory)).filter(
-      (name) => name === PARTITION_METADATA_FILE || name === REMOTE_START_FILE || parseSegmentFile(name)?.state === '',
+      (name) => name === PARTITION_METADATA_FILE || parseSegmentFile(name)?.state === '',
     )
     const present = new Set(names)
     for (const name of this.#copies.keys()) {

@@ -32,6 +32,10 @@ export class ProducerSnapshots {
     this.#directory = directory
   }
 
+  has(offset: number): boolean {
+    return this.#offsets.includes(offset)
+  }
+
   path(offset: number): string {
     return `${this.#directory}/${offsetFileName(offset, '.snapshot')}`
   }

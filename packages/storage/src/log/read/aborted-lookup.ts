@@ -1,19 +1,28 @@
 /** Looks up aborted transactions in the transaction indexes. */
 import type { Offset } from '@kavka/protocol'
-import type { AbortedTransaction } from '../../partition-log.ts'
+import type { AbortedRange, AbortedTransaction } from '../../partition-log.ts'
 import { completeAbortedIn } from '../recovery/aborted-rebuild.ts'
 import type { LogState } from '../log-state.ts'
 
 /** Returns the aborted transactions that overlap [start, end), or null if corruption may hide one. */
 export function abortedBetween(log: LogState, start: number, end: number): readonly AbortedTransaction[] | null {
-  const found: AbortedTransaction[] = []
+  return abortedRanges(log, start, end)?.map(({ producerId, firstOffset }) => ({ producerId, firstOffset })) ?? null
+}
+
+/** Like `abortedBetween`, with the offsets of the markers. */
+export function abortedRanges(log: LogState, start: number, end: number): readonly AbortedRange[] | null {
+  const found: AbortedRange[] = []
   const segments = log.segments.all
   for (let i = log.segments.indexFor(start); i < segments.length; i++) {
     const entries = completeAbortedIn(log, segments[i]!)
     if (entries === null) return null
     for (const entry of entries) {
       if (entry.lastOffset >= start && entry.firstOffset < end) {
-        found.push({ producerId: entry.producerId, firstOffset: entry.firstOffset as Offset })
+        found.push({
+          producerId: entry.producerId,
+          firstOffset: entry.firstOffset as Offset,
+          lastOffset: entry.lastOffset,
+        })
       }
       if (entry.lastStableOffset >= end) return found
     }

@@ -13,7 +13,7 @@ export function readCommitted(log: LogState, request: LogReadRequest, read: () =
   if (!(reading instanceof Promise)) return withAborted(log, request, reading)
   return reading.then((outcome) => {
     // The transaction indexes must be those of the segments that the records came from.
-    const isCurrent = log.contentVersion === contentVersion && request.startOffset >= log.localStartOffset
+    const isCurrent = log.contentVersion === contentVersion && request.startOffset >= log.logStartOffset
     if (outcome.kind !== 'read' || (isCurrent && log.unavailable() === null)) return withAborted(log, request, outcome)
     outcome.memory?.giveBack()
     return readCommitted(log, request, read)

@@ -3,7 +3,6 @@ import type { Offset } from '@kavka/protocol'
 import { formatLeaderEpochs } from '../../files/checkpoint-text.ts'
 import { NO_CORRUPTION } from '../corruption/log-integrity.ts'
 import type { CorruptPlace } from '../corruption/log-integrity.ts'
-import { lowestLogStart } from '../../files/remote-start-file.ts'
 import { LeaderEpochFile } from '../epochs/leader-epoch-file.ts'
 import { LeaderEpochs } from '../epochs/leader-epochs.ts'
 import { withEpochsFrom } from '../epochs/missing-epochs.ts'
@@ -48,7 +47,7 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   removeOrphans(options.directory, names, ports)
   const found = findSegments(names, options, ports)
   const segments = found ?? new SegmentList([createSegment(options.logStartOffset, options, ports)])
-  const startMin = lowestLogStart(ports.fs, options.directory, names, segments.first.baseOffset)
+  const startMin = segments.first.baseOffset
   const logStartOffset = Math.max(options.logStartOffset, startMin)
   const recovered = await recoverTail({ segments, epochs: known.epochs }, options, ports)
   const { trustedBelow } = recovered

@@ -1,5 +1,4 @@
 /** Truncates or empties a log, and updates its indexes, epochs, producer state and checkpoints. */
-import { assert } from '@kavka/kernel'
 import type { Offset } from '@kavka/protocol'
 import type { LogState } from '../log-state.ts'
 import { replayProducers } from './replay-producers.ts'
@@ -8,8 +7,6 @@ import type { Segment } from '../segment/segment.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import type { Truncation } from '../deletion/deletion-gate.ts'
 import type { TruncationReason } from '../deletion/deletion-reasons.ts'
-import { removeRemoteStart, writeRemoteStart } from '../../files/remote-start-file.ts'
-import type { LogOrigin } from '../../partition-log.ts'
 
 /** The truncation point: the segment that becomes active, and a batch boundary in it. */
 interface LogCut {
@@ -52,7 +49,6 @@ export class LogTruncation {
       // Delete the snapshots first. Otherwise, after a crash, a snapshot at the new base offset would describe the old
       // history.
       log.snapshots.removeAbove(-1)
-      removeRemoteStart(log.ports.fs, log.directory)
       // After a crash, old epochs would be the sign of a missing segment. Startup reads absent epochs from the batches.
       log.epochs.clear()
       log.epochs.write()
@@ -60,26 +56,6 @@ export class LogTruncation {
       else this.#restartAt(baseOffset, files)
       log.producers.load([], baseOffset)
       log.emptied(baseOffset, logStartOffset)
-    })
-  }
-
-  /** See `PartitionLog.startFrom`. */
-  startFrom({ logStartOffset, localStartOffset, epochs, producers }: LogOrigin, reason: TruncationReason): void {
-    const log = this.#log
-    const isInside = epochs.every(({ startOffset }) => startOffset >= logStartOffset && startOffset < localStartOffset)
-    assert(logStartOffset <= localStartOffset && isInside, 'an origin precedes the local log', { log: log.name })
-    this.startAt(localStartOffset, logStartOffset, reason)
-    if (log.unavailable() !== null) return
-    log.guarded(() => {
-      const { fs } = log.ports
-      log.syncIdentity()
-      // Loading the snapshot also gives the log its own copy of the entries.
-      log.snapshots.store(producers, localStartOffset)
-      log.snapshots.load(log.producers, localStartOffset, localStartOffset)
-      if (logStartOffset < localStartOffset) writeRemoteStart(fs, log.directory, logStartOffset)
-      for (const { epoch, startOffset } of epochs) log.epochs.assign(epoch, startOffset)
-      log.epochs.write()
-      log.moveHighWatermark(localStartOffset)
     })
   }
 
@@ -94,7 +70,7 @@ export class LogTruncation {
     // Empty the log if the removed batch contains the log start offset, or if the truncation is below
     // `replacedEndOffset`. In the second case (after an unclean election), compaction may have removed records whose
     // replacements are now truncated.
-    if (cut.endOffset < log.localStartOffset || cut.endOffset < log.replacedEndOffset)
+    if (cut.endOffset < log.logStartOffset || cut.endOffset < log.replacedEndOffset)
       return this.startAt(log.logStartOffset, log.logStartOffset, 'divergence')
     // Corrupt indexes of a sealed segment were rebuilt only in memory. Write them now, or recovery would trust a prefix
     // of the corrupt files.

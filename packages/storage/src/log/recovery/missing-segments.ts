@@ -3,7 +3,6 @@
  * and the followers would delete their intact copies. An empty file takes the place of each one until it is repaired.
  */
 import { offsetFileName, parseSegmentFile } from '../../files/log-directory-names.ts'
-import { REMOTE_START_FILE } from '../../files/remote-start-file.ts'
 import type { CorruptPlace } from '../corruption/log-integrity.ts'
 import type { LeaderEpochs } from '../epochs/leader-epochs.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
@@ -27,7 +26,7 @@ export function recreateMissingSegments(
     if (previous === undefined || offset > logs.at(-1)!) return false
     return nextOffsetOf(`${directory}/${offsetFileName(previous, '.log')}`, previous, files) <= offset
   })
-  const hasHead = options.isEpochStartCurrent && logs.length > 0 && !names.includes(REMOTE_START_FILE)
+  const hasHead = options.isEpochStartCurrent && logs.length > 0
   const head = hasHead ? missingHead(logs[0]!, orphans, epochs, options) : []
   const created = [...head, ...inner].map((offset) => offsetFileName(offset, '.log'))
   for (const name of created) fs.writeFile(`${directory}/${name}`, '')

@@ -2,12 +2,13 @@
 import type { LogState } from '../log-state.ts'
 import { warnOfFutureTimestamp } from './future-timestamps.ts'
 import { planRetention } from './retention-plan.ts'
-import type { RetentionReason, RetentionSegment } from './retention-plan.ts'
+import type { RetentionLimits, RetentionReason, RetentionSegment } from './retention-plan.ts'
 import { rollSegment } from '../append/segment-roll.ts'
-import type { Segment } from '../segment/segment.ts'
 
 /** Each deletion costs a directory sync on the event loop. */
 const SEGMENTS_AT_ONCE_MAX = 4
+/** A tiered log loses only the segments below its log start offset, which stays within what is uploaded. */
+const UNLIMITED: RetentionLimits = { retentionMs: -1, retentionBytes: -1, cleanupPolicy: [] }
 
 /**
  * Deletes a few segments. Returns the files to remove after `file.delete.delay.ms`, or none if retention is complete.
@@ -16,16 +17,12 @@ export function deleteOldSegments(log: LogState): readonly string[] {
   // Staged writes for an old segment would recreate its file after the deletion.
   if (!log.writer.write()) return []
   const segments = log.segments.all
-  const plan = planRetention(
-    segments.map((segment, index) => retentionView(log, segment, segments[index + 1])),
-    log.config,
-    {
-      logStartOffset: log.logStartOffset,
-      highWatermark: log.highWatermark,
-      nowMs: log.ports.scheduler.wallMs(),
-      countMax: SEGMENTS_AT_ONCE_MAX,
-    },
-  )
+  const plan = planRetention(retentionViews(log), log.config.remoteStorageEnable === true ? UNLIMITED : log.config, {
+    logStartOffset: log.logStartOffset,
+    highWatermark: log.highWatermark,
+    nowMs: log.ports.scheduler.wallMs(),
+    countMax: SEGMENTS_AT_ONCE_MAX,
+  })
   if (plan === null) {
     warnOfFutureTimestamp(log)
     return []
@@ -83,13 +80,13 @@ function breachOf(reason: RetentionReason, { config, logStartOffset }: LogState)
   }
 }
 
-function retentionView(log: LogState, segment: Segment, next: Segment | undefined): RetentionSegment {
-  return {
+export function retentionViews({ segments: { all }, logEndOffset }: LogState): RetentionSegment[] {
+  return all.map((segment, index) => ({
     baseOffset: segment.baseOffset,
-    endOffset: next?.baseOffset ?? log.logEndOffset,
+    endOffset: all[index + 1]?.baseOffset ?? logEndOffset,
     sizeBytes: segment.sizeBytes,
     get largestTimestampMs() {
       return segment.lastActivityMs
     },
-  }
+  }))
 }

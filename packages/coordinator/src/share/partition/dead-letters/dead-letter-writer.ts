@@ -102,15 +102,15 @@ export class DeadLetterWriter implements DeadLetters {
   async #withCopies(references: readonly DeadLetter[], origin: DeadLetterOrigin): Promise<readonly DeadLetter[]> {
     const { replicas, image } = this.#deps
     if (!copiesRecords(origin.groupId, image())) return references
-    const log = replicas.partition(origin)?.log
+    const source = replicas.partition(origin)
     const first = references[0]!.offset
-    const deleted = references.filter((one) => one.offset < (log?.logStartOffset ?? 0))
+    const deleted = references.filter((one) => one.offset < (source?.records.startOffset ?? 0))
     const read =
       deleted.length > 0
         ? null
-        : await log?.read({
+        : await source?.records.readOrWait({
             startOffset: offset(first),
-            endOffsetMax: offset(Math.min(references.at(-1)!.offset + 1, log.logEndOffset)),
+            endOffsetMax: offset(Math.min(references.at(-1)!.offset + 1, source.log.logEndOffset)),
             bytesMax: BATCH_BYTES_MAX,
             minimum: 'at-least-one-batch',
           })

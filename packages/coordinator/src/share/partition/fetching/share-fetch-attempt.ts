@@ -146,7 +146,7 @@ export class ShareFetchAttempt {
   async #read(partition: SharePartition, view: PartitionView, fromOffset: number): Promise<LogReadOutcome> {
     const expected = Math.max(READ_BYTES_MIN, Math.ceil(this.#recordsLeft * partition.recordBytes * READ_SURPLUS))
     partition.fetchLock.take()
-    const reading = view.log.read({
+    const reading = view.records.read({
       startOffset: offset(fromOffset),
       endOffsetMax: offset(this.#visibleEnd(view)),
       bytesMax: Math.min(this.#bytesLeft, expected),
@@ -173,7 +173,7 @@ export class ShareFetchAttempt {
   #nextOffset(partition: SharePartition, view: PartitionView): number | null {
     if (view.role !== 'leader') return null
     if (partition.core.delayed > 0) partition.followDelay(this.#partitions.delayOf(view.topicPartition.topic))
-    const next = partition.nextOffset(view.log.logStartOffset)
+    const next = partition.nextOffset(view.records.startOffset)
     return next !== null && next < this.#visibleEnd(view) ? next : null
   }
 
@@ -197,7 +197,7 @@ export class ShareFetchAttempt {
         endOffsetMax: offset(this.#visibleEnd(view)),
         bytesMax: this.#bytesLeft,
       }
-      const outcome = await view.log.read({ ...range, minimum: 'at-least-one-batch' })
+      const outcome = await view.records.read({ ...range, minimum: 'at-least-one-batch' })
       if (outcome.kind !== 'read') return true
       outcome.memory?.giveBack()
       bytes += outcome.sizeBytes

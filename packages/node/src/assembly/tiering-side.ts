@@ -1,0 +1,44 @@
+/** Connects tiered storage to the parts of a broker. */
+import type { DynamicConfig } from '@kavka/broker'
+import type { ControllerChannel } from '@kavka/controller'
+import { bucketSettingsOf } from '@kavka/kernel'
+import { nodeId } from '@kavka/protocol'
+import type { PartitionView } from '@kavka/replication'
+import type { BatchWorkers } from '@kavka/storage'
+import { Tiering } from '@kavka/tiering'
+import type { World } from '../world/world.ts'
+import type { NodeSettings, PartDependencies } from './node-settings.ts'
+
+export interface TieringSideDependencies
+  extends PartDependencies, Pick<World, 'calendar' | 'random' | 'openObjectStore'> {
+  readonly batchWorkers: BatchWorkers
+}
+
+interface BrokerParts {
+  readonly channel: ControllerChannel
+  readonly dynamicConfig: DynamicConfig
+  readonly partitions: () => Iterable<PartitionView>
+}
+
+export function createTiering(
+  { config, clusterId }: NodeSettings,
+  { channel, dynamicConfig, partitions }: BrokerParts,
+  deps: TieringSideDependencies,
+): Tiering {
+  const { scheduler, calendar, random, batchWorkers, loggers } = deps
+  const bucket = bucketSettingsOf(config)
+  return new Tiering({
+    nodeId: nodeId(config.nodeId),
+    clusterId,
+    controller: channel,
+    scheduler,
+    calendar,
+    random,
+    batchWorkers,
+    partitions,
+    logger: loggers.get('kafka.log.remote.RemoteLogManager'),
+    config: () => dynamicConfig.current,
+    topicConfig: (topic) => dynamicConfig.topicConfig(topic),
+    openStore: bucket && (() => deps.openObjectStore(bucket)),
+  })
+}

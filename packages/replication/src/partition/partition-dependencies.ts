@@ -1,0 +1,41 @@
+/** The options of a replica, and the parts of its broker that it uses. */
+import type { Logger, Scheduler } from '@kavka/kernel'
+import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
+import type { IsrProposal } from '../core/leader-state.ts'
+import type { ReadReplica } from '../ports.ts'
+import type { TierOf } from '../tier-port.ts'
+import type { KnownBrokers } from './legacy-new-disk.ts'
+import type { BrokerKnowledge } from './partition-role.ts'
+
+/** Events that a partition reports to the replica manager. */
+interface PartitionEvents<Partition> {
+  proposed(partition: Partition, proposal: IsrProposal): void
+  /** On a follower: the durable end, log start or cleaned offset changed and must be acknowledged. */
+  acknowledge(partition: Partition): void
+  failed(partition: Partition, cause: Error): void
+  /** A read detected corruption in the log, or a repair removed it. */
+  corruptionChanged(partition: Partition): void
+  /** A follower's corrupt log was truncated, and re-replication begins. */
+  emptied(partition: Partition): void
+  /** On a leader: the result of `verificationFor` may have changed. */
+  verified(partition: Partition): void
+}
+
+export interface PartitionOptions {
+  readonly topicPartition: TopicPartition
+  readonly topicId: Uuid
+  readonly localId: NodeId
+  readonly lagMsMax: number
+  /** The log replaces the one of a failed disk of this broker. */
+  readonly isRebuilding?: boolean
+}
+
+export interface PartitionDependencies<Partition> extends BrokerKnowledge, KnownBrokers {
+  /** False while a controller of an older release is registered. */
+  readonly controllersCompareLogs: () => boolean
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+  readonly events: PartitionEvents<Partition>
+  readonly readReplica: ReadReplica
+  readonly tierOf?: TierOf | undefined
+}

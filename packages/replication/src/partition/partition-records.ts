@@ -1,0 +1,126 @@
+/**
+ * The records of a partition as clients see them: the local log, preceded by the records that only the bucket has.
+ * Replication sees only the local log, so a follower copies nothing from below its leader's local start offset.
+ */
+import { failure, success } from '@kavka/kernel'
+import type { Result } from '@kavka/kernel'
+import { ErrorCode } from '@kavka/protocol'
+import type { Offset } from '@kavka/protocol'
+import type { LogReadOutcome, LogReadRequest, TimestampedOffset } from '@kavka/storage'
+import type { PartitionView, RecordSource } from '../api.ts'
+import type { PartitionTier, TierOf } from '../tier-port.ts'
+
+type Reading = LogReadOutcome | Promise<LogReadOutcome>
+/** The error is a protocol error code. */
+export type TimestampLookup = Result<TimestampedOffset | null, number>
+
+const OUT_OF_RANGE: LogReadOutcome = { kind: 'offset-out-of-range' }
+const DOWNLOAD_WAIT_MS = 1_000
+const DOWNLOAD_WAITS_MAX = 30
+
+export class PartitionRecords implements RecordSource {
+  readonly #partition: PartitionView
+  readonly #tierOf: TierOf | undefined
+
+  constructor(partition: PartitionView, tierOf: TierOf | undefined) {
+    this.#partition = partition
+    this.#tierOf = tierOf
+  }
+
+  get tier(): PartitionTier | null {
+    return this.#partition.log.config.remoteStorageEnable === true ? (this.#tierOf?.(this.#partition) ?? null) : null
+  }
+
+  /** A follower may learn of the first upload later than of the local deletion that followed it. */
+  get startOffset(): Offset {
+    const { tier } = this
+    const { log, role } = this.#partition
+    if (tier === null) return log.logStartOffset
+    return (tier.state?.startOffset ?? (role === 'leader' ? log.logStartOffset : 0)) as Offset
+  }
+
+  /** True if a follower must not announce its position yet. It then loads the producer state from the bucket. */
+  awaitsProducers(): boolean {
+    const { tier } = this
+    if (tier === null || this.#partition.log.tiering?.lacksProducers !== true) return false
+    tier.loadProducers()
+    return true
+  }
+
+  read(request: LogReadRequest): Reading {
+    const { tier } = this
+    const { log } = this.#partition
+    if (tier === null) return log.read(request)
+    if (request.startOffset < this.startOffset) return OUT_OF_RANGE
+    if (request.startOffset < log.logStartOffset) return this.#readTier(tier, request)
+    const reading = log.read(request)
+    if (!(reading instanceof Promise)) return reading
+    // Local retention can pass the offset during the read.
+    return reading.then((outcome) =>
+      outcome.kind === 'offset-out-of-range' && request.startOffset < log.logStartOffset ? this.read(request) : outcome,
+    )
+  }
+
+  async readOrWait(request: LogReadRequest): Promise<LogReadOutcome> {
+    for (let waits = 0; ; waits++) {
+      const outcome = await this.read(request)
+      if (outcome.kind !== 'read' || outcome.isLoading !== true) return outcome
+      if (waits === DOWNLOAD_WAITS_MAX)
+        return { kind: 'failed', errorCode: ErrorCode.REQUEST_TIMED_OUT, message: 'The bucket did not respond' }
+      await this.tier?.nextDownload(DOWNLOAD_WAIT_MS)
+    }
+  }
+
+  offsetForTimestamp(timestampMs: number): Promise<TimestampLookup> {
+    const { log } = this.#partition
+    return this.#withStableLocalStart(async () => {
+      const remote = await this.#searchTier(timestampMs)
+      return remote.ok && remote.value === null ? localLookup(await log.offsetForTimestamp(timestampMs)) : remote
+    })
+  }
+
+  offsetOfMaxTimestamp(): Promise<TimestampLookup> {
+    const { log } = this.#partition
+    return this.#withStableLocalStart(async () => {
+      const local = localLookup(await log.offsetOfMaxTimestamp())
+      const remoteMs = this.tier?.state?.maxTimestampMs ?? -1
+      if (!local.ok || remoteMs < Math.max(0, local.value?.timestampMs ?? 0)) return local
+      const remote = await this.#searchTier(remoteMs)
+      return remote.ok && remote.value === null ? local : remote
+    })
+  }
+
+  #readTier(tier: PartitionTier, request: LogReadRequest): Reading {
+    const { log } = this.#partition
+    const { startOffset } = request
+    const endOffset = tier.state?.endOffset ?? 0
+    const remote = startOffset < endOffset ? tier.read(request) : null
+    if (remote !== null) return remote
+    // The metadata has yet to show the upload.
+    if (endOffset < log.logStartOffset)
+      return { kind: 'read', records: [], sizeBytes: 0, nextOffset: startOffset, isLoading: true }
+    // Neither tier has these offsets, so they are skipped like a gap in a compacted log.
+    return this.read({ ...request, startOffset: log.logStartOffset })
+  }
+
+  async #searchTier(timestampMs: number): Promise<TimestampLookup> {
+    const { tier } = this
+    const { logStartOffset } = this.#partition.log
+    const isInRange = tier !== null && this.startOffset < logStartOffset
+    if (!isInRange || (tier.state?.maxTimestampMs ?? -1) < timestampMs) return success(null)
+    return tier.offsetForTimestamp(timestampMs, logStartOffset)
+  }
+
+  /** Records that leave the local log between the searches of the two tiers would be missed by both. */
+  async #withStableLocalStart(search: () => Promise<TimestampLookup>): Promise<TimestampLookup> {
+    const { log } = this.#partition
+    const { logStartOffset } = log
+    const found = await search()
+    const isStable = this.tier === null || log.logStartOffset === logStartOffset
+    return isStable || !found.ok ? found : this.#withStableLocalStart(search)
+  }
+}
+
+function localLookup(found: TimestampedOffset | 'corrupt' | null): TimestampLookup {
+  return found === 'corrupt' ? failure(ErrorCode.CORRUPT_MESSAGE) : success(found)
+}

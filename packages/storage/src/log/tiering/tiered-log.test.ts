@@ -1,0 +1,76 @@
+import { buildBatch, buildEndTransactionMarker, ErrorCode } from '@kavka/protocol'
+import type { LeaderEpoch, Offset } from '@kavka/protocol'
+import { LogFixture } from '../../testing/log-fixture.ts'
+import type { DiskLog } from '../disk-log.ts'
+
+const EPOCH = 5 as LeaderEpoch
+const timestamp = 1_700_000_400_000
+
+function append(log: DiskLog, baseSequence: number, isTransactional = false) {
+  const records = [{ timestamp, key: null, value: Buffer.from('x') }]
+  const batch = buildBatch(records, { producerId: 7, producerEpoch: 0, baseSequence, transactional: isTransactional })
+  return log.appendAsLeader(batch, EPOCH, 'client')
+}
+
+/** Returns an empty log that continues another one at offset 4. */
+async function continued(isTransactional = false) {
+  const source = await new LogFixture().log()
+  for (let sequence = 0; sequence < 4; sequence++) append(source, sequence, isTransactional)
+  source.tiering.roll()
+  const fixture = new LogFixture()
+  const log = await fixture.log()
+  log.truncateFullyAndStartAt(4 as Offset, 'out-of-range')
+  expect(log.tiering.lacksProducers).toBe(true)
+  log.tiering.loadProducers(source.tiering.producersAt(4))
+  return { fixture, log, source }
+}
+
+test.each(['running', 'crashed', 'closed'])('a %s log keeps the producers that it has loaded', async (end) => {
+  const { fixture } = await continued()
+  for (let life = 0; life < 2; life++) {
+    if (end === 'crashed') fixture.crash()
+    if (end === 'closed') await fixture.close()
+    await fixture.log()
+  }
+  const log = await fixture.log()
+  expect(log.tiering.lacksProducers).toBe(false)
+  expect(append(log, 3)).toMatchObject({ kind: 'duplicate', firstOffset: 3 })
+  expect(append(log, 9)).toMatchObject({ errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER })
+  expect(append(log, 4)).toMatchObject({ kind: 'appended', firstOffset: 4 })
+})
+
+test('a truncation to the log start offset restores the loaded producers', async () => {
+  const { log } = await continued()
+  append(log, 4)
+  log.truncateTo(4 as Offset)
+  expect(append(log, 4)).toMatchObject({ kind: 'appended', firstOffset: 4 })
+  expect(append(log, 9)).toMatchObject({ kind: 'refused' })
+})
+
+test('a reset forgets the loaded producers', async () => {
+  const { log } = await continued()
+  log.truncateFullyAndStartAt(4 as Offset, 'repair')
+  expect(log.tiering.lacksProducers).toBe(true)
+})
+
+test('a transaction that spans the segment boundary is not loaded as open, and its range names the marker', async () => {
+  const { log, source } = await continued(true)
+  expect(log.hasOpenTransaction(7, 0)).toBe(false)
+  const marker = { producerId: 7, producerEpoch: 0, coordinatorEpoch: 0, outcome: 'abort', timestamp } as const
+  source.appendAsLeader(buildEndTransactionMarker(marker), EPOCH, 'transaction-marker')
+  expect(source.tiering.abortedRanges(0, 4)).toEqual([{ producerId: 7, firstOffset: 0, lastOffset: 4 }])
+})
+
+test('retention deletes only the segments below the log start offset of a tiered log', async () => {
+  const log = await new LogFixture().log()
+  log.reconfigure({ ...log.config, retentionBytes: 0, remoteStorageEnable: true })
+  for (let sequence = 0; sequence < 3; sequence++) {
+    append(log, sequence)
+    log.tiering.roll()
+  }
+  log.updateHighWatermark(log.logEndOffset)
+  expect(log.applyRetention()).toEqual([])
+  log.advanceLogStartOffset(1 as Offset)
+  log.applyRetention()
+  expect(log.tiering.segments().map(({ baseOffset }) => baseOffset)).toEqual([1, 2, 3])
+})

@@ -1,0 +1,76 @@
+/** Implements `LogTiering`. A disk error fails the log directory, and the result is then unknown. */
+import { assert } from '@kavka/kernel'
+import type { AbortedRange, LogTiering } from '../../partition-log.ts'
+import { rollSegment } from '../append/segment-roll.ts'
+import type { LogState } from '../log-state.ts'
+import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
+import { ProducerState } from '../producers/producer-state.ts'
+import { abortedRanges } from '../read/aborted-lookup.ts'
+import { replayProducers } from '../recovery/replay-producers.ts'
+import { retentionViews } from '../retention/log-retention.ts'
+import type { RetentionSegment } from '../retention/retention-plan.ts'
+
+export class TieredLog implements LogTiering {
+  readonly #log: LogState
+
+  constructor(log: LogState) {
+    this.#log = log
+  }
+
+  segments(): readonly RetentionSegment[] {
+    const log = this.#log
+    return retentionViews(log).map((view) => ({
+      baseOffset: view.baseOffset,
+      endOffset: view.endOffset,
+      sizeBytes: view.sizeBytes,
+      // An unreadable timestamp must not make the segment look expired.
+      get largestTimestampMs() {
+        return log.unavailable() === null ? (log.guarded(() => view.largestTimestampMs) ?? Infinity) : Infinity
+      },
+    }))
+  }
+
+  roll(): void {
+    const log = this.#log
+    if (log.unavailable() !== null || log.segments.active.sizeBytes === 0 || !log.writer.write()) return
+    log.guarded(() => rollSegment(log, log.logEndOffset))
+  }
+
+  abortedRanges(start: number, end: number): readonly AbortedRange[] | null {
+    const log = this.#log
+    if (log.unavailable() !== null || start < log.logStartOffset) return null
+    return log.guarded(() => abortedRanges(log, start, end))
+  }
+
+  /**
+   * The snapshot has no open transactions. They have all ended on this log, but a leader that is elected without their
+   * markers would leave them open for ever on its followers.
+   */
+  producersAt(baseOffset: number): Buffer | null {
+    const log = this.#log
+    if (log.unavailable() !== null || !log.writer.write()) return null
+    return log.guarded(() => {
+      const producers = new ProducerState(log.name)
+      if (!log.snapshots.peek(producers, baseOffset)) producers.load([], log.segments.first.baseOffset)
+      if (replayProducers(log.segments, log.ports.files, producers, baseOffset) !== null) return null
+      return encodeProducerSnapshot(Array.from(producers.entries, (one) => ({ ...one, transactionStartOffset: null })))
+    })
+  }
+
+  get lacksProducers(): boolean {
+    const { logEndOffset, segments, snapshots } = this.#log
+    const isEmpty = logEndOffset > 0 && logEndOffset === segments.first.baseOffset
+    return isEmpty && !snapshots.has(logEndOffset) && this.#log.unavailable() === null
+  }
+
+  loadProducers(snapshot: Buffer | null): void {
+    const log = this.#log
+    assert(this.lacksProducers, 'only an empty log without producer state loads it', { log: log.name })
+    const decoded = snapshot === null ? null : decodeProducerSnapshot(snapshot)
+    log.guarded(() => {
+      log.syncIdentity()
+      log.snapshots.store(decoded?.ok === true ? decoded.value : [], log.logEndOffset)
+      log.snapshots.load(log.producers, log.logEndOffset, log.logEndOffset)
+    })
+  }
+}

@@ -1,0 +1,147 @@
+/** A broker's access to the bucket. It verifies what it reads, counts the requests, and caches the JSON objects. */
+import { failure, success } from '@kavka/kernel'
+import type { ObjectPage, ObjectStore, Result, StoreErrorKind } from '@kavka/kernel'
+import { crc32c } from '@kavka/protocol'
+import { decodeChecked } from './checked-json.ts'
+
+export interface TierError {
+  readonly kind: StoreErrorKind | 'corrupt'
+  readonly message: string
+}
+
+export type Outcome<T> = Promise<Result<T, TierError>>
+
+export interface RequestCounts {
+  requests: number
+  errors: number
+  bytes: number
+}
+
+export type BucketCounts = Readonly<Record<'put' | 'get' | 'delete' | 'list', RequestCounts>>
+
+const CACHED_JSON_BYTES_MAX = 8 * 2 ** 20
+
+/** True if repeating the request cannot help, because the object itself is the problem. */
+export function isLost({ kind }: TierError): boolean {
+  return kind === 'not-found' || kind === 'corrupt'
+}
+
+export class Bucket {
+  readonly counts: BucketCounts = { put: noCounts(), get: noCounts(), delete: noCounts(), list: noCounts() }
+  readonly #store: () => Result<ObjectStore, TierError>
+  /** Least recently used first. Objects are immutable, so an entry never becomes stale. */
+  readonly #json = new Map<string, { readonly content: Outcome<object>; sizeBytes: number }>()
+  #jsonBytes = 0
+
+  /** `store` is called for each request, so that nothing is loaded before the first one. */
+  constructor(store: () => Result<ObjectStore, TierError>) {
+    this.#store = store
+  }
+
+  async put(key: string, parts: readonly Buffer[]): Outcome<void> {
+    const result = await this.#request('put', (store) => store.put(key, parts))
+    if (result.ok) for (const { length } of parts) this.counts.put.bytes += length
+    return result
+  }
+
+  /** Reads an object or a range of it, which must have the given checksum. */
+  async bytes(
+    key: string,
+    crc: number,
+    range?: { readonly position: number; readonly length: number },
+  ): Outcome<Buffer> {
+    const read = await this.#get(key, range)
+    return !read.ok || crc32c(read.value) === crc ? read : this.#corrupt(key, range?.position ?? 0)
+  }
+
+  /** Reads an object of `checked-json.ts`. The checksum is the evidence that it has the type that was written. */
+  json<T extends object>(key: string): Outcome<T> {
+    const entry = this.#json.get(key) ?? this.#loadJson(key)
+    this.#json.delete(key)
+    this.#json.set(key, entry)
+    return entry.content as Outcome<T>
+  }
+
+  /** Like `json`, for a caller that checks the bucket or keeps the content itself. */
+  async uncachedJson<T extends object>(key: string, onRead?: (sizeBytes: number) => void): Outcome<T> {
+    const read = await this.#get(key)
+    if (!read.ok) return read
+    const content = decodeChecked(read.value)
+    if (content === null) return this.#corrupt(key, 0)
+    onRead?.(read.value.length)
+    return success(content as T)
+  }
+
+  delete(keys: readonly string[]): Outcome<void> {
+    if (keys.length === 0) return Promise.resolve(success(undefined))
+    for (const key of keys) this.#forget(key)
+    return this.#request('delete', (store) => store.delete(keys))
+  }
+
+  list(prefix: string, token?: string): Outcome<ObjectPage> {
+    return this.#request('list', (store) => store.list(prefix, token))
+  }
+
+  /** Deletes the listed objects that `isObsolete` selects, and returns their number. */
+  async deleteUnder(prefix: string, isObsolete: (key: string) => boolean = () => true): Outcome<number> {
+    let count = 0
+    let token: string | undefined
+    do {
+      const page = await this.list(prefix, token)
+      if (!page.ok) return page
+      const keys = page.value.objects.map(({ key }) => key).filter(isObsolete)
+      const deleted = await this.delete(keys)
+      if (!deleted.ok) return deleted
+      count += keys.length
+      token = page.value.next
+    } while (token !== undefined)
+    return success(count)
+  }
+
+  #loadJson(key: string): { readonly content: Outcome<object>; sizeBytes: number } {
+    const entry = {
+      sizeBytes: 0,
+      content: this.uncachedJson(key, (sizeBytes) => {
+        if (this.#json.get(key) !== entry) return
+        entry.sizeBytes = sizeBytes
+        this.#jsonBytes += sizeBytes
+        for (const oldest of this.#json.keys()) {
+          if (this.#jsonBytes <= CACHED_JSON_BYTES_MAX) break
+          this.#forget(oldest)
+        }
+      }).then((read) => {
+        if (!read.ok) this.#forget(key)
+        return read
+      }),
+    }
+    return entry
+  }
+
+  #forget(key: string): void {
+    this.#jsonBytes -= this.#json.get(key)?.sizeBytes ?? 0
+    this.#json.delete(key)
+  }
+
+  async #get(key: string, range?: { readonly position: number; readonly length: number }): Outcome<Buffer> {
+    const result = await this.#request('get', (store) => store.get(key, range))
+    if (result.ok) this.counts.get.bytes += result.value.length
+    return result
+  }
+
+  async #request<T>(operation: keyof BucketCounts, send: (store: ObjectStore) => Outcome<T>): Outcome<T> {
+    const store = this.#store()
+    const result = store.ok ? await send(store.value) : store
+    this.counts[operation].requests++
+    if (!result.ok) this.counts[operation].errors++
+    return result
+  }
+
+  #corrupt(key: string, position: number): Result<never, TierError> {
+    this.counts.get.errors++
+    return failure({ kind: 'corrupt', message: `Object ${key} has a checksum mismatch in the bytes from ${position}` })
+  }
+}
+
+function noCounts(): RequestCounts {
+  return { requests: 0, errors: 0, bytes: 0 }
+}

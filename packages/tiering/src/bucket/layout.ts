@@ -1,0 +1,62 @@
+/**
+ * The names of the objects: `v1/<cluster ID>/<tier ID>/<partition>/<version>-<attempt>/<file>`.
+ *
+ * One attempt to create the next manifest version writes all its objects into a directory of its own, so nothing is
+ * ever overwritten. The controller commits one attempt for each version, and the other attempts can never count.
+ */
+import type { Random } from '@kavka/kernel'
+import type { Uuid } from '@kavka/protocol'
+
+export const LAYOUT_VERSION = 1
+
+export interface Attempt {
+  readonly manifestVersion: number
+  readonly manifestAttempt: string
+}
+
+export function clusterPrefix(clusterId: string): string {
+  return `v${LAYOUT_VERSION}/${clusterId.replaceAll(/[^\w-]/g, '_')}/`
+}
+
+export function tierPrefix(clusterId: string, tierId: Uuid): string {
+  return `${clusterPrefix(clusterId)}${tierId}/`
+}
+
+/** The other names in this file are relative to this prefix. */
+export function partitionPrefix(clusterId: string, tierId: Uuid, partition: number): string {
+  return `${tierPrefix(clusterId, tierId)}${partition}/`
+}
+
+export function newAttempt(manifestVersion: number, random: Random): Attempt {
+  return { manifestVersion, manifestAttempt: Buffer.from(random.bytes(8)).toString('hex') }
+}
+
+/** The common prefix of all attempts to create the version. */
+export function versionPrefix(manifestVersion: number): string {
+  return `${String(manifestVersion).padStart(12, '0')}-`
+}
+
+export function attemptPrefix({ manifestVersion, manifestAttempt }: Attempt): string {
+  return `${versionPrefix(manifestVersion)}${manifestAttempt}/`
+}
+
+/** Returns the manifest version that an object was written for, or null if the name is not of this layout. */
+export function versionOfName(name: string): number | null {
+  const [, version] = /^(\d{12,})-[0-9a-f]{16}\/[^/]+$/.exec(name) ?? []
+  return version === undefined ? null : Number(version)
+}
+
+export function manifestName(attempt: Attempt): string {
+  return `${attemptPrefix(attempt)}manifest.json`
+}
+
+export function pageName(attempt: Attempt, height: number, startOffset: number): string {
+  return `${chunkName(attempt, startOffset)}.page${height}.json`
+}
+
+/** A chunk's objects have this name and a suffix. Kafka's tools expect the offset in the name of a `.log` file. */
+export function chunkName(attempt: Attempt, startOffset: number): string {
+  return `${attemptPrefix(attempt)}${String(startOffset).padStart(20, '0')}`
+}
+
+export const ChunkSuffix = { records: '.log', aborted: '.aborted.json', producers: '.snapshot' } as const

@@ -1,0 +1,99 @@
+/** Builds the next version of a manifest: it drops expired chunks at the start and adds new ones at the end. */
+import { assert, success } from '@kavka/kernel'
+import { isLost } from '../bucket/bucket.ts'
+import type { Outcome } from '../bucket/bucket.ts'
+import { pageName } from '../bucket/layout.ts'
+import type { Attempt } from '../bucket/layout.ts'
+import type { ReadPage } from './manifest-search.ts'
+import { isChunk, maxTimestampOf, objectsOf, sizeOf } from './manifest.ts'
+import type { Chunk, Expiring, ManifestNode, Page, PageContent } from './manifest.ts'
+
+/** With 16 MiB chunks, five heights of pages hold half a petabyte. */
+export const NODES_PER_PAGE = 32
+/** Bounds the size of the manifest, which lists them. */
+export const OBSOLETE_OBJECTS_MAX = 2_000
+
+/** Chunks expire from the start, as long as they meet one of these conditions. */
+export interface Expiry {
+  /** The chunk ends at or below this offset. */
+  readonly startOffset: number
+  /** The chunk's newest record is older. */
+  readonly beforeMs: number
+  /** The chunks that are dropped have at most this size together. */
+  readonly excessBytes: number
+}
+
+export class ManifestDraft {
+  readonly nodes: ManifestNode[]
+  /** The pages to write before the manifest, by name. */
+  readonly pages = new Map<string, PageContent>()
+  readonly obsolete: string[] = []
+  /** The end of the last chunk that was dropped. */
+  expiredEndOffset = 0
+  #isChanged = false
+  readonly #attempt: Attempt
+
+  constructor(nodes: readonly ManifestNode[], attempt: Attempt) {
+    this.nodes = [...nodes]
+    this.#attempt = attempt
+  }
+
+  get isChanged(): boolean {
+    return this.#isChanged
+  }
+
+  /** Call it before `add`. */
+  async expire({ startOffset, beforeMs, excessBytes }: Expiry, readPage: ReadPage): Outcome<void> {
+    let bytesLeft = excessBytes
+    const isExpired = ({ endOffset, newestMs, sizeBytes }: Expiring): boolean =>
+      endOffset <= startOffset || newestMs < beforeMs || sizeBytes <= bytesLeft
+    for (let node = this.nodes[0]; node !== undefined; node = this.nodes[0]) {
+      if (!isExpired(firstChunkOf(node)) || this.obsolete.length >= OBSOLETE_OBJECTS_MAX) break
+      const page = isChunk(node) ? null : await readPage(node.name)
+      if (page?.ok === false && !isLost(page.error)) return page
+      // A lost page is dropped once all of it has expired. The bucket check then finds its objects as orphans.
+      if (page?.ok === false && !isExpired(node)) break
+      this.nodes.splice(0, 1, ...(page?.ok === true ? page.value.nodes : []))
+      this.obsolete.push(...objectsOf(node))
+      this.#isChanged = true
+      if (page?.ok === true) continue
+      bytesLeft -= node.sizeBytes
+      this.expiredEndOffset = node.endOffset
+    }
+    return success(undefined)
+  }
+
+  add(chunk: Chunk): void {
+    const { nodes } = this
+    assert(chunk.startOffset >= (nodes.at(-1)?.endOffset ?? 0), 'chunks never overlap', { name: chunk.name })
+    this.#isChanged = true
+    // A full run is replaced only when a later node follows it, so the newest checkpoint needs no page read.
+    for (let height = 0; nodes.length >= NODES_PER_PAGE; height++) {
+      const run = nodes.slice(-NODES_PER_PAGE)
+      if (run.some((node) => node.height !== height)) break
+      nodes.splice(-NODES_PER_PAGE, NODES_PER_PAGE, this.#pageOf(run, height + 1))
+    }
+    nodes.push(chunk)
+  }
+
+  #pageOf(nodes: readonly ManifestNode[], height: number): Page {
+    const { startOffset } = nodes[0]!
+    const name = pageName(this.#attempt, height, startOffset)
+    this.pages.set(name, { nodes })
+    return {
+      name,
+      height,
+      startOffset,
+      endOffset: nodes.at(-1)!.endOffset,
+      sizeBytes: sizeOf(nodes),
+      maxTimestampMs: maxTimestampOf(nodes),
+      newestMs: Math.max(...nodes.map(({ newestMs }) => newestMs)),
+      hasCheckpoint: nodes.some(({ hasCheckpoint }) => hasCheckpoint),
+      first: firstChunkOf(nodes[0]!),
+    }
+  }
+}
+
+function firstChunkOf(node: ManifestNode): Expiring {
+  return isChunk(node) ? { endOffset: node.endOffset, sizeBytes: node.sizeBytes, newestMs: node.newestMs } : node.first
+}

@@ -1,0 +1,238 @@
+/** The tier of one replica on this broker. It serves reads in every role, and runs a `TierLeader` while it leads. */
+import { failure, Signal } from '@kavka/kernel'
+import type { Result } from '@kavka/kernel'
+import type { TierPartition } from '@kavka/controller'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
+import type { PartitionTier, PartitionView } from '@kavka/replication'
+import type { LogReadOutcome, LogReadRequest, MissingBatches, ReplicaBatches, TimestampedOffset } from '@kavka/storage'
+import { isLost } from './bucket/bucket.ts'
+import type { TierError } from './bucket/bucket.ts'
+import { partitionPrefix } from './bucket/layout.ts'
+import { findCheckpoint } from './manifest/manifest-search.ts'
+import { StoredPartition } from './manifest/stored-partition.ts'
+import { PartitionBlocks } from './read/partition-blocks.ts'
+import { errorCodeOf, TierReader } from './read/tier-reader.ts'
+import type { TieringContext } from './tiering-context.ts'
+import { commitChange } from './upload/tier-commits.ts'
+import { TierLeader } from './upload/tier-leader.ts'
+import type { StepError } from './upload/tier-leader.ts'
+
+/** How long a follower waits for the metadata to show the upload that let its leader delete local records. */
+const METADATA_WAIT_MS = 5_000
+
+export interface TierProblem {
+  readonly kind: StepError['kind']
+  readonly message: string
+  /** Wall time. */
+  readonly sinceMs: number
+}
+
+export class ReplicaTier implements PartitionTier {
+  readonly tierId: Uuid
+  readonly view: PartitionView
+  /** Why the background work of this replica fails, or null. */
+  problem: TierProblem | null = null
+  readonly #context: TieringContext
+  readonly #stored: StoredPartition
+  readonly #reader: TierReader
+  readonly #downloads = new Signal()
+  #leader: { readonly epoch: number; readonly work: TierLeader } | null = null
+  #isLoadingProducers = false
+
+  constructor(tierId: Uuid, view: PartitionView, context: TieringContext) {
+    this.tierId = tierId
+    this.view = view
+    this.#context = context
+    const stored = new StoredPartition(
+      context.bucket,
+      partitionPrefix(context.clusterId, tierId, view.topicPartition.partition),
+    )
+    this.#stored = stored
+    this.#reader = new TierReader({
+      stored,
+      blocks: new PartitionBlocks(stored, context.memory, context.downloads),
+      clock: context.scheduler,
+      batchWorkers: context.batchWorkers,
+      state: () => this.state,
+      localStartOffset: () => view.log.logStartOffset,
+      downloaded: (error) => this.#downloaded(error),
+    })
+  }
+
+  get state(): TierPartition | null {
+    const tier = this.#context.image().tiers.byId.get(this.tierId)
+    return tier?.partitions.get(this.view.topicPartition.partition) ?? null
+  }
+
+  read(request: LogReadRequest): LogReadOutcome | null {
+    return this.#reader.read(request)
+  }
+
+  async nextDownload(timeoutMs: number): Promise<void> {
+    const { count } = this.#downloads
+    await this.#downloads.until(() => this.#downloads.count > count, this.#context.scheduler, timeoutMs)
+  }
+
+  async offsetForTimestamp(timestampMs: number, endOffset: number): Promise<Result<TimestampedOffset | null, number>> {
+    const { scheduler, config } = this.#context
+    const found = await new Promise<Result<TimestampedOffset | null, TierError> | null>((resolve) => {
+      const timer = scheduler.after(config().remoteListOffsetsRequestTimeoutMs, () => resolve(null))
+      void this.#reader.offsetForTimestamp(timestampMs, endOffset).then((result) => {
+        timer.cancel()
+        resolve(result)
+      })
+    })
+    if (found === null) return failure(ErrorCode.REQUEST_TIMED_OUT)
+    if (found.ok) return found
+    this.#reportRead(found.error)
+    return failure(errorCodeOf(found.error))
+  }
+
+  async raiseStartOffset(startOffset: number, timeoutMs: number): Promise<number> {
+    const { scheduler } = this.#context
+    const isLeading = this.#leadership()
+    const deadlineMs = scheduler.monotonicMs() + timeoutMs
+    if (await commitChange(this.#context, this, { startOffset }, { isLeading, deadlineMs })) return ErrorCode.NONE
+    return isLeading() ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_LEADER_OR_FOLLOWER
+  }
+
+  async batchesFor({ firstOffset }: MissingBatches): Promise<ReplicaBatches> {
+    const { state } = this
+    if (state === null || firstOffset >= state.endOffset) return { kind: 'none' }
+    if (firstOffset < state.startOffset) return { kind: 'none', nextOffset: state.startOffset }
+    const read = await this.#reader.batchesFrom(firstOffset)
+    if (read.ok) return read.value === null ? { kind: 'none' } : { kind: 'batches', records: read.value }
+    this.#reportRead(read.error)
+    return { kind: isLost(read.error) ? 'none' : 'unknown' }
+  }
+
+  loadProducers(): void {
+    if (this.#isLoadingProducers) return
+    this.#isLoadingProducers = true
+    void this.#loadProducers().finally(() => (this.#isLoadingProducers = false))
+  }
+
+  /** Runs one step of the leader's work, and returns whether another one is due. */
+  async lead(): Promise<boolean> {
+    const isLeading = this.#leadership()
+    if (!isLeading()) return false
+    if (this.#leader?.epoch !== this.view.leaderEpoch) {
+      const context = this.#context
+      const work = new TierLeader({
+        ...context,
+        view: this.view,
+        stored: this.#stored,
+        clock: context.calendar,
+        config: () => context.topicConfig(this.view.topicPartition.topic),
+        state: () => this.state,
+        isLeading,
+        commit: (change) => commitChange(context, this, change, { isLeading, deadlineMs: Infinity }),
+      })
+      this.#leader = { epoch: this.view.leaderEpoch, work }
+    }
+    const step = await this.#leader.work.step()
+    if (isLeading()) this.#noteProblem(step.ok ? null : step.error)
+    return step.ok && step.value === 'more'
+  }
+
+  /**
+   * A follower deletes its local records when its leader does, so it must reach the same bucket. Returns true if it has
+   * read what the leader wrote.
+   */
+  async follow(): Promise<boolean> {
+    const { state } = this
+    if (state === null || state.manifestVersion === 0) return false
+    const read = await this.#stored.manifest(state)
+    if (read.ok) this.#noteProblem(null)
+    // The manifest is gone if a newer one has replaced it, and this broker may not know of that one yet.
+    else if (!(await this.#until(() => this.state?.manifestVersion !== state.manifestVersion)))
+      this.#noteProblem(read.error)
+    return read.ok
+  }
+
+  /** Frees the state of an earlier leadership. */
+  resigned(): void {
+    if (this.#leader === null) return
+    this.#leader = null
+    this.problem = null
+  }
+
+  #leadership(): () => boolean {
+    const { view, tierId } = this
+    const { image, stopped } = this.#context
+    const epoch = view.leaderEpoch
+    return () =>
+      stopped.count === 0 &&
+      view.role === 'leader' &&
+      view.leaderEpoch === epoch &&
+      image().tiers.byId.get(tierId)?.isDeleting === false
+  }
+
+  /** A start offset from DeleteRecords or retention has no checkpoint. The log then starts without producers. */
+  async #loadProducers(): Promise<void> {
+    const { log } = this.view
+    const { logEndOffset } = log
+    await this.#until(() => (this.state?.endOffset ?? 0) >= logEndOffset)
+    const { state } = this
+    const manifest = await this.#stored.manifest(state)
+    const found = manifest.ok
+      ? await findCheckpoint(manifest.value.nodes, this.#stored.readPage, logEndOffset)
+      : manifest
+    const chunk = found.ok && found.value?.endOffset === logEndOffset ? found.value : null
+    const read = chunk === null ? found : await this.#stored.producers(chunk)
+    if (!read.ok) {
+      const isReplaced = (): boolean => this.state?.manifestVersion !== state?.manifestVersion
+      if (isLost(read.error) && (await this.#until(isReplaced))) return
+      this.#reportRead(read.error)
+      if (!isLost(read.error)) return
+    }
+    const isCurrent =
+      this.#context.stopped.count === 0 && this.view.role !== 'offline' && log.logEndOffset === logEndOffset
+    if (isCurrent && log.tiering!.lacksProducers)
+      log.tiering!.loadProducers(read.ok && Buffer.isBuffer(read.value) ? read.value : null)
+  }
+
+  #until(condition: () => boolean): Promise<boolean> {
+    const { changes, stopped, scheduler } = this.#context
+    return changes.until(() => condition() || stopped.count > 0, scheduler, METADATA_WAIT_MS)
+  }
+
+  #downloaded(error: TierError | null): void {
+    if (this.#context.stopped.count > 0) return
+    // A follower can lack the metadata of a newer manifest.
+    if (error !== null && (this.view.role === 'leader' || error.kind !== 'not-found')) this.#reportRead(error)
+    this.#downloads.notify()
+    this.view.recordsLoaded()
+  }
+
+  #reportRead({ kind, message }: TierError): void {
+    if (this.#context.stopped.count > 0) return
+    const partition = topicPartitionName(this.view.topicPartition)
+    const advice = kind === 'not-found' || kind === 'corrupt' ? 'Run `kavka bucket check`' : 'The read is retried'
+    this.#context.logger.warn(
+      { event: 'remote-read-failed', partition, reason: kind },
+      `Failed to read partition ${partition} from the bucket: ${message}. ${advice}`,
+    )
+  }
+
+  #noteProblem(error: StepError | null): void {
+    const { logger, scheduler } = this.#context
+    const partition = topicPartitionName(this.view.topicPartition)
+    const before = this.problem
+    this.problem = error && { ...error, sinceMs: before?.sinceMs ?? scheduler.wallMs() }
+    if (error === null) {
+      if (before !== null)
+        logger.info({ event: 'tiering-resumed', partition }, `Tiered storage of partition ${partition} works again`)
+    } else if (before?.kind !== error.kind) {
+      const effect =
+        error.kind === 'not-found'
+          ? 'Check that every broker uses the same bucket (kavka.bucket.url), and run `kavka bucket check`'
+          : 'Records that are not uploaded stay on the local disks, and the broker retries'
+      logger.warn(
+        { event: 'tiering-failed', partition, reason: error.kind },
+        `Tiered storage of partition ${partition} failed: ${error.message}. ${effect}`,
+      )
+    }
+  }
+}

@@ -1,0 +1,62 @@
+/**
+ * Deletes the objects of tiers that the metadata marks as `deleting`. The active broker with the lowest ID does this. A
+ * tier that the metadata does not mention is never deleted, because it may belong to another cluster or a newer state.
+ */
+import { BUCKET_FEATURE, nodeRequest } from '@kavka/controller'
+import { ApiKey } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
+import { tierPrefix } from './bucket/layout.ts'
+import type { TieringContext } from './tiering-context.ts'
+
+/** An upload that began before its leader learned of the deletion has ended by then. */
+const UPLOADS_END_MS = 120_000
+const REQUEST_TIMEOUT_MS = 10_000
+
+export class TierEraser {
+  readonly #context: TieringContext
+  #firstSeenMs = new Map<Uuid, number>()
+  #isRunning = false
+
+  constructor(context: TieringContext) {
+    this.#context = context
+  }
+
+  async erase(): Promise<void> {
+    if (this.#isRunning) return
+    const { image, scheduler, stopped } = this.#context
+    const deleting = [...image().tiers.byId.values()].filter(({ isDeleting }) => isDeleting)
+    const nowMs = scheduler.monotonicMs()
+    this.#firstSeenMs = new Map(deleting.map(({ id }) => [id, this.#firstSeenMs.get(id) ?? nowMs]))
+    if (deleting.length === 0 || !this.#isResponsible()) return
+    this.#isRunning = true
+    for (const [tierId, firstSeenMs] of this.#firstSeenMs)
+      if (stopped.count === 0) await this.#eraseTier(tierId, nowMs - firstSeenMs >= UPLOADS_END_MS)
+    this.#isRunning = false
+  }
+
+  async #eraseTier(tierId: Uuid, isQuiet: boolean): Promise<void> {
+    const { bucket, clusterId, controller, nodeId, logger, stopped } = this.#context
+    const prefix = tierPrefix(clusterId, tierId)
+    const deleted = await bucket.deleteUnder(prefix, (key) => key.startsWith(prefix))
+    if (stopped.count > 0) return
+    if (!deleted.ok)
+      return logger.warn(
+        { event: 'tier-deletion-failed', prefix, reason: deleted.error.kind },
+        `Failed to delete the objects under ${prefix} from the bucket: ${deleted.error.message}. The broker retries`,
+      )
+    if (deleted.value > 0)
+      return logger.info(
+        { event: 'tier-deleted', prefix, objects: deleted.value },
+        `Deleted ${deleted.value} objects under ${prefix} from the bucket, because their topic was erased or is no longer tiered`,
+      )
+    if (!isQuiet) return
+    const message = { apiKey: ApiKey.RemoveTier, apiVersion: 0, body: { tierId } }
+    await controller.request(nodeRequest(nodeId, message), REQUEST_TIMEOUT_MS)
+  }
+
+  #isResponsible(): boolean {
+    const { image, nodeId } = this.#context
+    const able = [...image().brokers.values()].filter((one) => !one.fenced && one.features.has(BUCKET_FEATURE.name))
+    return Math.min(...able.map(({ id }) => id)) === nodeId
+  }
+}

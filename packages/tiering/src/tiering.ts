@@ -1,0 +1,151 @@
+/** Tiered storage on one broker. It does nothing, and has no timer, while the cluster has no tier. */
+import { every, failure, Signal, success } from '@kavka/kernel'
+import type { ObjectStore, Result, TimerHandle } from '@kavka/kernel'
+import { emptyImage, tierOf } from '@kavka/controller'
+import type { MetadataImage } from '@kavka/controller'
+import type { Uuid } from '@kavka/protocol'
+import type { PartitionView } from '@kavka/replication'
+import { Bucket } from './bucket/bucket.ts'
+import type { TierError } from './bucket/bucket.ts'
+import { TransferLimits } from './bucket/transfer-limits.ts'
+import { DownloadMemory } from './read/download-memory.ts'
+import { ReplicaTier } from './replica-tier.ts'
+import { TierEraser } from './tier-eraser.ts'
+import type { TieringContext, TieringPorts } from './tiering-context.ts'
+
+export interface TieringDependencies extends TieringPorts {
+  /** Null if the broker has no bucket. It is called before the first request. */
+  readonly openStore: (() => ObjectStore) | null
+  readonly partitions: () => Iterable<PartitionView>
+}
+
+const NO_BUCKET: TierError = { kind: 'misconfigured', message: 'This broker has no bucket; set kavka.bucket.url' }
+const STOPPED: TierError = { kind: 'unavailable', message: 'The broker is stopping' }
+
+export class Tiering {
+  readonly context: TieringContext
+  readonly #dependencies: TieringDependencies
+  readonly #eraser: TierEraser
+  /** `active` is the state of the metadata in which the tier was looked up. */
+  readonly #replicas = new WeakMap<PartitionView, { readonly active: object; readonly tier: ReplicaTier | null }>()
+  readonly #busy = new Set<ReplicaTier>()
+  /** The tiers whose manifest this broker has read as a follower. */
+  readonly #shared = new Set<Uuid>()
+  #image: MetadataImage = emptyImage
+  #store: ObjectStore | null = null
+  #timer: TimerHandle | null = null
+
+  constructor(dependencies: TieringDependencies) {
+    this.#dependencies = dependencies
+    const { scheduler, config } = dependencies
+    const stopped = new Signal()
+    this.context = {
+      ...dependencies,
+      stopped,
+      changes: new Signal(),
+      image: () => this.#image,
+      bucket: new Bucket(() => this.#openStore()),
+      memory: new DownloadMemory(() => config().kavkaRemoteCacheBytes, scheduler),
+      uploads: new TransferLimits({
+        scheduler,
+        stopped,
+        concurrencyMax: () => config().remoteLogManagerCopierThreadPoolSize,
+        bytesPerSecond: () => config().remoteLogManagerCopyMaxBytesPerSecond,
+      }),
+      downloads: new TransferLimits({
+        scheduler,
+        stopped,
+        concurrencyMax: () => config().remoteLogReaderThreads,
+        bytesPerSecond: () => config().remoteLogManagerFetchMaxBytesPerSecond,
+      }),
+    }
+    this.#eraser = new TierEraser(this.context)
+  }
+
+  /** Call it before the replicas receive the same image, because a new leader must continue its tier. */
+  publish(image: MetadataImage): void {
+    const { scheduler, calendar, config, changes, stopped } = this.context
+    const hasOtherTiers = image.tiers.activeByTopicId !== this.#image.tiers.activeByTopicId
+    this.#image = image
+    changes.notify()
+    if (image.tiers.byId.size === 0 || stopped.count > 0) {
+      this.#timer?.cancel()
+      this.#timer = null
+      return
+    }
+    this.#timer ??= every(calendar, config().remoteLogManagerTaskIntervalMs, () => this.#round())
+    if (hasOtherTiers) scheduler.soon(() => this.#round())
+  }
+
+  /** Returns null if the replica's topic has no tier. */
+  tierOf(view: PartitionView): ReplicaTier | null {
+    const active = this.#image.tiers.activeByTopicId
+    const known = this.#replicas.get(view)
+    if (known?.active === active) return known.tier
+    const tierId = tierOf(this.#image, view.topicId)?.id
+    const kept = known?.tier?.tierId === tierId ? known?.tier : undefined
+    const tier = tierId === undefined ? null : (kept ?? new ReplicaTier(tierId, view, this.context))
+    this.#replicas.set(view, { active, tier })
+    return tier
+  }
+
+  /** The tiers of this broker's online replicas. */
+  *replicas(): Iterable<ReplicaTier> {
+    if (this.#image.tiers.activeByTopicId.size === 0) return
+    for (const view of this.#dependencies.partitions()) {
+      const tier = view.role !== 'offline' && view.log.config.remoteStorageEnable === true ? this.tierOf(view) : null
+      if (tier !== null) yield tier
+    }
+  }
+
+  stop(): void {
+    const { stopped, changes, memory } = this.context
+    if (stopped.count > 0) return
+    stopped.notify()
+    changes.notify()
+    memory.stop()
+    this.#timer?.cancel()
+    this.#store?.close()
+  }
+
+  #round(): void {
+    if (this.context.stopped.count > 0) return
+    for (const tierId of this.#shared) if (!this.#image.tiers.byId.has(tierId)) this.#shared.delete(tierId)
+    const checked = new Set(this.#shared)
+    for (const tier of this.replicas()) {
+      if (tier.view.role === 'leader') {
+        void this.#run(tier, () => this.#lead(tier))
+        continue
+      }
+      tier.resigned()
+      if ((checked.has(tier.tierId) && tier.problem === null) || (tier.state?.manifestVersion ?? 0) === 0) continue
+      checked.add(tier.tierId)
+      void this.#run(tier, async () => void ((await tier.follow()) && this.#shared.add(tier.tierId)))
+    }
+    void this.#eraser.erase()
+  }
+
+  async #run(tier: ReplicaTier, work: () => Promise<void>): Promise<void> {
+    if (this.#busy.has(tier)) return
+    this.#busy.add(tier)
+    await work()
+    this.#busy.delete(tier)
+  }
+
+  /** Each step waits behind the steps of the other partitions. */
+  async #lead(tier: ReplicaTier): Promise<void> {
+    const { uploads, scheduler } = this.context
+    const step = async (): Promise<boolean> => {
+      // Thousands of idle partitions must not be checked in one event-loop tick.
+      await new Promise<void>((resolve) => scheduler.soon(resolve))
+      return tier.lead()
+    }
+    while (await uploads.run(step));
+  }
+
+  #openStore(): Result<ObjectStore, TierError> {
+    const { openStore } = this.#dependencies
+    if (this.context.stopped.count > 0) return failure(STOPPED)
+    return openStore === null ? failure(NO_BUCKET) : success((this.#store ??= openStore()))
+  }
+}

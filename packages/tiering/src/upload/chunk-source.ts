@@ -1,0 +1,101 @@
+/** Reads the next chunk to upload from the local log. The log verifies each batch that it returns. */
+import { failure, success } from '@kavka/kernel'
+import type { Result } from '@kavka/kernel'
+import { batchBaseOffset, batchSizeBytes, crc32c } from '@kavka/protocol'
+import type { Offset } from '@kavka/protocol'
+import { BatchView } from '@kavka/storage'
+import type { PartitionLog } from '@kavka/storage'
+import { encodeChecked } from '../bucket/checked-json.ts'
+import { chunkName, ChunkSuffix } from '../bucket/layout.ts'
+import type { Attempt } from '../bucket/layout.ts'
+import { maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
+import type { AbortedContent, Block, Chunk } from '../manifest/manifest.ts'
+
+/** One request uploads a chunk, so no multipart upload can be left unfinished. */
+export const CHUNK_BYTES = 16 * 2 ** 20
+export const BLOCK_BYTES = 2 * 2 ** 20
+/** The version, the checksum and the count. */
+const EMPTY_SNAPSHOT_BYTES = 10
+
+export interface ChunkUpload {
+  readonly chunk: Chunk
+  /** By name. */
+  readonly objects: ReadonlyMap<string, readonly Buffer[]>
+}
+
+/** `endOffset` is the end of a closed segment, at or below the last stable offset. The error is a message. */
+export async function readChunk(
+  log: PartitionLog,
+  range: { readonly startOffset: number; readonly endOffset: number },
+  { attempt, nowMs }: { readonly attempt: Attempt; readonly nowMs: number },
+): Promise<Result<ChunkUpload, string>> {
+  const parts: Buffer[] = []
+  const blocks: Block[] = []
+  let endOffset = range.startOffset
+  while (endOffset < range.endOffset && sizeOf(blocks) + BLOCK_BYTES <= CHUNK_BYTES) {
+    const read = await readBatches(log, endOffset, range.endOffset)
+    if (!read.ok) return read
+    if (read.value !== null) {
+      parts.push(read.value)
+      blocks.push(blockOf(read.value))
+    }
+    endOffset = read.value === null ? range.endOffset : blocks.at(-1)!.endOffset
+  }
+  // Corruption can hide a transaction marker, and with it the outcome of the records in this chunk.
+  const ranges = log.hasProducerGap ? null : log.tiering!.abortedRanges(range.startOffset, endOffset)
+  if (ranges === null) return failure(`the aborted transactions at offset ${range.startOffset} are unknown`)
+  const aborted: AbortedContent = { aborted: ranges.map((one) => [one.producerId, one.firstOffset, one.lastOffset]) }
+  const hasCheckpoint = endOffset === range.endOffset
+  const snapshot = hasCheckpoint ? log.tiering!.producersAt(endOffset) : null
+  const producers = snapshot !== null && snapshot.length > EMPTY_SNAPSHOT_BYTES ? snapshot : null
+  const name = chunkName(attempt, range.startOffset)
+  const objects = new Map<string, readonly Buffer[]>()
+  if (parts.length > 0) objects.set(name + ChunkSuffix.records, parts)
+  if (ranges.length > 0) objects.set(name + ChunkSuffix.aborted, [encodeChecked(aborted)])
+  if (producers !== null) objects.set(name + ChunkSuffix.producers, [producers])
+  const maxTimestampMs = maxTimestampOf(blocks)
+  const chunk: Chunk = {
+    name,
+    height: 0,
+    startOffset: range.startOffset,
+    endOffset,
+    sizeBytes: sizeOf(blocks),
+    maxTimestampMs,
+    newestMs: maxTimestampMs < 0 ? nowMs : maxTimestampMs,
+    hasCheckpoint,
+    hasAborted: ranges.length > 0,
+    producersCrc32c: producers === null ? null : crc32c(producers),
+    blocks,
+  }
+  return success({ chunk, objects })
+}
+
+/** Returns up to a block of batches, or null if compaction has left none in the range. */
+async function readBatches(log: PartitionLog, start: number, end: number): Promise<Result<Buffer | null, string>> {
+  // An empty result proves nothing, so the read is allowed to find the first batch after the range.
+  const read = await log.read({
+    startOffset: start as Offset,
+    endOffsetMax: log.logEndOffset,
+    bytesMax: BLOCK_BYTES,
+    minimum: 'at-least-one-batch',
+    source: 'files',
+  })
+  if (read.kind === 'failed') return failure(read.message)
+  if (read.kind !== 'read' || read.sizeBytes === 0) return failure(`the local log has no record at offset ${start}`)
+  const batches = Buffer.concat(read.records)
+  read.memory?.giveBack()
+  let length = 0
+  while (length < batches.length && batchBaseOffset(batches, length) < end) length += batchSizeBytes(batches, length)
+  return success(length === 0 ? null : batches.subarray(0, length))
+}
+
+function blockOf(batches: Buffer): Block {
+  let endOffset = 0
+  let maxTimestampMs = -1
+  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position)) {
+    const batch = new BatchView(batches, position)
+    endOffset = batch.lastOffset + 1
+    maxTimestampMs = Math.max(maxTimestampMs, batch.recordsMaxTimestampMs)
+  }
+  return { endOffset, sizeBytes: batches.length, maxTimestampMs, crc32c: crc32c(batches) }
+}

@@ -1,0 +1,217 @@
+/**
+ * The work of a partition's leader in one leader epoch: uploads, retention of both tiers, and deletion of obsolete
+ * objects. A step writes new objects, has the controller commit their manifest, and only then deletes anything.
+ */
+import { failure, success } from '@kavka/kernel'
+import type { Clock, Logger, Random, Result, TopicConfig } from '@kavka/kernel'
+import type { TierPartition } from '@kavka/controller'
+import { topicPartitionName } from '@kavka/protocol'
+import type { Offset } from '@kavka/protocol'
+import { epochBefore } from '@kavka/replication'
+import type { PartitionView } from '@kavka/replication'
+import { isLost } from '../bucket/bucket.ts'
+import type { Outcome, TierError } from '../bucket/bucket.ts'
+import { encodeChecked } from '../bucket/checked-json.ts'
+import { LAYOUT_VERSION, manifestName, newAttempt } from '../bucket/layout.ts'
+import type { Attempt } from '../bucket/layout.ts'
+import type { TransferLimits } from '../bucket/transfer-limits.ts'
+import { ManifestDraft } from '../manifest/manifest-draft.ts'
+import { findCheckpoint } from '../manifest/manifest-search.ts'
+import { EMPTY_MANIFEST, maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
+import type { ManifestContent, ManifestNode, ManifestOrigin } from '../manifest/manifest.ts'
+import type { StoredPartition } from '../manifest/stored-partition.ts'
+import { readChunk } from './chunk-source.ts'
+import { ObsoleteObjects } from './obsolete-objects.ts'
+import { expiredLocalEnd, expiryOf, localLimits, segmentsToUpload, totalLimits } from './retention-rules.ts'
+import type { TierChange } from './tier-commits.ts'
+
+/** Other partitions get their turn after this many chunks. */
+const CHUNKS_PER_STEP_MAX = 16
+
+/** `local`: the local log could not be read. */
+export type StepError = TierError | { readonly kind: 'local'; readonly message: string }
+type Step = Promise<Result<'more' | 'idle', StepError>>
+
+export interface TierLeaderDependencies {
+  readonly clusterId: string
+  readonly view: PartitionView
+  readonly stored: StoredPartition
+  readonly uploads: TransferLimits
+  readonly clock: Clock
+  readonly random: Random
+  readonly logger: Logger
+  readonly config: () => TopicConfig
+  readonly state: () => TierPartition | null
+  /** False for ever once this leader epoch or the tier has ended. */
+  readonly isLeading: () => boolean
+  /** Repeats the request until the metadata shows its result. Returns false if the leadership ends first. */
+  readonly commit: (change: TierChange) => Promise<boolean>
+}
+
+const IDLE = success('idle' as const)
+const MORE = success('more' as const)
+
+export class TierLeader {
+  readonly #dependencies: TierLeaderDependencies
+  readonly #obsolete: ObsoleteObjects
+  /** The committed manifest stays in memory, so that an idle partition sends no request. */
+  #manifest: { readonly attempt: string; readonly nodes: readonly ManifestNode[] } | null = null
+  /** An earlier leader or a failed step may have written objects for the next version. */
+  #isContested = true
+  #chunksMax = CHUNKS_PER_STEP_MAX
+
+  constructor(dependencies: TierLeaderDependencies) {
+    this.#dependencies = dependencies
+    this.#obsolete = new ObsoleteObjects(dependencies.stored)
+  }
+
+  /** Steps must not overlap. */
+  async step(): Step {
+    const { view, state, isLeading } = this.#dependencies
+    if (!isLeading()) return IDLE
+    const tier = state()
+    if (view.log.logStartOffset > (tier?.endOffset ?? 0)) return this.#skipToLocalStart(tier)
+    this.#deleteLocallyBefore(tier?.startOffset ?? 0)
+    const loaded = await this.#loadManifest(tier)
+    if (!loaded.ok) return loaded
+    if (!isLeading()) return IDLE
+    // The tasks are independent, so that a bucket that refuses deletions still receives uploads.
+    const retained = await this.#applyLocalRetention(loaded.value)
+    const uploaded = isLeading() ? await this.#writeNextVersion(loaded.value) : IDLE
+    this.#chunksMax = uploaded.ok ? CHUNKS_PER_STEP_MAX : 1
+    if (!uploaded.ok) return uploaded
+    const deleted = await this.#obsolete.delete()
+    if (uploaded.value === 'more') return uploaded
+    return !retained.ok ? retained : deleted.ok ? IDLE : deleted
+  }
+
+  /** The log started above 0 when the tier was created, or this replica has applied retention with older settings. */
+  async #skipToLocalStart(tier: TierPartition | null): Step {
+    const { view, logger, commit } = this.#dependencies
+    const { logStartOffset: endOffset } = view.log
+    if (tier === null || tier.startOffset >= tier.endOffset)
+      return (await commit({ startOffset: endOffset })) ? MORE : IDLE
+    const partition = topicPartitionName(view.topicPartition)
+    logger.warn(
+      { event: 'tier-gap', partition, firstOffset: tier.endOffset, lastOffset: endOffset - 1 },
+      `Offsets ${tier.endOffset} to ${endOffset - 1} of partition ${partition} are neither in the bucket nor in the log of its leader. Consumers skip them`,
+    )
+    return (await commit({ endOffset })) ? MORE : IDLE
+  }
+
+  async #loadManifest(tier: TierPartition | null): Outcome<readonly ManifestNode[]> {
+    const attempt = tier?.manifestAttempt ?? ''
+    if (this.#manifest?.attempt === attempt) return success(this.#manifest.nodes)
+    const read = await this.#dependencies.stored.manifest(tier)
+    // Deleting all uploaded records is the way out for a partition whose manifest is lost.
+    if (!read.ok && !(isLost(read.error) && tier!.startOffset >= tier!.endOffset)) return read
+    const { nodes, obsolete } = read.ok ? read.value : EMPTY_MANIFEST
+    if (tier !== null && tier.manifestVersion > 0) this.#obsolete.committed(tier, obsolete, true)
+    this.#manifest = { attempt, nodes }
+    return success(nodes)
+  }
+
+  /** The local log starts at a checkpoint, because a new follower needs the producer state at that offset. */
+  async #applyLocalRetention(nodes: readonly ManifestNode[]): Outcome<void> {
+    const { view, stored, config, state, clock, commit } = this.#dependencies
+    const { log } = view
+    const segments = log.tiering!.segments()
+    const isReadOnly = config().remoteLogCopyDisable
+    const limits = isReadOnly ? totalLimits(config()) : localLimits(config())
+    const expiredEnd = expiredLocalEnd(segments, limits, log.lastStableOffset, clock.wallMs())
+    if (expiredEnd <= log.logStartOffset) return success(undefined)
+    if (expiredEnd > segments.at(-1)!.baseOffset) log.tiering!.roll()
+    // Without uploads, local records expire in place, after all older records in the bucket.
+    if (isReadOnly) {
+      if (nodes.length === 0 && (await commit({ startOffset: expiredEnd }))) this.#deleteLocallyBefore(expiredEnd)
+      return success(undefined)
+    }
+    const found = await findCheckpoint(nodes, stored.readPage, Math.min(expiredEnd, state()?.endOffset ?? 0))
+    if (found.ok && found.value !== null) this.#deleteLocallyBefore(found.value.endOffset)
+    return found.ok ? success(undefined) : found
+  }
+
+  #deleteLocallyBefore(offset: number): void {
+    const { view, isLeading } = this.#dependencies
+    if (isLeading() && offset <= view.highWatermark) view.deleteRecordsBefore(offset as Offset)
+  }
+
+  async #writeNextVersion(nodes: readonly ManifestNode[]): Step {
+    const { view, stored, config, state, clock, random, isLeading, commit } = this.#dependencies
+    const tier = state() ?? { startOffset: 0, endOffset: 0, manifestVersion: 0, manifestAttempt: '' }
+    if (tier.manifestAttempt !== this.#manifest?.attempt) return MORE
+    const attempt = newAttempt(tier.manifestVersion + 1, random)
+    const draft = new ManifestDraft(nodes, attempt)
+    const bounds = { ...tier, sizeBytes: sizeOf(nodes) }
+    const expiry = expiryOf(bounds, view.log.tiering!.segments(), totalLimits(config()), clock.wallMs())
+    const expired = await draft.expire(expiry, stored.readPage)
+    if (!expired.ok) return expired
+    const wasContested = this.#isContested
+    const uploaded = await this.#uploadChunks(draft, attempt, tier.endOffset)
+    if (!uploaded.ok) return uploaded
+    if (!draft.isChanged || !isLeading()) return IDLE
+    const startOffset = Math.max(tier.startOffset, draft.expiredEndOffset)
+    const previous = tier.manifestVersion > 0 ? [manifestName(tier)] : []
+    const content = { nodes: draft.nodes, obsolete: [...this.#obsolete.remaining, ...previous, ...draft.obsolete] }
+    const written = await this.#putManifest(draft, attempt, content, startOffset)
+    if (!written.ok) return written
+    const totals = { sizeBytes: sizeOf(draft.nodes), maxTimestampMs: maxTimestampOf(draft.nodes) }
+    if (!(await commit({ ...attempt, ...uploaded.value, ...totals, startOffset }))) return IDLE
+    this.#manifest = { attempt: attempt.manifestAttempt, nodes: draft.nodes }
+    this.#isContested = false
+    this.#obsolete.committed(attempt, content.obsolete, wasContested)
+    return MORE
+  }
+
+  /** Only records below the last stable offset are uploaded, so each chunk knows the outcome of its transactions. */
+  async #uploadChunks(draft: ManifestDraft, attempt: Attempt, from: number): Promise<Result<TierChange, StepError>> {
+    const { view, uploads, config, clock, isLeading } = this.#dependencies
+    const { log } = view
+    let change: TierChange = {}
+    for (let count = 0; count < this.#chunksMax && isLeading() && !config().remoteLogCopyDisable; count++) {
+      const startOffset = change.endOffset ?? from
+      const [segment] = segmentsToUpload(log.tiering!.segments(), startOffset)
+      if (segment === undefined || segment.endOffset > log.lastStableOffset) break
+      const range = { startOffset, endOffset: segment.endOffset }
+      const read = await readChunk(log, range, { attempt, nowMs: clock.wallMs() })
+      // DeleteRecords has removed the records, so the next step starts after them.
+      if (!isLeading() || startOffset < log.logStartOffset) break
+      if (!read.ok) return failure({ kind: 'local', message: read.error })
+      const { chunk, objects } = read.value
+      const lastEpoch = epochBefore(log, chunk.endOffset) ?? -1
+      await uploads.throttle(chunk.sizeBytes)
+      const written = await this.#put(objects)
+      if (!written.ok) return written
+      draft.add(chunk)
+      change = { endOffset: chunk.endOffset, lastEpoch }
+    }
+    return success(change)
+  }
+
+  #putManifest(
+    draft: ManifestDraft,
+    attempt: Attempt,
+    content: ManifestContent,
+    logStartOffset: number,
+  ): Outcome<void> {
+    const { clusterId, view, clock } = this.#dependencies
+    const origin: ManifestOrigin = {
+      layout: LAYOUT_VERSION,
+      clusterId,
+      ...view.topicPartition,
+      topicId: view.topicId,
+      leaderEpoch: view.leaderEpoch,
+      logStartOffset,
+      writtenAtMs: Math.floor(clock.wallMs()),
+    }
+    const documents = [...draft.pages, [manifestName(attempt), { ...origin, ...content }] as const]
+    return this.#put(new Map(documents.map(([name, document]) => [name, [encodeChecked(document)]])))
+  }
+
+  async #put(objects: ReadonlyMap<string, readonly Buffer[]>): Outcome<void> {
+    const { bucket, prefix } = this.#dependencies.stored
+    this.#isContested = true
+    const results = await Promise.all(Array.from(objects, ([name, parts]) => bucket.put(prefix + name, parts)))
+    return results.find(({ ok }) => !ok) ?? success(undefined)
+  }
+}
