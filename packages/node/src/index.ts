@@ -2,6 +2,7 @@
 export { newClusterWarning } from './assembly/metadata-directory.ts'
 export { METADATA_FOLDER, SECOND_LOG_FILE } from './assembly/metadata-directory.ts'
 export { credentialsError } from './assembly/check-credentials.ts'
+export { replicaSource } from './assembly/replica-source.ts'
 export { ownEndpointsOf } from './assembly/voters.ts'
 export type { Monitoring, NodeParts, NodeSettings, ProcessMonitoring, RunningNode } from './assembly/node-settings.ts'
 export { startNode } from './start-node.ts'

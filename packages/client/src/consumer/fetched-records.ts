@@ -1,5 +1,6 @@
-/** Decodes the records of a fetch response, skipping control batches and aborted transactions. */
+/** Decodes a partition of a fetch response, into the records that a consumer receives or into whole batches. */
 import {
+  batchBaseOffset,
   batchesIn,
   batchFault,
   batchIsControl,
@@ -7,18 +8,37 @@ import {
   batchLastOffset,
   batchLeaderEpoch,
   batchMagic,
+  batchProducerEpoch,
   batchProducerId,
   batchTimestampType,
   readControlRecord,
   recordsOf,
 } from '@kavka/protocol'
-import type { FetchResponsePartitionData, TopicPartition } from '@kavka/protocol'
+import type { BatchStep, ControlRecord, FetchResponsePartitionData, TopicPartition } from '@kavka/protocol'
 import { ClientError } from '../errors.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 
 export interface FetchedRecords {
   readonly records: readonly ConsumerRecord[]
   /** The next fetch offset, after all processed batches. */
+  readonly nextOffset: number
+}
+
+export interface FetchedBatch {
+  /** The batch as it is stored. It can start before the fetch offset. */
+  readonly bytes: Buffer
+  readonly lastOffset: number
+  /** Both epochs are -1 in the message formats before version 2. */
+  readonly leaderEpoch: number
+  readonly producerEpoch: number
+  /** The record of a control batch, such as a commit marker. Null for other batches, or if compaction removed it. */
+  readonly marker: ControlRecord | null
+  /** Whether the batch holds records of an aborted transaction. Only a `read_committed` fetch reveals this. */
+  readonly isAborted: boolean
+}
+
+export interface FetchedBatches {
+  readonly batches: readonly FetchedBatch[]
   readonly nextOffset: number
 }
 
@@ -34,11 +54,8 @@ export function readFetched(
   const records: ConsumerRecord[] = []
   let nextOffset = fetchOffset
   for (const step of batchesIn(buffer)) {
-    if (step.kind === 'corrupt') throw corruptRecordError(partition, nextOffset, step.fault.message)
-    if (step.kind === 'truncated') break
+    if (!isWhole(partition, buffer, step, nextOffset)) break
     const { at, magic } = step
-    const fault = magic < 2 ? null : batchFault(buffer, at)
-    if (fault !== null) throw corruptRecordError(partition, nextOffset, fault.message)
     const isSeen = magic < 2 || !aborted.hides(buffer, at)
     if (isSeen) for (const record of visibleRecords(partition, buffer, at, nextOffset)) records.push(record)
     nextOffset = Math.max(
@@ -47,6 +64,54 @@ export function readFetched(
     )
   }
   return { records, nextOffset }
+}
+
+export function fetchedBatches(
+  partition: TopicPartition,
+  response: PartitionResponse,
+  fetchOffset: number,
+): FetchedBatches {
+  const buffer = response.records ?? Buffer.alloc(0)
+  const aborted = new AbortedTransactions(response.abortedTransactions ?? [])
+  const batches: FetchedBatch[] = []
+  let nextOffset = fetchOffset
+  for (const step of batchesIn(buffer)) {
+    if (!isWhole(partition, buffer, step, nextOffset)) break
+    const { at, sizeBytes } = step
+    const isLegacy = step.magic < 2
+    const isControl = !isLegacy && batchIsControl(buffer, at)
+    // In the older formats, the first field is the last offset.
+    const lastOffset = isLegacy ? batchBaseOffset(buffer, at) : batchLastOffset(buffer, at)
+    batches.push({
+      bytes: buffer.subarray(at, at + sizeBytes),
+      lastOffset,
+      leaderEpoch: isLegacy ? -1 : batchLeaderEpoch(buffer, at),
+      producerEpoch: isLegacy ? -1 : batchProducerEpoch(buffer, at),
+      marker: isControl ? markerOf(buffer, at) : null,
+      isAborted: !isLegacy && aborted.hides(buffer, at) && !isControl,
+    })
+    nextOffset = Math.max(nextOffset, lastOffset + 1)
+  }
+  return { batches, nextOffset }
+}
+
+/** Returns false for the partial batch that can end a response. Throws if the batch is corrupt. */
+function isWhole(
+  partition: TopicPartition,
+  buffer: Buffer,
+  step: BatchStep,
+  offset: number,
+): step is BatchStep & { readonly kind: 'complete' } {
+  if (step.kind === 'truncated') return false
+  const fault = step.kind === 'corrupt' ? step.fault : step.magic < 2 ? null : batchFault(buffer, step.at)
+  if (fault !== null) throw corruptRecordError(partition, offset, fault.message)
+  return true
+}
+
+/** Null if compaction has emptied the control batch. */
+function markerOf(buffer: Buffer, at: number): ControlRecord | null {
+  const read = recordsOf(buffer, at)
+  return read.ok && read.value[0] !== undefined ? readControlRecord(read.value[0]) : null
 }
 
 function* visibleRecords(
@@ -97,8 +162,7 @@ export class AbortedTransactions {
       this.#open.add(this.#coming.shift()!.producerId)
     const producerId = batchProducerId(buffer, at)
     if (!batchIsControl(buffer, at)) return batchIsTransactional(buffer, at) && this.#open.has(producerId)
-    const read = recordsOf(buffer, at)
-    const marker = read.ok && read.value[0] !== undefined ? readControlRecord(read.value[0]) : null
+    const marker = markerOf(buffer, at)
     if (marker?.kind === 'end-transaction' && marker.outcome === 'abort') this.#open.delete(producerId)
     return true
   }

@@ -5,8 +5,8 @@ import type { Isolation } from '../admin/partitions.ts'
 import type { ScanProgress } from '../contracts/records.ts'
 import type { RecordDecoder } from '../schemas/record-decoder.ts'
 import type { RecordPredicate } from './filter.ts'
-import { PartitionReader, sizeOf } from './partition-reader.ts'
-import type { OffsetRange } from './partition-reader.ts'
+import { RangeReader, sizeOf } from './range-reader.ts'
+import type { OffsetRange } from './range-reader.ts'
 
 export interface ScanPlan {
   readonly ranges: readonly OffsetRange[]
@@ -31,7 +31,7 @@ export class RecordScan {
   readonly #kafka: KafkaClient
   readonly #plan: ScanPlan
   readonly #signal: AbortSignal
-  readonly #readers: readonly PartitionReader[]
+  readonly #readers: readonly RangeReader[]
   readonly #counts = { scannedRecords: 0, scannedBytes: 0, matched: 0 }
   #sliceEndMs = 0
 
@@ -42,7 +42,7 @@ export class RecordScan {
     const bufferBytes = Math.ceil(BUFFER_BYTES / plan.ranges.length)
     const fetchBytes = Math.min(FETCH_BYTES_MAX, bufferBytes)
     const options = { ...plan, fetchBytes, bufferBytes, pace: () => this.#pace() }
-    this.#readers = plan.ranges.map((range) => new PartitionReader(kafka, range, options))
+    this.#readers = plan.ranges.map((range) => new RangeReader(kafka, range, options))
   }
 
   get progress(): ScanProgress {
@@ -86,9 +86,9 @@ export class RecordScan {
     if (chunk.length > 0) yield chunk
   }
 
-  async #open(): Promise<BinaryHeap<PartitionReader>> {
+  async #open(): Promise<BinaryHeap<RangeReader>> {
     const sign = this.#plan.isBackward ? -1 : 1
-    const heap = new BinaryHeap<PartitionReader>(
+    const heap = new BinaryHeap<RangeReader>(
       (a, b) => sign * (a.head!.timestamp - b.head!.timestamp || a.range.partition - b.range.partition) < 0,
     )
     for (const reader of this.#readers) {

@@ -1,5 +1,5 @@
 /** Gives the schema registry its view of this node. */
-import { ClientError, KafkaClient, readFetched } from '@kavka/client'
+import { BrokerError, ClientError, KafkaClient, readRecords } from '@kavka/client'
 import {
   AUDIT_LOGGER,
   authorizerOf,
@@ -15,8 +15,8 @@ import { principalNamesOf } from '@kavka/network'
 import { ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { LeaderReplica, RegistryNode, SchemasTopic } from '@kavka/schema-registry'
-import type { BrokerSide } from './broker-side.ts'
 import type { NodeSettings } from './node-settings.ts'
+import { replicaSource } from './replica-source.ts'
 import type { ServiceDependencies } from './service-declaration.ts'
 
 /** Replaying this much takes a few milliseconds. */
@@ -41,7 +41,7 @@ export function registryNodeOf({ config }: NodeSettings, deps: ServiceDependenci
     auditLogger: loggers.get(AUDIT_LOGGER),
     metrics: deps.metrics,
     peers: deps.peers,
-    replica: leaderReplicaOf(name, broker),
+    replica: leaderReplicaOf(name, deps),
     metadataChanges: deps.metadata.imageChanges,
     topic: () => topicOf(name, deps),
     isTopicInTrash: () => [...image().trash.keys()].some((id) => restorableTopic(image(), id)?.topic.name === name),
@@ -89,7 +89,8 @@ function topicOf(name: string, { image, dynamicConfig }: ServiceDependencies): S
   }
 }
 
-function leaderReplicaOf(topic: string, { replicas, membership }: BrokerSide): LeaderReplica {
+function leaderReplicaOf(topic: string, { broker, scheduler }: ServiceDependencies): LeaderReplica {
+  const { replicas, membership } = broker
   const topicPartition = { topic, partition: 0 }
   const isolation = 'read_committed'
   return {
@@ -101,26 +102,17 @@ function leaderReplicaOf(topic: string, { replicas, membership }: BrokerSide): L
       if (view?.topicId !== topicId) return failure(ErrorCode.UNKNOWN_TOPIC_ID)
       const fetchOffset = Math.max(offset, view.log.logStartOffset)
       if (fetchOffset >= end.offset) return success({ records: [], nextOffset: fetchOffset, endOffset: end.offset })
-      const position = { fetchOffset, currentLeaderEpoch: end.leaderEpoch, lastFetchedEpoch: -1 }
-      const [fetched] = await replicas.fetch({
-        isolation,
-        followerReads: 'refused',
-        rack: '',
-        clientId: 'kavka-schema-registry',
-        bytesMin: 0,
-        bytesMax: READ_BYTES_MAX,
-        waitMsMax: 0,
-        partitions: [{ topicPartition, topicId: view.topicId, bytesMax: READ_BYTES_MAX, ...position }],
-      })
-      const { errorCode, records: buffers, abortedTransactions, memory } = fetched!
-      const records = Buffer.concat(buffers)
-      memory?.giveBack()
-      if (errorCode !== ErrorCode.NONE) return failure(errorCode)
+      const source = replicaSource(
+        replicas,
+        { topicPartition, topicId: view.topicId, currentLeaderEpoch: end.leaderEpoch },
+        scheduler,
+      )
       try {
-        const read = readFetched(topicPartition, { records, abortedTransactions }, fetchOffset)
+        const read = await readRecords(source, fetchOffset, { isolation, bytesMax: READ_BYTES_MAX })
         if (read.nextOffset <= fetchOffset) return failure(ErrorCode.OFFSET_NOT_AVAILABLE)
         return success({ ...read, endOffset: end.offset })
       } catch (error) {
+        if (error instanceof BrokerError) return failure(error.code)
         if (error instanceof ClientError) return failure(ErrorCode.CORRUPT_MESSAGE)
         throw error
       }

@@ -1,7 +1,7 @@
 /** Stores the state of all consumer instances in a compacted topic. The last record of a key is its state. */
-import { BrokerError, offsetsAt, OffsetTime, Producer, readFetched } from '@kavka/client'
+import { leaderSource, offsetsAt, OffsetTime, Producer, readRecords } from '@kavka/client'
 import type { ConsumerRecord, KafkaClient } from '@kavka/client'
-import { ErrorCode, REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
+import { REST_PROXY_STATE_TOPIC } from '@kavka/protocol'
 import { isJson } from '../formats/json-text.ts'
 import { findTopic } from '../requests/find-topic.ts'
 import type { ProxyNode } from '../requests/proxy-node.ts'
@@ -15,9 +15,7 @@ const TOPIC_CONFIGS = {
   'segment.bytes': String(16 * 1024 * 1024),
   'max.message.bytes': String(4 * 1024 * 1024),
 }
-const FETCH_BYTES = 1024 * 1024
-/** The last version that names topics. */
-const FETCH_VERSION_MAX = 12
+const READ_OPTIONS = { isolation: 'read_uncommitted', bytesMax: 1024 * 1024 } as const
 
 export class InstanceStore {
   readonly #node: ProxyNode
@@ -91,7 +89,12 @@ export class InstanceStore {
     if (topicId === null) return
     // Unlike a fetch, this request waits until a new leader knows the high watermark.
     const [end] = await offsetsAt(this.#kafka, [PARTITION], OffsetTime.LATEST)
-    while (this.#offset < end!) await this.#fetch()
+    const source = leaderSource(this.#kafka, PARTITION)
+    while (this.#offset < end!) {
+      const { records, nextOffset } = await readRecords(source, this.#offset, READ_OPTIONS)
+      for (const record of records) this.#apply(record)
+      this.#offset = nextOffset
+    }
   }
 
   async #findTopicId(): Promise<string | null> {
@@ -100,27 +103,6 @@ export class InstanceStore {
     } catch (error) {
       if (error instanceof RestError && error.errorCode === RestCode.TOPIC_NOT_FOUND) return null
       throw error
-    }
-  }
-
-  async #fetch(): Promise<void> {
-    const partitions = [{ partition: 0, fetchOffset: this.#offset, partitionMaxBytes: FETCH_BYTES }]
-    try {
-      const { responses } = await this.#kafka.toLeader(
-        PARTITION,
-        'Fetch',
-        { maxWaitMs: 100, minBytes: 1, maxBytes: FETCH_BYTES, topics: [{ topic: REST_PROXY_STATE_TOPIC, partitions }] },
-        {
-          versionMax: FETCH_VERSION_MAX,
-          errorOf: (response) => response.errorCode || response.responses[0]!.partitions[0]!.errorCode,
-        },
-      )
-      const { records, nextOffset } = readFetched(PARTITION, responses[0]!.partitions[0]!, this.#offset)
-      for (const record of records) this.#apply(record)
-      this.#offset = nextOffset
-    } catch (error) {
-      if (!(error instanceof BrokerError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error
-      this.#offset = (await offsetsAt(this.#kafka, [PARTITION], OffsetTime.EARLIEST))[0]!
     }
   }
 

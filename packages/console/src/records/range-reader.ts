@@ -1,7 +1,6 @@
-/** Reads a range of one partition in either direction, with plain Fetch requests: no group and no commits. */
-import { offsetsAt, OffsetTime, readFetched } from '@kavka/client'
-import type { ConsumerRecord, FetchedRecords, KafkaClient } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+/** Reads a range of one partition in either direction with a bounded buffer. */
+import { leaderSource, readRecords } from '@kavka/client'
+import type { ConsumerRecord, FetchedRecords, KafkaClient, PartitionSource } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { READ_TIMEOUT } from '../admin/partitions.ts'
 import type { Isolation } from '../admin/partitions.ts'
@@ -18,12 +17,10 @@ export interface ReadOptions {
   readonly fetchBytes: number
   /** A batch can be much larger than `fetchBytes`. Records beyond this size are dropped and fetched again. */
   readonly bufferBytes: number
-  /** Awaited before each fetch; throws to stop the read. */
+  /** The reader awaits this before each fetch. It throws to stop the read. */
   readonly pace: () => Promise<void>
 }
 
-/** The last version that names topics. */
-const FETCH_VERSION = 12
 const FIRST_WINDOW = 64
 const RECORD_OVERHEAD_BYTES = 64
 const BATCH_BYTES_USUAL_MAX = 1_048_576
@@ -40,9 +37,9 @@ function detached(record: ConsumerRecord): ConsumerRecord {
   return { ...record, key: copy(record.key), value: copy(record.value), headers }
 }
 
-export class PartitionReader {
+export class RangeReader {
   readonly range: OffsetRange
-  readonly #kafka: KafkaClient
+  readonly #source: PartitionSource
   readonly #options: ReadOptions
   /** The part of the range that has not been fetched. */
   #start: number
@@ -53,7 +50,8 @@ export class PartitionReader {
 
   constructor(kafka: KafkaClient, range: OffsetRange, options: ReadOptions) {
     this.range = range
-    this.#kafka = kafka
+    const leader = leaderSource(kafka, range, READ_TIMEOUT)
+    this.#source = { ...leader, fetch: (...fetch) => options.pace().then(() => leader.fetch(...fetch)) }
     this.#options = options
     this.#start = range.start
     this.#end = range.end
@@ -129,40 +127,12 @@ export class PartitionReader {
     this.#end = start
   }
 
-  async #fetch(fetchOffset: number, keepFrom = fetchOffset): Promise<FetchedRecords> {
-    const { fetchBytes, isolation, pace } = this.#options
-    const { topic, partition } = this.range
-    await pace()
-    const { responses } = await this.#kafka.toLeader(
-      this.range,
-      'Fetch',
-      {
-        maxWaitMs: 0,
-        maxBytes: fetchBytes,
-        isolationLevel: isolation === 'read_committed' ? 1 : 0,
-        topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: fetchBytes }] }],
-      },
-      {
-        ...READ_TIMEOUT,
-        versionMax: FETCH_VERSION,
-        errorOf: (response) => {
-          const data = response.responses[0]?.partitions[0]
-          // A throttled fetch is empty; it is retried.
-          if (data === undefined) return response.errorCode || ErrorCode.THROTTLING_QUOTA_EXCEEDED
-          return data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE ? ErrorCode.NONE : data.errorCode
-        },
-      },
-    )
-    const data = responses[0]!.partitions[0]!
-    if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // Retention deleted the offset during the scan.
-      const [logStart] = await offsetsAt(this.#kafka, [this.range], OffsetTime.EARLIEST, READ_TIMEOUT)
-      return { records: [], nextOffset: logStart! > fetchOffset ? logStart! : this.#end }
-    }
-    const { records, nextOffset } = readFetched(this.range, data, keepFrom)
+  async #fetch(offset: number, keepFrom = offset): Promise<FetchedRecords> {
+    const { fetchBytes: bytesMax, isolation } = this.#options
+    const { records, nextOffset } = await readRecords(this.#source, offset, { isolation, bytesMax }, keepFrom)
     return {
-      records: records.filter(({ offset }) => offset < this.#end),
-      nextOffset: nextOffset > fetchOffset ? nextOffset : this.#end,
+      records: records.filter((record) => record.offset < this.#end),
+      nextOffset: nextOffset > offset ? nextOffset : this.#end,
     }
   }
 }

@@ -1,12 +1,16 @@
 import type { KafkaClient } from '@kavka/client'
 import { buildBatch } from '@kavka/protocol'
-import { PartitionReader } from './partition-reader.ts'
+import { RangeReader } from './range-reader.ts'
 
 /** Two sequences of batches with an offset gap between them, as after compaction. */
 const BASE_OFFSETS = [0, 100, 200, 50_000, 50_100]
 const BATCH_RECORDS = 100
 
+let fetches = 0
+
+/** Two of three fetches are empty, as during slow reads from remote storage. */
 const kafka = {
+  pause: async () => {},
   toLeader: async (_: unknown, __: unknown, request: { topics: { partitions: { fetchOffset: number }[] }[] }) => {
     const baseOffset = BASE_OFFSETS.find(
       (base) => base + BATCH_RECORDS > request.topics[0]!.partitions[0]!.fetchOffset,
@@ -17,8 +21,10 @@ const kafka = {
       headers: [],
       timestamp: 1,
     }))
-    const batch = buildBatch(records, { baseOffset })
-    return { responses: [{ partitions: [{ errorCode: 0, records: batch, abortedTransactions: null }] }] }
+    const batch = ++fetches % 3 === 0 ? buildBatch(records, { baseOffset }) : null
+    return {
+      responses: [{ partitions: [{ errorCode: 0, records: batch, abortedTransactions: null, highWatermark: 50_200 }] }],
+    }
   },
 } as unknown as KafkaClient
 
@@ -36,7 +42,7 @@ test.each([
     isolation: 'read_uncommitted',
     pace: async () => {},
   } as const
-  const reader = new PartitionReader(kafka, range, options)
+  const reader = new RangeReader(kafka, range, options)
   const offsets: number[] = []
   for (await reader.fill(); reader.head !== undefined; await reader.fill()) offsets.push(reader.take().offset)
   const all = BASE_OFFSETS.flatMap((base) => Array.from({ length: BATCH_RECORDS }, (_, index) => base + index))

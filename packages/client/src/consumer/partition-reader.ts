@@ -1,0 +1,123 @@
+/**
+ * Reads one partition at given offsets, without a group or a fetch session. Code that runs in a node reads through this
+ * file, either from the partition's leader (`leaderSource`) or from the node's own replica.
+ */
+import { exponentialBackoffMs } from '@kavka/kernel'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import type { FetchResponsePartitionData, TopicPartition } from '@kavka/protocol'
+import { offsetsAt, OffsetTime } from '../admin/list-offsets.ts'
+import type { KafkaClient } from '../cluster/kafka-client.ts'
+import { BrokerError } from '../errors.ts'
+import { fetchedBatches, readFetched } from './fetched-records.ts'
+import type { FetchedBatches, FetchedRecords } from './fetched-records.ts'
+
+export interface ReadOptions {
+  readonly isolation: 'read_uncommitted' | 'read_committed'
+  /** The size limit of one fetch. The first batch is returned even if it is larger. */
+  readonly bytesMax: number
+}
+
+type FetchedData = Pick<
+  FetchResponsePartitionData,
+  'records' | 'abortedTransactions' | 'highWatermark' | 'lastStableOffset'
+>
+
+export interface PartitionSource {
+  readonly partition: TopicPartition
+  /** Returns only the log start offset if `offset` is out of range. Throws a BrokerError for any other error code. */
+  fetch(offset: number, options: ReadOptions): Promise<FetchedData | { readonly restartOffset: number }>
+  pause(delayMs: number): Promise<void>
+}
+
+/** The last version that names topics. */
+const FETCH_VERSION_MAX = 12
+const FETCH_WAIT_MS = 100
+const BACKOFF_MS = 5
+const BACKOFF_MS_MAX = 200
+const PAUSED_MS_MAX = 30_000
+
+/**
+ * Returns the next records that a consumer would receive. `nextOffset` equals `offset` only at the end of the log. If
+ * `offset` is out of range, `nextOffset` is the log start offset. With a lower `keepFrom`, the result also has the
+ * records of the first batch that precede `offset`.
+ */
+export function readRecords(
+  source: PartitionSource,
+  offset: number,
+  options: ReadOptions,
+  keepFrom = offset,
+): Promise<FetchedRecords> {
+  return read(source, offset, options, (data) => readFetched(source.partition, data, keepFrom))
+}
+
+/** Like `readRecords`, but returns whole batches as they are stored, including markers and aborted transactions. */
+export function readBatches(source: PartitionSource, offset: number, options: ReadOptions): Promise<FetchedBatches> {
+  return read(source, offset, options, (data) => fetchedBatches(source.partition, data, offset))
+}
+
+/**
+ * A fetch below the end of the log is empty while the broker reads from remote storage or lacks response memory. Only
+ * the offsets in the response therefore show the end, and any other empty fetch is repeated.
+ */
+async function read<Decoded extends { readonly nextOffset: number }>(
+  source: PartitionSource,
+  offset: number,
+  options: ReadOptions,
+  decode: (data: Pick<FetchedData, 'records' | 'abortedTransactions'>) => Decoded,
+): Promise<Decoded> {
+  for (let attempt = 0, pausedMs = 0; ; attempt++) {
+    const data = await source.fetch(offset, options)
+    if ('restartOffset' in data)
+      return { ...decode({ records: null, abortedTransactions: null }), nextOffset: data.restartOffset }
+    const decoded = decode(data)
+    if (decoded.nextOffset > offset) return decoded
+    const endOffset = options.isolation === 'read_committed' ? data.lastStableOffset : data.highWatermark
+    if (offset >= endOffset) return { ...decoded, nextOffset: offset }
+    if (pausedMs >= PAUSED_MS_MAX) throw stalledError(source.partition, offset, endOffset)
+    const delayMs = exponentialBackoffMs(attempt, BACKOFF_MS, BACKOFF_MS_MAX)
+    pausedMs += delayMs
+    await source.pause(delayMs)
+  }
+}
+
+function stalledError(partition: TopicPartition, offset: number, endOffset: number): BrokerError {
+  return new BrokerError(
+    ErrorCode.OFFSET_NOT_AVAILABLE,
+    `Failed to read ${topicPartitionName(partition)} at offset ${offset}: the log ends at ${endOffset}, but the leader returned no records for more than ${PAUSED_MS_MAX / 1_000} s. The leader or its remote storage may be overloaded; retry later`,
+  )
+}
+
+/** Reads from whichever broker leads the partition, with the permissions and quotas of `kafka`. */
+export function leaderSource(
+  kafka: KafkaClient,
+  { topic, partition }: TopicPartition,
+  timeout: { readonly timeoutMs?: number } = {},
+): PartitionSource {
+  const target = { topic, partition }
+  return {
+    partition: target,
+    pause: (delayMs) => kafka.pause(delayMs),
+    fetch: async (fetchOffset, { isolation, bytesMax }) => {
+      const request = {
+        maxWaitMs: FETCH_WAIT_MS,
+        minBytes: 1,
+        maxBytes: bytesMax,
+        isolationLevel: isolation === 'read_committed' ? 1 : 0,
+        topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: bytesMax }] }],
+      }
+      const { responses } = await kafka.toLeader(target, 'Fetch', request, {
+        ...timeout,
+        versionMax: FETCH_VERSION_MAX,
+        errorOf: (response) => {
+          const data = response.responses[0]?.partitions[0]
+          // A throttled fetch has no partitions, and the client retries it.
+          if (data === undefined) return response.errorCode || ErrorCode.THROTTLING_QUOTA_EXCEEDED
+          return data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE ? ErrorCode.NONE : data.errorCode
+        },
+      })
+      const data = responses[0]!.partitions[0]!
+      if (data.errorCode === ErrorCode.NONE) return data
+      return { restartOffset: (await offsetsAt(kafka, [target], OffsetTime.EARLIEST, timeout))[0]! }
+    },
+  }
+}
