@@ -40,7 +40,7 @@ import { registerBrokerMetrics, registerNodeMetrics } from './assembly/node-metr
 import { ScheduledBatchWorkers } from '@kavka/storage'
 import type { BatchWorkers } from '@kavka/storage'
 import type { NodeDependencies, NodeParts, NodeSettings, RunningNode } from './assembly/node-settings.ts'
-import { boundListeners, httpUrlOf, servingLine } from './assembly/serving-line.ts'
+import { boundListeners, clientAddressOf, httpUrlOf, servingLine } from './assembly/serving-line.ts'
 import { secureNode } from './assembly/secure-node.ts'
 import type { SecuredNode } from './assembly/secure-node.ts'
 import type { SchemaRegistrySlot } from './assembly/service-declaration.ts'
@@ -133,10 +133,12 @@ async function bringUp(
 
   const ports = new Map(listeners.map(({ name, port }) => [name, port]))
   const running = {
-    servingLine: servingLine(settings, world.version, bound, http.port),
+    servingLine: servingLine(settings, world.version, bound),
+    clientAddress: clientAddressOf(bound),
     clusterId: settings.clusterId,
     ports,
     httpPort: http.port,
+    httpUrl: http.port < 0 ? null : httpUrlOf(settings, http.port),
     consoleUrl: servesConsole(settings) ? httpUrlOf(settings, http.port) : null,
     serviceUrls: httpApis.value.urls(),
     failed,

@@ -1,16 +1,18 @@
 import { performance } from 'node:perf_hooks'
+import { systemScheduler } from '@kavka/kernel'
 import { commandWithout, ignoredVariablesWarning } from '../node/left-over-variables.ts'
 import { bucketOfLocalCluster } from '../node/local-bucket.ts'
 import { readableLine } from '../node/readable-line.ts'
 import { stopSignal } from '../node/stop-signal.ts'
 import { commandName } from '../command-name.ts'
+import type { ChildExit } from '../supervisor/child.ts'
 import { UsageError } from '../usage-error.ts'
 import { readClusterDirectory } from './cluster-directory.ts'
-import { startMembers } from './member-process.ts'
-import type { MemberExit, MemberProcess } from './member-process.ts'
+import type { ClusterMember } from './cluster-directory.ts'
+import { ClusterPolicy } from './cluster-policy.ts'
 import { lastLines } from './last-lines.ts'
-import { startedMember } from './started-member.ts'
-import { ClusterSupervisor } from './supervisor.ts'
+import { checkLogFiles, startMember } from './member-process.ts'
+import type { MemberProcess } from './member-process.ts'
 import { welcome } from './welcome.ts'
 
 /**
@@ -26,39 +28,42 @@ export async function runCluster(directory: string): Promise<void> {
     '--override',
     pair.join('='),
   ])
-  const processes = startMembers(members, shared)
+  checkLogFiles(members)
+  const processes = new Map<ClusterMember, MemberProcess>()
   let hasServed = false
-  const supervisor = new ClusterSupervisor(processes, {
-    start: (member) => startMembers([member], shared)[0]!,
-    exited: (one, exit) => reportExit(one, exit, hasServed, shared),
-    print: (line) => process.stdout.write(`${line}\n`),
+  const { supervisor, slots } = new ClusterPolicy(members, {
+    scheduler: systemScheduler,
+    spawn: (member, events) => processes.set(member, startMember(member, shared, events)).get(member)!,
+    started: () => {
+      const started = slots.flatMap(({ member, serving }) => (serving === null ? [] : { member, ...serving }))
+      hasServed = started.length > 0
+      const startedInMs = performance.now() - startedMs
+      if (hasServed) process.stdout.write(welcome(started, { nodeCount: members.length, startedInMs }))
+    },
+    exited: (member, exit) => reportExit(member, processes.get(member)!, exit, hasServed, shared),
+    print: (line) => void process.stdout.write(`${line}\n`),
   })
   const stopRequested = stopSignal(() => {
-    void supervisor.stop('SIGKILL')
+    for (const { child } of slots) child?.signal('SIGKILL')
     process.exit(130)
   })
-  const serving = await Promise.race([Promise.all(processes.map((one) => one.serving)), stopRequested.then(() => null)])
-  if (serving !== null) {
-    const started = members.flatMap((member, index) =>
-      serving[index] === null ? [] : startedMember(member, serving[index]!),
-    )
-    if (started.length === 0) throw new UsageError('kavka: no node could start')
-    hasServed = true
-    process.stdout.write(welcome(started, { nodeCount: members.length, startedInMs: performance.now() - startedMs }))
-    await Promise.race([stopRequested, supervisor.allExited])
-  }
+  const hasEnded = await Promise.race([stopRequested, supervisor.finished.then(() => true)])
+  if (hasEnded === true && !hasServed) throw new UsageError('kavka: no node could start')
   process.stdout.write('\nStopping …\n')
-  const exits = await supervisor.stop('SIGTERM')
+  supervisor.stop()
+  await supervisor.finished
   process.stdout.write('Stopped.\n')
-  if (exits.some((exit) => exit.code !== 0 && exit.signal === null)) process.exitCode = 1
+  if (slots.some(({ lastExit }) => lastExit?.code !== 0 && lastExit?.signal === null)) process.exitCode = 1
 }
 
 function reportExit(
-  { member, logFile, logFromByte, pid }: MemberProcess,
-  { code, signal }: MemberExit,
+  member: ClusterMember,
+  { logFile, logFromByte, pid }: MemberProcess,
+  { code, signal, error }: ChildExit,
   hasServed: boolean,
   shared: readonly string[],
 ): void {
+  if (error !== undefined) return void process.stdout.write(`Failed to start the process of ${member.name}: ${error}\n`)
   const words = [member.file, ...shared.map((word) => (/^[\w./:=\\-]+$/.test(word) ? word : `'${word}'`))]
   const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`
   process.stdout.write(

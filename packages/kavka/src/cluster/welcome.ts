@@ -3,7 +3,13 @@ import { dirname, join, relative } from 'node:path'
 import { commandName } from '../command-name.ts'
 import { hasLocalFeature, REST_PROXY, SCHEMA_REGISTRY } from '../node/local-console.ts'
 import { DEFAULT_BROKERS } from '../session/default-brokers.ts'
-import type { StartedMember } from './started-member.ts'
+import type { Serving } from '../supervisor/messages.ts'
+import type { ClusterMember } from './cluster-directory.ts'
+
+/** A running node and the addresses that its process reported. */
+export interface StartedMember extends Pick<Serving, 'clientAddress' | 'httpUrl'> {
+  readonly member: ClusterMember
+}
 
 export interface WelcomeFacts {
   /** Includes nodes that failed to start. */
@@ -13,10 +19,10 @@ export interface WelcomeFacts {
 
 /** The message printed when the cluster is ready: connection addresses and example commands. */
 export function welcome(members: readonly StartedMember[], { nodeCount, startedInMs }: WelcomeFacts): string {
-  const brokers = members.filter(({ clients }) => clients !== null)
+  const brokers = members.filter(({ clientAddress }) => clientAddress !== null)
   const rows = members.map(
-    ({ member, clients, http }) =>
-      `  ${member.name}   ${clients === null ? 'controller' : `clients ${clients}`}   metrics ${http}/metrics   data ${dataOf(member)}`,
+    ({ member, clientAddress, httpUrl }) =>
+      `  ${member.name}   ${clientAddress === null ? 'controller' : `clients ${clientAddress}`}${httpUrl === null ? '' : `   metrics ${httpUrl}/metrics`}   data ${dataOf(member)}`,
   )
   return `
 Kavka is running: ${members.length === nodeCount ? nodeCount : `${members.length} of ${nodeCount}`} nodes, ready in ${Math.round(startedInMs)} ms.
@@ -31,8 +37,8 @@ function urlLines(brokers: readonly StartedMember[]): string {
   const lineOf = (title: string, prefix: string): string => {
     const serving = brokers.find(({ member }) => hasLocalFeature(member.settings, prefix))
     const port = serving?.member.settings.explicit.get(`${prefix}.port`)?.trim() ?? ''
-    if (serving === undefined || port === '0') return ''
-    return `${title}: ${port === '' ? serving.http : serving.http.replace(/\d+$/, port)}\n`
+    if (serving?.httpUrl == null || port === '0') return ''
+    return `${title}: ${port === '' ? serving.httpUrl : serving.httpUrl.replace(/\d+$/, port)}\n`
   }
   const lines =
     lineOf('Console', 'kavka.console') + lineOf('Schema registry', SCHEMA_REGISTRY) + lineOf('REST Proxy', REST_PROXY)
@@ -40,13 +46,13 @@ function urlLines(brokers: readonly StartedMember[]): string {
 }
 
 function hints(brokers: readonly StartedMember[]): string {
-  const first = brokers[0]!.clients!
+  const first = brokers[0]!.clientAddress!
   const kavka = commandName()
   const clientFile = clientFileOf(brokers[0]!.member)
   const elsewhere = first === DEFAULT_BROKERS ? '' : ` --brokers ${first}`
   const where = clientFile === null ? elsewhere : ` --command-config ${clientFile}`
   return `
-Connect any Kafka client to ${brokers.map(({ clients }) => clients).join(',')}${clientFile === null ? '' : `, with the settings in ${clientFile}`}
+Connect any Kafka client to ${brokers.map(({ clientAddress }) => clientAddress).join(',')}${clientFile === null ? '' : `, with the settings in ${clientFile}`}
 
 Try it from another shell:
   ${kavka} produce greetings hello --create${where}
@@ -57,7 +63,7 @@ Try it from another shell:
 }
 
 /** Returns the admin client properties file written by `kavka secure`, or null if the cluster is not secured. */
-function clientFileOf({ file }: StartedMember['member']): string | null {
+function clientFileOf({ file }: ClusterMember): string | null {
   const path = join(dirname(file), 'security', 'admin.properties')
   return existsSync(path) ? relative(process.cwd(), path) : null
 }
@@ -76,6 +82,6 @@ These nodes form ${clusters.size} separate clusters. Nodes of one cluster must h
 `
 }
 
-function dataOf({ settings }: StartedMember['member']): string {
+function dataOf({ settings }: ClusterMember): string {
   return settings.layout.dataDirectories[0]!
 }

@@ -1,7 +1,8 @@
 import { flushCompileCache } from 'node:module'
 import { createMetrics, nodeFileSystem, systemScheduler } from '@kavka/kernel'
 import { machineWorld, newClusterWarning, startNode } from '@kavka/node'
-import type { Monitoring, ProcessMonitoring } from '@kavka/node'
+import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
+import type { Serving } from '../supervisor/messages.ts'
 import { UsageError } from '../usage-error.ts'
 import { KAVKA_VERSION } from '../version.ts'
 import { addBufferHeadroom } from './heap-growth.ts'
@@ -23,7 +24,9 @@ export function withNewClusterWarning(settings: LoadedNodeSettings): LoadedNodeS
 export interface HostChannel {
   readonly stopRequested: Promise<void>
   readonly monitorHost: (own: ProcessMonitoring) => Monitoring
-  serving(text: string, clusterId: string): void
+  /** Only the first process prints its HTTP addresses, because those of the others are not meant for clients. */
+  readonly isFirst: boolean
+  serving(message: Serving): void
 }
 
 /**
@@ -55,15 +58,11 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
   if (!started.ok && isStopping) return
   if (!started.ok) throw new UsageError(`kavka: ${started.error}`)
   const node = started.value
-  const urls = {
-    Console: node.consoleUrl,
-    'Schema registry': node.serviceUrls.get(SCHEMA_REGISTRY),
-    'REST Proxy': node.serviceUrls.get(REST_PROXY),
-  }
-  const urlLines = Object.entries(urls).map(([title, url]) => (url == null ? '' : `${title}: ${url}\n`))
-  const text = `${node.servingLine}\n${urlLines.join('')}`
+  const { clusterId, clientAddress, httpUrl, consoleUrl } = node
+  const text = host?.isFirst === false ? `${node.servingLine}\n` : servingText(node)
+  const channel = host ?? supervisor
   if (host === null) process.stdout.write(text)
-  else host.serving(text, node.clusterId)
+  channel?.serving({ kind: 'serving', clusterId, text, clientAddress, httpUrl, consoleUrl })
   // Node.js writes its compile cache only at exit, and only if the V8 flags are unchanged. `kill -9` skips that write.
   flushCompileCache()
   addBufferHeadroom()
@@ -77,6 +76,16 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
   if (failure instanceof Error) halt(failure)
   collecting.cancel()
   await node.stop()
+}
+
+function servingText({ servingLine, httpUrl, consoleUrl, serviceUrls }: RunningNode): string {
+  const urls = {
+    Console: consoleUrl,
+    'Schema registry': serviceUrls.get(SCHEMA_REGISTRY),
+    'REST Proxy': serviceUrls.get(REST_PROXY),
+  }
+  const urlLines = Object.entries(urls).map(([title, url]) => (url == null ? '' : `${title}: ${url}\n`))
+  return `${servingLine}${httpUrl === null ? '' : ` ${httpUrl}`}\n${urlLines.join('')}`
 }
 
 /**

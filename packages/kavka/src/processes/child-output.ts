@@ -13,7 +13,10 @@ export function childModeOf(descriptor: 1 | 2): 'pipe' | 'inherit' {
 }
 
 /** Forwards whole lines, so that the lines of different processes do not interleave. */
-export function forwardOutput({ stdout, stderr }: ChildProcess, write: (line: string) => void): void {
+export function forwardOutput(
+  { stdout, stderr }: Pick<ChildProcess, 'stdout' | 'stderr'>,
+  write: (line: string) => void,
+): void {
   for (const input of [stdout, stderr])
     if (input !== null) createInterface({ input, crlfDelay: Infinity }).on('line', (line) => write(`${line}\n`))
 }

@@ -1,5 +1,5 @@
 import type { Scheduler } from '@kavka/kernel'
-import type { Answer, QueryMessage, Subject } from './messages.ts'
+import type { Answer, QueryMessage, Subject } from '../supervisor/messages.ts'
 
 export interface QueriesDependencies {
   readonly scheduler: Pick<Scheduler, 'after'>

@@ -3,8 +3,8 @@ import { backgroundScheduler } from '@kavka/kernel'
 import type { Monitoring, ProcessMonitoring } from '@kavka/node'
 import { settingsOf } from '../node/node-settings.ts'
 import { runNode } from '../node/run-node.ts'
-import { QUERY_TIMEOUTS_MS } from './host-supervisor.ts'
-import type { Answer, FromChild, Subject, ToChild } from './messages.ts'
+import type { Answer, FromChild, Subject, ToChild } from '../supervisor/messages.ts'
+import { QUERY_TIMEOUTS_MS } from './host-policy.ts'
 import { Queries } from './queries.ts'
 
 /** The supervisor needs time to merge the answers after its own timeout. */
@@ -30,7 +30,8 @@ export async function runChild(): Promise<void> {
     const settings = { ...settingsOf(new Map(start.properties)), warnings: [] }
     await runNode(settings, {
       stopRequested,
-      serving: (text, clusterId) => send({ kind: 'serving', text, clusterId }),
+      isFirst: start.isFirst,
+      serving: send,
       monitorHost: (monitoring) => {
         own = start.isFirst ? monitoring : readyIfDecommissioned(monitoring)
         return start.isFirst ? hostMonitoring(queries, monitoring) : monitoring

@@ -70,12 +70,16 @@ export interface PartDependencies extends Pick<World, 'scheduler'> {
 
 /** A node that has started. */
 export interface RunningNode {
-  /** The startup line that lists the node's addresses. */
+  /** The startup line that lists the node's listeners. */
   readonly servingLine: string
+  /** The advertised address of the first client listener as HOST:PORT, or null if there is none. */
+  readonly clientAddress: string | null
   readonly clusterId: string
   /** Bound ports by listener name. */
   readonly ports: ReadonlyMap<string, number>
   readonly httpPort: number
+  /** Null if the HTTP port is disabled. */
+  readonly httpUrl: string | null
   /** Null if this node does not serve the console. */
   readonly consoleUrl: string | null
   /** The URL of each enabled HTTP service, by the prefix of its settings, such as `kavka.rest.proxy`. */

@@ -12,15 +12,13 @@ export function boundListeners(
   )
 }
 
-export function servingLine(
-  settings: NodeSettings,
-  version: string,
-  listeners: readonly ListenerLayout[],
-  httpPort: number,
-): string {
-  const addresses = listeners.map(addressOf)
-  const http = httpPort < 0 ? '' : ` ${httpUrlOf(settings, httpPort)}`
-  return `kavka ${version} node ${settings.config.nodeId} serving ${addresses.join(' ')}${http}`
+export function servingLine(settings: NodeSettings, version: string, listeners: readonly ListenerLayout[]): string {
+  return `kavka ${version} node ${settings.config.nodeId} serving ${listeners.map(addressOf).join(' ')}`
+}
+
+export function clientAddressOf(listeners: readonly ListenerLayout[]): string | null {
+  const listener = listeners.find(({ role }) => role === 'broker')
+  return listener === undefined ? null : `${inUrl(listener.advertisedHost)}:${listener.advertisedPort}`
 }
 
 export function httpUrlOf({ config, layout: { http } }: NodeSettings, port: number): string {

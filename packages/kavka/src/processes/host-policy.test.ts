@@ -1,38 +1,41 @@
 import { silentLogger } from '@kavka/kernel'
 import { VirtualScheduler } from '@kavka/testkit'
-import { HostSupervisor } from './host-supervisor.ts'
-import type { ChildEvents } from './host-supervisor.ts'
-import type { ToChild } from './messages.ts'
+import type { ChildEvents } from '../supervisor/child.ts'
+import type { ToChild } from '../supervisor/messages.ts'
+import { HostPolicy } from './host-policy.ts'
+
+const KILLED = { code: null, signal: 'SIGKILL' } as const
+const ADDRESSES = { clientAddress: null, httpUrl: null, consoleUrl: null }
 
 function startHost() {
   const scheduler = new VirtualScheduler()
   const children: (ChildEvents & { readonly received: ToChild[] })[] = []
   const plans = [1, 1001].map((nodeId) => ({ nodeId, properties: new Map<string, string>() }))
-  const supervisor = new HostSupervisor(plans, {
+  const host = new HostPolicy(plans, {
     scheduler,
     logger: silentLogger,
     print: () => {},
     spawn: (events) => {
       const received: ToChild[] = []
       children.push({ ...events, received })
-      return { send: (message) => void received.push(message), kill: () => events.exit('SIGKILL') }
+      return { pid: 1, send: (message) => void received.push(message), signal: () => events.exit(KILLED) }
     },
   })
   const serve = (): void => {
     const child = children.at(-1)!
     child.message({ kind: 'loaded' })
-    child.message({ kind: 'serving', text: 'serving\n', clusterId: 'cluster' })
+    child.message({ kind: 'serving', text: 'serving\n', clusterId: 'cluster', ...ADDRESSES })
   }
-  const result = supervisor.run()
+  const result = host.run()
   serve()
-  return { scheduler, children, supervisor, result, serve }
+  return { scheduler, children, supervisor: host.supervisor, result, serve }
 }
 
 test('the backoff doubles while a process keeps crashing, and resets after a stable minute', () => {
   const { scheduler, children, serve } = startHost()
   const expectRestartAfter = (delayMs: number): void => {
     const count = children.length
-    children.at(-1)!.exit('SIGKILL')
+    children.at(-1)!.exit(KILLED)
     scheduler.advanceSync(delayMs - 1)
     expect(children).toHaveLength(count)
     scheduler.advanceSync(1)
@@ -52,15 +55,15 @@ test('the first process stops last, even if another one hangs', async () => {
   expect(children.map(({ received }) => received.at(-1)!.kind)).toEqual(['start', 'stop'])
   scheduler.advanceSync(80_000)
   expect(children[0]!.received.at(-1)).toEqual({ kind: 'stop' })
-  children[0]!.exit(null)
+  children[0]!.exit({ code: 0, signal: null })
   expect(await result).toEqual({ ok: false, error: 'broker 1001 did not shut down cleanly (SIGKILL)' })
 })
 
 test('a process that fails at its first start stops the host', async () => {
   const { children, result } = startHost()
-  children[1]!.exit('exit code 1')
+  children[1]!.exit({ code: 1, signal: null })
   expect(children[0]!.received.at(-1)).toEqual({ kind: 'stop' })
-  children[0]!.exit(null)
+  children[0]!.exit({ code: 0, signal: null })
   expect(await result).toMatchObject({ error: expect.stringContaining('broker 1001 failed to start') })
 })
 
