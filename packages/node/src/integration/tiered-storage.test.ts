@@ -1,5 +1,5 @@
 /** Tests tiered storage on three nodes with a directory as the bucket. */
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -78,7 +78,14 @@ function uploadedLogs(): string[] {
   return readdirSync(bucket, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.log'))
 }
 
-test('records leave the local disks, stay readable through a move, and are deleted from the bucket', async () => {
+/** Runs `change` on the directory of each node while all nodes are stopped. */
+async function whileStopped(change: (directory: string) => void): Promise<void> {
+  await Promise.all([1, 2, 3].map((nodeId) => cluster.stop(nodeId)))
+  for (const nodeId of [1, 2, 3]) change(cluster.directories(nodeId)[0]!)
+  await Promise.all([1, 2, 3].map((nodeId) => cluster.start(nodeId)))
+}
+
+test('records leave the local disks, stay readable through a move and a cold restore, and are deleted', async () => {
   await cluster.startAll(3)
   const settings = { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'segment.bytes': String(2 ** 20) }
   const topic = {
@@ -105,6 +112,16 @@ test('records leave the local disks, stay readable through a move, and are delet
   // The new replica has never had a record of this producer.
   expect(await produce(3, BATCHES - 1)).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: BATCHES - 1 })
 
+  await whileStopped((directory) => cpSync(directory, `${directory}.backup`, { recursive: true }))
+  await until(async () => (await produce(3, BATCHES)).errorCode === ErrorCode.NONE)
+  await until(async () => (await offsetAt(3, -4)) === BATCHES + 1)
+  await whileStopped((directory) => {
+    rmSync(directory, { recursive: true })
+    cpSync(`${directory}.backup`, directory, { recursive: true })
+  })
+  await until(async () => (await offsetAt(3, START_MS + 5)) === 5)
+  expect([await offsetAt(3, -2), await offsetAt(3, -1)]).toEqual([0, BATCHES])
+
   const deleteBefore = async (offset: number): Promise<number> => {
     const body = { timeoutMs: 10_000, topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset }] }] }
     return (await ask<DeleteRecordsResponse>(3, ApiKey.DeleteRecords, 2, body)).topics[0]!.partitions[0]!.lowWatermark
@@ -113,5 +130,6 @@ test('records leave the local disks, stay readable through a move, and are delet
   expect((await fetch(3, 4)).errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
   expect((await fetch(3, 5)).values[0]).toBe(5)
   expect(await deleteBefore(-1)).toBe(BATCHES)
-  await until(() => uploadedLogs().length === 0)
+  // The upload that followed the backup stays as an orphan.
+  await until(() => uploadedLogs().length === 1)
 }, 60_000)

@@ -8,6 +8,7 @@ import type { Random } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
 
 export const LAYOUT_VERSION = 1
+export const MANIFEST_FILE = 'manifest.json'
 
 export interface Attempt {
   readonly manifestVersion: number
@@ -47,7 +48,7 @@ export function versionOfName(name: string): number | null {
 }
 
 export function manifestName(attempt: Attempt): string {
-  return `${attemptPrefix(attempt)}manifest.json`
+  return `${attemptPrefix(attempt)}${MANIFEST_FILE}`
 }
 
 export function pageName(attempt: Attempt, height: number, startOffset: number): string {

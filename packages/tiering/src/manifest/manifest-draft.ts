@@ -63,6 +63,16 @@ export class ManifestDraft {
     return success(undefined)
   }
 
+  /** Forgets the chunks that end above `endOffset`. Their objects are not made obsolete. */
+  async endAt(endOffset: number, readPage: ReadPage): Outcome<void> {
+    for (let node = this.nodes.at(-1); node !== undefined && node.endOffset > endOffset; node = this.nodes.at(-1)) {
+      const page = isChunk(node) || node.startOffset >= endOffset ? null : await readPage(node.name)
+      if (page?.ok === false) return page
+      this.nodes.splice(-1, 1, ...(page?.value.nodes ?? []))
+    }
+    return success(undefined)
+  }
+
   add(chunk: Chunk): void {
     const { nodes } = this
     assert(chunk.startOffset >= (nodes.at(-1)?.endOffset ?? 0), 'chunks never overlap', { name: chunk.name })

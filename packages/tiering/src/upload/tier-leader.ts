@@ -19,6 +19,7 @@ import { ManifestDraft } from '../manifest/manifest-draft.ts'
 import { findCheckpoint } from '../manifest/manifest-search.ts'
 import { EMPTY_MANIFEST, maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
 import type { ManifestContent, ManifestNode, ManifestOrigin } from '../manifest/manifest.ts'
+import { findNewestManifest } from '../manifest/newest-manifest.ts'
 import type { StoredPartition } from '../manifest/stored-partition.ts'
 import { readChunk } from './chunk-source.ts'
 import { ObsoleteObjects } from './obsolete-objects.ts'
@@ -27,6 +28,8 @@ import type { TierChange } from './tier-commits.ts'
 
 /** Other partitions get their turn after this many chunks. */
 const CHUNKS_PER_STEP_MAX = 16
+/** If the cluster that wrote an adopted manifest still runs, the two must not take each other's objects for obsolete. */
+const ADOPTION_VERSION_STEP = 1_000_000_000
 
 /** `local`: the local log could not be read. */
 export type StepError = TierError | { readonly kind: 'local'; readonly message: string }
@@ -58,6 +61,8 @@ export class TierLeader {
   #manifest: { readonly attempt: string; readonly nodes: readonly ManifestNode[] } | null = null
   /** An earlier leader or a failed step may have written objects for the next version. */
   #isContested = true
+  /** The bucket has no manifest above this version. */
+  #searchedVersion = -1
   #chunksMax = CHUNKS_PER_STEP_MAX
 
   constructor(dependencies: TierLeaderDependencies) {
@@ -70,9 +75,11 @@ export class TierLeader {
     const { view, state, isLeading } = this.#dependencies
     if (!isLeading()) return IDLE
     const tier = state()
-    if (view.log.logStartOffset > (tier?.endOffset ?? 0)) return this.#skipToLocalStart(tier)
+    if (view.log.logStartOffset > (tier?.endOffset ?? 0))
+      return (await this.#adoptNewerManifest(tier)) ?? this.#skipToLocalStart(tier)
     this.#deleteLocallyBefore(tier?.startOffset ?? 0)
     const loaded = await this.#loadManifest(tier)
+    if (!loaded.ok && loaded.error.kind === 'not-found') return (await this.#adoptNewerManifest(tier)) ?? loaded
     if (!loaded.ok) return loaded
     if (!isLeading()) return IDLE
     // The tasks are independent, so that a bucket that refuses deletions still receives uploads.
@@ -83,6 +90,38 @@ export class TierLeader {
     const deleted = await this.#obsolete.delete()
     if (uploaded.value === 'more') return uploaded
     return !retained.ok ? retained : deleted.ok ? IDLE : deleted
+  }
+
+  /**
+   * Recovers the history if the metadata is older than the bucket. Only the offsets that the metadata knows as uploaded,
+   * or that precede the local log, are adopted, because the log can have other records after them. Returns null if the
+   * bucket has no newer manifest.
+   */
+  async #adoptNewerManifest(tier: TierPartition | null): Promise<Awaited<Step> | null> {
+    const { view, stored, random, logger, commit } = this.#dependencies
+    const version = tier?.manifestVersion ?? 0
+    if (this.#searchedVersion === version) return null
+    const found = await findNewestManifest(stored, version)
+    if (!found.ok) return found
+    const endOffset = Math.max(tier?.endOffset ?? 0, view.log.logStartOffset)
+    if (found.value === null) {
+      this.#searchedVersion = version
+      return null
+    }
+    const attempt = newAttempt(found.value.version + ADOPTION_VERSION_STEP, random)
+    const draft = new ManifestDraft(found.value.nodes, attempt)
+    const ended = await draft.endAt(endOffset, stored.readPage)
+    if (!ended.ok) return ended
+    const startOffset = Math.min(endOffset, Math.max(tier?.startOffset ?? 0, found.value.logStartOffset))
+    const written = await this.#putManifest(draft, attempt, { nodes: draft.nodes, obsolete: [] }, startOffset)
+    if (!written.ok) return written
+    if (!(await commit({ ...attempt, ...totalsOf(draft), startOffset, endOffset }))) return IDLE
+    const partition = topicPartitionName(view.topicPartition)
+    logger.warn(
+      { event: 'tier-recovered', partition, startOffset, endOffset },
+      `The bucket has a newer manifest of partition ${partition} than the metadata, which was probably restored from a backup. The partition uses its records below offset ${endOffset}`,
+    )
+    return MORE
   }
 
   /** The log started above 0 when the tier was created, or this replica has applied retention with older settings. */
@@ -155,8 +194,7 @@ export class TierLeader {
     const content = { nodes: draft.nodes, obsolete: [...this.#obsolete.remaining, ...previous, ...draft.obsolete] }
     const written = await this.#putManifest(draft, attempt, content, startOffset)
     if (!written.ok) return written
-    const totals = { sizeBytes: sizeOf(draft.nodes), maxTimestampMs: maxTimestampOf(draft.nodes) }
-    if (!(await commit({ ...attempt, ...uploaded.value, ...totals, startOffset }))) return IDLE
+    if (!(await commit({ ...attempt, ...uploaded.value, ...totalsOf(draft), startOffset }))) return IDLE
     this.#manifest = { attempt: attempt.manifestAttempt, nodes: draft.nodes }
     this.#isContested = false
     this.#obsolete.committed(attempt, content.obsolete, wasContested)
@@ -214,4 +252,8 @@ export class TierLeader {
     const results = await Promise.all(Array.from(objects, ([name, parts]) => bucket.put(prefix + name, parts)))
     return results.find(({ ok }) => !ok) ?? success(undefined)
   }
+}
+
+function totalsOf({ nodes }: ManifestDraft): TierChange {
+  return { sizeBytes: sizeOf(nodes), maxTimestampMs: maxTimestampOf(nodes) }
 }

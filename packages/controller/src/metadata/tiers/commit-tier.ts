@@ -20,7 +20,7 @@ const NOTHING_UPLOADED = {
 }
 
 /**
- * Only the current leader can commit, and a manifest must follow the committed one. Offsets never decrease, so a late
+ * Only the current leader can commit, and each manifest version is committed once. Offsets never decrease, so a late
  * or repeated request is harmless, and an upload cannot undo a DeleteRecords request that overtook it.
  */
 export function decideCommitTier({ image }: DecisionContext, request: CommitTierRequest): Outcome {
@@ -32,7 +32,7 @@ export function decideCommitTier({ image }: DecisionContext, request: CommitTier
   if (registration.leader !== request.brokerId || registration.leaderEpoch !== leaderEpoch)
     return refused(ErrorCode.FENCED_LEADER_EPOCH)
   const before = tier.partitions.get(partition) ?? { ...NOTHING_UPLOADED, tierId, partition }
-  if (manifestVersion >= 0 && manifestVersion !== before.manifestVersion + 1)
+  if (manifestVersion >= 0 && manifestVersion <= before.manifestVersion)
     return refused(ErrorCode.INVALID_UPDATE_VERSION)
   return decided([{ ...changed(before, request), kind: 'tier-partition' }], { errorCode: ErrorCode.NONE })
 }

@@ -109,7 +109,7 @@ describe('a commit', () => {
   test('decides each manifest version once', () => {
     const cluster = tiered()
     cluster.commitTier(1, FIRST_UPLOAD)
-    for (const manifestVersion of [1, 3])
+    for (const manifestVersion of [0, 1])
       expect(cluster.commitTier(1, { ...FIRST_UPLOAD, manifestVersion, manifestAttempt: 'b' })).toBe(
         'INVALID_UPDATE_VERSION',
       )
