@@ -186,7 +186,7 @@ export interface PartitionView {
   readonly isUnderReplicated: boolean
   readonly isUnderMinIsr: boolean
   readonly isAtMinIsr: boolean
-  /** On a leader: raises the start offset of the local log, and of the followers' logs. */
+  /** Raises the start offset of the local log. The followers of a leader do the same. */
   deleteRecordsBefore(offset: Offset): void
   /** Wakes the fetches that wait for this partition. */
   recordsLoaded(): void

@@ -21,6 +21,11 @@ export interface PartitionTier {
   offsetForTimestamp(timestampMs: number, endOffset: number): Promise<Result<TimestampedOffset | null, number>>
   /** On a leader: durably raises the log start offset of the partition. Resolves with a protocol error code. */
   raiseStartOffset(offset: number, timeoutMs: number): Promise<number>
+  /**
+   * On a follower whose leader's log starts at `offset`. After false, the tier deletes the local records itself, once
+   * this broker has found the leader's uploads in its own bucket.
+   */
+  mayDeleteLocallyBefore(offset: number): boolean
   /** For the repair of a corrupt local segment. */
   batchesFor(missing: MissingBatches): Promise<ReplicaBatches>
   /** Starts to load the producer state of a log that lacks it (`LogTiering.lacksProducers`). */

@@ -9,6 +9,7 @@ import type { LogReadOutcome, LogReadRequest, MissingBatches, ReplicaBatches, Ti
 import { isLost } from './bucket/bucket.ts'
 import type { TierError } from './bucket/bucket.ts'
 import { partitionPrefix } from './bucket/layout.ts'
+import { FollowerDeletion } from './follower-deletion.ts'
 import { findCheckpoint } from './manifest/manifest-search.ts'
 import { StoredPartition } from './manifest/stored-partition.ts'
 import { PartitionBlocks } from './read/partition-blocks.ts'
@@ -33,6 +34,7 @@ export class ReplicaTier implements PartitionTier {
   readonly view: PartitionView
   /** Why the background work of this replica fails, or null. */
   problem: TierProblem | null = null
+  readonly followerDeletion: FollowerDeletion
   readonly #context: TieringContext
   readonly #stored: StoredPartition
   readonly #reader: TierReader
@@ -49,6 +51,12 @@ export class ReplicaTier implements PartitionTier {
       partitionPrefix(context.clusterId, tierId, view.topicPartition.partition),
     )
     this.#stored = stored
+    this.followerDeletion = new FollowerDeletion({
+      view,
+      state: () => this.state,
+      until: (condition) => this.#until(condition),
+      readManifest: () => this.follow(),
+    })
     this.#reader = new TierReader({
       stored,
       blocks: new PartitionBlocks(stored, context.memory, context.downloads),
@@ -95,6 +103,10 @@ export class ReplicaTier implements PartitionTier {
     const deadlineMs = scheduler.monotonicMs() + timeoutMs
     if (await commitChange(this.#context, this, { startOffset }, { isLeading, deadlineMs })) return ErrorCode.NONE
     return isLeading() ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_LEADER_OR_FOLLOWER
+  }
+
+  mayDeleteLocallyBefore(offset: number): boolean {
+    return this.followerDeletion.mayDeleteBefore(offset)
   }
 
   async batchesFor({ firstOffset }: MissingBatches): Promise<ReplicaBatches> {

@@ -118,6 +118,7 @@ export class Tiering {
         continue
       }
       tier.resigned()
+      tier.followerDeletion.retry()
       if ((checked.has(tier.tierId) && tier.problem === null) || (tier.state?.manifestVersion ?? 0) === 0) continue
       checked.add(tier.tierId)
       void this.#run(tier, async () => void ((await tier.follow()) && this.#shared.add(tier.tierId)))

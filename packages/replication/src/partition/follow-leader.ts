@@ -4,6 +4,7 @@ import type { Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import type { FollowerState } from '../core/follower-state.ts'
 import type { LeaderPartitionFrame } from '../ports.ts'
+import type { PartitionTier } from '../tier-port.ts'
 import type { TombstoneGuard } from './tombstone-guard.ts'
 
 /**
@@ -12,13 +13,20 @@ import type { TombstoneGuard } from './tombstone-guard.ts'
  */
 export type FollowOutcome = 'advanced' | 'restarted' | 'back-off' | 'ignored'
 
+interface FollowerParts {
+  readonly logger: Logger
+  readonly tombstones: TombstoneGuard
+  readonly records: { readonly tier: PartitionTier | null }
+}
+
 /** Applies one partition of a leader frame to the follower's log, as decided by `FollowerState`. */
 export function applyLeaderFrame(
   frame: LeaderPartitionFrame,
   state: FollowerState,
   log: PartitionLog,
-  { logger, tombstones }: { readonly logger: Logger; readonly tombstones: TombstoneGuard },
+  parts: FollowerParts,
 ): FollowOutcome {
+  const { logger, tombstones } = parts
   const action = state.decide(frame, log)
   if ((action.kind === 'append' || action.kind === 'observe') && tombstones.mustReplicateAgain(frame, log)) {
     const details = {
@@ -36,16 +44,17 @@ export function applyLeaderFrame(
   }
   switch (action.kind) {
     case 'append':
-      return append(action.records, frame, state, log, logger)
+      return append(action.records, frame, state, log, parts)
     case 'observe':
-      observe(frame, state, log)
+      observe(frame, state, log, parts)
       return 'advanced'
     case 'start-at-batch':
       log.truncateFullyAndStartAt(action.startOffset, 'out-of-range')
-      return append(action.records, frame, state, log, logger)
+      return append(action.records, frame, state, log, parts)
     case 'truncate':
       return truncate(action.endOffset, state, log, logger)
     case 'start-over':
+      if (isHeldByTier(action.startOffset, log, parts)) return 'back-off'
       noteTruncation(action.startOffset, 'out-of-range', state, log, logger)
       log.truncateFullyAndStartAt(action.startOffset, 'out-of-range')
       return 'restarted'
@@ -58,25 +67,30 @@ export function applyLeaderFrame(
   }
 }
 
+function isHeldByTier(startOffset: number, log: PartitionLog, { records }: FollowerParts): boolean {
+  const hasRecordsBelow = log.logStartOffset < Math.min(startOffset, log.highWatermark)
+  return hasRecordsBelow && records.tier?.mayDeleteLocallyBefore(startOffset) === false
+}
+
 function append(
   records: readonly Buffer[],
   frame: LeaderPartitionFrame,
   state: FollowerState,
   log: PartitionLog,
-  logger: Logger,
+  parts: FollowerParts,
 ): FollowOutcome {
   for (const piece of records) {
     const outcome = log.appendAsFollower(piece, state.leaderEpoch)
     if (outcome.kind === 'appended') continue
     const { errorCode, message } = outcome
     const [partition, error] = [topicPartitionName(log.topicPartition), errorName(errorCode)]
-    logger.error(
+    parts.logger.error(
       { event: 'follower-append-failed', partition, error, errorCode },
       `Failed to append replicated records to partition ${partition} (${error}): ${message}`,
     )
     return errorCode === ErrorCode.KAFKA_STORAGE_ERROR ? 'ignored' : 'back-off'
   }
-  observe(frame, state, log)
+  observe(frame, state, log, parts)
   return 'advanced'
 }
 
@@ -88,11 +102,16 @@ function truncate(endOffset: Offset, state: FollowerState, log: PartitionLog, lo
   return log.logEndOffset === logEndOffset && log.latestEpoch === latestEpoch ? 'back-off' : 'restarted'
 }
 
-function observe(frame: LeaderPartitionFrame, state: FollowerState, log: PartitionLog): void {
+function observe(
+  frame: LeaderPartitionFrame,
+  state: FollowerState,
+  log: PartitionLog,
+  { records }: FollowerParts,
+): void {
   const highWatermark = state.highWatermarkAfter(frame, log)
   if (highWatermark !== null) log.updateHighWatermark(highWatermark)
   const logStart = state.logStartAfter(frame, log)
-  if (logStart !== null) log.advanceLogStartOffset(logStart)
+  if (logStart !== null && records.tier?.mayDeleteLocallyBefore(logStart) !== false) log.advanceLogStartOffset(logStart)
   if (frame.cleanedByAllOffset !== undefined) log.cleaner.allowRemovalBelow(frame.cleanedByAllOffset)
 }
 

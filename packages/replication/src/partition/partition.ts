@@ -325,14 +325,17 @@ export class Partition implements PartitionView {
     const outcome = applyLeaderFrame(frame, current.state, this.log, {
       logger: this.#dependencies.logger,
       tombstones: this.#tombstones,
+      records: this.records,
     })
     if (this.log.highWatermark !== before) this.waiters.wakeFetches()
     return outcome
   }
 
-  /** On a leader: raises the log start offset (DeleteRecords) and notifies the followers. */
+  /** A leader notifies its followers, and a follower reports the new log start offset once it is durable. */
   deleteRecordsBefore(offset: Offset): void {
-    if (this.log.advanceLogStartOffset(offset)) this.waiters.notifyProgress()
+    if (!this.log.advanceLogStartOffset(offset)) return
+    if (this.role === 'leader') this.waiters.notifyProgress()
+    else void this.log.syncLogStartOffset().then(() => this.#dependencies.events.acknowledge(this))
   }
 
   recordsLoaded(): void {

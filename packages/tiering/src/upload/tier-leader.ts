@@ -28,7 +28,7 @@ import type { TierChange } from './tier-commits.ts'
 
 /** Other partitions get their turn after this many chunks. */
 const CHUNKS_PER_STEP_MAX = 16
-/** If the cluster that wrote an adopted manifest still runs, the two must not take each other's objects for obsolete. */
+/** The cluster that wrote an adopted manifest may still run, so the two must not compete for a version. */
 const ADOPTION_VERSION_STEP = 1_000_000_000
 
 /** `local`: the local log could not be read. */
@@ -93,8 +93,8 @@ export class TierLeader {
   }
 
   /**
-   * Recovers the history if the metadata is older than the bucket. Only the offsets that the metadata knows as uploaded,
-   * or that precede the local log, are adopted, because the log can have other records after them. Returns null if the
+   * Recovers the history if the metadata is older than the bucket. It adopts only the offsets that the metadata knows
+   * as uploaded or that precede the local log, because the log can have other records after them. Returns null if the
    * bucket has no newer manifest.
    */
   async #adoptNewerManifest(tier: TierPartition | null): Promise<Awaited<Step> | null> {
