@@ -156,10 +156,11 @@ export class ReplicaTier implements PartitionTier {
     const { state } = this
     if (state === null || state.manifestVersion === 0) return false
     const read = await this.#stored.manifest(state)
+    const isObsolete = (): boolean =>
+      this.state?.manifestVersion !== state.manifestVersion || this.view.role !== 'follower'
     if (read.ok) this.#noteProblem(null)
     // The manifest is gone if a newer one has replaced it, and this broker may not know of that one yet.
-    else if (!(await this.#until(() => this.state?.manifestVersion !== state.manifestVersion)))
-      this.#noteProblem(read.error)
+    else if (!(await this.#until(isObsolete))) this.#noteProblem(read.error)
     return read.ok
   }
 
