@@ -5,7 +5,7 @@ import type { VirtualScheduler } from '@kavka/testkit'
 import type { AppendResult } from './api.ts'
 import { TOPIC } from './testing/simulation/model-controller.ts'
 import { storageCluster } from './testing/storage-cluster.ts'
-import type { StorageBroker } from './testing/storage-cluster.ts'
+import type { SimulatedBroker } from './testing/simulation/simulated-broker.ts'
 
 const orders = { topic: TOPIC, partition: 0 }
 const config = { ...topicDefaults, minInsyncReplicas: 1 }
@@ -20,7 +20,7 @@ function batch(text: string): Buffer {
 }
 
 async function produce(
-  broker: StorageBroker,
+  broker: SimulatedBroker,
   text: string,
   scheduler: VirtualScheduler,
   acks: -1 | 0 = -1,

@@ -6,16 +6,16 @@ import { VirtualScheduler } from '@kavka/testkit'
 import type { Partition } from './partition/partition.ts'
 import { changed, newPartition, TOPIC, TOPIC_ID } from './testing/simulation/model-controller.ts'
 import { TestCluster } from './testing/simulation/test-cluster.ts'
-import { codeOf, fetchOf, MANUAL, orders, produce, start, watch } from './testing/test-requests.ts'
+import { codeOf, fetchOf, orders, produce, start, watch } from './testing/test-requests.ts'
 
 describe('offsets', () => {
   const ask = { topicPartition: orders, currentLeaderEpoch: -1, isolation: 'read_uncommitted' } as const
 
   test('a new leader returns OFFSET_NOT_AVAILABLE until its high watermark catches up', async () => {
-    const { scheduler, cluster, leader, follower } = await start({ brokers: 2, log: MANUAL })
+    const { scheduler, cluster, leader, follower } = await start({ brokers: 2, holdsSyncs: true })
     void leader.append(produce({}, 77))
     await scheduler.advance(10)
-    cluster.log(2).syncNow()
+    await cluster.sync(2)
     cluster.controller.moveLeader(0, nodeId(2))
     cluster.publish(undefined, [nodeId(2)])
     expect(await follower!.listOffset({ ...ask, timestamp: -1 })).toMatchObject({
@@ -25,7 +25,7 @@ describe('offsets', () => {
       errorCode: ErrorCode.OFFSET_NOT_AVAILABLE,
     })
     expect(await follower!.listOffset({ ...ask, timestamp: -2 })).toMatchObject({ errorCode: 0, offset: 0 })
-    cluster.log(1).syncNow()
+    await cluster.sync(1)
     cluster.publish()
     await scheduler.advance(50)
     expect(await follower!.listOffset({ ...ask, timestamp: -1 })).toEqual({
@@ -118,7 +118,7 @@ describe('metadata', () => {
       offset: image.offset + 1,
       topics: { byId: new Map([[TOPIC_ID, topic]]), byName: new Map([[TOPIC, topic]]) },
     })
-    expect(cluster.broker(1).store.strays).toEqual(['orders-0'])
+    expect(cluster.broker(1).disk.strays).toEqual(['orders-0'])
   })
 
   test('a leader whose replicas were all replaced without a copy keeps its log as a stray', async () => {
@@ -133,13 +133,17 @@ describe('metadata', () => {
       offset: image.offset + 1,
       topics: { byId: new Map([[TOPIC_ID, topic]]), byName: new Map([[TOPIC, topic]]) },
     })
-    expect(cluster.broker(1).store.strays).toEqual(['orders-0'])
+    expect(cluster.broker(1).disk.strays).toEqual(['orders-0'])
   })
 
   test('a rebuilt replica counts as offline in an election until it has been in sync', async () => {
-    const { cluster, follower } = await start({ brokers: 2 })
+    const { scheduler, cluster, follower } = await start({ brokers: 2, manager: { logDirs: ['/data', '/other'] } })
+    cluster.broker(2).disk.inject({ operation: 'write', code: 'EIO', pathIncludes: '/data/' })
+    void cluster.broker(1).manager.append(produce())
+    await scheduler.advance(10)
+    expect(follower!.partition(orders)?.role).toBe('offline')
     const move = { topicId: TOPIC_ID, partition: 0, replicas: [1, 2], bytes: 0, rebuiltOn: nodeId(2) }
-    const directories = ['AAAAAAAAAAAAAAAAAAABAQ', 'AAAAAAAAAAAAAAAAAAABAg'] as Uuid[]
+    const directories = cluster.brokers.map(({ logs }) => logs.directories.at(-1)!.directoryId!)
     let { image } = cluster.controller
     const known = cluster.controller.partition(0)
     const stateAfter = (change: Partial<PartitionRegistration>, moves = image.placement.moves): number => {
@@ -149,7 +153,6 @@ describe('metadata', () => {
       cluster.publish({ ...image, placement: { ...image.placement, moves } })
       return (follower!.partition(orders) as Partition).logReport.state
     }
-    ;(follower!.partition(orders) as Partition).takeOffline(ErrorCode.KAFKA_STORAGE_ERROR)
     const rebuilding = image.placement.moves.set(moveKey(TOPIC_ID, 0), move)
     expect(stateAfter({ isr: [nodeId(1)] }, rebuilding)).toBe(ReplicaLogState.OFFLINE)
     expect(follower!.partition(orders)?.role).toBe('follower')
@@ -202,22 +205,22 @@ describe('metadata', () => {
   test('unassigned logs are marked as stray', async () => {
     const { cluster } = await start({ brokers: 1 })
     const stray = { topic: 'gone', partition: 0 }
-    cluster.broker(1).store.getOrCreate(stray, 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid, cluster.log(1).config)
+    cluster.broker(1).logs.getOrCreate(stray, 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid, cluster.log(1).config)
     cluster.broker(1).manager.markStrayLogs()
-    expect(cluster.broker(1).store.strays).toEqual(['gone-0'])
+    expect(cluster.broker(1).disk.strays).toEqual(['gone-0'])
   })
 
   test('a topic recreated while the broker was down does not reuse the old log', async () => {
     const { cluster } = await start({ brokers: 1 })
-    const cold = new TestCluster({ brokers: 1 }, { scheduler: new VirtualScheduler() })
-    cold.broker(1).store.getOrCreate(orders, 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid, cluster.log(1).config)
+    const cold = await TestCluster.open({ brokers: 1 }, { scheduler: new VirtualScheduler() })
+    cold.broker(1).logs.getOrCreate(orders, 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid, cluster.log(1).config)
     cold.publish()
-    expect(cold.broker(1).store.strays).toEqual([`${orders.topic}-0`])
+    expect(cold.broker(1).disk.strays).toEqual([`${orders.topic}-0`])
     expect(cold.broker(1).manager.partition(orders)).toMatchObject({ role: 'leader' })
   })
 
   test('stopping completes all parked requests', async () => {
-    const { scheduler, leader } = await start({ brokers: 2, log: MANUAL })
+    const { scheduler, leader } = await start({ brokers: 2, holdsSyncs: true })
     const parked = watch(leader.append(produce({ timeoutMs: 60_000 })))
     const fetch = watch(leader.fetch(fetchOf({ waitMsMax: 60_000 }, { fetchOffset: 0 })))
     await leader.stop()

@@ -1,50 +1,54 @@
-import { ErrorCode, nodeId } from '@kavka/protocol'
+import { buildBatch, buildEndTransactionMarker, ErrorCode, nodeId } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import type { FetchPartition } from './api.ts'
+import type { AppendRequest, FetchPartition } from './api.ts'
 import { encodeBatch } from './testing/simulation/model-batch.ts'
 import { changesBetween, TOPIC, TOPIC_ID } from './testing/simulation/model-controller.ts'
-import { codeOf, fetchOf, MANUAL, produce, start, valuesOf, wanted, watch } from './testing/test-requests.ts'
+import { codeOf, fetchOf, orders, produce, start, valuesOf, wanted, watch } from './testing/test-requests.ts'
 
 describe('produce', () => {
   test('acks=all completes only when every replica has synced', async () => {
-    const { scheduler, cluster, leader } = await start({ brokers: 3, config: { minInsyncReplicas: 2 }, log: MANUAL })
+    const { scheduler, cluster, leader } = await start({
+      brokers: 3,
+      config: { minInsyncReplicas: 2 },
+      holdsSyncs: true,
+    })
     const answer = watch(leader.append(produce()))
     await scheduler.advance(20)
     expect(cluster.log(2).logEndOffset).toBe(1)
-    cluster.log(1).syncNow()
-    cluster.log(2).syncNow()
+    await cluster.sync(1)
+    await cluster.sync(2)
     await scheduler.advance(20)
     expect(answer.value).toBeNull()
-    cluster.log(3).syncNow()
+    await cluster.sync(3)
     await scheduler.advance(20)
     expect(answer.value).toMatchObject([{ errorCode: 0, baseOffset: 0, endOffset: 1, currentLeader: null }])
     expect(cluster.log(3).highWatermark).toBe(1)
   })
 
   test('acks=1 waits only for the local sync, and acks=0 does not wait', async () => {
-    const { scheduler, cluster, leader } = await start({ brokers: 2, log: MANUAL })
+    const { scheduler, cluster, leader } = await start({ brokers: 2, holdsSyncs: true })
     const one = watch(leader.append(produce({ acks: 1 })))
     const zero = watch(leader.append(produce({ acks: 0 })))
     await scheduler.advance(20)
     expect([codeOf(one), codeOf(zero)]).toEqual([null, 0])
-    cluster.log(1).syncNow()
+    await cluster.sync(1)
     await scheduler.advance(1)
     expect(codeOf(one)).toBe(0)
   })
 
   test('the request timeout does not apply while the local sync is pending', async () => {
-    const { scheduler, cluster, leader } = await start({ brokers: 2, log: MANUAL })
+    const { scheduler, cluster, leader } = await start({ brokers: 2, holdsSyncs: true })
     const one = watch(leader.append(produce({ acks: 1, timeoutMs: 0 })))
     const all = watch(leader.append(produce({ timeoutMs: 0 })))
     await scheduler.advance(5_000)
     expect([codeOf(one), codeOf(all), leader.metrics.producePurgatorySize]).toEqual([null, null, 2])
-    cluster.log(1).syncNow()
+    await cluster.sync(1)
     await scheduler.advance(40)
     expect([codeOf(one), codeOf(all)]).toEqual([0, ErrorCode.REQUEST_TIMED_OUT])
   })
 
   test('a request still times out if the disk hangs', async () => {
-    const { scheduler, leader } = await start({ brokers: 2, log: MANUAL })
+    const { scheduler, leader } = await start({ brokers: 2, holdsSyncs: true })
     const one = watch(leader.append(produce({ acks: 1, timeoutMs: 0 })))
     await scheduler.advance(30_100)
     expect(codeOf(one)).toBe(ErrorCode.REQUEST_TIMED_OUT)
@@ -59,7 +63,11 @@ describe('produce', () => {
   })
 
   test('returns NOT_ENOUGH_REPLICAS before an append and NOT_ENOUGH_REPLICAS_AFTER_APPEND after it', async () => {
-    const { scheduler, cluster, leader } = await start({ brokers: 2, config: { minInsyncReplicas: 2 }, log: MANUAL })
+    const { scheduler, cluster, leader } = await start({
+      brokers: 2,
+      config: { minInsyncReplicas: 2 },
+      holdsSyncs: true,
+    })
     const parked = watch(leader.append(produce()))
     cluster.controller.fence(nodeId(2))
     cluster.publish()
@@ -71,10 +79,11 @@ describe('produce', () => {
   })
 
   test('a timeout keeps the appended records and empties the purgatory', async () => {
-    const { scheduler, cluster, leader } = await start({ brokers: 2, log: MANUAL })
+    const { scheduler, cluster, leader } = await start({ brokers: 2, holdsSyncs: true })
     const parked = watch(leader.append(produce({ timeoutMs: 200 })))
-    cluster.log(1).syncNow()
-    await scheduler.advance(199)
+    const timeoutAtMs = scheduler.monotonicMs() + 200
+    await cluster.sync(1)
+    await scheduler.advance(timeoutAtMs - 1 - scheduler.monotonicMs())
     expect(codeOf(parked)).toBeNull()
     expect(leader.metrics.producePurgatorySize).toBe(1)
     await scheduler.advance(10)
@@ -84,7 +93,7 @@ describe('produce', () => {
   })
 
   test('a former leader rejects writes and returns the new leader', async () => {
-    const { scheduler, cluster, leader } = await start({ brokers: 2, log: MANUAL })
+    const { scheduler, cluster, leader } = await start({ brokers: 2, holdsSyncs: true })
     const parked = watch(leader.append(produce()))
     cluster.controller.moveLeader(0, nodeId(2))
     cluster.publish()
@@ -118,11 +127,15 @@ describe('produce', () => {
   })
 
   test('a failed log returns KAFKA_STORAGE_ERROR and resigns without affecting other partitions', async () => {
-    const { scheduler, cluster, leader } = await start({ brokers: 1, partitions: 2, log: MANUAL })
+    const { scheduler, cluster, leader } = await start({
+      brokers: 1,
+      partitions: 2,
+      manager: { logDirs: ['/data', '/other'] },
+    })
     const resigned: number[] = []
     leader.onLeadership(TOPIC, { elected: () => {}, resigned: (partition) => resigned.push(partition) })
+    cluster.broker(1).disk.inject({ operation: 'sync', code: 'EIO', pathIncludes: `${TOPIC}-0/` })
     const parked = watch(leader.append(produce()))
-    cluster.log(1, 0).fail(new Error('EIO'))
     await scheduler.advance(1)
     expect(codeOf(parked)).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     expect(resigned).toEqual([0])
@@ -213,11 +226,21 @@ describe('fetch', () => {
   })
 
   test('read_committed ends at the last stable offset and names aborted transactions', async () => {
-    const { scheduler, cluster, leader } = await start({ brokers: 1 })
-    for (const value of [1, 2, 3]) void leader.append(produce({}, value))
+    const { scheduler, leader } = await start({ brokers: 1 })
+    const append = (records: Buffer, origin: AppendRequest['origin']) =>
+      void leader.append(produce({ origin, entries: [{ topicPartition: orders, topicId: null, records }] }))
+    const transactional = (producerId: number, timestamp: number) =>
+      buildBatch([{ timestamp, key: null, value: null }], {
+        producerId,
+        producerEpoch: 0,
+        baseSequence: 0,
+        transactional: true,
+      })
+    append(transactional(9, 1), 'client')
+    const abort = { outcome: 'abort', producerId: 9, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 2 } as const
+    append(buildEndTransactionMarker(abort), 'transaction-marker')
+    append(transactional(10, 3), 'client')
     await scheduler.advance(10)
-    cluster.log(1).unstableFrom = 2
-    cluster.log(1).abortedList = [{ producerId: 9, firstOffset: 1 as never }]
     const [result] = await leader.fetch(fetchOf({ isolation: 'read_committed' }))
     expect(valuesOf(result!)).toEqual([1, 2])
     expect(result).toMatchObject({ highWatermark: 3, lastStableOffset: 2, abortedTransactions: [{ producerId: 9 }] })

@@ -27,6 +27,10 @@ export class MemoryFileContent {
     return Buffer.from(this.#cached.bytes())
   }
 
+  copyDurable(): Buffer {
+    return Buffer.from(this.#durable.bytes())
+  }
+
   read(target: Buffer, targetOffset: number, length: number, position: number): number {
     const end = Math.min(position + length, this.#cached.size)
     if (position >= end) return 0

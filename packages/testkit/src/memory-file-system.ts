@@ -114,6 +114,11 @@ export class MemoryFileSystem implements FileSystem {
     return this.#fileAt(path).copy()
   }
 
+  /** Returns the content that would survive a power failure. */
+  peekDurable(path: string): Buffer {
+    return this.#fileAt(path).copyDurable()
+  }
+
   writeFile(path: string, content: string | Uint8Array): void {
     const file = this.open(path, 'create')
     file.truncateSync(0)

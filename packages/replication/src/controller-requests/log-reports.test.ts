@@ -1,11 +1,12 @@
 import { ReplicaLogState } from '@kavka/controller'
 import { nodeId } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
+import { TOPIC } from '../testing/simulation/model-controller.ts'
 import { TestCluster } from '../testing/simulation/test-cluster.ts'
 
 async function start() {
   const scheduler = new VirtualScheduler()
-  const cluster = new TestCluster({ brokers: 1, partitions: 3 }, { scheduler })
+  const cluster = await TestCluster.open({ brokers: 1, partitions: 3 }, { scheduler })
   const requests = jest.spyOn(cluster.controller, 'assignReplicasToDirs')
   /** Returns the reports of each request that the image causes. */
   const reportsAfter = async (image = cluster.controller.image) => {
@@ -20,8 +21,9 @@ async function start() {
 }
 
 test('a broker reports all its leaderless partitions in one request', async () => {
-  const { reportsAfter } = await start()
-  const report = { partitionEpoch: 1, state: ReplicaLogState.INTACT, lastEpoch: 0, endOffset: 0 }
+  const { image, reportsAfter } = await start()
+  const { partitionEpoch } = image.topics.byName.get(TOPIC)!.partitions[0]!
+  const report = { partitionEpoch, state: ReplicaLogState.INTACT, lastEpoch: 0, endOffset: 0 }
   expect(await reportsAfter()).toMatchObject([[0, 1, 2].map((partitionIndex) => ({ partitionIndex, ...report }))])
 })
 

@@ -1,7 +1,7 @@
-import { ErrorCode, leaderEpoch, nodeId } from '@kavka/protocol'
+import { ErrorCode, leaderEpoch, nodeId, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { LeaderPartitionFrame } from '../ports.ts'
-import { encodeBatch, placeBatch } from '../testing/simulation/model-batch.ts'
+import { encodeBatch } from '../testing/simulation/model-batch.ts'
 import { isUnverifiable, validatePosition, truncationPoint } from './divergence.ts'
 import { FollowerState } from './follower-state.ts'
 import type { FollowerLog } from './follower-state.ts'
@@ -43,7 +43,7 @@ function frame(change: Partial<LeaderPartitionFrame> = {}): LeaderPartitionFrame
 
 function batchAt(baseOffset: number): Buffer {
   const bytes = encodeBatch(1)
-  placeBatch(bytes, baseOffset, 5)
+  setBaseOffsetAndLeaderEpoch(bytes, 0, baseOffset, 5)
   return bytes
 }
 

@@ -76,7 +76,7 @@ describe('a topic of many partitions', () => {
 
   test('is created over several ticks, and a partition that is still queued returns a retriable error', async () => {
     const scheduler = new VirtualScheduler()
-    const cluster = new TestCluster({ brokers: 2, partitions: 100 }, { scheduler })
+    const cluster = await TestCluster.open({ brokers: 2, partitions: 100 }, { scheduler })
     const { manager } = cluster.broker(1)
     cluster.publish()
     expect([...manager.partitions()]).toHaveLength(8)
@@ -93,7 +93,7 @@ describe('a topic of many partitions', () => {
 
   test("a follower whose replica exists before the leader's starts replicating once the leader is ready", async () => {
     const scheduler = new VirtualScheduler()
-    const cluster = new TestCluster({ brokers: 2, partitions: 100 }, { scheduler })
+    const cluster = await TestCluster.open({ brokers: 2, partitions: 100 }, { scheduler })
     cluster.publish(cluster.controller.image, [cluster.broker(2).id])
     await scheduler.advance(20)
     cluster.publish(cluster.controller.image, [cluster.broker(1).id])
@@ -106,19 +106,19 @@ describe('a topic of many partitions', () => {
 
   test('skips partitions that are deleted while queued', async () => {
     const scheduler = new VirtualScheduler()
-    const cluster = new TestCluster({ brokers: 2, partitions: 100 }, { scheduler })
+    const cluster = await TestCluster.open({ brokers: 2, partitions: 100 }, { scheduler })
     cluster.publish()
     const { image } = cluster.controller
-    const { id, manager, store } = cluster.broker(1)
+    const { id, manager, logs } = cluster.broker(1)
     cluster.publish({ ...image, offset: image.offset + 1, topics: emptyImage.topics }, [id])
     await scheduler.advance(50)
     expect([...manager.partitions()]).toEqual([])
-    expect(store.get(last)).toBeNull()
+    expect(logs.get(last)).toBeNull()
   })
 
   test('uses the latest metadata for partitions that change while queued', async () => {
     const scheduler = new VirtualScheduler()
-    const cluster = new TestCluster({ brokers: 2, partitions: 100 }, { scheduler })
+    const cluster = await TestCluster.open({ brokers: 2, partitions: 100 }, { scheduler })
     cluster.publish()
     const [one, two] = cluster.brokers
     cluster.controller.fence(one!.id)

@@ -5,19 +5,21 @@ import { directoryOf, LOST_DIRECTORY, ReplicaLogState, UNASSIGNED_DIRECTORY } fr
 import type { PartitionRegistration } from '@kavka/controller'
 import { ErrorCode, nodeId } from '@kavka/protocol'
 import type { LeaderEpoch } from '@kavka/protocol'
+import type { LogCorruption, PartitionLog } from '@kavka/storage'
 import { VirtualScheduler, topicDefaults } from '@kavka/testkit'
 import type { AppendRequest, FetchParameters } from '../api.ts'
 import type { Partition } from './partition.ts'
 import { ReplicaHealth } from './replica-health.ts'
 import { encodeBatch } from '../testing/simulation/model-batch.ts'
 import { newPartition, TOPIC, TOPIC_ID } from '../testing/simulation/model-controller.ts'
+import { WITHOUT_CACHES } from '../testing/simulation/simulated-disk.ts'
 import { TestCluster } from '../testing/simulation/test-cluster.ts'
 
 const orders = { topic: TOPIC, partition: 0 }
 
 async function start(brokers: number, records = 5) {
   const scheduler = new VirtualScheduler()
-  const cluster = new TestCluster({ brokers }, { scheduler })
+  const cluster = await TestCluster.open({ brokers, manager: WITHOUT_CACHES }, { scheduler })
   cluster.controller.onChange = () => scheduler.soon(() => cluster.publish())
   cluster.publish()
   for (let value = 1; value <= records; value++) void cluster.broker(1).manager.append(produce(value))
@@ -60,8 +62,18 @@ function fetchAt(fetchOffset: number): FetchParameters {
 }
 
 function rot(cluster: TestCluster, broker: number, at: number): void {
-  const log = cluster.log(broker)
-  log.rot(log.batches[at]!)
+  cluster.broker(broker).disk.corruptBatch(0, at)
+}
+
+/** Makes the log report corruption until it is truncated. */
+function reportCorruption(log: PartitionLog, found: LogCorruption['found']): void {
+  const corruption = { found, path: 'x', position: 0, offset: log.logEndOffset, message: 'corrupt' }
+  const getter = jest.spyOn(log, 'corruption', 'get').mockReturnValue(corruption)
+  const truncate = log.truncateFullyAndStartAt.bind(log)
+  log.truncateFullyAndStartAt = (startOffset, reason) => {
+    getter.mockImplementation(() => null)
+    truncate(startOffset, reason)
+  }
 }
 
 const registration = (cluster: TestCluster) => cluster.controller.partition(0)
@@ -77,12 +89,17 @@ test('a leader that detects corruption fails over, re-replicates and rejoins the
   expect(new Set(registration(cluster).isr)).toEqual(new Set([1, 2, 3]))
   expect(isLost(cluster, 1)).toBe(false)
   expect(cluster.log(1)).toMatchObject({ corruption: null, logEndOffset: 5, highWatermark: 5 })
-  expect(cluster.log(1).batches.map(({ value }) => value)).toEqual([1, 2, 3, 4, 5])
+  expect(
+    cluster
+      .broker(1)
+      .disk.batches(0)
+      .map(({ value }) => value),
+  ).toEqual([1, 2, 3, 4, 5])
 })
 
 test('a leader with incomplete producer state rejects writes while another ISR member can lead', async () => {
   const { scheduler, cluster, read } = await start(3)
-  cluster.log(1).hasProducerGap = true
+  jest.spyOn(cluster.log(1), 'hasProducerGap', 'get').mockReturnValue(true)
   rot(cluster, 1, 2)
   await read(1, 2)
   expect(await cluster.broker(1).manager.append(produce(6))).toMatchObject([
@@ -96,7 +113,7 @@ test('a leader with incomplete producer state rejects writes while another ISR m
 
 test('a leader with incomplete producer state accepts writes if it is the only ISR member', async () => {
   const { scheduler, cluster, read } = await start(1)
-  cluster.log(1).hasProducerGap = true
+  jest.spyOn(cluster.log(1), 'hasProducerGap', 'get').mockReturnValue(true)
   rot(cluster, 1, 2)
   await read(1, 2)
   const written = cluster.broker(1).manager.append(produce(6))
@@ -106,11 +123,11 @@ test('a leader with incomplete producer state accepts writes if it is the only I
 
 test('a log found corrupt at startup gives up its leadership and is re-replicated', async () => {
   const scheduler = new VirtualScheduler()
-  const cluster = new TestCluster({ brokers: 3 }, { scheduler })
+  const cluster = await TestCluster.open({ brokers: 3 }, { scheduler })
   cluster.controller.onChange = () => scheduler.soon(() => cluster.publish())
-  const log = cluster.broker(1).store.getOrCreate(orders, TOPIC_ID, topicDefaults)
+  const log = cluster.broker(1).logs.getOrCreate(orders, TOPIC_ID, topicDefaults)
   if (!log.ok) throw new Error(log.error.message)
-  log.value.corruption = { found: 'at-start', path: 'x', position: 0, offset: 0 as never, message: 'corrupt' }
+  reportCorruption(log.value, 'at-start')
   cluster.publish()
   await scheduler.advance(500)
   expect(registration(cluster)).toMatchObject({ leader: 2, isr: [2, 3, 1] })
@@ -174,7 +191,7 @@ describe('a corrupt replica of a leaderless partition', () => {
     const log = (await start(2)).cluster.log(1)
     const health = new ReplicaHealth(nodeId(1), registration)
     health.opened(log, UNASSIGNED_DIRECTORY)
-    log.corruption = { found, path: 'x', position: 0, offset: 0 as never, message: 'corrupt' }
+    reportCorruption(log, found)
     return health.claim(registration, null)
   }
 
@@ -232,7 +249,7 @@ describe('the LOST marker survives a restart', () => {
     health.opened(log, UNASSIGNED_DIRECTORY)
     health.follow(lost, null)
     health.empty('repair')
-    log.corruption = { found: 'by-read', path: 'x', position: 0, offset: 0 as never, message: 'corrupt' }
+    reportCorruption(log, 'by-read')
     health.follow(lost, lost.leaderEpoch)
     expect([health.isAwaitingResync, health.claim(lost, lost.leaderEpoch)]).toEqual([false, LOST_DIRECTORY])
     const marked = { ...lost, leaderEpoch: 1 as LeaderEpoch }
@@ -247,6 +264,6 @@ test('a log that has lost its synced tail is not reported as intact for an elect
   log.reconfigure({ ...log.config, flushMessages: 1 })
   const partition = cluster.broker(1).manager.partition(orders) as Partition
   const before = partition.logReport
-  log.corruption = { found: 'missing-tail', path: 'x', position: 0, offset: log.logEndOffset, message: 'too short' }
+  reportCorruption(log, 'missing-tail')
   expect([before.state, partition.logReport.state]).toEqual([ReplicaLogState.INTACT, ReplicaLogState.CORRUPT])
 })

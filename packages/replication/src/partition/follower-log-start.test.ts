@@ -3,14 +3,14 @@ import { buildBatch } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import { TOPIC } from '../testing/simulation/model-controller.ts'
 import { storageCluster } from '../testing/storage-cluster.ts'
-import type { StorageBroker } from '../testing/storage-cluster.ts'
+import type { SimulatedBroker } from '../testing/simulation/simulated-broker.ts'
 
 const orders = { topic: TOPIC, partition: 0 }
 
 async function cluster() {
   const started = await storageCluster({ brokers: 2 })
   const [one, two] = [started.brokers[0]!, started.brokers[1]!]
-  const produce = async ({ manager }: StorageBroker, count: number): Promise<void> => {
+  const produce = async ({ manager }: SimulatedBroker, count: number): Promise<void> => {
     for (let at = 0; at < count; at++) {
       const records = buildBatch([{ timestamp: 1_700_000_000_000, key: null, value: Buffer.from('v') }])
       const entries = [{ topicPartition: orders, topicId: null, records }]

@@ -4,18 +4,18 @@ import { logManagerDefaults } from '@kavka/storage'
 import type { AppendOrigin, PartitionLog } from '@kavka/storage'
 import { TOPIC } from '../testing/simulation/model-controller.ts'
 import { storageCluster } from '../testing/storage-cluster.ts'
-import type { StorageBroker } from '../testing/storage-cluster.ts'
+import type { SimulatedBroker } from '../testing/simulation/simulated-broker.ts'
 
 const orders = { topic: TOPIC, partition: 0 }
 const PRODUCER = { producerId: 7, producerEpoch: 0 }
 const [ONE, TWO, THREE] = [nodeId(1), nodeId(2), nodeId(3)]
 
-function logOf(broker: StorageBroker): PartitionLog {
+function logOf(broker: SimulatedBroker): PartitionLog {
   return broker.logs.get(orders)!
 }
 
 /** Returns all records except the filler records. */
-async function contentOf(broker: StorageBroker): Promise<string[]> {
+async function contentOf(broker: SimulatedBroker): Promise<string[]> {
   const log = logOf(broker)
   const found: string[] = []
   for (let startOffset = log.logStartOffset; startOffset < log.logEndOffset;) {
@@ -55,7 +55,7 @@ async function withReplicaDown() {
     },
   })
   const { scheduler, controller, brokers, streams, publish } = cluster
-  const leader = (): StorageBroker => brokers[controller.partition(0).leader! - 1]!
+  const leader = (): SimulatedBroker => brokers[controller.partition(0).leader! - 1]!
   const append = async (records: Buffer, origin: AppendOrigin = 'client'): Promise<void> => {
     void leader().manager.append({
       acks: -1,

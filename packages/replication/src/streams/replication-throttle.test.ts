@@ -13,7 +13,7 @@ const [leaderId, followerId] = [nodeId(1), nodeId(2)]
 /** Two replicas. The follower is out of sync and starts replicating after 12 MB have been written. */
 async function catchUp(side: 'leader' | 'follower', replicas: readonly string[]) {
   const scheduler = new VirtualScheduler()
-  const cluster = new TestCluster(
+  const cluster = await TestCluster.open(
     {
       brokers: 2,
       throttles: (localId) => {

@@ -1,6 +1,7 @@
 /** Tests the frames exchanged between one real side of a stream and a scripted peer. */
 import { seededRandom, silentLogger } from '@kavka/kernel'
 import { ErrorCode, leaderEpoch, nodeId } from '@kavka/protocol'
+import type { LogManager } from '@kavka/storage'
 import { VirtualScheduler, topicDefaults } from '@kavka/testkit'
 import { RetryBackoff } from '../core/retry-backoff.ts'
 import { FollowerFetcher } from './follower-fetcher.ts'
@@ -8,21 +9,25 @@ import { LeaderStreams } from './leader-streams.ts'
 import { Partition } from '../partition/partition.ts'
 import type { FollowerFrame, FollowerHello, FollowerPosition, FollowerStreamEvents, LeaderFrame } from '../ports.ts'
 import { createReplicationCounters } from '../replication-counters.ts'
-import { MemoryPartitionLog } from '../testing/simulation/memory-partition-log.ts'
 import { encodeBatch } from '../testing/simulation/model-batch.ts'
 import { changed, newPartition, TOPIC_ID } from '../testing/simulation/model-controller.ts'
+import { SimulatedDisk } from '../testing/simulation/simulated-disk.ts'
 import { NOT_THROTTLED } from './replication-throttle.ts'
 
 const [one, two] = [nodeId(1), nodeId(2)]
 
-function partitionAt(localId: typeof one, number: number, scheduler: VirtualScheduler) {
-  const topicPartition = { topic: 'orders', partition: number }
-  const random = seededRandom(3)
-  const log = new MemoryPartitionLog(
-    { topicPartition, topicId: TOPIC_ID, config: topicDefaults },
-    { sync: { kind: 'manual' }, slowReadProbability: 0 },
-    { scheduler, random },
+function openLogs(id: typeof one, scheduler: VirtualScheduler): Promise<LogManager> {
+  return new SimulatedDisk({ syncDelayMs: () => 0 }, { scheduler }).openLogs(
+    { id, logConfig: topicDefaults },
+    scheduler,
   )
+}
+
+function partitionAt(localId: typeof one, number: number, logs: LogManager, scheduler: VirtualScheduler) {
+  const topicPartition = { topic: 'orders', partition: number }
+  const created = logs.getOrCreate(topicPartition, TOPIC_ID, topicDefaults)
+  if (!created.ok) throw new Error(created.error.message)
+  const log = created.value
   const acknowledged: string[] = []
   const partition: Partition = new Partition(
     { topicPartition, topicId: TOPIC_ID, localId, lagMsMax: 30_000 },
@@ -52,9 +57,10 @@ function partitionAt(localId: typeof one, number: number, scheduler: VirtualSche
   return { partition, log }
 }
 
-function serving(partitionCount = 1) {
+async function serving(partitionCount = 1) {
   const scheduler = new VirtualScheduler()
-  const hosted = Array.from({ length: partitionCount }, (_, number) => partitionAt(one, number, scheduler))
+  const logs = await openLogs(one, scheduler)
+  const hosted = Array.from({ length: partitionCount }, (_, number) => partitionAt(one, number, logs, scheduler))
   const streams = new LeaderStreams(
     { clusterId: 'c', localId: one, frameBytesMax: 1000 },
     {
@@ -112,15 +118,15 @@ function append(partition: Partition, count: number, paddingBytes = 0): void {
 }
 
 describe('the leader side', () => {
-  test('responds to a new position once, even without data', () => {
-    const { connect, take } = serving()
+  test('responds to a new position once, even without data', async () => {
+    const { connect, take } = await serving()
     connect().frame(frameOf([position()], 4))
     expect(bases(take())).toEqual([['0@0+0']])
     expect(take()).toEqual([])
   })
 
-  test('sends data frames only with credit and never resends bytes', () => {
-    const { connect, take, hosted } = serving()
+  test('sends data frames only with credit and never resends bytes', async () => {
+    const { connect, take, hosted } = await serving()
     const follower = connect()
     append(hosted[0]!.partition, 5, 900)
     follower.frame(frameOf([position()], 2))
@@ -131,8 +137,8 @@ describe('the leader side', () => {
     expect(bases(take())).toEqual([['0@1+1']])
   })
 
-  test('sends ahead of the credits when they take long to return', () => {
-    const { connect, take, hosted, scheduler } = serving()
+  test('sends ahead of the credits when they take long to return', async () => {
+    const { connect, take, hosted, scheduler } = await serving()
     const follower = connect()
     append(hosted[0]!.partition, 20, 950)
     follower.frame(frameOf([position()], 3))
@@ -144,8 +150,8 @@ describe('the leader side', () => {
     expect(take()).toEqual([])
   })
 
-  test('shares frames between busy partitions', () => {
-    const { connect, take, hosted } = serving(3)
+  test('shares frames between busy partitions', async () => {
+    const { connect, take, hosted } = await serving(3)
     for (const { partition } of hosted) append(partition, 4, 400)
     connect().frame(
       frameOf(
@@ -160,7 +166,7 @@ describe('the leader side', () => {
   })
 
   test('a busy partition does not starve a large batch that is read from a file', async () => {
-    const { connect, take, hosted } = serving(2)
+    const { connect, take, hosted } = await serving(2)
     const [busy, behind] = hosted as [(typeof hosted)[0], (typeof hosted)[0]]
     append(behind.partition, 1, 100_000)
     const read = behind.log.read.bind(behind.log)
@@ -177,12 +183,12 @@ describe('the leader side', () => {
     expect(seen).toContain('1@0+1')
   })
 
-  test('sends the high watermark without data and without credit', () => {
-    const { connect, take, hosted, scheduler } = serving()
-    const { partition, log } = hosted[0]!
+  test('sends the high watermark without data and without credit', async () => {
+    const { connect, take, hosted, scheduler } = await serving()
+    const { partition } = hosted[0]!
     const follower = connect()
     append(partition, 1)
-    log.syncNow()
+    await scheduler.advance(1)
     follower.frame(frameOf([position()], 1))
     take()
     follower.frame(frameOf([position({ fetchOffset: 1, durableEndOffset: 1, intent: 'acknowledge' })]))
@@ -192,13 +198,11 @@ describe('the leader side', () => {
     expect(take()).toMatchObject([{ partitions: [{ baseOffset: 1, highWatermark: 1, records: [] }] }])
   })
 
-  test('sends a high watermark update with the next records', () => {
-    const { connect, take, hosted, scheduler } = serving(2)
+  test('sends a high watermark update with the next records', async () => {
+    const { connect, take, hosted, scheduler } = await serving(2)
     const follower = connect()
-    for (const { partition, log } of hosted) {
-      append(partition, 1)
-      log.syncNow()
-    }
+    for (const { partition } of hosted) append(partition, 1)
+    await scheduler.advance(1)
     follower.frame(frameOf([position(), position({ partition: 1 })], 2))
     take()
     follower.frame(
@@ -220,8 +224,8 @@ describe('the leader side', () => {
     expect(take()).toEqual([])
   })
 
-  test('pauses while the stream is full and resumes when it drains', () => {
-    const { connect, take, hosted, setFull } = serving()
+  test('pauses while the stream is full and resumes when it drains', async () => {
+    const { connect, take, hosted, setFull } = await serving()
     const follower = connect()
     append(hosted[0]!.partition, 3, 900)
     setFull(true)
@@ -233,8 +237,8 @@ describe('the leader side', () => {
     expect(bases(take())).toEqual([['0@1+1'], ['0@2+1']])
   })
 
-  test('rejects an unknown epoch, and serves it as soon as it becomes leader in that epoch', () => {
-    const { connect, take, hosted, streams } = serving()
+  test('rejects an unknown epoch, and serves it as soon as it becomes leader in that epoch', async () => {
+    const { connect, take, hosted, streams } = await serving()
     connect().frame(frameOf([position({ currentLeaderEpoch: leaderEpoch(1) })], 1))
     expect(take()).toMatchObject([{ partitions: [{ errorCode: ErrorCode.UNKNOWN_LEADER_EPOCH, records: [] }] }])
     hosted[0]!.partition.follow(changed(newPartition(0, [one, two]), { leaderEpoch: leaderEpoch(1) }))
@@ -244,11 +248,11 @@ describe('the leader side', () => {
     expect(take()).toEqual([])
   })
 
-  test('fences a follower with an older epoch and ignores its acknowledgments', () => {
-    const { connect, take, hosted, streams } = serving()
-    const { partition, log } = hosted[0]!
+  test('fences a follower with an older epoch and ignores its acknowledgments', async () => {
+    const { connect, take, hosted, streams, scheduler } = await serving()
+    const { partition } = hosted[0]!
     append(partition, 1)
-    log.syncNow()
+    await scheduler.advance(1)
     const follower = connect()
     follower.frame(frameOf([position()], 1))
     take()
@@ -259,8 +263,8 @@ describe('the leader side', () => {
     expect(partition.highWatermark).toBe(0)
   })
 
-  test('reports the diverging epoch and waits for a new position', () => {
-    const { connect, take, hosted } = serving()
+  test('reports the diverging epoch and waits for a new position', async () => {
+    const { connect, take, hosted } = await serving()
     append(hosted[0]!.partition, 2)
     const follower = connect()
     follower.frame(frameOf([position({ fetchOffset: 5, lastFetchedEpoch: 0 })], 4))
@@ -271,8 +275,8 @@ describe('the leader side', () => {
     expect(take()).toMatchObject([{ partitions: [{ errorCode: ErrorCode.UNKNOWN_TOPIC_ID }] }])
   })
 
-  test('does not send a divergence that was found in an earlier leader epoch', () => {
-    const { connect, take, hosted, streams, setFull } = serving(2)
+  test('does not send a divergence that was found in an earlier leader epoch', async () => {
+    const { connect, take, hosted, streams, setFull } = await serving(2)
     const { partition } = hosted[0]!
     append(partition, 2)
     const follower = connect()
@@ -300,8 +304,8 @@ describe('the leader side', () => {
     [{ leaderId: nodeId(9) }, 'this is broker 1'],
     [{ followerBrokerEpoch: 6 }, 'stale broker epoch'],
     [{ followerId: one }, 'a broker does not follow itself'],
-  ])('rejects a stream with hello %j', (hello, reason) => {
-    const { connect, closed, streams } = serving()
+  ])('rejects a stream with hello %j', async (hello, reason) => {
+    const { connect, closed, streams } = await serving()
     connect(hello)
     expect(closed).toEqual([reason])
     expect(streams.size).toBe(0)
@@ -312,15 +316,15 @@ describe('the leader side', () => {
     frameOf([position({ durableEndOffset: 1 })]),
     frameOf([], 65),
     frameOf([], -1),
-  ])('closes the stream on an invalid frame', (frame) => {
-    const { connect, closed, streams } = serving()
+  ])('closes the stream on an invalid frame', async (frame) => {
+    const { connect, closed, streams } = await serving()
     connect().frame(frame)
     expect(closed.length).toBe(1)
     expect(streams.size).toBe(0)
   })
 
-  test('closes the stream on an acknowledgment of unsent offsets', () => {
-    const { connect, closed, take } = serving()
+  test('closes the stream on an acknowledgment of unsent offsets', async () => {
+    const { connect, closed, take } = await serving()
     const follower = connect()
     follower.frame(frameOf([position()]))
     take()
@@ -330,9 +334,9 @@ describe('the leader side', () => {
 })
 
 describe('the follower side', () => {
-  function following() {
+  async function following() {
     const scheduler = new VirtualScheduler()
-    const { partition, log } = partitionAt(two, 0, scheduler)
+    const { partition, log } = partitionAt(two, 0, await openLogs(two, scheduler), scheduler)
     const opened: { events: FollowerStreamEvents; sent: FollowerFrame[]; atMs: number }[] = []
     const fetcher = new FollowerFetcher(
       {
@@ -363,8 +367,8 @@ describe('the follower side', () => {
     return { scheduler, partition, log, opened, fetcher }
   }
 
-  test('announces its position with initial credit and returns credit only for data frames', () => {
-    const { scheduler, partition, opened, fetcher } = following()
+  test('announces its position with initial credit and returns credit only for data frames', async () => {
+    const { scheduler, partition, opened, fetcher } = await following()
     fetcher.follow(partition)
     scheduler.advanceSync(1)
     expect(opened[0]!.sent).toMatchObject([{ creditFrames: 3, positions: [{ intent: 'restart', fetchOffset: 0 }] }])
@@ -373,8 +377,8 @@ describe('the follower side', () => {
     expect(opened[0]!.sent.length).toBe(1)
   })
 
-  test('reconnects with increasing backoff, and immediately on new metadata', () => {
-    const { scheduler, partition, opened, fetcher } = following()
+  test('reconnects with increasing backoff, and immediately on new metadata', async () => {
+    const { scheduler, partition, opened, fetcher } = await following()
     fetcher.follow(partition)
     scheduler.advanceSync(1)
     const delays: number[] = []
@@ -414,8 +418,8 @@ describe('the follower side', () => {
     ],
   }
 
-  test('increases the backoff on repeated errors and resets it after a quiet period', () => {
-    const { scheduler, partition, opened, fetcher } = following()
+  test('increases the backoff on repeated errors and resets it after a quiet period', async () => {
+    const { scheduler, partition, opened, fetcher } = await following()
     fetcher.follow(partition)
     scheduler.advanceSync(1)
     const waitAfterRejection = (): number => {
@@ -433,8 +437,8 @@ describe('the follower side', () => {
     expect(waitAfterRejection()).toBeLessThanOrEqual(40)
   })
 
-  test('retries a rejected partition after a backoff', () => {
-    const { scheduler, partition, opened, fetcher } = following()
+  test('retries a rejected partition after a backoff', async () => {
+    const { scheduler, partition, opened, fetcher } = await following()
     fetcher.follow(partition)
     scheduler.advanceSync(1)
     opened[0]!.events.frame(refusal)

@@ -6,14 +6,16 @@ import { TOPIC } from './simulation/model-controller.ts'
 import { TestCluster } from './simulation/test-cluster.ts'
 import type { TestClusterOptions } from './simulation/test-cluster.ts'
 
-export const MANUAL = { sync: { kind: 'manual' }, slowReadProbability: 0 } as const
 export const orders = { topic: TOPIC, partition: 0 }
 
-export async function start(options: TestClusterOptions) {
+export async function start(options: TestClusterOptions & { readonly holdsSyncs?: true }) {
   const scheduler = new VirtualScheduler()
-  const cluster = new TestCluster(options, { scheduler })
+  const cluster = await TestCluster.open(options, { scheduler })
   cluster.publish()
   await scheduler.advance(50)
+  // The brokers have reported their log directories, which has changed the metadata.
+  cluster.publish()
+  if (options.holdsSyncs) cluster.holdSyncs()
   return { scheduler, cluster, leader: cluster.broker(1).manager, follower: cluster.brokers[1]?.manager }
 }
 

@@ -1,11 +1,13 @@
 /** The replication invariants, checked on the whole cluster after every event. */
 import { AssertionError } from '@kavka/kernel'
 import type { NodeId, TopicPartition } from '@kavka/protocol'
+import type { PartitionLog } from '@kavka/storage'
 import { TOPIC } from './model-controller.ts'
 import type { ModelController } from './model-controller.ts'
-import type { LogObserver, LogRemains, MemoryPartitionLog } from './memory-partition-log.ts'
 import type { ModelBatch } from './model-batch.ts'
 import type { SimulatedBroker } from './simulated-broker.ts'
+import { isIntact } from './simulated-disk.ts'
+import type { SimulatedDisk } from './simulated-disk.ts'
 
 export interface AckedRecord {
   readonly partition: number
@@ -28,11 +30,11 @@ export interface InvariantsOptions {
 export interface InvariantsDependencies {
   readonly controller: ModelController
   readonly brokers: () => Iterable<SimulatedBroker>
-  /** Disks of brokers that are down. */
-  readonly remains: (partition: number) => Iterable<LogRemains>
+  /** Includes the disks of brokers that are down. */
+  readonly disks: readonly SimulatedDisk[]
 }
 
-export class Invariants implements LogObserver {
+export class Invariants {
   readonly #options: InvariantsOptions
   readonly #dependencies: InvariantsDependencies
   readonly #truths: Truth[]
@@ -62,19 +64,34 @@ export class Invariants implements LogObserver {
     for (let partition = 0; partition < this.#options.partitionCount; partition++) {
       const truth = this.#truths[partition]!
       const logs = this.#logs(partition)
-      for (const { broker, log } of logs) this.#extendTruth(partition, truth, broker, log)
+      for (const { broker } of logs) this.#extendTruth(partition, truth, broker)
       for (const { broker, log } of logs) {
-        this.#logMatching(partition, truth, broker, log)
-        this.#offsetDensity(log)
-        this.#divergenceReported(partition, broker, log)
+        this.#observe(log)
+        this.#logMatching(partition, truth, broker)
+        this.#offsetDensity(log, broker.disk.batches(partition))
+        this.#divergenceReported(partition, broker)
       }
       this.#candidatesComplete(partition, truth)
       this.#superset(partition)
     }
   }
 
+  /** Makes the log report its truncations. */
+  #observe(log: PartitionLog): void {
+    if (Object.hasOwn(log, 'truncateTo')) return
+    const [truncateTo, truncateFully] = [log.truncateTo.bind(log), log.truncateFullyAndStartAt.bind(log)]
+    log.truncateTo = (endOffset) => {
+      this.#truncated(log, endOffset)
+      truncateTo(endOffset)
+    }
+    log.truncateFullyAndStartAt = (startOffset, reason) => {
+      this.#truncated(log, Math.min(startOffset, log.logStartOffset))
+      truncateFully(startOffset, reason)
+    }
+  }
+
   /** P10: an ISR member never truncates committed records. */
-  truncated(log: MemoryPartitionLog, to: number): void {
+  #truncated(log: PartitionLog, to: number): void {
     const { partition } = log.topicPartition
     const owner = this.#logs(partition).find((entry) => entry.log === log)
     if (owner === undefined) return
@@ -93,7 +110,9 @@ export class Invariants implements LogObserver {
     const { partition, offset } = record
     const view = broker.manager.partition(topicPartition(partition))
     this.#judge('P9 AckRule', view !== null && view.highWatermark > offset, { broker: broker.id, offset })
-    const holders = [...this.#disks(partition)].filter((batches) => batches.some((batch) => holds(batch, record)))
+    const holders = this.#dependencies.disks.filter((disk) =>
+      disk.durableBatches(partition).some((batch) => holds(batch, record)),
+    )
     this.#judge('P9 AckRule', holders.length >= this.#options.minIsr, { ...record, holders: holders.length })
     const committed = this.#truths[partition]!.committed.find((batch) => batch.baseOffset === offset)
     this.#judge('P12 LeaderEpochFencing', committed?.value === record.value, { ...record, committed: committed?.value })
@@ -103,8 +122,9 @@ export class Invariants implements LogObserver {
   nothingAckedIsLost(): void {
     for (let partition = 0; partition < this.#options.partitionCount; partition++) {
       const onDisk = new Set<string>()
-      for (const batches of this.#intactDisks(partition))
-        for (const batch of batches) onDisk.add(keyOf(batch.baseOffset, batch.value))
+      for (const disk of this.#dependencies.disks)
+        for (const batch of disk.durableBatches(partition).filter(isIntact))
+          onDisk.add(keyOf(batch.baseOffset, batch.value))
       for (const record of this.#acked) {
         if (record.partition !== partition) continue
         this.#judge('P6 NoCommittedLossGlobally', onDisk.has(keyOf(record.offset, record.value)), { ...record })
@@ -137,11 +157,11 @@ export class Invariants implements LogObserver {
   }
 
   /** P1 and P5: a leader's high watermark commits all records below it, and no two leaders commit different records. */
-  #extendTruth(partition: number, truth: Truth, broker: SimulatedBroker, log: MemoryPartitionLog): void {
+  #extendTruth(partition: number, truth: Truth, broker: SimulatedBroker): void {
     const view = broker.manager.partition(topicPartition(partition))
     if (view?.role !== 'leader' || view.highWatermark <= truth.committedEnd) return
     this.#judge('P9 AckRule', view.isr.length >= this.#options.minIsr, { broker: broker.id, isr: view.isr.join() })
-    for (const batch of log.batches) {
+    for (const batch of broker.disk.batches(partition)) {
       if (batch.baseOffset < truth.committedEnd || batch.lastOffset >= view.highWatermark) continue
       this.#judge('P1 StrongIsr', batch.baseOffset === truth.committedEnd, { broker: broker.id, at: batch.baseOffset })
       truth.committed.push(batch)
@@ -149,33 +169,37 @@ export class Invariants implements LogObserver {
     }
   }
 
-  #logMatching(partition: number, truth: Truth, broker: SimulatedBroker, log: MemoryPartitionLog): void {
+  #logMatching(partition: number, truth: Truth, broker: SimulatedBroker): void {
     const view = broker.manager.partition(topicPartition(partition))
-    const end = Math.min(view?.highWatermark ?? 0, truth.committedEnd)
-    this.#judge('P5 LogMatching', agrees(log.batches, truth.committed, end), { broker: broker.id, end })
+    const written = broker.disk.batches(partition)
+    // A follower can advance its high watermark over appends that it writes at the end of the tick.
+    const end = Math.min(view?.highWatermark ?? 0, truth.committedEnd, (written.at(-1)?.lastOffset ?? -1) + 1)
+    this.#judge('P5 LogMatching', agrees(written, truth.committed, end), { broker: broker.id, end })
   }
 
-  #offsetDensity(log: MemoryPartitionLog): void {
+  /** The appends of the current tick are not in the files yet. */
+  #offsetDensity(log: PartitionLog, written: readonly ModelBatch[]): void {
     let next: number = log.logStartOffset
     let isDense = true
-    for (const batch of log.batches) {
+    for (const batch of written) {
       isDense &&= batch.baseOffset === next
       next = batch.lastOffset + 1
     }
-    this.#judge('P13 OffsetDensity', isDense && next === log.logEndOffset, { end: log.logEndOffset, next })
+    this.#judge('P13 OffsetDensity', isDense && log.durableEndOffset <= next && next <= log.logEndOffset, {
+      end: log.logEndOffset,
+      next,
+    })
   }
 
   /** P15: a follower that fetches has a prefix of its leader's log. */
-  #divergenceReported(partition: number, broker: SimulatedBroker, log: MemoryPartitionLog): void {
+  #divergenceReported(partition: number, broker: SimulatedBroker): void {
     const view = broker.manager.partition(topicPartition(partition))
-    const last = log.batches.at(-1)
+    const last = broker.disk.batches(partition).at(-1)
     if (view?.role !== 'follower' || last === undefined || !isFetching(view)) return
     for (const other of this.#dependencies.brokers()) {
       const leader = other.manager.partition(topicPartition(partition))
       if (leader?.role !== 'leader' || leader.leaderEpoch !== view.leaderEpoch) continue
-      const same = other.store
-        .get(topicPartition(partition))!
-        .batches.find(({ baseOffset }) => baseOffset === last.baseOffset)
+      const same = other.disk.batches(partition).find(({ baseOffset }) => baseOffset === last.baseOffset)
       this.#judge('P15 DivergenceReported', same?.value === last.value && same.epoch === last.epoch, {
         follower: broker.id,
         leader: other.id,
@@ -190,7 +214,8 @@ export class Invariants implements LogObserver {
     for (const { broker, log } of this.#logs(partition)) {
       if (!isr.includes(broker.id)) continue
       const isComplete =
-        log.logEndOffset >= truth.committedEnd && agrees(log.batches, truth.committed, truth.committedEnd)
+        log.logEndOffset >= truth.committedEnd &&
+        agrees(broker.disk.batches(partition), truth.committed, truth.committedEnd)
       this.#judge(broker.id === leader ? 'P2 LeaderCompleteness' : 'P3 LeaderCandidateCompleteness', isComplete, {
         broker: broker.id,
         end: log.logEndOffset,
@@ -217,24 +242,13 @@ export class Invariants implements LogObserver {
     }
   }
 
-  #logs(partition: number): { readonly broker: SimulatedBroker; readonly log: MemoryPartitionLog }[] {
+  #logs(partition: number): { readonly broker: SimulatedBroker; readonly log: PartitionLog }[] {
     const logs = []
     for (const broker of this.#dependencies.brokers()) {
-      const log = broker.store.get(topicPartition(partition))
+      const log = broker.logs.get(topicPartition(partition))
       if (log !== null && broker.isAlive) logs.push({ broker, log })
     }
     return logs
-  }
-
-  *#disks(partition: number): Iterable<readonly ModelBatch[]> {
-    for (const broker of this.#dependencies.brokers()) yield broker.store.durableBatches(topicPartition(partition))
-    for (const remains of this.#dependencies.remains(partition)) yield remains.batches
-  }
-
-  *#intactDisks(partition: number): Iterable<readonly ModelBatch[]> {
-    for (const broker of this.#dependencies.brokers()) yield broker.store.intactBatches(topicPartition(partition))
-    for (const { batches, corrupted } of this.#dependencies.remains(partition))
-      yield batches.filter((batch) => !corrupted.has(batch))
   }
 
   #judge(name: string, holds: boolean, details: Record<string, unknown>): void {

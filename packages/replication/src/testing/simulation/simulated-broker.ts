@@ -1,23 +1,17 @@
-/** One incarnation of a broker: a real replica manager on an in-memory disk. After a crash it handles no events. */
+/** One incarnation of a broker: a real replica manager with real logs. After a crash it handles no events. */
 import type { ControllerChannel, MetadataImage } from '@kavka/controller'
 import { emptyImage } from '@kavka/controller'
 import { silentLogger } from '@kavka/kernel'
 import type { Random, Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
-import type { LogConfig } from '@kavka/storage'
-import type { ReplicationTransport } from '../../ports.ts'
+import type { LogManager } from '@kavka/storage'
+import type { ReadReplica, ReplicationTransport } from '../../ports.ts'
 import { ReplicaManagerShell } from '../../replica-manager.ts'
 import type { ReplicationThrottles } from '../../streams/replication-throttle.ts'
-import { MemoryLogStore } from './memory-log-store.ts'
-import type { Remains } from './memory-log-store.ts'
-import type { LogObserver, MemoryLogOptions } from './memory-partition-log.ts'
 import { changesBetween, LISTENER } from './model-controller.ts'
+import type { LogsOptions, SimulatedDisk } from './simulated-disk.ts'
 
-export interface SimulatedBrokerOptions {
-  readonly id: NodeId
-  readonly brokerEpoch: number
-  readonly logConfig: LogConfig
-  readonly log: MemoryLogOptions
+export interface SimulatedBrokerOptions extends LogsOptions {
   readonly replicaLagTimeMsMax: number
   readonly replicaSelector?: 'leader' | 'rack-aware'
   readonly throttles?: ReplicationThrottles
@@ -28,25 +22,39 @@ export interface SimulatedBrokerDependencies {
   readonly random: Random
   readonly transport: ReplicationTransport
   readonly controller: ControllerChannel
-  readonly remains: Remains
-  readonly observer: LogObserver | null
+  readonly disk: SimulatedDisk
+  readonly readReplica: ReadReplica
+  /** Called once the logs are open. Returns the broker epoch. */
+  readonly register: () => number
   readonly afterEvent: () => void
 }
 
 export class SimulatedBroker {
   readonly id: NodeId
-  readonly brokerEpoch: number
-  readonly store: MemoryLogStore
+  readonly disk: SimulatedDisk
+  readonly logs: LogManager
   readonly manager: ReplicaManagerShell
-  isAlive = true
+  readonly #life: { isAlive: boolean }
   #image: MetadataImage = emptyImage
 
-  constructor(options: SimulatedBrokerOptions, dependencies: SimulatedBrokerDependencies) {
+  static async open(options: SimulatedBrokerOptions, dependencies: SimulatedBrokerDependencies) {
+    const life = { isAlive: true }
+    const scheduler = whileAlive(life, dependencies)
+    const logs = await dependencies.disk.openLogs(options, scheduler)
+    return new SimulatedBroker(options, { ...dependencies, scheduler }, logs, life)
+  }
+
+  private constructor(
+    options: SimulatedBrokerOptions,
+    { scheduler, random, transport, controller, disk, readReplica, register }: SimulatedBrokerDependencies,
+    logs: LogManager,
+    life: { isAlive: boolean },
+  ) {
     this.id = options.id
-    this.brokerEpoch = options.brokerEpoch
-    const { random, transport, controller } = dependencies
-    const scheduler = this.#whileAlive(dependencies.scheduler, dependencies.afterEvent)
-    this.store = new MemoryLogStore(options.log, { scheduler, random }, dependencies.remains, dependencies.observer)
+    this.disk = disk
+    this.logs = logs
+    this.#life = life
+    const brokerEpoch = register()
     this.manager = new ReplicaManagerShell(
       {
         nodeId: options.id,
@@ -63,17 +71,22 @@ export class SimulatedBroker {
         parkedMax: 10_000,
       },
       {
-        logs: this.store,
+        logs,
+        readReplica,
         transport,
         controller: this.#guarded(controller),
         scheduler,
         random,
         logger: silentLogger,
-        brokerEpoch: () => options.brokerEpoch,
+        brokerEpoch: () => brokerEpoch,
         logConfigOf: () => options.logConfig,
         ...(options.throttles === undefined ? {} : { throttles: options.throttles }),
       },
     )
+  }
+
+  get isAlive(): boolean {
+    return this.#life.isAlive
   }
 
   get image(): MetadataImage {
@@ -87,29 +100,10 @@ export class SimulatedBroker {
     this.manager.publish(image, changesBetween(previous, image), previous)
   }
 
-  crash(): Remains {
-    this.isAlive = false
-    return this.store.crash()
-  }
-
-  async stop(): Promise<Remains> {
-    await this.manager.stop()
-    this.isAlive = false
-    return this.store.close()
-  }
-
-  #whileAlive(scheduler: Scheduler, afterEvent: () => void): Scheduler {
-    const guard = (callback: () => void) => () => {
-      if (!this.isAlive) return
-      callback()
-      afterEvent()
-    }
-    return {
-      wallMs: () => scheduler.wallMs(),
-      monotonicMs: () => scheduler.monotonicMs(),
-      after: (delayMs, callback) => scheduler.after(delayMs, guard(callback)),
-      soon: (callback) => scheduler.soon(guard(callback)),
-    }
+  /** Simulates a power failure. With `random`, a part of the unsynced writes survives. */
+  crash(random?: Random): void {
+    this.#life.isAlive = false
+    this.disk.crash(random)
   }
 
   /** Drops responses that arrive after a crash. */
@@ -123,5 +117,19 @@ export class SimulatedBroker {
         }),
       openSession: (session, onClosed) => controller.openSession(session, onClosed),
     }
+  }
+}
+
+function whileAlive(life: { isAlive: boolean }, { scheduler, afterEvent }: SimulatedBrokerDependencies): Scheduler {
+  const guard = (callback: () => void) => () => {
+    if (!life.isAlive) return
+    callback()
+    afterEvent()
+  }
+  return {
+    wallMs: () => scheduler.wallMs(),
+    monotonicMs: () => scheduler.monotonicMs(),
+    after: (delayMs, callback) => scheduler.after(delayMs, guard(callback)),
+    soon: (callback) => scheduler.soon(guard(callback)),
   }
 }

@@ -5,15 +5,14 @@
 import { seededRandom } from '@kavka/kernel'
 import type { Random, Scheduler } from '@kavka/kernel'
 import type { ControllerChannel, ControllerReply } from '@kavka/controller'
-import { nodeId, topicPartitionName } from '@kavka/protocol'
+import { nodeId } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { topicDefaults } from '@kavka/testkit'
 import { Invariants, topicPartition } from './invariants.ts'
-import type { Remains } from './memory-log-store.ts'
-import type { MemoryPartitionLog } from './memory-partition-log.ts'
 import { ModelClient, PARTITIONS } from './model-client.ts'
 import { ModelController } from './model-controller.ts'
 import { SimulatedBroker } from './simulated-broker.ts'
+import { isIntact, SimulatedDisk, WITHOUT_CACHES } from './simulated-disk.ts'
 import { SimulatedStreams } from './simulated-transport.ts'
 
 /** The fault types that a seed enables. */
@@ -50,7 +49,9 @@ export class SimulatedCluster {
   readonly #streams: SimulatedStreams
   readonly #invariants: Invariants
   readonly #brokers = new Map<NodeId, SimulatedBroker>()
-  readonly #remains = new Map<NodeId, Remains>()
+  readonly #disks: readonly SimulatedDisk[]
+  /** The brokers that are opening their logs. */
+  readonly #starting = new Set<NodeId>()
   readonly #controllerCut = new Set<NodeId>()
   readonly #client: ModelClient
   #crashes = 0
@@ -68,13 +69,12 @@ export class SimulatedCluster {
       { delayMsMax: 2, fullProbability: this.#mix.fullStreams ? 0.1 : 0, noticeMsMax: this.#mix.cuts ? 800 : 5 },
       { scheduler, random: this.#random },
     )
+    const syncDelayMs = () => this.#random.unit() * (this.#mix.slowDisks ? 60 : 2)
+    const reads = this.#mix.slowReads ? { readDelayMs: () => this.#random.unit() * 0.2 } : {}
+    this.#disks = BROKERS.map(() => new SimulatedDisk({ syncDelayMs, ...reads }, { scheduler }))
     this.#invariants = new Invariants(
       { partitionCount: PARTITIONS, minIsr: MIN_ISR },
-      {
-        controller: this.#controller,
-        brokers: () => this.#brokers.values(),
-        remains: (partition) => this.#remainsOf(partition),
-      },
+      { controller: this.#controller, brokers: () => this.#brokers.values(), disks: this.#disks },
     )
     this.#client = new ModelClient({
       random: this.#random,
@@ -86,7 +86,7 @@ export class SimulatedCluster {
       },
     })
     this.#controller.onChange = () => this.#broadcast()
-    for (const id of BROKERS) this.#start(id)
+    for (const id of BROKERS) this.#start(id, () => this.#controller.brokerEpoch(id))
   }
 
   /** Throws the first invariant violation. */
@@ -99,9 +99,6 @@ export class SimulatedCluster {
     this.#isRunning = true
     this.#repeat(25, () => this.#client.step(BROKERS, this.#faultsOn ? 'read-and-write' : 'read'))
     this.#repeat(250, () => this.#faultStep())
-    this.#repeat(400, () => {
-      for (const broker of this.#brokers.values()) broker.store.checkpoint()
-    })
   }
 
   /** Ends all faults. The cluster must recover within `HEAL_MS`. */
@@ -168,42 +165,47 @@ export class SimulatedCluster {
     }
   }
 
-  #start(id: NodeId): void {
-    const dependencies = {
-      scheduler: this.#scheduler,
-      random: this.#random,
-      transport: this.#streams.transportOf(id),
-      controller: this.#channelOf(id),
-      remains: this.#remains.get(id) ?? new Map(),
-      observer: this.#invariants,
-      afterEvent: () => this.#guard(() => this.#invariants.checkAll()),
-    }
-    const broker = new SimulatedBroker(
+  #start(id: NodeId, register: () => number): void {
+    if (this.#starting.has(id)) return
+    this.#starting.add(id)
+    const caches = this.#mix.rot || this.#mix.slowReads ? WITHOUT_CACHES : {}
+    SimulatedBroker.open(
       {
         id,
-        brokerEpoch: this.#controller.brokerEpoch(id),
         logConfig: { ...topicDefaults, minInsyncReplicas: MIN_ISR },
-        log: {
-          sync: { kind: 'after', delayMsMax: this.#mix.slowDisks ? 60 : 2 },
-          slowReadProbability: this.#mix.slowReads ? 0.3 : 0,
-        },
+        manager: { ...caches, highWatermarkCheckpointIntervalMs: 400 },
         replicaLagTimeMsMax: LAG_MS_MAX,
       },
-      dependencies,
+      {
+        scheduler: this.#scheduler,
+        random: this.#random,
+        transport: this.#streams.transportOf(id),
+        controller: this.#channelOf(id),
+        disk: this.#disks[id - 1]!,
+        readReplica: async (other, request) =>
+          this.#brokers.get(other)?.manager.readBatches(request) ?? { kind: 'unknown' },
+        register,
+        afterEvent: () => this.#guard(() => this.#invariants.checkAll()),
+      },
+    ).then(
+      (broker) => {
+        this.#starting.delete(id)
+        this.#brokers.set(id, broker)
+        this.#publishLater(broker)
+      },
+      (cause: unknown) => (this.#failure ??= cause),
     )
-    this.#remains.delete(id)
-    this.#brokers.set(id, broker)
-    this.#publishLater(broker)
   }
 
   #restart(id: NodeId): void {
-    this.#controller.register(id)
-    this.#start(id)
-    this.#scheduler.after(50 + this.#random.below(500), () =>
-      this.#guard(() => {
-        if (this.#brokers.has(id)) this.#controller.unfence(id)
-      }),
-    )
+    this.#start(id, () => {
+      this.#scheduler.after(50 + this.#random.below(500), () =>
+        this.#guard(() => {
+          if (this.#brokers.has(id)) this.#controller.unfence(id)
+        }),
+      )
+      return this.#controller.register(id)
+    })
   }
 
   #broadcast(): void {
@@ -288,17 +290,17 @@ export class SimulatedCluster {
    * batches are excluded: they may exist only on the leader, and this controller has no eligible leader replicas (ELR).
    */
   #rot(id: NodeId, partition: number): void {
-    const logOf = (other: NodeId): MemoryPartitionLog | null =>
-      this.#brokers.get(other)?.store.get(topicPartition(partition)) ?? null
-    // A broker that is down may have a corrupt log.
+    const logOf = (other: NodeId) => this.#brokers.get(other)?.logs.get(topicPartition(partition)) ?? null
     const mayBeCorrupt = (other: NodeId): boolean =>
-      this.#controller.isLost(partition, other) || logOf(other)?.corrupted.size !== 0
-    const log = logOf(id)
-    const committed = log?.batches.filter(({ lastOffset }) => lastOffset < log.highWatermark) ?? []
-    if (log === null || committed.length === 0 || BROKERS.some(mayBeCorrupt)) return
+      this.#controller.isLost(partition, other) ||
+      logOf(other)?.corruption !== null ||
+      !this.#disks[other - 1]!.batches(partition).every(isIntact)
+    const disk = this.#disks[id - 1]!
+    const committed = disk.batches(partition).filter(({ lastOffset }) => lastOffset < (logOf(id)?.highWatermark ?? 0))
+    if (committed.length === 0 || BROKERS.some(mayBeCorrupt)) return
     const { isr } = this.#controller.partition(partition)
     if (isr.includes(id) && isr.length < MIN_ISR) return
-    log.rot(committed[this.#random.below(committed.length)]!)
+    disk.corruptBatch(partition, this.#random.below(committed.length))
     this.#rots++
   }
 
@@ -316,7 +318,7 @@ export class SimulatedCluster {
     const broker = this.#brokers.get(id)
     if (broker === undefined) return
     this.#crashes++
-    this.#remains.set(id, broker.crash())
+    broker.crash(this.#random)
     this.#brokers.delete(id)
     this.#client.forget(broker)
     this.#streams.kill(id)
@@ -331,14 +333,6 @@ export class SimulatedCluster {
         if (!this.#brokers.has(id)) this.#restart(id)
       }),
     )
-  }
-
-  *#remainsOf(partition: number) {
-    const name = topicPartitionName(topicPartition(partition))
-    for (const remains of this.#remains.values()) {
-      const log = remains.get(name)
-      if (log !== undefined) yield log
-    }
   }
 
   #repeat(intervalMs: number, step: () => void): void {
