@@ -23,7 +23,7 @@ export async function storedRecords(
   const source = replicaSource(replicas, { topicPartition, topicId: null, currentLeaderEpoch: -1 }, systemScheduler)
   const stored: StoredRecord[] = []
   try {
-    for (let offset: number = view.log.logStartOffset; offset < view.highWatermark;) {
+    for (let offset: number = view.records.startOffset; offset < view.highWatermark;) {
       const { records, nextOffset } = await readRecords(source, offset, READ_OPTIONS)
       // The remaining records are beyond the last stable offset (LSO).
       if (nextOffset === offset) break

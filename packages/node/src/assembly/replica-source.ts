@@ -33,9 +33,9 @@ export function replicaSource(replicas: ReplicaManager, led: LedPartition, sched
       const records = Buffer.concat(fetched!.records)
       memory?.giveBack()
       if (errorCode === ErrorCode.NONE) return { ...fetched!, records }
-      const log = replicas.partition(led.topicPartition)?.log
-      if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE || log === undefined) throw new BrokerError(errorCode)
-      return { restartOffset: log.logStartOffset }
+      const view = replicas.partition(led.topicPartition)
+      if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE || view === null) throw new BrokerError(errorCode)
+      return { restartOffset: view.records.startOffset }
     },
   }
 }
