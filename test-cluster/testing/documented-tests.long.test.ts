@@ -18,6 +18,6 @@ test('the documentation shows the same code', () => {
   const shown = page
     .slice(page.indexOf('## Example tests'), page.indexOf('## Time'))
     .match(/(?<=```js\n)[^`]*(?:`(?!``)[^`]*)*(?=```)/g)!
-  expect(shown).toHaveLength(4)
+  expect(shown).toHaveLength(2)
   expect(shown.map((code) => example.includes(code))).toEqual(shown.map(() => true))
 })
