@@ -45,6 +45,21 @@ storage:
   className: ""
   accessModes: [ReadWriteOnce]
 
+# The bucket for tiered storage. Other kavka.bucket.* keys belong in `config`.
+bucket:
+  # s3://BUCKET/PREFIX, with a separate prefix for each cluster.
+  url: ""
+  region: ""
+  # The address of a store other than Amazon S3, such as https://minio.example.com:9000.
+  endpoint: ""
+  # An existing Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Leave it empty to use an IAM role.
+  existingSecret: ""
+
+# The service account of the nodes. An annotation gives them an IAM role through web identity.
+serviceAccount:
+  annotations: {}
+  #  eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/kavka
+
 resources:
   requests:
     cpu: 500m

@@ -31,6 +31,8 @@ const WRONG_VALUES = [
     'processes=2,external.enabled=true,external.addresses={a:1,b:2,c:3},external.nodePorts={30000,30001,30010}',
     'nodes 0 and 2 both need port 30010',
   ],
+  ['bucket.url=s3://id:key@logs', 'url'],
+  ['config.kavka\\.bucket\\.secret\\.access\\.key=a', 'bucket.existingSecret'],
   ['restProxy.enabled=true', 'restProxy.allowAnonymous'],
   ['console.enabled=true', 'console.allowAnonymous'],
   ['schemaRegistry.enabled=true', 'schemaRegistry.allowAnonymous'],

@@ -45,6 +45,12 @@
 {{- if ne (include "kavka.processes" .) "1" -}}
 {{- $_ := set $defaults "kavka.processes" (include "kavka.processes" .) -}}
 {{- end -}}
+{{- if hasKey .Values.config "kavka.bucket.secret.access.key" -}}
+{{- fail "config.kavka.bucket.secret.access.key cannot be set, because it would be stored in a ConfigMap: use bucket.existingSecret" -}}
+{{- end -}}
+{{- range $key, $value := pick (.Values.bucket | default dict) "url" "region" "endpoint" -}}
+{{- if $value }}{{ $_ := set $defaults (printf "kavka.bucket.%s" $key) $value }}{{ end -}}
+{{- end -}}
 {{- $rest := .Values.restProxy | default dict -}}
 {{- if $rest.enabled -}}
 {{- $protocols := toString (get .Values.config "listener.security.protocol.map") -}}
@@ -109,6 +115,19 @@
 controllers: {{ quote .Values.controllers }}
 server.properties: | {{- include "kavka.properties" . | trim | nindent 2 }}
 node-properties.mjs: | {{- .Files.Get "files/node-properties.mjs" | trim | nindent 2 }}
+{{- end }}
+
+{{/* The variables of a node: the keys of the bucket, then the user's. */}}
+{{- define "kavka.nodeEnv" -}}
+{{- with $secret := (.Values.bucket | default dict).existingSecret }}
+{{- range list "ACCESS_KEY_ID" "SECRET_ACCESS_KEY" }}
+- name: KAFKA_KAVKA_BUCKET_{{ . }}
+  valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: AWS_{{ . }}}}
+{{- end }}
+{{- end }}
+{{- with .Values.env }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{/* The variables of files/node-properties.mjs that are the same for all pods. */}}

@@ -3,6 +3,9 @@ kind: ServiceAccount
 metadata:
   name: {{ include "kavka.name" . }}
   labels: {{- include "kavka.labels" . | nindent 4 }}
+  {{- with (.Values.serviceAccount | default dict).annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 automountServiceAccountToken: false
 {{- if .Values.rack.enabled }}
 ---

@@ -108,8 +108,8 @@ spec:
           image: {{ include "kavka.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           command: [kavka, server, /etc/kavka/node/server.properties]
-          {{- with .Values.env }}
-          env: {{- toYaml . | nindent 12 }}
+          {{- with include "kavka.nodeEnv" . | trim }}
+          env: {{- . | nindent 12 }}
           {{- end }}
           {{- with .Values.envFrom }}
           envFrom: {{- toYaml . | nindent 12 }}

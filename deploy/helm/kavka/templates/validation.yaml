@@ -50,8 +50,8 @@ spec:
         - name: validate
           {{- include "kavka.jobContainer" . | nindent 10 }}
           command: [sh, /etc/kavka/cluster/validate.sh, /etc/kavka/node]
-          {{- with .Values.env }}
-          env: {{- toYaml . | nindent 12 }}
+          {{- with include "kavka.nodeEnv" . | trim }}
+          env: {{- . | nindent 12 }}
           {{- end }}
           {{- with .Values.envFrom }}
           envFrom: {{- toYaml . | nindent 12 }}

@@ -16,6 +16,8 @@ config:
     PlainLoginModule required \
       user_ada="secret";
 storage: {size: 500Gi, className: fast}
+bucket: {url: "s3://logs/shop", region: eu-west-1, endpoint: "https://minio.example.com:9000", existingSecret: bucket-keys}
+serviceAccount: {annotations: {eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/kavka"}}
 rack: {label: topology.kubernetes.io/region}
 external:
   enabled: true

@@ -76,6 +76,8 @@ metadata:
     app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: kavka-0.3.0
+  annotations:
+    eks.amazonaws.com/role-arn: arn:aws:iam::123456789012:role/kavka
 automountServiceAccountToken: false
 ---
 # Source: kavka/templates/configmap.yaml
@@ -96,6 +98,9 @@ data:
     default.replication.factor=3
     initial.broker.registration.timeout.ms=2147483647
     inter.broker.listener.name=PLAINTEXT
+    kavka.bucket.endpoint=https://minio.example.com:9000
+    kavka.bucket.region=eu-west-1
+    kavka.bucket.url=s3://logs/shop
     kavka.console.allow.anonymous=true
     kavka.console.allowed.hosts=shop-kavka-console,shop-kavka-console.streams,shop-kavka-console.streams.svc,shop-kavka-console.streams.svc.cluster.local,kafka.example.com
     kavka.console.enable=true
@@ -902,7 +907,7 @@ spec:
         app.kubernetes.io/instance: shop
         team: streams
       annotations:
-        checksum/config: 4ddd2c4d4768f8fde9b37ef29b9d60348ca9844ae33f7c6deec54b6cb41c1c98
+        checksum/config: 4263655a730cf5ea6a7fd10964411e051532067fad67fb15b0ef6916f549923a
         example.com/team: streams
     spec:
       serviceAccountName: shop-kavka
@@ -983,6 +988,10 @@ spec:
           imagePullPolicy: IfNotPresent
           command: [kavka, server, /etc/kavka/node/server.properties]
           env:
+            - name: KAFKA_KAVKA_BUCKET_ACCESS_KEY_ID
+              valueFrom: {secretKeyRef: {name: "bucket-keys", key: AWS_ACCESS_KEY_ID}}
+            - name: KAFKA_KAVKA_BUCKET_SECRET_ACCESS_KEY
+              valueFrom: {secretKeyRef: {name: "bucket-keys", key: AWS_SECRET_ACCESS_KEY}}
             - name: NODE_OPTIONS
               value: --max-old-space-size=1024
           envFrom:
@@ -1519,6 +1528,9 @@ data:
     default.replication.factor=3
     initial.broker.registration.timeout.ms=2147483647
     inter.broker.listener.name=PLAINTEXT
+    kavka.bucket.endpoint=https://minio.example.com:9000
+    kavka.bucket.region=eu-west-1
+    kavka.bucket.url=s3://logs/shop
     kavka.console.allow.anonymous=true
     kavka.console.allowed.hosts=shop-kavka-console,shop-kavka-console.streams,shop-kavka-console.streams.svc,shop-kavka-console.streams.svc.cluster.local,kafka.example.com
     kavka.console.enable=true
@@ -2094,6 +2106,10 @@ spec:
               drop: [ALL]
           command: [sh, /etc/kavka/cluster/validate.sh, /etc/kavka/node]
           env:
+            - name: KAFKA_KAVKA_BUCKET_ACCESS_KEY_ID
+              valueFrom: {secretKeyRef: {name: "bucket-keys", key: AWS_ACCESS_KEY_ID}}
+            - name: KAFKA_KAVKA_BUCKET_SECRET_ACCESS_KEY
+              valueFrom: {secretKeyRef: {name: "bucket-keys", key: AWS_SECRET_ACCESS_KEY}}
             - name: NODE_OPTIONS
               value: --max-old-space-size=1024
           envFrom:
