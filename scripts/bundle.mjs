@@ -1,5 +1,6 @@
 // Bundles the output of `tsc -b` with esbuild. Each bundle is one file that contains all its JavaScript, including
 // what it imports lazily, so a running process never reads code from a package that has been upgraded on disk.
+// The exception is AWS's credential chain. It contains no Kavka code, so its version need not match.
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -17,6 +18,7 @@ const BUNDLES = {
   'kavka-testing': 'kavka/dist/testing.js',
   commands: 'kavka/dist/main.js',
   tools: 'tools/dist/index.js',
+  'aws-credential-chain': 'object-store/dist/s3/aws-credential-chain.js',
   'batch-thread-main': 'storage/dist/log/batch-workers/batch-thread-main.js',
   'cleaning-thread-main': 'storage/dist/log/cleaner/thread/cleaning-thread-main.js',
 }
@@ -30,6 +32,15 @@ const nodeInItsOwnBundle = {
   setup: ({ onResolve }) =>
     onResolve({ filter: /\/(run-node|run-host|run-child|recover|check-settings|examine-bucket)\.js$/ }, () => ({
       path: './kavka.cjs',
+      external: true,
+    })),
+}
+
+const credentialChainInItsOwnBundle = {
+  name: 'credential-chain-in-its-own-bundle',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /^\.\/aws-credential-chain\.js$/ }, () => ({
+      path: './aws-credential-chain.cjs',
       external: true,
     })),
 }
@@ -63,7 +74,7 @@ async function bundle(name, entry) {
     legalComments: 'none',
     define: { 'import.meta.url': 'kavkaBundleUrl' },
     banner: { js: "'use strict'; const kavkaBundleUrl = require('node:url').pathToFileURL(__filename).href;" },
-    plugins: name === 'commands' ? [nodeInItsOwnBundle] : [],
+    plugins: name === 'commands' ? [nodeInItsOwnBundle] : [credentialChainInItsOwnBundle],
     logLevel: 'warning',
   })
   if (name === 'commands' && Object.keys(metafile.inputs).some((path) => path.includes('packages/node/')))

@@ -22,7 +22,7 @@ export interface StoredObject {
 }
 
 export interface ObjectPage {
-  /** In key order. A page can be short or empty although more pages follow. */
+  /** Most stores list in key order, but rclone does not. A page can be short or empty although more pages follow. */
   readonly objects: readonly StoredObject[]
   /** The token for the next page, or undefined after the last page. */
   readonly next: string | undefined

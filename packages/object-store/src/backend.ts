@@ -34,7 +34,7 @@ export class StoreFailure extends Error {
 export const closedFailure = (): StoreFailure => new StoreFailure('unavailable', 'the store is closed')
 
 export function codeOf(error: unknown): string {
-  return String((error as NodeJS.ErrnoException | undefined)?.code ?? '')
+  return String((error as { code?: unknown } | undefined)?.code ?? '')
 }
 
 export function messageOf(error: unknown): string {

@@ -15,6 +15,7 @@ const external = [
   'prom-client',
   'node-forge',
   'jose',
+  '@aws-sdk/credential-provider-node',
   '@grpc/proto-loader',
 ]
 /** Bundled CommonJS packages call `require` at run time. */

@@ -66,6 +66,12 @@ describe('requests', () => {
     expect(mock.requests.map(({ method }) => method)).toEqual(['POST', 'POST', 'POST', 'DELETE', 'DELETE'])
   })
 
+  test('a range with status 200 counts only if its position is known', async () => {
+    mock.next.push(respondWith(200, '234', { 'content-range': 'bytes 2-4/10' }), respondWith(200, '234', { etag: '1' }))
+    expect(await outcomeOf(open().get('a', { position: 2, length: 3 }))).toBe('ok 234')
+    expect(await outcomeOf(open().get('a', { position: 2, length: 3 }))).toMatch(/^misconfigured: .*no Content-Range/)
+  })
+
   test('a listing skips foreign keys and continues after an empty page', async () => {
     for (const key of ['one/', 'one/a b', 'one/b/', 'one/c', 'one2/a']) mock.objects.set(key, Buffer.of())
     const first = await open().list('')

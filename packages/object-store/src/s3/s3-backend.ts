@@ -61,13 +61,16 @@ export class S3Backend implements Backend {
       read: (response, reject) => {
         const { status, headers, body } = response
         if (range !== undefined && status === 416) return Buffer.alloc(0)
-        if (range !== undefined && status === 206)
+        // rclone responds to a range with status 200, so the header decides.
+        if (range !== undefined && (status === 206 || (status === 200 && headers['content-range'] !== undefined)))
           return checkedRange(response, range.position, last).subarray(0, range.length)
         if (status !== 200 || headers.etag === undefined) return reject()
         if (headers['content-length'] === undefined && headers['transfer-encoding'] === undefined)
           throw new StoreFailure('unavailable', 'the response has no length, so it may be truncated')
-        // HTTP allows a server to ignore the range.
-        return range === undefined ? body : Buffer.from(body.subarray(range.position, range.position + range.length))
+        // Without the header, the body could start at the requested position or at the start of the object.
+        if (range !== undefined && range.position > 0)
+          throw new StoreFailure('misconfigured', 'the response has no Content-Range. The store must support ranges')
+        return body.subarray(0, range?.length)
       },
     })
   }

@@ -118,23 +118,26 @@ function writeBody(outgoing: ClientRequest, slices: Iterator<Uint8Array, void>, 
   outgoing.end()
 }
 
-/** Node.js reports a body that is shorter than its Content-Length as an error. */
+/**
+ * Copies each chunk as it arrives, because concatenating a large body at its end would block the event loop. Node.js
+ * reports a body that is shorter than its Content-Length as an error.
+ */
 function readResponse(incoming: IncomingMessage, progress: () => void): Promise<HttpResponse> {
   return new Promise((resolve, reject) => {
-    const chunks: Buffer[] = []
+    const { statusCode: status = 0, headers } = incoming
+    let body = Buffer.allocUnsafe(Math.min(Number(headers['content-length'] ?? 0), OBJECT_BYTES_MAX))
     let size = 0
     progress()
     incoming.on('error', reject)
     incoming.on('data', (chunk: Buffer) => {
       progress()
-      chunks.push(chunk)
-      size += chunk.length
-      if (size > OBJECT_BYTES_MAX)
-        reject(new StoreFailure('misconfigured', `the response exceeds the size limit of ${OBJECT_BYTES_MAX} bytes`))
+      const end = size + chunk.length
+      if (end > OBJECT_BYTES_MAX)
+        return reject(new StoreFailure('misconfigured', `the response exceeds the limit of ${OBJECT_BYTES_MAX} bytes`))
+      if (end > body.length) body = Buffer.concat([body], Math.min(2 * end, OBJECT_BYTES_MAX))
+      size += chunk.copy(body, size)
     })
-    incoming.on('end', () =>
-      resolve({ status: incoming.statusCode ?? 0, headers: incoming.headers, body: Buffer.concat(chunks, size) }),
-    )
+    incoming.on('end', () => resolve({ status, headers, body: body.subarray(0, size) }))
   })
 }
 

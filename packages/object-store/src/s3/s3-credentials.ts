@@ -55,7 +55,10 @@ export class CredentialChain {
   }
 
   async #load(): Promise<Provider> {
-    const { defaultProvider } = await import('@aws-sdk/credential-provider-node')
+    const { defaultProvider } = await import('./aws-credential-chain.ts').catch((error: unknown) => {
+      this.forget()
+      throw error
+    })
     // The library would otherwise write warnings to the console, between the node's JSON log lines.
     const logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} }
     return defaultProvider({ logger, ignoreCache: true, parentClientConfig: { region: this.#region } })

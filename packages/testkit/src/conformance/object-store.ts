@@ -126,7 +126,8 @@ export function objectStoreConformance(name: string, open: () => Promise<ObjectS
         expect(await store.get(key)).toEqual(failed('misconfigured'))
         expect(await store.delete([key])).toEqual(failed('misconfigured'))
       }
-      const parts = Array<Uint8Array>(1025).fill(new Uint8Array(OBJECT_BYTES_MAX / 1024))
+      const part = new Uint8Array(OBJECT_BYTES_MAX / 1024)
+      const parts = Array.from({ length: 1025 }, () => part)
       expect(await store.put('a', parts)).toEqual(failed('misconfigured', 'size limit'))
     })
 
