@@ -116,7 +116,8 @@ export class ReplicaTier implements PartitionTier {
     const read = await this.#reader.batchesFrom(firstOffset)
     if (read.ok) return read.value === null ? { kind: 'none' } : { kind: 'batches', records: read.value }
     this.#reportRead(read.error)
-    return { kind: isLost(read.error) ? 'none' : 'unknown' }
+    // An object that is not found may be in a directory that is not mounted, so its records do not count as lost.
+    return { kind: read.error.kind === 'corrupt' ? 'none' : 'unknown' }
   }
 
   loadProducers(): void {
