@@ -24,7 +24,6 @@ export type {
   DescribedAssignment,
   DescribedGroup,
   ErrorCodeResult,
-  GroupCoordinator,
   GroupStateName,
   GroupView,
   LeaveGroupResult,
@@ -32,6 +31,7 @@ export type {
   OffsetCommitResult,
   OffsetFetchResult,
 } from './group/group-coordinator-api.ts'
+export type { GroupCoordinator } from './group/group-coordinator.ts'
 export { LogBackedGroupCoordinator } from './group/group-coordinator.ts'
 export type { Rebalance, RebalanceReason } from './group/rebalance-history.ts'
 export { groupBytesMaxOf } from './group/group-memory.ts'

@@ -239,9 +239,8 @@ export const consumerGroupMutants: readonly Mutant[] = [
     proves: 'G6 OneOwnerBelievesIt',
     takes: 'consumer-group',
     file: 'packages/coordinator/src/group/core/group-partition-core.ts',
-    find: '    const { group } = timer\n',
-    replace:
-      "    const current = this.#table.get(timer.group.groupId)\n    const group = current?.type === 'classic' ? current : timer.group\n",
+    find: ' || group !== timer.group) return',
+    replace: ') return',
   },
   {
     name: 'a new coordinator expires members that the previous one still serves',

@@ -1,7 +1,6 @@
 import type { Encodable } from '@kavka/protocol'
 import type { RequestContext } from '@kavka/network'
 import type { May, Permission } from '../security/permission.ts'
-import type { RequestAccess } from './request-access.ts'
 
 /** `no-response` is for acks=0. `close` closes the connection where the protocol cannot report the error otherwise. */
 export type HandlerResult<Response> = Outcome<Response> & {
@@ -37,4 +36,12 @@ export interface ApiHandler<Request, Response, Services, Asked extends Permissio
     services: Services,
     may: May<Asked>,
   ): HandlerResult<Response> | Promise<HandlerResult<Response>>
+}
+
+export type Need = readonly [Permission, name: string]
+
+export interface RequestAccess<Request, Response> {
+  /** All are required. The first missing permission determines the error code. */
+  needs(request: Request, context: RequestContext): readonly Need[]
+  refused(errorCode: number, request: Request, context: RequestContext): Encodable<Response>
 }

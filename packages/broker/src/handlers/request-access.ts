@@ -4,20 +4,11 @@
  * permissions that the handler checks per resource (for example, per topic) by calling `may`.
  */
 import { ErrorCode } from '@kavka/protocol'
-import type { Encodable } from '@kavka/protocol'
 import type { RequestContext } from '@kavka/network'
 import type { AclResourceType, Authorizer } from '../security/authorizer.ts'
 import { ANY_NAME, mayAll, partsOf } from '../security/permission.ts'
 import type { May, Permission } from '../security/permission.ts'
 import type { ApiHandler, HandlerResult } from './handler.ts'
-
-export type Need = readonly [Permission, name: string]
-
-export interface RequestAccess<Request, Response> {
-  /** All are required. The first missing permission determines the error code. */
-  needs(request: Request, context: RequestContext): readonly Need[]
-  refused(errorCode: number, request: Request, context: RequestContext): Encodable<Response>
-}
 
 const errors: Readonly<Record<AclResourceType, number>> = {
   Topic: ErrorCode.TOPIC_AUTHORIZATION_FAILED,

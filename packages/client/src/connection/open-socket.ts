@@ -6,6 +6,7 @@ import { AuthenticationError, NotConnectedError } from '../errors.ts'
 import type { BrokerAddress } from './broker-address.ts'
 import { isTlsFailure, tlsErrorText } from './security/client-tls.ts'
 import type { ConnectionSecurity } from './security/connection-security.ts'
+import type { ConnectionSocket } from './connection-socket.ts'
 
 /** Readable messages for system error codes. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -23,19 +24,6 @@ export interface SocketOptions {
   readonly security: ConnectionSecurity
   /** Aborts the connection attempt. The abort reason must be an Error. */
   readonly abandoned?: AbortSignal
-}
-
-/** The subset of the Node.js `Socket` that a connection needs. Simulations provide their own implementation. */
-export interface ConnectionSocket {
-  on(event: 'data', listener: (chunk: Buffer) => void): unknown
-  on(event: 'error', listener: (error: Error) => void): unknown
-  on(event: 'close', listener: () => void): unknown
-  once(event: 'connect', listener: () => void): unknown
-  cork?(): void
-  uncork?(): void
-  resume?(): unknown
-  write(bytes: Buffer, written?: (error?: Error | null) => void): unknown
-  destroy(): unknown
 }
 
 /** Starts a connection attempt. */

@@ -4,7 +4,6 @@ import { decodeBody, DecodeError, encodeMetadataRecord, readMetadataRecordHead }
 import type { RecordKind } from './image-part.ts'
 import { imageParts } from './image-parts.ts'
 import type { PartImages, PartName, PartRecord } from './image-parts.ts'
-import type { MetadataRecord } from './records.ts'
 
 interface DeclaredKind {
   readonly part: PartName
@@ -77,7 +76,7 @@ export function decodePartRecord(bytes: Buffer): PartRecord {
   return { kind: declaration.kind, ...message } as PartRecord
 }
 
-export function isPartRecord(record: MetadataRecord): record is PartRecord {
+export function isPartRecord(record: { readonly kind: string }): record is PartRecord {
   return byKind.has(record.kind)
 }
 

@@ -16,12 +16,12 @@ import {
   decodeGroupValue,
   decodeOffsetValue,
   decodeRecordKey,
-  groupMetadataRecord,
   groupTombstone,
   newGroupRecord,
   offsetRecord,
   offsetTombstone,
 } from './core/group-records.ts'
+import { groupMetadataRecord } from './core/classic/classic-records.ts'
 import { GroupTable } from './core/group-table.ts'
 import { describeConsumerGroup } from './core/operations/describe-consumer-group.ts'
 import { describeGroup } from './core/operations/describe-group.ts'

@@ -9,7 +9,6 @@ import { LogBackedCoordinator } from '../runtime/log-backed-coordinator.ts'
 import type { PartitionState } from '../runtime/log-backed-coordinator.ts'
 import type {
   ErrorCodeResult,
-  GroupCoordinator,
   GroupRequestContext,
   GroupView,
   ListGroupsResult,
@@ -289,4 +288,33 @@ function resizedTopics(
       names.add(topic.name)
   }
   return names
+}
+
+/**
+ * The group coordinator's interface for handlers and metrics. Inputs use the field names of Kafka's messages, so
+ * decoded requests can be passed directly. Failures are returned as error codes: NOT_COORDINATOR after a move,
+ * COORDINATOR_LOAD_IN_PROGRESS while loading, and COORDINATOR_NOT_AVAILABLE after a failed write.
+ */
+export interface GroupCoordinator {
+  /** Partition of `__consumer_offsets` that owns the group. */
+  partitionOf(groupId: string): number
+  /**
+   * Runs an operation from `core/operations`. Returns a promise if the response waits for other members or for the log.
+   */
+  run<Request extends GroupRequest, Answer>(
+    operation: GroupOperation<Request, Answer>,
+    client: GroupRequestContext,
+    request: Request,
+  ): Answer | Promise<Answer>
+  read<Request extends GroupRequest, Answer>(question: GroupQuery<Request, Answer>, request: Request): Promise<Answer>
+  /**
+   * Writes a transaction's marker to a partition of `__consumer_offsets` and applies or drops its pending
+   * offsets.
+   */
+  completeTransaction(marker: TransactionMarker): Promise<ErrorCodeResult>
+  listGroups(filter: ListGroupsFilter): ListGroupsResult
+  /** The groups of all loaded partitions, for metrics. Consume the result immediately. */
+  groups(): Iterable<GroupView>
+  /** The group's latest rebalances, newest first. Empty unless this broker is the group's coordinator. */
+  rebalancesOf(groupId: string): readonly Rebalance[]
 }

@@ -8,7 +8,8 @@ import type { SharePartitionKey } from '../share/state/share-state-store.ts'
 import type { ShareStateClient } from '../share/state/share-state-client.ts'
 import type { StateError, StateSummary } from '../share/state/share-state-requests.ts'
 import * as operations from './core/operations/index.ts'
-import type { GroupCoordinator, GroupRequestContext } from './group-coordinator-api.ts'
+import type { GroupRequestContext } from './group-coordinator-api.ts'
+import type { GroupCoordinator } from './group-coordinator.ts'
 import type { ShareStateToForget, TopicPartitionSet } from './share-groups-api.ts'
 
 /** One result per requested partition. */

@@ -1,9 +1,7 @@
 import type { Uuid } from '@kavka/protocol'
-import type { DescribedAssignment, ErrorCodeResult } from './group-coordinator-api.ts'
+import type { DescribedAssignment, ErrorCodeResult, ShareGroupStateName } from './group-coordinator-api.ts'
 
 /** Inputs and results of share group operations (KIP-932), with the field names of Kafka's messages. */
-
-export type ShareGroupStateName = 'Empty' | 'Stable' | 'Dead'
 
 export interface ShareGroupHeartbeatInput {
   readonly groupId: string

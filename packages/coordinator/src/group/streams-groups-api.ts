@@ -7,9 +7,6 @@ import type {
 } from '@kavka/protocol'
 import type { ErrorCodeResult } from './group-coordinator-api.ts'
 
-/** The state names used in the protocol. NotReady means that topics are missing or incorrectly partitioned. */
-export type StreamsGroupStateName = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable' | 'Dead'
-
 /**
  * Epoch 0 joins, -1 leaves, and -2 leaves temporarily (static members). Null fields, and -1 for the timeout, are
  * unchanged.

@@ -1,7 +1,6 @@
 /** The findings of `kavka doctor`: each states a problem and its fix. */
 import { addressText } from '@kavka/client'
 import type { BrokerAddress } from '@kavka/client'
-import type { Finding } from './examine.ts'
 import type { NamedListener, AdvertisedNode } from './probe.ts'
 
 const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/i
@@ -77,4 +76,11 @@ export function unreachableListener({ name, address }: NamedListener, nodeId: nu
 
 function problem(address: BrokerAddress, text: string): Finding {
   return { address: addressText(address), kind: 'problem', text }
+}
+
+export interface Finding {
+  readonly address: string
+  /** A problem keeps clients from a node, or nodes from the bucket. A remark may describe an intended setup. */
+  readonly kind: 'fine' | 'problem' | 'remark'
+  readonly text: string
 }

@@ -1,7 +1,7 @@
 import { systemRandom, systemScheduler } from '@kavka/kernel'
 import type { BucketSettings } from '@kavka/kernel'
 import { probeBucket } from '@kavka/object-store'
-import type { Finding } from './examine.ts'
+import type { Finding } from './advice.ts'
 
 /** Tests the bucket from this host, with the credentials that this process has. */
 export async function examineBucket(settings: BucketSettings): Promise<readonly Finding[]> {

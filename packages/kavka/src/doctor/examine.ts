@@ -13,13 +13,7 @@ import {
   unreachableListener,
 } from './advice.ts'
 import type { Probe, NamedListener, ProbeResult, AdvertisedNode } from './probe.ts'
-
-export interface Finding {
-  readonly address: string
-  /** A problem keeps clients from a node, or nodes from the bucket. A remark may describe an intended setup. */
-  readonly kind: 'fine' | 'problem' | 'remark'
-  readonly text: string
-}
+import type { Finding } from './advice.ts'
 
 type Broker = Extract<ProbeResult, { kind: 'broker' }>
 

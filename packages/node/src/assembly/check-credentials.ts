@@ -1,7 +1,8 @@
 import { LoggerLevels, DynamicConfig } from '@kavka/broker'
 import { emptyImage } from '@kavka/controller'
 import { nodeId } from '@kavka/protocol'
-import type { NodeDependencies, NodeSettings } from './node-settings.ts'
+import type { NodeSettings } from './node-settings.ts'
+import type { NodeDependencies } from './node-parts.ts'
 import { secureNode } from './secure-node.ts'
 import { votersOf } from './voters.ts'
 

@@ -9,7 +9,7 @@ import { isInternalTopic } from '@kavka/protocol'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
-import type { SchemaRegistrySlot } from './service-declaration.ts'
+import type { SchemaRegistrySlot } from './registry-slot.ts'
 import type { StopList } from './stop-list.ts'
 
 export interface ConsoleNodeDependencies extends PartDependencies {

@@ -30,7 +30,8 @@ import { registerTrashMetrics } from '../metrics/trash-metrics.ts'
 import { registerTransactionMetrics } from '../metrics/transaction-metrics.ts'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
-import type { NodeDependencies, NodeSettings } from './node-settings.ts'
+import type { NodeSettings } from './node-settings.ts'
+import type { NodeDependencies } from './node-parts.ts'
 
 /** Renders the metrics for a scrape, after fetching the required data from other brokers. */
 export interface Scrape {

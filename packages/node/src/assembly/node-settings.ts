@@ -1,13 +1,7 @@
 import type { RaftOptions } from '@kavka/controller'
-import type { Route } from '@kavka/http'
-import type { BrokerConfig, Logger, Metrics, NodeLayout } from '@kavka/kernel'
-import type { Listener, NodeSecurity } from '@kavka/network'
+import type { BrokerConfig, Metrics, NodeLayout } from '@kavka/kernel'
 import type { LoggerLevels, Readiness } from '@kavka/broker'
-import type { Supervisor } from '@kavka/console'
 import type { World } from '../world/world.ts'
-import type { BrokerSide } from './broker-side.ts'
-import type { MetadataSide } from './metadata-side.ts'
-import type { HandlerTables } from './services.ts'
 
 /** A node's validated startup configuration. */
 export interface NodeSettings {
@@ -21,22 +15,6 @@ export interface NodeSettings {
   readonly quorum?: Pick<Partial<RaftOptions>, 'logRetainedBytes'>
 }
 
-/** A node's environment, version, metrics and logger. */
-export interface NodeDependencies extends World {
-  readonly version: string
-  /** Must be exclusive to this node, because its metric names are registered at startup. */
-  readonly metrics: Metrics
-  readonly logger: Logger
-  /** Called after all components are created and before any starts, so that a simulation can observe them. */
-  readonly assembled?: (parts: NodeParts) => void
-  /** Set under `kavka cluster`, whose console can kill, pause and restart nodes. */
-  readonly supervisor?: Supervisor
-  /** Set under `kavka.processes`. It receives this node's monitoring, and returns what the HTTP port serves. */
-  readonly monitorHost?: (own: ProcessMonitoring) => Monitoring
-  /** Additional routes that are served together with the console's routes. Tests of the HTTP API layer use them. */
-  readonly extraRoutes?: readonly Route[]
-}
-
 /** The sources of `/metrics` and `/readyz`. */
 export interface Monitoring {
   readonly scrape: Pick<Metrics, 'text' | 'contentType'>
@@ -45,18 +23,6 @@ export interface Monitoring {
 
 export interface ProcessMonitoring extends Monitoring {
   readonly isDecommissioned: () => boolean
-}
-
-/** The components of a node. */
-export interface NodeParts {
-  readonly metadata: MetadataSide
-  /** Null without the broker role. */
-  readonly broker: BrokerSide | null
-  readonly tables: HandlerTables
-  readonly listeners: readonly Listener[]
-  readonly nodeSecurity: NodeSecurity
-  /** See RunningNode. */
-  readonly failed: Promise<Error>
 }
 
 /**

@@ -4,21 +4,14 @@ import type { ClientDeps } from '@kavka/client'
 import type { AuditTrail } from '@kavka/controller'
 import type { Metrics, Result } from '@kavka/kernel'
 import type { FailedAttempts, HttpLogins, NodeSecurity } from '@kavka/network'
-import type { PeerServices, RecordSchemas } from '@kavka/broker'
-import type { SchemaRegistry } from '@kavka/schema-registry'
+import type { PeerServices } from '@kavka/broker'
 import type { AdminHttp } from '../http/admin-http.ts'
 import type { BrokerConnectorDeps } from '../http/broker-connector.ts'
 import type { HttpFeature } from '../http/console-access.ts'
 import type { World } from '../world/world.ts'
 import type { ConsoleNodeDependencies } from './console-node.ts'
 import type { NodeSettings } from './node-settings.ts'
-
-/** `current` is set before any port is bound, and stays null if the registry is disabled. */
-export interface SchemaRegistrySlot {
-  current: SchemaRegistry | null
-  /** The same registry, as the broker's schema validation uses it. */
-  recordSchemas?: RecordSchemas
-}
+import type { SchemaRegistrySlot } from './registry-slot.ts'
 
 export interface HttpApisDependencies
   extends ConsoleNodeDependencies, Omit<BrokerConnectorDeps, 'scheduler' | 'net'>, Pick<World, 'net'> {

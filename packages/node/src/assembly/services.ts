@@ -39,7 +39,7 @@ import type { MetadataSide } from './metadata-side.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import { credentialSourcesOf } from './secure-node.ts'
-import type { SchemaRegistrySlot } from './service-declaration.ts'
+import type { SchemaRegistrySlot } from './registry-slot.ts'
 
 interface ServicesDependencies extends PartDependencies, Pick<World, 'random' | 'net' | 'fs' | 'calendar'> {
   readonly batchWorkers: BatchWorkers

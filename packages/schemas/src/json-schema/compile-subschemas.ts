@@ -4,7 +4,7 @@ import { SCHEMA_LIMITS } from '../limits.ts'
 import { excerpt, reject, unsupported } from '../rejection.ts'
 import { type Steps, walkAll } from '../steps.ts'
 import { Pattern } from './pattern.ts'
-import { Keywords } from './read-keywords.ts'
+import { Keywords, type SubschemaGraph } from './read-keywords.ts'
 import type { Resource, SchemaDocument } from './schema-document.ts'
 import type { Subschema } from './subschema.ts'
 
@@ -35,7 +35,7 @@ function isSchema(json: Json): boolean {
   return json instanceof Map || typeof json === 'boolean'
 }
 
-export class Graph {
+class Graph implements SubschemaGraph {
   readonly pending: Keywords[] = []
   readonly options: CompileOptions
   /** The anchors that dynamic references name. */

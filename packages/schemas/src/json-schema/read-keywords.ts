@@ -2,11 +2,21 @@
 import { describeJson, JsonNumber, type Json, type JsonObject } from '../json/json-value.ts'
 import { excerpt } from '../rejection.ts'
 import { isPauseDue, mapAll, type Steps, walkAll } from '../steps.ts'
-import type { Graph } from './compile-subschemas.ts'
 import { compareNumbers, equalityKeyInSteps, isWhole } from './decimal.ts'
 import type { Draft, Resource } from './schema-document.ts'
 import { BOUND_KEYWORDS, COMBINERS, COUNT_KEYWORDS, JSON_TYPES, pointerToken } from './subschema.ts'
 import type { JsonType, SchemaKeyword, Subschema } from './subschema.ts'
+import type { Pattern } from './pattern.ts'
+
+/** The state that all subschemas of one compilation share. */
+export interface SubschemaGraph {
+  readonly options: { readonly appliesLaterKeywords?: boolean }
+  readonly usedAnchors: Set<string>
+  hasLaterKeywords: boolean
+  invalid(location: string, reason: string): undefined
+  subschema(json: Json, enclosing: Resource, path: string): Subschema
+  pattern(source: string, location: string): Pattern
+}
 
 const ZERO = new JsonNumber('0')
 /** Each keyword that holds one subschema, with the first draft that has it. */
@@ -43,13 +53,13 @@ function both(first: Subschema | undefined, second: Subschema): Subschema {
 }
 
 export class Keywords {
-  readonly #graph: Graph
+  readonly #graph: SubschemaGraph
   readonly #into: Subschema
   readonly #json: JsonObject
   readonly #resource: Resource
   readonly #draft: Draft
 
-  constructor(graph: Graph, into: Subschema, json: JsonObject, resource: Resource) {
+  constructor(graph: SubschemaGraph, into: Subschema, json: JsonObject, resource: Resource) {
     this.#graph = graph
     this.#into = into
     this.#json = json

@@ -3,7 +3,7 @@ import { createPublicKey, generateKeyPair, randomBytes, sign } from 'node:crypto
 import { isIP } from 'node:net'
 import { promisify } from 'node:util'
 import forge from 'node-forge'
-import type { KeyEntry } from '../stores/key-store.ts'
+import type { KeyEntry } from '../stores/store-contents.ts'
 
 export interface CertificateSpec {
   /** The common name (CN) of the subject. */

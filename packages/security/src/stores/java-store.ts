@@ -7,7 +7,7 @@ import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { DerElement, MalformedDerError } from '../der/der-element.ts'
 import { certificatePem, chainOf, privateKeyPem } from './certificate-chain.ts'
-import type { KeyEntry, KeyStore, StoreAccess } from './key-store.ts'
+import type { KeyEntry, KeyStore, StoreAccess } from './store-contents.ts'
 
 const MAGIC = 0xfeedfeed
 const DIGEST_BYTES = 20

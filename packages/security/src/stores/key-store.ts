@@ -3,28 +3,7 @@ import { decodeText, failure, TextEncodingError } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { isJavaStore, readJavaStore } from './java-store.ts'
 import { readPemStore } from './pem-store.ts'
-
-/** A private key and its certificate chain, leaf first, as PEM. */
-export interface KeyEntry {
-  readonly key: string
-  readonly chain: readonly string[]
-}
-
-export interface KeyStore {
-  readonly keys: readonly KeyEntry[]
-  /** The trust anchors when the file is used as a trust store, as PEM. */
-  readonly trusted: readonly string[]
-  /** Certificate revocation lists (CRLs), as PEM. */
-  readonly revocations: readonly string[]
-}
-
-export interface StoreAccess {
-  readonly store: string | null
-  /** The key password, if it differs from the store password. */
-  readonly key: string | null
-  /** For a trust store: private keys are not decrypted, so their password is not needed. */
-  readonly skipsKeys?: boolean
-}
+import type { KeyStore, StoreAccess } from './store-contents.ts'
 
 /** The first byte of a DER file. */
 const SEQUENCE = 0x30

@@ -2,7 +2,7 @@ import { createPrivateKey } from 'node:crypto'
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { certificatePem, chainOf } from './certificate-chain.ts'
-import type { KeyStore, StoreAccess } from './key-store.ts'
+import type { KeyStore, StoreAccess } from './store-contents.ts'
 
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----((?:[^-]|-(?!-))*)-----END \1-----/g
 /** The headers of OpenSSL's traditional key encryption (RFC 1421). */

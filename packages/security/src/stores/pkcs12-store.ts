@@ -3,7 +3,7 @@ import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { DerElement, MalformedDerError } from '../der/der-element.ts'
 import { certificatePem, chainOf, privateKeyPem } from './certificate-chain.ts'
-import type { KeyStore, StoreAccess } from './key-store.ts'
+import type { KeyStore, StoreAccess } from './store-contents.ts'
 import { decrypt, encodingsOf, isMacValid, UnsupportedAlgorithmError } from './pkcs12-crypto.ts'
 import type { Pkcs12Password } from './pkcs12-crypto.ts'
 

@@ -2,7 +2,7 @@
 import { failure, success } from '@kavka/kernel'
 import type { ConfigValues, Result, tlsKeys } from '@kavka/kernel'
 import { readKeyStore } from '../stores/key-store.ts'
-import type { KeyEntry, KeyStore, StoreAccess } from '../stores/key-store.ts'
+import type { KeyEntry, KeyStore, StoreAccess } from '../stores/store-contents.ts'
 
 export type TlsSettings = ConfigValues<typeof tlsKeys>
 

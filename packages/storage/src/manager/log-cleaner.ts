@@ -13,16 +13,7 @@ import type { DiskLog } from '../log/disk-log.ts'
 import type { LogDirectoryStore } from './log-directory-store.ts'
 import { CleanerMetrics } from './cleaner-metrics.ts'
 import { eraseMarkedInBackground } from '../log/deletion/deletion-gate.ts'
-
-/** The current `log.cleaner.*` settings. Most are dynamic. */
-export interface LogCleanerSettings {
-  readonly isEnabled: boolean
-  readonly backoffMs: number
-  readonly dedupeBufferBytes: number
-  readonly dedupeBufferLoadFactor: number
-  readonly ioBufferBytes: number
-  readonly ioBytesPerSecondMax: number
-}
+import type { LogCleanerSettings } from './log-manager-options.ts'
 
 export interface LogCleanerDependencies {
   readonly settings: () => LogCleanerSettings

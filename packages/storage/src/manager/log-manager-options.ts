@@ -1,5 +1,4 @@
 import type { NodeId } from '@kavka/protocol'
-import type { LogCleanerSettings } from './log-cleaner.ts'
 import type { ReadCacheOptions } from '../log/read/read-cache.ts'
 import type { LogConfig } from '../log-config.ts'
 
@@ -95,3 +94,13 @@ export const logManagerDefaults = {
   recoveriesAtOnceMax: 2,
   openFilesMax: 4_096,
 } as const
+
+/** The current `log.cleaner.*` settings. Most are dynamic. */
+export interface LogCleanerSettings {
+  readonly isEnabled: boolean
+  readonly backoffMs: number
+  readonly dedupeBufferBytes: number
+  readonly dedupeBufferLoadFactor: number
+  readonly ioBufferBytes: number
+  readonly ioBytesPerSecondMax: number
+}

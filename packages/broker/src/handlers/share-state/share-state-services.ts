@@ -2,7 +2,7 @@
 import type { Uuid } from '@kavka/protocol'
 import type { ShareCoordinator, SharePartitionKey, StateError } from '@kavka/coordinator'
 import { CLUSTER } from '../../security/authorizer.ts'
-import type { Need, RequestAccess } from '../request-access.ts'
+import type { Need, RequestAccess } from '../handler.ts'
 
 export interface ShareStateServices {
   readonly shareCoordinator: ShareCoordinator

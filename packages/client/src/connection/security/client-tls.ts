@@ -7,7 +7,7 @@ import type { SecureContext, SecureContextOptions, TLSSocket } from 'node:tls'
 import { certificateProblem, contextOptionsOf, loadTlsMaterial, validityProblemOf } from '@kavka/security'
 import type { TlsSettings } from '@kavka/security'
 import { ClientConfigError } from '../../errors.ts'
-import type { ConnectionSocket } from '../open-socket.ts'
+import type { ConnectionSocket } from '../connection-socket.ts'
 
 /** Messages for handshake errors, with the fix. */
 const REASONS: Readonly<Record<string, string>> = {

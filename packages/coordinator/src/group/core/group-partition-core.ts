@@ -275,8 +275,8 @@ export class GroupPartitionCore implements CoordinatorCore {
   }
 
   #classicTimerPassed(timer: Extract<GroupTimer, { readonly kind: 'session' | 'join' | 'sync' }>, now: Now): void {
-    const { group } = timer
-    if (this.#table.get(group.groupId) !== group) return
+    const group = this.#table.get(timer.group.groupId)
+    if (group?.type !== 'classic' || group !== timer.group) return
     if (timer.kind === 'session') sessionExpired(this.#context, group, timer.memberId, now)
     else if (timer.kind === 'join') joinTimerPassed(this.#context, group, now)
     else syncTimerPassed(this.#context, group, now)

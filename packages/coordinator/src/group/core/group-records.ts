@@ -9,8 +9,6 @@ import {
 } from '@kavka/protocol'
 import type { Encodable, GroupMetadataValue, OffsetCommitValue } from '@kavka/protocol'
 import type { CoordinatorRecord } from '../../runtime/coordinator-core.ts'
-import { NO_BYTES } from './classic/classic-member.ts'
-import type { ClassicGroup } from './classic/classic-group.ts'
 import { storedKey, storedValue } from '../../runtime/stored-message.ts'
 
 /**
@@ -123,34 +121,6 @@ export function offsetTombstone(groupId: string, topic: string, partition: numbe
   return { key: offsetKey(groupId, topic, partition), value: null }
 }
 
-/**
- * Builds the group's metadata record with the given assignments. A member without an assignment is stored with an empty
- * assignment.
- */
-export function groupMetadataRecord(
-  group: ClassicGroup,
-  assignments: ReadonlyMap<string, Buffer>,
-  leader = group.leaderId,
-): CoordinatorRecord {
-  return groupRecord(group.groupId, {
-    protocolType: group.protocolType ?? '',
-    generation: group.generationId,
-    protocol: group.protocolName,
-    leader,
-    currentStateTimestamp: group.stateTimestampMs ?? -1,
-    members: Array.from(group.members.values(), (member) => ({
-      memberId: member.memberId,
-      groupInstanceId: member.groupInstanceId,
-      clientId: member.clientId,
-      clientHost: member.clientHost,
-      rebalanceTimeout: member.rebalanceTimeoutMs,
-      sessionTimeout: member.sessionTimeoutMs,
-      subscription: group.metadataOf(member),
-      assignment: assignments.get(member.memberId) ?? NO_BYTES,
-    })),
-  })
-}
-
 /** The first record of a new group, before it has any member. */
 export function newGroupRecord(groupId: string, stateTimestampMs: number): CoordinatorRecord {
   return groupRecord(groupId, {
@@ -167,12 +137,7 @@ export function groupTombstone(groupId: string): CoordinatorRecord {
   return { key: groupKey(groupId), value: null }
 }
 
-/** The assignment of each member. */
-export function assignmentsOf(group: ClassicGroup): Map<string, Buffer> {
-  return new Map(Array.from(group.members.values(), ({ memberId, assignment }) => [memberId, assignment]))
-}
-
-function groupRecord(groupId: string, value: Encodable<GroupMetadataValue>): CoordinatorRecord {
+export function groupRecord(groupId: string, value: Encodable<GroupMetadataValue>): CoordinatorRecord {
   return { key: groupKey(groupId), value: storedValue(groupMetadataValueCodec, value, GROUP_VALUE_VERSION) }
 }
 

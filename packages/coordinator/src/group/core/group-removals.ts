@@ -10,7 +10,7 @@ import type {
 import { newDeadline } from '../../runtime/deadline-queue.ts'
 import type { DeadlineQueue } from '../../runtime/deadline-queue.ts'
 import type { NewGroups } from './classic/new-groups.ts'
-import type { GroupRules } from './group.ts'
+import type { GroupRules } from './group-rules.ts'
 import type { GroupTimer } from './group-timer.ts'
 import type { GroupWriteQueue } from '../../runtime/write-batch.ts'
 import type { OffsetDeleteResult, OffsetDeleteInput } from '../group-coordinator-api.ts'

@@ -7,7 +7,7 @@ import type { Scheduler } from '@kavka/kernel'
 import { buildEndTransactionMarker, ErrorCode, GROUP_METADATA_TOPIC, ZERO_UUID } from '@kavka/protocol'
 import type { Encodable, WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
-import type { GroupCoordinator } from '../../group/group-coordinator-api.ts'
+import type { GroupCoordinator } from '../../group/group-coordinator.ts'
 import type { TransactionAdmission } from '../admission/transaction-admission.ts'
 
 type Marker = WriteTxnMarkersRequest['markers'][number]

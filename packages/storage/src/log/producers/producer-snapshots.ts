@@ -3,7 +3,8 @@ import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger } from '@kavka/kernel'
 import { offsetFileName, parseSegmentFile } from '../../files/log-directory-names.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
-import type { ProducerEntry, ProducerState } from './producer-state.ts'
+import type { ProducerState } from './producer-state.ts'
+import type { ProducerEntry } from './producer-entry.ts'
 import { removeAuxiliaryFile } from '../../files/auxiliary-files.ts'
 
 export class ProducerSnapshots {

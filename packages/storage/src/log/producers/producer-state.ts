@@ -7,6 +7,7 @@ import { assert } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { AppendOrigin, ProducerStateView } from '../../partition-log.ts'
+import type { RememberedBatch, ProducerEntry } from './producer-entry.ts'
 
 /** Duplicates are detected among this many batches per producer, which is the clients' limit of in-flight requests. */
 export const BATCHES_KEPT_MAX = 5
@@ -31,25 +32,6 @@ export interface ProducerBatch {
 export interface TransactionMarker {
   readonly outcome: 'commit' | 'abort'
   readonly coordinatorEpoch: number
-}
-
-export interface RememberedBatch {
-  readonly lastSequence: number
-  readonly lastOffset: number
-  readonly offsetDelta: number
-  readonly timestampMs: number
-}
-
-export interface ProducerEntry {
-  readonly producerId: number
-  producerEpoch: number
-  /** Oldest first, all of `producerEpoch`. */
-  batches: RememberedBatch[]
-  /** True if the entry came from a snapshot, so the log can hold earlier batches of this epoch that are not tracked. */
-  isIncomplete: boolean
-  lastTimestampMs: number
-  coordinatorEpoch: number
-  transactionStartOffset: number | null
 }
 
 export interface CompletedTransaction {

@@ -7,7 +7,7 @@ import type { LogState } from '../log-state.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import type { Segment } from '../segment/segment.ts'
 import { BATCHES_KEPT_MAX, rememberedBatch } from './producer-state.ts'
-import type { ProducerEntry, RememberedBatch } from './producer-state.ts'
+import type { ProducerEntry, RememberedBatch } from './producer-entry.ts'
 import { producerBatchOf } from './transaction-markers.ts'
 
 /** Bounds the search, which blocks the event loop. A client's in-flight batches are close together in the log. */

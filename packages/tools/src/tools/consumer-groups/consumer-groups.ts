@@ -1,11 +1,9 @@
 import { BrokerError } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
 import { clientProperties, useClient } from '../../connection/use-client.ts'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { readConsumerGroupsOptions } from './checks.ts'
-import type { ConsumerGroupsOptions } from './checks.ts'
 import { deleteGroups } from './delete-groups.ts'
 import { deleteOffsets } from './delete-offsets.ts'
 import { describeMembers } from './describe-members.ts'
@@ -14,6 +12,7 @@ import { describeStates } from './describe-states.ts'
 import { IllegalArgument } from './illegal-argument.ts'
 import { listConsumerGroups } from './list-groups.ts'
 import { resetOffsets } from './reset/reset-offsets.ts'
+import type { Context } from './context.ts'
 
 /** Maps JavaScript's regular expression errors to Kafka's messages. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -22,14 +21,6 @@ const REASONS: Readonly<Record<string, string>> = {
   'Unterminated character class': 'missing closing ]',
   'Nothing to repeat': 'missing argument to repetition operator',
   '\\ at end of pattern': 'trailing backslash at end of expression',
-}
-
-/** The shared context of all actions. */
-export interface Context {
-  readonly client: KafkaClient
-  readonly options: ConsumerGroupsOptions
-  readonly terminal: Terminal
-  readonly timeoutMs: number
 }
 
 /** `kafka-consumer-groups`: lists, describes, resets and deletes groups and their offsets. */

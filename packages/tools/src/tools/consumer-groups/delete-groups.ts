@@ -3,7 +3,7 @@ import { deleteGroup } from '@kavka/client'
 import { javaStringHash } from '@kavka/protocol'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
-import type { Context } from './consumer-groups.ts'
+import type { Context } from './context.ts'
 import { groupIdsOf } from './list-groups.ts'
 
 export async function deleteGroups(context: Context): Promise<void> {

@@ -4,7 +4,7 @@ import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
 import { column, widthOf } from '../../text/columns.ts'
-import type { Context } from './consumer-groups.ts'
+import type { Context } from './context.ts'
 import { partitionsIn } from './topic-arguments.ts'
 
 const OF_THE_GROUP: readonly number[] = [

@@ -3,7 +3,7 @@ import { describeConsumerGroup } from '@kavka/client'
 import type { DescribedMember } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { column, widthOf } from '../../text/columns.ts'
-import type { Context } from './consumer-groups.ts'
+import type { Context } from './context.ts'
 import { announceState, inNameOrder } from './group-state.ts'
 import { groupIdsOf } from './list-groups.ts'
 

@@ -4,7 +4,7 @@ import type { CommittedOffset, DescribedGroup } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
 import { column, widthOf } from '../../text/columns.ts'
 import { announceState, inNameOrder } from './group-state.ts'
-import type { Context } from './consumer-groups.ts'
+import type { Context } from './context.ts'
 import { groupIdsOf } from './list-groups.ts'
 
 const MISSING = '-'

@@ -1,7 +1,7 @@
 /** `--describe --state`: prints the group's state and coordinator. */
 import { describeConsumerGroup } from '@kavka/client'
 import { column } from '../../text/columns.ts'
-import type { Context } from './consumer-groups.ts'
+import type { Context } from './context.ts'
 import { announceState, inNameOrder } from './group-state.ts'
 import { groupIdsOf } from './list-groups.ts'
 

@@ -5,7 +5,7 @@ import { javaStringHash } from '@kavka/protocol'
 import { groupTypeText } from '../../groups/group-names.ts'
 import { column, widthOf } from '../../text/columns.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
-import type { Context } from './consumer-groups.ts'
+import type { Context } from './context.ts'
 
 const STATES = ['PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling']
 const TYPES = ['classic', 'consumer']

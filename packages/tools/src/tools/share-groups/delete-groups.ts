@@ -4,7 +4,7 @@ import { ErrorCode, javaStringHash } from '@kavka/protocol'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
 import { shareGroupsOf } from './list-groups.ts'
-import type { Context } from './share-groups.ts'
+import type { Context } from './context.ts'
 
 export async function deleteGroups(context: Context): Promise<void> {
   const { client, options, terminal, timeoutMs } = context

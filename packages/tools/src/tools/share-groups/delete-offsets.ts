@@ -2,7 +2,7 @@
 import { BrokerError, deleteShareGroupOffsets } from '@kavka/client'
 import { messageOf } from '../../errors/java-exception.ts'
 import { column, widthOf } from '../../text/columns.ts'
-import type { Context } from './share-groups.ts'
+import type { Context } from './context.ts'
 
 export async function deleteOffsets(context: Context): Promise<void> {
   const { options, terminal } = context

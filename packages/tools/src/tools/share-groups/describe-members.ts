@@ -4,7 +4,7 @@ import type { DescribedShareGroup } from '@kavka/client'
 import { column, widthOf } from '../../text/columns.ts'
 import { announceState } from './group-state.ts'
 import { groupIdsOf } from './list-groups.ts'
-import type { Context } from './share-groups.ts'
+import type { Context } from './context.ts'
 
 type Member = DescribedShareGroup['members'][number]
 

@@ -3,7 +3,7 @@ import { describeShareGroup, describeShareGroupOffsets } from '@kavka/client'
 import type { ShareGroupOffset } from '@kavka/client'
 import { column, widthOf } from '../../text/columns.ts'
 import { groupIdsOf } from './list-groups.ts'
-import type { Context } from './share-groups.ts'
+import type { Context } from './context.ts'
 
 export async function describeOffsets(context: Context): Promise<void> {
   const { client, timeoutMs } = context

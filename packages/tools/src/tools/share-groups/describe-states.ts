@@ -3,7 +3,7 @@ import { describeShareGroup } from '@kavka/client'
 import { column } from '../../text/columns.ts'
 import { announceState } from './group-state.ts'
 import { groupIdsOf } from './list-groups.ts'
-import type { Context } from './share-groups.ts'
+import type { Context } from './context.ts'
 
 export async function describeStates(context: Context): Promise<void> {
   const { client, options, terminal, timeoutMs } = context

@@ -4,7 +4,7 @@ import type { ListedGroup } from '@kavka/client'
 import { javaStringHash } from '@kavka/protocol'
 import { column, widthOf } from '../../text/columns.ts'
 import { inHashOrder } from '../../text/java-hash-order.ts'
-import type { Context } from './share-groups.ts'
+import type { Context } from './context.ts'
 
 const STATES = ['Empty', 'Dead', 'Stable']
 

@@ -15,7 +15,7 @@ import { checkPartitions, offsetsAt, offsetsSince } from '../consumer-groups/res
 import type { NewOffset } from '../consumer-groups/reset/new-offsets.ts'
 import { printNewOffsets } from '../consumer-groups/reset/print-new-offsets.ts'
 import { partitionsIn } from '../consumer-groups/topic-arguments.ts'
-import type { Context } from './share-groups.ts'
+import type { Context } from './context.ts'
 
 export async function resetOffsets(context: Context): Promise<void> {
   const { client, options, terminal, timeoutMs } = context

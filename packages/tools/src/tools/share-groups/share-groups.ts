@@ -1,12 +1,10 @@
 import { BrokerError } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
 import { clientProperties, useClient } from '../../connection/use-client.ts'
 import { exceptionText, messageOf } from '../../errors/java-exception.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { IllegalArgument } from '../consumer-groups/illegal-argument.ts'
 import { readShareGroupsOptions } from './checks.ts'
-import type { ShareGroupsOptions } from './checks.ts'
 import { deleteGroups } from './delete-groups.ts'
 import { deleteOffsets } from './delete-offsets.ts'
 import { describeMembers } from './describe-members.ts'
@@ -14,14 +12,7 @@ import { describeOffsets } from './describe-offsets.ts'
 import { describeStates } from './describe-states.ts'
 import { listShareGroups } from './list-groups.ts'
 import { resetOffsets } from './reset-offsets.ts'
-
-/** The shared context of all actions. */
-export interface Context {
-  readonly client: KafkaClient
-  readonly options: ShareGroupsOptions
-  readonly terminal: Terminal
-  readonly timeoutMs: number
-}
+import type { Context } from './context.ts'
 
 /** `kafka-share-groups`: lists, describes, resets and deletes share groups. */
 export async function shareGroups(args: readonly string[], terminal: Terminal): Promise<number> {

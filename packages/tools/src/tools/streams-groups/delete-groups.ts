@@ -8,7 +8,7 @@ import { describeGroup } from './described-group.ts'
 import { internalTopicsOf } from './internal-topics.ts'
 import { groupIdsOf, streamsGroupsOf } from './list-groups.ts'
 import { printError } from './print-error.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 interface Outcome {
   readonly groupId: string

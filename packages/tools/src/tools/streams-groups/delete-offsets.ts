@@ -5,7 +5,7 @@ import { messageOf } from '../../errors/java-exception.ts'
 import { column, widthOf } from '../../text/columns.ts'
 import { inputPartitions } from './input-partitions.ts'
 import { printError } from './print-error.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 export async function deleteOffsets(context: Context): Promise<void> {
   const { client, options, terminal, timeoutMs } = context

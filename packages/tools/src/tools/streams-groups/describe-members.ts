@@ -3,7 +3,7 @@ import { column, widthOf } from '../../text/columns.ts'
 import { describeGroup } from './described-group.ts'
 import type { DescribedGroup } from './described-group.ts'
 import { groupIdsOf } from './list-groups.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 type Assignment = DescribedGroup['members'][number]['assignment']
 

@@ -6,7 +6,7 @@ import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
 import { describeGroup, partitionsRead } from './described-group.ts'
 import type { DescribedGroup } from './described-group.ts'
 import { groupIdsOf } from './list-groups.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 interface Row extends TopicPartition {
   readonly offset: number | null

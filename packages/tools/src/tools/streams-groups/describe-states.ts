@@ -3,7 +3,7 @@ import { column } from '../../text/columns.ts'
 import { describeGroup } from './described-group.ts'
 import { groupIdsOf } from './list-groups.ts'
 import { printError } from './print-error.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 export async function describeStates(context: Context): Promise<void> {
   const { options, terminal } = context

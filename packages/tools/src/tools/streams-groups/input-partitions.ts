@@ -4,7 +4,7 @@ import type { TopicPartition } from '@kavka/protocol'
 import { inHashOrder, topicPartitionHash } from '../../text/java-hash-order.ts'
 import { partitionsIn } from '../consumer-groups/topic-arguments.ts'
 import { describeGroup, sourceTopics } from './described-group.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 /**
  * Returns the partitions of `--input-topic` or, for `--all-input-topics`, the source partitions with committed offsets.

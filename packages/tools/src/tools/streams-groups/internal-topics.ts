@@ -1,7 +1,7 @@
 import type { DescribedGroup } from './described-group.ts'
 import { sourceTopics } from './described-group.ts'
 import { printError } from './print-error.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 const ENDINGS =
   /-(changelog|repartition|subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/

@@ -2,7 +2,7 @@
 import { listGroups } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
 import { column, widthOf } from '../../text/columns.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 const STATES = ['Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling', 'NotReady']
 

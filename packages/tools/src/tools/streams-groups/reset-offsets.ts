@@ -13,7 +13,7 @@ import { inputPartitions } from './input-partitions.ts'
 import { internalTopicsOf } from './internal-topics.ts'
 import { groupIdsOf } from './list-groups.ts'
 import { printError } from './print-error.ts'
-import type { Context } from './streams-groups.ts'
+import type { Context } from './context.ts'
 
 export async function resetOffsets(context: Context): Promise<void> {
   const { options, terminal } = context

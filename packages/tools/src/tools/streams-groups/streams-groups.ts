@@ -1,11 +1,9 @@
-import type { KafkaClient } from '@kavka/client'
 import { clientProperties, useClient } from '../../connection/use-client.ts'
 import { exceptionText } from '../../errors/java-exception.ts'
 import { Exit } from '../../tool.ts'
 import type { Terminal } from '../../tool.ts'
 import { IllegalArgument } from '../consumer-groups/illegal-argument.ts'
 import { readStreamsGroupsOptions } from './checks.ts'
-import type { StreamsGroupsOptions } from './checks.ts'
 import { deleteOffsets } from './delete-offsets.ts'
 import { deleteStreamsGroups } from './delete-groups.ts'
 import { describeMembers } from './describe-members.ts'
@@ -14,14 +12,7 @@ import { describeStates } from './describe-states.ts'
 import { listStreamsGroups } from './list-groups.ts'
 import { printError } from './print-error.ts'
 import { resetOffsets } from './reset-offsets.ts'
-
-/** The shared context of all actions. */
-export interface Context {
-  readonly client: KafkaClient
-  readonly options: StreamsGroupsOptions
-  readonly terminal: Terminal
-  readonly timeoutMs: number
-}
+import type { Context } from './context.ts'
 
 /** `kafka-streams-groups`: lists, describes, resets and deletes Kafka Streams groups. */
 export async function streamsGroups(args: readonly string[], terminal: Terminal): Promise<number> {

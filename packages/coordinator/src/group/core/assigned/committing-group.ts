@@ -1,6 +1,6 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { CommittedTopic } from '../../group-coordinator-api.ts'
-import type { Committer, OffsetReader } from '../group.ts'
+import type { Committer, OffsetReader } from '../group-rules.ts'
 import type { WriteBatch } from '../../../runtime/write-batch.ts'
 import type { CommittedOffset } from '../offsets/committed-offsets.ts'
 import { AssignedGroup } from './assigned-group.ts'

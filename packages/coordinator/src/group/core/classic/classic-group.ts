@@ -4,7 +4,7 @@ import type { CoordinatorRecord, Correlation, Now } from '../../../runtime/coord
 import { newDeadline } from '../../../runtime/deadline-queue.ts'
 import type { Deadline, DeadlineQueue } from '../../../runtime/deadline-queue.ts'
 import type { GroupProtocol, JoinGroupResult } from '../../group-coordinator-api.ts'
-import type { Committer, GroupRules } from '../group.ts'
+import type { Committer, GroupRules } from '../group-rules.ts'
 import { unusualBytes } from '../group-bytes.ts'
 import { groupTombstone } from '../group-records.ts'
 import type { GroupTimer } from '../group-timer.ts'

@@ -7,7 +7,7 @@ import { NO_BYTES } from './classic-member.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { prepareRebalance, resetAssignments } from './classic-rebalance.ts'
 import type { HeartbeatInput, SyncGroupResult, SyncGroupInput } from '../../group-coordinator-api.ts'
-import { groupMetadataRecord } from '../group-records.ts'
+import { groupMetadataRecord } from './classic-records.ts'
 
 /** Handles SyncGroup. The leader's request carries the assignment. All members receive it after it is persisted. */
 export function syncClassicGroup(

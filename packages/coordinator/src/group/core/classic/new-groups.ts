@@ -3,10 +3,7 @@
  * client could exhaust memory by sending new group IDs. The number of these groups is therefore limited, and the oldest
  * group is evicted. An eviction loses nothing: the members rejoin, and groups with offsets are kept.
  */
-import type { Now } from '../../../runtime/coordinator-core.ts'
-import type { GroupContext } from '../group-context.ts'
 import type { ClassicGroup } from './classic-group.ts'
-import { dropMember } from './classic-rebalance.ts'
 
 /** The limit per partition of `__consumer_offsets`. With the default 50 partitions, that is 100,000 per cluster. */
 export const NEW_GROUPS_MAX = 2_000
@@ -33,22 +30,4 @@ export class NewGroups {
       yield group
     }
   }
-}
-
-export function dropSurplus(context: GroupContext, now: Now): void {
-  for (const group of context.newGroups.surplus()) {
-    const isThere =
-      context.table.get(group.groupId) === group && !group.isDead && !context.writes.isWriting(group.groupId)
-    if (isThere && context.table.offsets(group.groupId) === null) evict(context, group, now)
-  }
-}
-
-function evict(context: GroupContext, group: ClassicGroup, now: Now): void {
-  for (const member of [...group.members.values()]) dropMember(context, group, member)
-  context.timers.cancel(group.joinTimer)
-  context.timers.cancel(group.syncTimer)
-  if (group.state.kind === 'CompletingRebalance')
-    group.transition({ kind: 'PreparingRebalance', initial: null }, now.wallMs)
-  if (group.state.kind === 'PreparingRebalance') group.startGeneration(now.wallMs)
-  context.removals.deleteGroup(() => {}, group.groupId, now, 'unused')
 }

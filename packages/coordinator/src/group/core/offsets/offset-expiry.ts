@@ -1,5 +1,5 @@
 import { redriveGroupOf } from '@kavka/protocol'
-import type { GroupRules } from '../group.ts'
+import type { GroupRules } from '../group-rules.ts'
 import type { CommittedOffset, GroupOffsets } from './committed-offsets.ts'
 import { isTrashedName } from './trashed-names.ts'
 

@@ -1,6 +1,6 @@
 import { ErrorCode } from '@kavka/protocol'
 import type { OffsetCommitResult, TransactionalOffsetCommitInput } from '../../group-coordinator-api.ts'
-import { committedBytes } from '../group-bytes.ts'
+import { committedBytes } from '../added-bytes.ts'
 import type { GroupContext } from '../group-context.ts'
 import { appendCommit, commitRefused, planCommit } from '../offsets/offsets-core.ts'
 import { commitLimits } from '../offsets/committed-topic.ts'

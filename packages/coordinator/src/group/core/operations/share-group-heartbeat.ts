@@ -3,7 +3,7 @@ import type { ShareGroupHeartbeatResult, ShareGroupHeartbeatInput } from '../../
 import { found } from '../assigned/found-group.ts'
 import { JOIN_EPOCH } from '../assigned/member-epochs.ts'
 import { unknownMember } from '../assigned/membership.ts'
-import { joiningBytes } from '../group-bytes.ts'
+import { joiningBytes } from '../added-bytes.ts'
 import type { GroupContext } from '../group-context.ts'
 import { ShareGroup } from '../share/share-group.ts'
 import { beatOfShareMember } from '../share/share-heartbeat.ts'

@@ -7,7 +7,7 @@ import { streamsLeaveResponse, streamsErrorResponse } from '../streams/heartbeat
 import { streamsGroupToJoin } from '../streams/joined-group.ts'
 import { removeStreamsMember } from '../streams/leave.ts'
 import { streamsInvalidityOf } from '../streams/validate-heartbeat.ts'
-import { joiningBytes } from '../group-bytes.ts'
+import { joiningBytes } from '../added-bytes.ts'
 import type { GroupContext } from '../group-context.ts'
 import type { GroupCallInBatch, GroupOperation } from '../operation.ts'
 import { keepSessionAlive } from './keep-session-alive.ts'

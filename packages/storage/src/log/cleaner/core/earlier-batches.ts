@@ -5,7 +5,7 @@
  */
 import type { BatchView } from '../../batches/batch-view.ts'
 import { BATCHES_KEPT_MAX, rememberedBatch } from '../../producers/producer-state.ts'
-import type { RememberedBatch } from '../../producers/producer-state.ts'
+import type { RememberedBatch } from '../../producers/producer-entry.ts'
 import { LOOK_BACK_BYTES_MAX } from '../../producers/recall-batches.ts'
 import { producerBatchOf } from '../../producers/transaction-markers.ts'
 import type { LiveProducer } from './batch-filter.ts'

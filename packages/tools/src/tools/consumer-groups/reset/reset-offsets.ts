@@ -2,7 +2,7 @@
 import { BrokerError, commitOffsets, describeConsumerGroup } from '@kavka/client'
 import { ErrorCode, javaStringHash } from '@kavka/protocol'
 import { inHashOrder, topicPartitionHash } from '../../../text/java-hash-order.ts'
-import type { Context } from '../consumer-groups.ts'
+import type { Context } from '../context.ts'
 import { groupIdsOf } from '../list-groups.ts'
 import { newOffsetsOf } from './new-offsets.ts'
 import { printNewOffsets } from './print-new-offsets.ts'

@@ -1,0 +1,11 @@
+import type { KafkaClient } from '@kavka/client'
+import type { Terminal } from '../../tool.ts'
+import type { ConsumerGroupsOptions } from './checks.ts'
+
+/** The shared context of all actions. */
+export interface Context {
+  readonly client: KafkaClient
+  readonly options: ConsumerGroupsOptions
+  readonly terminal: Terminal
+  readonly timeoutMs: number
+}
