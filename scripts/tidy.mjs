@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { checkFolderCycles } from './tidy/folder-cycles.mjs'
+import { checkImportCycles } from './tidy/import-cycles.mjs'
 import { layers } from './tidy/layers.mjs'
 import { checkMarkdownLinks } from './tidy/markdown-links.mjs'
 import { checkDeletions, checkHabits, checkHeaders, checkLayers, checkNames } from './tidy/rules.mjs'
@@ -27,7 +27,7 @@ for (const path of files) {
     for (const problem of rule(source)) problems.push(`${path}: ${problem}`)
   }
 }
-problems.push(...checkFolderCycles(sources))
+problems.push(...checkImportCycles(sources))
 // The test of the link check contains broken links on purpose.
 const texts = files
   .filter((path) => !/\/testdata\/(?!.*\.md$)|\.png$|\/markdown-links\.test\.ts$/.test(path))

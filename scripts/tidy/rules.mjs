@@ -4,13 +4,18 @@ import { layers, testImports } from './layers.mjs'
 const importPattern =
   /(?:^|\n)\s*(?:import|export)\s[^'"]*?from\s+'([^']+)'|import\('([^']+)'\)|(?:^|\n)\s*import\s+'([^']+)'/g
 
+/** Whether the file is a test or a fixture. `kavka/src/testing` is neither, because it is a published library. */
+export function isTestCode(path) {
+  return /\.test\.ts$|\/(testing|golden)\//.test(path.replace('packages/kavka/src/testing/', ''))
+}
+
 /** Imports obey the layering: known packages, through their index, never across by path. */
 export function checkLayers({ path, text }) {
   const owner = /^packages\/([^/]+)\/src\//.exec(path)?.[1]
   if (owner === undefined) return []
   const layer = layers[owner]
   if (layer === undefined) return [`package ${owner} has no row in scripts/tidy/layers.mjs`]
-  const isTest = path.endsWith('.test.ts') || /\/(testing|golden)\//.test(path)
+  const isTest = isTestCode(path)
   const packages = isTest ? [...layer.packages, ...testImports.packages, owner] : layer.packages
   const outside = isTest ? [...layer.outside, ...testImports.outside] : layer.outside
   return [...text.matchAll(importPattern)]
