@@ -6,6 +6,7 @@ import { checkImportCycles } from './tidy/import-cycles.mjs'
 import { layers } from './tidy/layers.mjs'
 import { checkMarkdownLinks } from './tidy/markdown-links.mjs'
 import { checkDeletions, checkHabits, checkHeaders, checkLayers, checkNames } from './tidy/rules.mjs'
+import { checkUnusedExports } from './tidy/unused-exports.mjs'
 import { root } from './toolchain.mjs'
 
 const BLOB_BYTES_MAX = 4 * 2 ** 20
@@ -32,7 +33,7 @@ problems.push(...checkImportCycles(sources))
 const texts = files
   .filter((path) => !/\/testdata\/(?!.*\.md$)|\.png$|\/markdown-links\.test\.ts$/.test(path))
   .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }))
-problems.push(...checkMarkdownLinks(texts, files))
+problems.push(...checkMarkdownLinks(texts, files), ...checkUnusedExports(texts))
 for (const name of Object.keys(layers)) {
   if (!existsSync(join(root, 'packages', name, 'README.md'))) problems.push(`packages/${name}: has no README.md`)
 }

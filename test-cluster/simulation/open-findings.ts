@@ -10,7 +10,7 @@ export interface OpenFinding {
   readonly what: string
 }
 
-export const openFindings: readonly OpenFinding[] = []
+const openFindings: readonly OpenFinding[] = []
 
 export function isOpen({ name }: Violation): boolean {
   return openFindings.some(({ predicate }) => predicate === name)

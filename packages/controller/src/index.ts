@@ -1,4 +1,3 @@
-export { ENTRY_BYTES_MAX } from './raft/messages.ts'
 export type {
   BeginQuorumEpoch,
   BeginQuorumEpochResponse,
@@ -19,33 +18,23 @@ export type {
   VoteRequest,
   VoteResponse,
 } from './raft/messages.ts'
-export type { HardState, RoleState, Snapshot } from './raft/ready.ts'
+export type { RoleState, Snapshot } from './raft/ready.ts'
 export type { QuorumPeers, QuorumTraffic } from './quorum/peers.ts'
-export type {
-  AcceptedProposals,
-  ProposalError,
-  Quorum,
-  QuorumState,
-  QuorumStateMachine,
-  ReplicaState,
-} from './quorum/driver-contract.ts'
+export type { Quorum, QuorumState, QuorumStateMachine } from './quorum/driver-contract.ts'
 export { VoterDirectory } from './quorum/voter-directory.ts'
 export { QuorumDriver } from './quorum/quorum-driver.ts'
 export { identifyState } from './loader/identify-log.ts'
 export { areDifferentLogs, createdMsOf, describeLog } from './quorum/log-identity.ts'
 export type { LogIdentity } from './raft/messages.ts'
 export { corruptLogAdvice, SecondLogError } from './quorum/storage-advice.ts'
-export { DRIVER_DEFAULTS } from './quorum/driver-options.ts'
-export type { QuorumDriverDependencies, QuorumDriverOptions } from './quorum/driver-options.ts'
+export type { QuorumDriverOptions } from './quorum/driver-options.ts'
 export { openStoredLog, recoverQuorum } from './quorum/recovery.ts'
 export type { StoredLog } from './quorum/recovery.ts'
-export { decodeVotersRecord, encodeVotersRecord, matchesKey } from './raft/voters-record.ts'
+export { decodeVotersRecord, encodeVotersRecord } from './raft/voters-record.ts'
 export type { Voter, VoterEndpoint, VotersRecord } from './raft/voters-record.ts'
 export { VoterMembership } from './voters/voter-membership.ts'
 export type { VoterAddresses } from './voters/voter-changes.ts'
-export { RAFT_DEFAULTS } from './raft/options.ts'
 export type { RaftOptions } from './raft/options.ts'
-export { describeMessage, describeRole } from './raft/describe.ts'
 export { emptyImage, resourceKey } from './metadata/image.ts'
 export type {
   BrokerRegistration,
@@ -57,7 +46,6 @@ export type {
   MetadataPublisher,
   PartitionRegistration,
   TopicImage,
-  TopicsImage,
 } from './metadata/image.ts'
 export type {
   ControllerChannel,
@@ -90,19 +78,16 @@ export type {
   UnregisterBrokerRecord,
 } from './metadata/records.ts'
 export { MetadataLoader } from './loader/metadata-loader.ts'
-export type { MetadataLoaderDependencies, ReplayObserver } from './loader/metadata-loader.ts'
 export { QuorumController } from './quorum-controller/quorum-controller.ts'
-export type { QuorumControllerDependencies } from './quorum-controller/quorum-controller.ts'
 export { controllerApiKeys } from './quorum-controller/request-operations.ts'
 export type { MutationQuotas } from './quorum-controller/mutation-quotas.ts'
 export type { ControllerMetricsView } from './quorum-controller/metrics-view.ts'
-export type { ControllerSettings } from './metadata/decision.ts'
 export { refusalOfAll } from './metadata/rejection.ts'
-export type { IndexedImage, PartitionIndex } from './metadata/partition-index.ts'
-export { authorizerOf, NODE_PRINCIPAL, permissionsOf, servesClients } from './metadata/access/permissions.ts'
+export type { IndexedImage } from './metadata/partition-index.ts'
+export { authorizerOf, permissionsOf, servesClients } from './metadata/access/permissions.ts'
 export type { Permissions } from './metadata/access/permissions.ts'
 export { admitted, onCluster, sorted, topicOf } from './metadata/access/api-access.ts'
-export type { Admission, ApiAccess } from './metadata/access/api-access.ts'
+export type { Admission } from './metadata/access/api-access.ts'
 export { isKnownFilter } from './metadata/acls/acl-filter.ts'
 export { hasEntry } from './metadata/acls/same-entry.ts'
 export { describeAcls } from './metadata/acls/describe-acls.ts'
@@ -119,16 +104,14 @@ export type { TokenKeys } from './metadata/delegation-tokens/token-decisions.ts'
 export { describeScramCredentials } from './metadata/scram/describe-scram-credentials.ts'
 export { decodePartRecord, encodePartRecord, isPartRecord } from './metadata/part-records.ts'
 export { defaultConnectionRate, limitInForce } from './metadata/quotas/limits-in-force.ts'
-export type { ClientLimit, LimitInForce, QuotaClient } from './metadata/quotas/limits-in-force.ts'
+export type { ClientLimit, QuotaClient } from './metadata/quotas/limits-in-force.ts'
 export { isHostName, notAHost } from './metadata/quotas/quota-entity.ts'
-export { quotaEntityKey, quotaEntityTypes } from './metadata/quotas/quotas-part.ts'
-export type { ClientQuota, ClientQuotas, QuotaEntity, QuotaEntityType } from './metadata/quotas/quotas-part.ts'
+export { quotaEntityKey } from './metadata/quotas/quotas-part.ts'
+export type { ClientQuotas, QuotaEntity } from './metadata/quotas/quotas-part.ts'
 export { SCRAM_SHA_256, SCRAM_SHA_512 } from './metadata/scram/scram-part.ts'
-export type { ScramCredential, ScramCredentials } from './metadata/scram/scram-part.ts'
-export type { DelegationTokens } from './metadata/delegation-tokens/delegation-tokens-part.ts'
+export type { ScramCredential } from './metadata/scram/scram-part.ts'
 export {
   GROUP_VERSION,
-  METADATA_VERSION,
   SHARE_VERSION,
   STREAMS_VERSION,
   supportedFeatures,
@@ -142,7 +125,7 @@ export {
 } from './metadata/directories.ts'
 export { partitionsOn } from './metadata/partition-index.ts'
 export { grownReplicas } from './metadata/partitions/replica-assignment.ts'
-export { CORDONED_LOG_DIRS, isBrokerCordoned, isDirectoryCordoned } from './metadata/cordons.ts'
+export { CORDONED_LOG_DIRS, isBrokerCordoned } from './metadata/cordons.ts'
 export { allowsUncleanElection, minInsyncReplicas, topicOverrides } from './metadata/effective-configs.ts'
 export { listReassignments } from './metadata/partitions/list-reassignments.ts'
 export { controllersCompareLogs } from './metadata/features/unclean-recovery.ts'

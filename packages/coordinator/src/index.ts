@@ -33,7 +33,7 @@ export type {
 } from './group/group-coordinator-api.ts'
 export type { GroupCoordinator } from './group/group-coordinator.ts'
 export { LogBackedGroupCoordinator } from './group/group-coordinator.ts'
-export type { Rebalance, RebalanceReason } from './group/rebalance-history.ts'
+export type { Rebalance } from './group/rebalance-history.ts'
 export { groupBytesMaxOf } from './group/group-memory.ts'
 export type { GroupMemoryUse } from './group/group-memory.ts'
 export { defaultGroupOptions } from './group/group-options.ts'

@@ -80,7 +80,6 @@ export {
   parseListener,
   parseProperties,
   parseProtocolMap,
-  parseVoter,
   propertiesOfEnvironment,
   propertyNameOf,
   propertyNameOfVariable,
@@ -113,9 +112,6 @@ export type {
   AnyConfigKey,
   BrokerConfig,
   ConfigError,
-  ConfigImportance,
-  ConfigKey,
-  ConfigScope,
   ConfigType,
   ConfigValues,
   FirstUser,
@@ -126,7 +122,6 @@ export type {
   ListenerLayout,
   LoadedBrokerConfig,
   NodeLayout,
-  QuorumVoter,
   SchemaRule,
   SchemaRules,
   InitialController,
@@ -136,15 +131,7 @@ export type {
   UserPassword,
 } from './config/index.ts'
 export { createMetrics } from './metrics/metrics.ts'
-export type {
-  Counter,
-  CounterFamily,
-  GaugeSample,
-  MetricSpec,
-  Metrics,
-  Summary,
-  SummaryFamily,
-} from './metrics/metrics.ts'
+export type { Counter, CounterFamily, GaugeSample, Metrics, Summary, SummaryFamily } from './metrics/metrics.ts'
 export { exponentialBackoffMs } from './backoff.ts'
 export { DeadlineTimer } from './deadline-timer.ts'
 export { isAddressRange, isInAddressRange, problemOfAddressRange } from './address-ranges.ts'

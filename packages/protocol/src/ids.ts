@@ -11,8 +11,6 @@ export type PartitionEpoch = Brand<number, 'PartitionEpoch'>
 export type NodeId = Brand<number, 'NodeId'>
 /** The metadata offset of the broker's registration record, so it increases with each registration. */
 export type BrokerEpoch = Brand<number, 'BrokerEpoch'>
-export type ProducerId = Brand<number, 'ProducerId'>
-export type ProducerEpoch = Brand<number, 'ProducerEpoch'>
 /** 16 bytes as 22 characters of unpadded base64url, the way Kafka prints topic ids. */
 export type Uuid = Brand<string, 'Uuid'>
 

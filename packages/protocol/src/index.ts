@@ -1,18 +1,7 @@
 /** Encodes and decodes the Kafka wire protocol. This package performs no I/O. */
 export { leaderEpoch, nodeId, offset, topicPartitionName, ZERO_UUID } from './ids.ts'
-export type {
-  BrokerEpoch,
-  LeaderEpoch,
-  NodeId,
-  Offset,
-  PartitionEpoch,
-  ProducerEpoch,
-  ProducerId,
-  TopicPartition,
-  Uuid,
-} from './ids.ts'
+export type { BrokerEpoch, LeaderEpoch, NodeId, Offset, PartitionEpoch, TopicPartition, Uuid } from './ids.ts'
 export { DecodeError, EncodeError } from './wire/errors.ts'
-export type { DecodeProblem } from './wire/errors.ts'
 export { Reader, READER_ELEMENTS_MAX } from './wire/reader.ts'
 export { ExactReader } from './wire/exact-reader.ts'
 export { Writer } from './wire/writer.ts'
@@ -20,15 +9,7 @@ export type { Bytes } from './wire/writer.ts'
 export type { Encodable, MessageCodec } from './wire/codec.ts'
 export { UNKNOWN_TAGS_MAX, UNKNOWN_TAG_BYTES_MAX } from './wire/unknown-tags.ts'
 export type { UnknownTag } from './wire/unknown-tags.ts'
-export {
-  isReservedUuid,
-  METADATA_TOPIC_ID,
-  parseUuid,
-  uuidAt,
-  uuidFromBytes,
-  uuidToBytes,
-  writeUuid,
-} from './wire/uuid.ts'
+export { isReservedUuid, parseUuid, uuidAt, uuidFromBytes, uuidToBytes, writeUuid } from './wire/uuid.ts'
 export * from './gen/index.ts'
 export {
   coordinatorKeyType,
@@ -40,7 +21,6 @@ export {
   encodeVersioned,
   readMetadataRecordHead,
 } from './stored-messages.ts'
-export type { MetadataRecordHead } from './stored-messages.ts'
 export {
   fromLegacyForm,
   legacyHostFeatures,
@@ -51,9 +31,9 @@ export {
 } from './legacy-forms.ts'
 export type { ConvertedRequest } from './legacy-forms.ts'
 export { ApiKey, apis, standardApis } from './apis.ts'
-export type { ApiDescription, ApiMessages, ApiName, ExtensionApiName, ListenerKind } from './apis.ts'
+export type { ApiDescription, ApiMessages, ApiName, ExtensionApiName } from './apis.ts'
 export { ErrorCode, errorMessage, errorName, errorRow, errorRows } from './error-codes.ts'
-export type { ErrorName, ErrorRow } from './error-codes.ts'
+export type { ErrorName } from './error-codes.ts'
 export {
   decodeBody,
   decodeRequestHeader,
@@ -64,10 +44,10 @@ export {
   requestHeaderVersion,
   responseHeaderVersion,
 } from './frames.ts'
-export type { DecodedResponse, RequestHead, RequestToEncode, ResponseToEncode } from './frames.ts'
+export type { RequestHead, RequestToEncode } from './frames.ts'
 export { errorCodesIn } from './error-codes-in.ts'
 export { FrameAssembler } from './frame-assembler.ts'
-export type { FrameAssemblerOptions, FramingFailure } from './frame-assembler.ts'
+export type { FramingFailure } from './frame-assembler.ts'
 export {
   batchAttributes,
   batchBaseOffset,
@@ -91,7 +71,6 @@ export {
   batchSizeBytes,
   batchTimestampType,
   BATCH_HEADER_BYTES,
-  CONTROL_BIT,
   DELETE_HORIZON_BIT,
   int64At,
   LOG_APPEND_TIME_BIT,
@@ -99,12 +78,10 @@ export {
   sequenceAfter,
   setAttributes,
   setBaseOffsetAndLeaderEpoch,
-  TRANSACTIONAL_BIT,
   writeInt64At,
 } from './records/batch-layout.ts'
 export type { TimestampType } from './records/batch-layout.ts'
 export { readBatchHeader, writeBatchHeader } from './records/batch-header.ts'
-export type { BatchHeader } from './records/batch-header.ts'
 export { batchFault, computeBatchCrc, sealBatchCrc, setMaxTimestamp, verifyBatchCrc } from './records/batch-crc.ts'
 export { crc32c } from './records/crc32c.ts'
 export { batchesIn, batchStep, nextBatchBytes } from './records/batch-walk.ts'
@@ -114,18 +91,16 @@ export type { BatchOptions, RecordToWrite } from './records/build-batch.ts'
 export {
   buildEndTransactionMarker,
   buildRaftControlBatch,
-  controlRecordKey,
   ControlRecordType,
   readControlRecord,
 } from './records/control-records.ts'
-export type { ControlRecord, EndTransactionMarker } from './records/control-records.ts'
+export type { ControlRecord } from './records/control-records.ts'
 export { checkProduceRecords } from './records/produce-records.ts'
 export { openDecompressedRecords, openRecords, recordsOf } from './records/read-records.ts'
 export { RecordCursor } from './records/record-cursor.ts'
 export type { LogRecord, RecordHeader } from './records/record.ts'
 export type { RecordFault } from './records/record-fault.ts'
 export { compress, decompress } from './records/compression/compression.ts'
-export type { RecordReadOptions } from './records/compression/compression.ts'
 export { codecId, codecOfId, COMPRESSION_CODECS, DECOMPRESSED_BYTES_MAX } from './records/compression/codec.ts'
 export type { CompressionCodec } from './records/compression/codec.ts'
 export { coordinatorPartitionFor, javaAbs, javaStringHash } from './names/partition-hash.ts'
@@ -135,7 +110,6 @@ export {
   REST_PROXY_STATE_TOPIC,
   isInternalTopic,
   SHARE_GROUP_STATE_TOPIC,
-  TOPIC_NAME_LENGTH_MAX,
   isTopicName,
   topicNameProblem,
   TRANSACTION_STATE_TOPIC,
@@ -153,7 +127,6 @@ export type {
   LagCause,
   LagDiagnosis,
   LeaderPosition,
-  PartitionLagReport,
   PartitionReader,
   PositionQuery,
   PositionsReport,
@@ -172,7 +145,6 @@ export {
   placementRequest,
 } from './placement-commands.ts'
 export type {
-  AbandonedPartition,
   BrokerMode,
   PlacementCommand,
   PlacementIntent,

@@ -4,13 +4,9 @@ export type {
   AppendRequest,
   AppendResult,
   CurrentLeader,
-  FetchParameters,
   FetchPartition,
   FetchPartitionResult,
-  LeaderEpochAnswer,
-  LeaderEpochQuery,
   LeadershipListener,
-  OffsetAnswer,
   OffsetQuery,
   PartitionView,
   PartitionWatch,
@@ -37,24 +33,11 @@ export type {
 export { ReplicaManagerShell } from './replica-manager.ts'
 export { ReplicationThrottle } from './streams/replication-throttle.ts'
 export type { ReplicationThrottles } from './streams/replication-throttle.ts'
-export type { ReplicaManagerDependencies, ReplicaManagerOptions } from './replica-manager.ts'
-export type { LogStore } from './log-store.ts'
 export type { ReplicationMetricsView } from './metrics-view.ts'
-export type { ReplicationCounters } from './replication-counters.ts'
 export { Purgatory } from './core/purgatory.ts'
 export type { ParkedRequest } from './core/purgatory.ts'
 export { PurgatoryTimer } from './requests/purgatory-timer.ts'
 export { FetchSessionCache } from './core/fetch-session-cache.ts'
-export type {
-  FetchContext,
-  FetchSessionCacheOptions,
-  FetchSessionRequest,
-  SessionResponse,
-} from './core/fetch-session-cache.ts'
-export type {
-  SessionFetchPartition,
-  SessionNaming,
-  SessionPartitionName,
-  SessionPartitionResult,
-} from './core/fetch-session.ts'
+export type { FetchContext } from './core/fetch-session-cache.ts'
+export type { SessionFetchPartition, SessionPartitionName } from './core/fetch-session.ts'
 export type { ReplicaBatchesRequest } from './ports.ts'

@@ -1,7 +1,7 @@
 /** TLS, key store, SCRAM and JAAS support shared by nodes and clients. */
 import type { CertificateAuthority } from './authority/certificate-authority.ts'
 
-export type { CertificateAuthority, CertificateSpec, KeyGenerator } from './authority/certificate-authority.ts'
+export type { CertificateAuthority, KeyGenerator } from './authority/certificate-authority.ts'
 export { declineGreeting, greet, GreetingError, isGreeting, NodeGreeter } from './greeting/node-greeting.ts'
 export type { SecretThrottle } from './greeting/node-greeting.ts'
 export type { GreetingSocket } from './greeting/message-reader.ts'
@@ -20,15 +20,13 @@ export {
 } from './scram/scram-keys.ts'
 export type { ScramCredential, ScramMechanism } from './scram/scram-keys.ts'
 export { ScramServer } from './scram/scram-server.ts'
-export type { ScramOutcome, ScramServerDeps } from './scram/scram-server.ts'
 export { dummyCredentialOf, saltOf } from './scram/unknown-user.ts'
-export type { KeyEntry } from './stores/store-contents.ts'
 export { expiryMsOf, nodeIdOf, nodeUri } from './tls/certificate-facts.ts'
 export { certificateProblem, validityProblemOf } from './tls/certificate-problems.ts'
 export { legacySubjectOf, subjectOf } from './tls/distinguished-name.ts'
 export { contextOptionsOf } from './tls/tls-context.ts'
 export { filesOfTls, loadTlsMaterial } from './tls/tls-material.ts'
-export type { TlsMaterial, TlsMaterialDeps, TlsSettings } from './tls/tls-material.ts'
+export type { TlsSettings } from './tls/tls-material.ts'
 
 /** Loaded lazily, because nodes and clients never issue certificates. */
 export async function loadAuthority(): Promise<typeof CertificateAuthority> {

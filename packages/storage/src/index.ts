@@ -6,7 +6,6 @@ export type {
   AbortedTransaction,
   AppendOrigin,
   EpochEndOffset,
-  FollowerAppendOutcome,
   LeaderAppendOutcome,
   LogCorruption,
   LogReadOutcome,
@@ -18,14 +17,11 @@ export type {
   ReplicaBatches,
   TimestampedOffset,
 } from './partition-log.ts'
-export type { ReplicaDeletionReason, TruncationReason } from './log/deletion/deletion-reasons.ts'
+export type { ReplicaDeletionReason } from './log/deletion/deletion-reasons.ts'
 export type { LentMemory } from './log/read/read-memory.ts'
 export type { CleaningRunner } from './log/cleaner/cleaning-runner.ts'
 export { ThreadedCleaningRunner } from './log/cleaner/thread/threaded-cleaning-runner.ts'
 export { LogManager } from './manager/log-manager.ts'
-export type { DirectoryFailedListener, LogManagerDeps } from './manager/log-manager.ts'
-export type { LogDirectoryStatus } from './manager/log-directory-store.ts'
-export type { LogStartupError } from './manager/open-log-directories.ts'
 export { boundProducers } from './manager/producer-bound.ts'
 export { logManagerDefaults } from './manager/log-manager-options.ts'
 export type { LogManagerOptions, LogCleanerSettings } from './manager/log-manager-options.ts'
@@ -33,7 +29,6 @@ export { noteOwner, readOwner } from './files/meta-properties.ts'
 export type { MountPointOf } from './files/known-log-dirs.ts'
 export type { LockFile, Processes } from './files/directory-lock.ts'
 export { systemProcesses } from './files/system-processes.ts'
-export type { FutureLog } from './manager/moves/log-moves.ts'
 export { recordCheckOf, targetCodecId, unpackedBytesMax } from './log/batches/record-check.ts'
 export type { CheckedRecords, RecordCheck, RecordCheckResult } from './log/batches/record-check.ts'
 export { runBatchTask } from './log/batch-workers/batch-tasks.ts'

@@ -2,4 +2,3 @@
 export { main } from './main.ts'
 export { runTool } from './run-tool.ts'
 export { toolNames } from './tool-table.ts'
-export type { Terminal, Tool } from './tool.ts'

@@ -21,7 +21,7 @@ export const plaintext: CredentialsOf = () => credentials.createInsecure()
  * How much data may be sent ahead of the reader. In measurements, a larger window gained nothing, and the default of 64
  * KiB lost three quarters of the throughput.
  */
-export const FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024
+const FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024
 
 /**
  * The client pings at this interval so that a healthy connection always receives data (connection-watch.ts). Any
@@ -29,7 +29,7 @@ export const FLOW_CONTROL_WINDOW_BYTES = 4 * 1024 * 1024
  */
 export const PING_INTERVAL_MS = 1_000
 /** Deliberately long, so that the connection watch detects a failure before grpc-js does. */
-export const PING_TIMEOUT_MS = 60_000
+const PING_TIMEOUT_MS = 60_000
 
 /** Server pings only clean up abandoned connections. Reconnecting is the client's job. */
 export const SERVER_PING_INTERVAL_MS = 30_000

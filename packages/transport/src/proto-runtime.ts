@@ -6,7 +6,7 @@ import type { Reader, Writer } from 'protobufjs'
  * Limits the elements of a repeated field, and thus the memory that malicious input can allocate. Higher than the
  * record count of the largest snapshot.
  */
-export const PROTO_ELEMENTS_MAX = 10_000_000
+const PROTO_ELEMENTS_MAX = 10_000_000
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0)
 

@@ -45,7 +45,7 @@ const PROPERTIES = {
 /** The default of 4 MiB would take this small workload months to fill. */
 const METADATA_LOG_RETAINED_BYTES = 16_384
 
-export class CountingDisk extends MemoryFileSystem {
+class CountingDisk extends MemoryFileSystem {
   openFileCount = 0
 
   override open(path: string, mode: FileMode): File {

@@ -73,7 +73,7 @@ const singleProcessNemeses: ReadonlySet<Nemesis> = new Set([
 const supervisorNemeses: ReadonlySet<Nemesis> = new Set([killProcess, killSupervisor])
 
 /** Named groups of nemeses. */
-export const nemesisGroups: ReadonlyMap<string, readonly Nemesis[]> = new Map([
+const nemesisGroups: ReadonlyMap<string, readonly Nemesis[]> = new Map([
   ['all', allNemeses],
   ['partition', [isolateLeader, isolateEntirely, oneWay, onePair, ring]],
   ['network', [isolateLeader, isolateEntirely, oneWay, onePair, ring, slowLink, lossyLink, heldFrames, silentHost]],

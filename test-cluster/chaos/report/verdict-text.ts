@@ -32,7 +32,7 @@ export function isClean({ results }: ChaosResult): boolean {
 }
 
 /** `min …, p50 …, p90 …, p99 …, max … ms` */
-export function distributionOf(values: readonly number[]): string {
+function distributionOf(values: readonly number[]): string {
   const sorted = values.toSorted((a, b) => a - b)
   const at = (share: number): string =>
     (sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? 0).toFixed(0)

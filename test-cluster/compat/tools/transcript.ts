@@ -58,7 +58,7 @@ export function formatTranscript(parts: readonly Part[]): string {
 }
 
 /** Keeps the first table of options in a transcript and replaces repetitions with `{help}`. */
-export function withoutRepeatedHelp(parts: readonly Part[]): Part[] {
+function withoutRepeatedHelp(parts: readonly Part[]): Part[] {
   const seen = new Set<string>()
   return parts.map((part) =>
     typeof part === 'string'
@@ -148,7 +148,7 @@ function endLine(text: string): string {
 }
 
 /** Splits a line into words as a shell does, honoring single and double quotes. */
-export function splitWords(line: string): string[] {
+function splitWords(line: string): string[] {
   return [...line.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)].map(([word]) =>
     word.replaceAll(
       /'([^']*)'|"([^"]*)"/g,

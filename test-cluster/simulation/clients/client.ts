@@ -97,10 +97,6 @@ export class Client {
     return intenseMs * this.cluster.swarm.tempo.paceFactor
   }
 
-  get random01(): number {
-    return this.random.unit()
-  }
-
   get isOver(): boolean {
     return !this.process.isAlive
   }

@@ -35,7 +35,7 @@ export async function listTrash({ commands, ledger }: Scene): Promise<Trashed[] 
   )
 }
 
-export function freeNames({ image }: Scene): string[] {
+function freeNames({ image }: Scene): string[] {
   return TOPIC_NAMES.filter((name) => !image.topics.byName.has(name))
 }
 

@@ -14,7 +14,7 @@ import type { Lineage, Transaction } from './ledger.ts'
 import type { Scene } from './scene.ts'
 import { anyKnownPartition, deliver } from './writers.ts'
 
-export const TRANSACTION_TIMEOUT_MS = 8_000
+const TRANSACTION_TIMEOUT_MS = 8_000
 
 interface Identity {
   readonly producerId: number

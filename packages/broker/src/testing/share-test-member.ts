@@ -120,7 +120,7 @@ export class ShareTestMember {
 }
 
 /** Returns only the acquired records. The response contains whole batches, and a member must skip the other records. */
-export function deliveredIn({ records, acquiredRecords }: FetchedPartition): DeliveredRecord[] {
+function deliveredIn({ records, acquiredRecords }: FetchedPartition): DeliveredRecord[] {
   if (records === null) return []
   const delivered: DeliveredRecord[] = []
   for (const step of batchesIn(records as Buffer)) {

@@ -3,7 +3,7 @@ import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { BrokerError, throwUnlessNone } from '../errors.ts'
 import { ErrorCode } from '@kavka/protocol'
 
-export const coordinatorKeyTypes = { group: 0, transaction: 1, share: 2 } as const
+const coordinatorKeyTypes = { group: 0, transaction: 1, share: 2 } as const
 
 /** A coordinator key: a group ID, a transactional ID or a share partition. */
 export interface Coordinated {

@@ -4,7 +4,7 @@ import type { ConfigValues } from '@kavka/kernel'
 
 const { int, list, long, oneOf, optionalString, password, string } = configKey
 
-export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
+const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const
 
 export const clientKeys = {
   bootstrapServers: list('bootstrap.servers', {

@@ -78,7 +78,7 @@ export async function produce(
   return sent.map((one) => outcomeOf(response, one))
 }
 
-export function acksOf({ acks }: ProducerConfig): number {
+function acksOf({ acks }: ProducerConfig): number {
   return acks === 'all' ? -1 : Number(acks)
 }
 

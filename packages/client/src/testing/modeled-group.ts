@@ -2,7 +2,7 @@
 import type { LeaderPosition, PartitionReader } from '@kavka/protocol'
 import type { GroupMeasurement, PartitionMeasurement } from '../diagnosis/group/measurement.ts'
 
-export const MODEL_START_MS = 1_700_000_000_000
+const MODEL_START_MS = 1_700_000_000_000
 
 export class ModeledPartition {
   readonly #index: number

@@ -33,7 +33,7 @@ export function reportsOf<Kind extends ReportKind>(
   return fromEveryBroker(kafka, (broker) => brokerReport(kafka, broker, kind, query))
 }
 
-export function nullIfUnavailable(error: unknown): null {
+function nullIfUnavailable(error: unknown): null {
   const isDenied = error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   if (isDenied || !(error instanceof ClientError)) throw error
   return null

@@ -16,7 +16,7 @@ import type { TopicRestore, TrashedTopic } from './trash.ts'
 
 type Word = string | number
 
-export function shellQuote(word: Word): string {
+function shellQuote(word: Word): string {
   const text = String(word)
   return /^[\w@%+:,./-][\w@%+=:,./-]*$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`
 }

@@ -93,7 +93,6 @@ export const alterQuota = {
 
 export type ScramMechanism = z.infer<typeof mechanism>
 export type UserList = z.infer<typeof userList>
-export type NewCredential = z.infer<typeof newCredential>
 export type Acl = z.infer<typeof acl>
 export type AclList = z.infer<typeof aclList>
 export type QuotaList = z.infer<typeof quotaList>

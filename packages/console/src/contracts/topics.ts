@@ -155,4 +155,3 @@ export type TopicProducers = z.infer<typeof topicProducers>
 export type NewTopic = z.infer<typeof newTopic>
 export type NewPartitions = z.infer<typeof newPartitions>
 export type RecordDeletion = z.infer<typeof recordDeletion>
-export type DeletedRecords = z.infer<typeof deletedRecords>

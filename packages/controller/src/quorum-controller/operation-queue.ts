@@ -24,7 +24,7 @@ import type { Operation, OperationOutcome } from './operation.ts'
  */
 export const OPERATIONS_QUEUED_MAX = 10_000
 /** A batch is closed after this many records, which keeps entries well below the log's size limit. */
-export const RECORDS_PER_BATCH_MAX = 2_000
+const RECORDS_PER_BATCH_MAX = 2_000
 /** The interval between checks of whether the leader lease is valid again. */
 const CONFIRM_PAUSE_MS = 20
 

@@ -24,7 +24,7 @@ export function describeEntries(entries: readonly Entry[]): string {
   return `[${entries.map(describeEntry).join(', ')}]`
 }
 
-export function describeSnapshotId(id: SnapshotId): string {
+function describeSnapshotId(id: SnapshotId): string {
   return `${id.offset}@${id.epoch}`
 }
 
@@ -83,7 +83,7 @@ function describeSnapshotResult(result: FetchSnapshotResult): string {
   return `${describeSnapshotId(id)} bytes=${position}..${position + bytes.length} of ${totalBytes}`
 }
 
-export function describeWrite(write: Write): string {
+function describeWrite(write: Write): string {
   const parts: string[] = []
   if (write.hardState !== null) parts.push(describeHardState(write.hardState))
   if (write.snapshot !== null)

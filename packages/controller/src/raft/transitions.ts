@@ -72,7 +72,7 @@ export function becomeLeaderless(context: RaftContext, electionWaitMs: number): 
 }
 
 /** Follows the leader of the current epoch. The first fetch is due immediately. */
-export function becomeFollower(context: RaftContext, leaderId: NodeId): void {
+function becomeFollower(context: RaftContext, leaderId: NodeId): void {
   const { nowMs, options } = context
   assert(leaderId !== options.nodeId, 'a node does not follow itself')
   assert(context.role.kind !== 'leader', 'a leader steps down only for a higher epoch')

@@ -107,7 +107,7 @@ export class ShareGroupState {
   }
 }
 
-export function partitionsWith(results: PartitionResults<StateError>, errorCode: number): TopicPartitionSet {
+function partitionsWith(results: PartitionResults<StateError>, errorCode: number): TopicPartitionSet {
   const found = Array.from(results, ([topicId, ofTopic]) => {
     return [
       topicId,

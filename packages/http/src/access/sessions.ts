@@ -3,7 +3,7 @@ import { hash, randomBytes } from 'node:crypto'
 import type { Clock } from '@kavka/kernel'
 import type { AuthenticatedUser } from '@kavka/network'
 
-export const SESSIONS_PER_USER_MAX = 100
+const SESSIONS_PER_USER_MAX = 100
 const SESSIONS_MAX = 10_000
 const SECRET_BYTES = 32
 

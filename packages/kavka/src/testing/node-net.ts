@@ -6,7 +6,7 @@ import { machineNet } from '@kavka/network'
 import type { ClientSocket, Net, PortServer } from '@kavka/network'
 
 /** Lower port numbers are placeholders and are never bound. */
-export const REAL_PORT_MIN = 1_024
+const REAL_PORT_MIN = 1_024
 
 export class NodeNet implements Net {
   readonly #sockets = new Set<ClientSocket>()

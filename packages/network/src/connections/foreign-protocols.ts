@@ -18,7 +18,7 @@ export function isTlsHandshake(start: Uint8Array): boolean {
 }
 
 /** Describes the protocol, or returns null if it is not recognized. */
-export function foreignProtocolOf(start: Uint8Array): string | null {
+function foreignProtocolOf(start: Uint8Array): string | null {
   if (isTlsHandshake(start)) return 'a TLS handshake'
   if (isHttp2Preface(start)) return 'an HTTP/2 connection'
   const text = Buffer.from(start.subarray(0, SNIFF_BYTES)).toString('latin1')

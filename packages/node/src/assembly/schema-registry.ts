@@ -4,7 +4,7 @@ import type { BrokerConfig } from '@kavka/kernel'
 import { isInternalTopic, topicNameProblem } from '@kavka/protocol'
 import type { ServiceDeclaration } from './service-declaration.ts'
 
-export const SCHEMA_REGISTRY_PREFIX = 'kavka.schema.registry'
+const SCHEMA_REGISTRY_PREFIX = 'kavka.schema.registry'
 
 export function schemaRegistryService(config: BrokerConfig): ServiceDeclaration | null {
   if (!config.kavkaSchemaRegistryEnable) return null

@@ -7,7 +7,7 @@ import { gunzipSync } from 'node:zlib'
 const GOLDEN = join(__dirname, '..', '..', 'testdata', 'golden')
 
 /** Parses JSON with exact int64 values. Values outside the safe integer range become bigint, as in ExactReader. */
-export function parseExact(text: string): unknown {
+function parseExact(text: string): unknown {
   return JSON.parse(text, function exact(_key: string, value: unknown, context?: { source?: string }) {
     if (typeof value !== 'number' || Number.isSafeInteger(value)) return value
     const source = context?.source ?? ''

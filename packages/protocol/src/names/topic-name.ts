@@ -1,4 +1,4 @@
-export const TOPIC_NAME_LENGTH_MAX = 249
+const TOPIC_NAME_LENGTH_MAX = 249
 
 /** Internal topics. */
 export const GROUP_METADATA_TOPIC = '__consumer_offsets'

@@ -62,7 +62,7 @@ function markerEpoch(value: Buffer | null): number {
 }
 
 /** Encodes the key for a control record type. */
-export function controlRecordKey(type: ControlRecordType): Buffer {
+function controlRecordKey(type: ControlRecordType): Buffer {
   const writer = new Writer(4)
   writer.int16(KEY_VERSION)
   controlRecordTypeSchemaCodec.encode(writer, { type }, 0)

@@ -56,10 +56,6 @@ export class Reader {
     return (this.buffer[this.take(1)]! << 24) >> 24
   }
 
-  uint8(): number {
-    return this.buffer[this.take(1)]!
-  }
-
   int16(): number {
     const at = this.take(2)
     return ((this.buffer[at]! << 24) >> 16) | this.buffer[at + 1]!

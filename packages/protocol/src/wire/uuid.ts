@@ -3,7 +3,7 @@ import type { Uuid } from '../ids.ts'
 import { DecodeError } from './errors.ts'
 
 /** The topic id of `__cluster_metadata`. */
-export const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid
+const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid
 
 const UUID_BYTES = 16
 const TEXT_LENGTH = 22

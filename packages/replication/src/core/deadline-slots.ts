@@ -6,7 +6,7 @@ export interface Deadlined {
 }
 
 /** Deadlines are rounded up to a multiple of this, so many items share a slot and one timer serves all slots. */
-export const DEADLINE_SLOT_MS = 5
+const DEADLINE_SLOT_MS = 5
 /**
  * Above this limit, all empty slots are dropped. Otherwise empty slots with distant deadlines might never reach the top
  * of the heap.

@@ -79,7 +79,7 @@ export type ProposalOutcome =
   /** Newer metadata has already resolved this proposal. */
   | { readonly kind: 'superseded' }
 
-export const NO_STEP: LeaderStep = { highWatermark: null, proposal: null }
+const NO_STEP: LeaderStep = { highWatermark: null, proposal: null }
 
 export class LeaderState {
   readonly leaderEpoch: LeaderEpoch

@@ -57,6 +57,6 @@ export function hasOtherTopicId(partition: Partition, topicId: Uuid | null): boo
   return topicId !== null && topicId !== partition.topicId
 }
 
-export function lookupError(errorCode: number, currentLeader: CurrentLeader | null): LookupError {
+function lookupError(errorCode: number, currentLeader: CurrentLeader | null): LookupError {
   return { kind: 'error', errorCode, currentLeader }
 }

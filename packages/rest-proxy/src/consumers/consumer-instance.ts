@@ -34,7 +34,7 @@ export interface InstanceDeps extends ProxyDeps {
 /** The longest time that a request waits for a rebalance. */
 export const JOIN_WAIT_MS = 15_000
 /** A rebalance waits this long for the client to confirm its last records, which avoids delivering them twice. */
-export const CONFIRMATION_WAIT_MS = 10_000
+const CONFIRMATION_WAIT_MS = 10_000
 /** The first poll at a new position waits at least this long, which covers a fetch that was already in flight. */
 const FIRST_POLL_MS = 1_000
 /** The first poll also waits this long for the responses of the other brokers. */

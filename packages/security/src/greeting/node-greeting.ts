@@ -12,7 +12,7 @@ import { framed, MessageReader } from './message-reader.ts'
 import type { GreetingSocket } from './message-reader.ts'
 
 /** If these bytes are read as a Kafka frame length, they mean 1.3 GB. No other protocol starts with these bytes. */
-export const GREETING_START = Buffer.from('KVKN')
+const GREETING_START = Buffer.from('KVKN')
 
 const MECHANISM = 'SCRAM-SHA-256'
 const SALT = Buffer.from('a node of Kavka knows its cluster')

@@ -7,7 +7,7 @@ import type { File, FileSystem } from '@kavka/kernel'
 
 const HOLDS_RECORDS = /\.log(\.swap|\.deleted)?$/
 
-export function holdsRecords(path: string): boolean {
+function holdsRecords(path: string): boolean {
   return HOLDS_RECORDS.test(path)
 }
 

@@ -16,9 +16,9 @@ export const BACKOFF_MS_MAX = 1_000
 /** A refused connection is cheap, so a dead peer is probed often and its restart is detected quickly. */
 export const REFUSED_BACKOFF_MS_MAX = 80
 /** Each attempt to reach an unresponsive peer already takes a second, so the backoff can be short. */
-export const SILENT_BACKOFF_MS_MAX = 200
+const SILENT_BACKOFF_MS_MAX = 200
 /** If a stream breaks before this time has passed, it counts as a failed attempt and increases the backoff. */
-export const STABLE_AFTER_MS = 1_000
+const STABLE_AFTER_MS = 1_000
 
 export interface PeerStreamOptions {
   readonly clusterId: string

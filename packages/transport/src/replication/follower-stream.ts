@@ -24,7 +24,7 @@ import type { DialedStreamEvents } from './listener-search.ts'
  * The stream is closed if the leader leaves this many bytes unread. A frame with the positions of 100,000 partitions is
  * 6 MB.
  */
-export const FOLLOWER_STREAM_UNSENT_BYTES_MAX = 32 * 1024 * 1024
+const FOLLOWER_STREAM_UNSENT_BYTES_MAX = 32 * 1024 * 1024
 
 /** The leader controls the frame size. */
 const LEADER_FRAME_BYTES_MAX = 2 ** 31

@@ -41,7 +41,7 @@ const TWO_32 = 2 ** 32
 const NO_RECORDS: readonly Buffer[] = []
 
 /** The limit on partitions per frame, far above what a broker can host. */
-export const FRAME_PARTITIONS_MAX = 1_000_000
+const FRAME_PARTITIONS_MAX = 1_000_000
 
 /** Reserves the first `roomBytes` of the result for the caller. */
 export function encodeFollowerFrame(frame: FollowerFrame, roomBytes: number): Buffer {

@@ -45,7 +45,7 @@ const SYNC_WITH_GOAL = ['produce-sync', 'produce-defaults']
  * Returns the name of a case: `produce`, followed by the parameters that differ from the base case. Example:
  * `produce-100B-batch128K-acks1-p60-x4-zstd`.
  */
-export function produceName(one: ProduceCase): string {
+function produceName(one: ProduceCase): string {
   const parts = [
     one.durability === 'page cache' ? '' : one.durability === 'default' ? 'defaults' : 'sync',
     one.recordBytes === 1024 ? '' : one.recordBytes === 100 ? '100B' : '10K',
@@ -59,7 +59,7 @@ export function produceName(one: ProduceCase): string {
 }
 
 /** Returns the row title for a case. */
-export function produceTitle(one: ProduceCase): string {
+function produceTitle(one: ProduceCase): string {
   const record = one.recordBytes < 1024 ? `${one.recordBytes} B` : `${one.recordBytes / 1024} KiB`
   return [
     `${record} records, ${one.batchBytes / 1024} KiB batches`,

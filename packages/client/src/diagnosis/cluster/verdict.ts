@@ -61,7 +61,7 @@ export interface Verdict {
 
 type Required = 'kind' | 'reason' | 'severity' | 'cause' | 'fix'
 
-export const WAIT_COMMAND = 'kavka cluster health --wait'
+const WAIT_COMMAND = 'kavka cluster health --wait'
 const TOPICS_MAX = 20
 
 export function verdict(parts: Pick<Verdict, Required> & Partial<Verdict>): Verdict {

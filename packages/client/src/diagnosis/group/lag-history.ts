@@ -33,7 +33,7 @@ export interface GroupEvidence extends GroupMeasurement {
 }
 
 export const LAG_HISTORY_MS = 15 * 60_000
-export const RATE_WINDOW_MS = 60_000
+const RATE_WINDOW_MS = 60_000
 const SAMPLE_INTERVAL_MS = 2_000
 /** The default of `auto.commit.interval.ms`. Over a shorter time, every group seems to fall behind. */
 const RATE_SPAN_MS_MIN = 5_000

@@ -4,7 +4,7 @@ import type { FeatureLevelRecord, SupportedFeature } from '../records.ts'
 /**
  * The level of Kafka 4.3, reported to clients and tools. Lower levels describe record formats that Kavka never wrote.
  */
-export const METADATA_VERSION = 30
+const METADATA_VERSION = 30
 
 /** Level 1 enables the consumer protocol (KIP-848). */
 export const GROUP_VERSION = 'group.version'

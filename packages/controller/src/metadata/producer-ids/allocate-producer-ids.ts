@@ -4,7 +4,7 @@ import { ErrorCode } from '@kavka/protocol'
 import type { Decision, DecisionContext } from '../decision.ts'
 import { decided } from '../decision.ts'
 
-export const PRODUCER_ID_BLOCK_SIZE = 1000
+const PRODUCER_ID_BLOCK_SIZE = 1000
 
 export function decideAllocateProducerIds(
   { image }: DecisionContext,

@@ -265,6 +265,6 @@ export class LogCopier {
   }
 }
 
-export function throwAsSourceError(cause: unknown): never {
+function throwAsSourceError(cause: unknown): never {
   throw new SourceError('Failed to read the source of a move', { cause })
 }

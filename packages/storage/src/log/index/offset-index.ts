@@ -4,7 +4,7 @@
  */
 import { assert } from '@kavka/kernel'
 
-export const OFFSET_INDEX_ENTRY_BYTES = 8
+const OFFSET_INDEX_ENTRY_BYTES = 8
 const ENTRIES_MIN = 16
 /** Offsets in a segment lie within this distance of its base, because indexes store them in 31 bits. */
 export const RELATIVE_OFFSET_MAX = 0x7fff_ffff

@@ -108,10 +108,6 @@ export class ProducerState {
     this.#hasGap = true
   }
 
-  get isEmpty(): boolean {
-    return this.#producers.size === 0
-  }
-
   get count(): number {
     return this.#producers.size
   }
@@ -413,7 +409,7 @@ export function rememberedBatch({
 }
 
 /** Sequences wrap from 2^31-1 to 0 (KIP-98); a coordinator's batches have none. */
-export function lastSequenceOf(firstSequence: number, offsetDelta: number): number {
+function lastSequenceOf(firstSequence: number, offsetDelta: number): number {
   return firstSequence < 0 ? NO_SEQUENCE : sequenceAfter(firstSequence, offsetDelta)
 }
 
@@ -423,7 +419,7 @@ function sequenceAfter(sequence: number, increment: number): number {
 }
 
 /** The inverse of `sequenceAfter`. Returns the first sequence number of a batch that ends at `lastSequence`. */
-export function sequenceBefore(lastSequence: number, decrement: number): number {
+function sequenceBefore(lastSequence: number, decrement: number): number {
   const first = lastSequence - decrement
   return first < 0 ? first + SEQUENCE_MAX + 1 : first
 }

@@ -55,7 +55,7 @@ export class ReadMemory {
   }
 }
 
-export class LentPiece implements LentMemory {
+class LentPiece implements LentMemory {
   readonly bytes: Buffer
   readonly #takeBack: (() => void) | null
   #isLent = true

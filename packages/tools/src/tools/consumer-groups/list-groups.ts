@@ -37,7 +37,7 @@ export async function listConsumerGroups(context: Context): Promise<void> {
 }
 
 /** Returns consumer groups, including those that only store offsets. */
-export async function consumerGroupsOf(
+async function consumerGroupsOf(
   { client, timeoutMs }: Context,
   filter: { readonly states?: readonly string[]; readonly types?: readonly string[] } = {},
 ): Promise<readonly ListedGroup[]> {

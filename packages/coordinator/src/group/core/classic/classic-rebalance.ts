@@ -111,7 +111,7 @@ export function joinTimerPassed(context: ClassicContext, group: ClassicGroup, no
  * members stay (KIP-345). If the only remaining members are static members that have not rejoined, the group waits
  * another round for them to rejoin or expire.
  */
-export function completeJoin(context: ClassicContext, group: ClassicGroup, now: Now): void {
+function completeJoin(context: ClassicContext, group: ClassicGroup, now: Now): void {
   assert(group.state.kind === 'PreparingRebalance', 'only a running join phase can be completed', {
     groupId: group.groupId,
   })

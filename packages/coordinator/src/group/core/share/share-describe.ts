@@ -4,7 +4,7 @@ import { named } from '../assigned/described-assignment.ts'
 import type { GroupContext } from '../group-context.ts'
 import type { ShareGroup } from './share-group.ts'
 
-export const SHARE_ASSIGNOR = 'simple'
+const SHARE_ASSIGNOR = 'simple'
 
 export function describeShareGroupState(context: GroupContext, group: ShareGroup): DescribedShareGroup {
   const image = context.image()

@@ -18,10 +18,6 @@ export type PartitionsOfTopics = ReadonlyMap<Uuid, { readonly name: string; read
 
 export const NO_STATE: StatePartitions = { initializing: new Map(), initialized: new Map(), deleting: new Map() }
 
-export function isEmptyState({ initializing, initialized, deleting }: StatePartitions): boolean {
-  return initializing.size + initialized.size + deleting.size === 0
-}
-
 /** The union, with partitions sorted. */
 export function union(one: PartitionsOfTopics, other: PartitionsOfTopics): PartitionsOfTopics {
   const all = new Map(one)

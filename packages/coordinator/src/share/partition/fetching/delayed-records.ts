@@ -6,7 +6,7 @@ import type { LogRecord } from '@kavka/protocol'
 import type { LogRange } from '../core/log-ranges.ts'
 import type { FetchedBatch } from './fetched-batches.ts'
 
-export const DELIVER_AT = 'kavka.deliver.at'
+const DELIVER_AT = 'kavka.deliver.at'
 /** Due times are rounded up to this granularity. */
 const STEP_MS = 100
 

@@ -8,15 +8,15 @@ import type { ShareState } from './share-state.ts'
 
 export const NO_ERROR: StateError = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-export const FENCED_LEADER: StateError = {
+const FENCED_LEADER: StateError = {
   errorCode: ErrorCode.FENCED_LEADER_EPOCH,
   errorMessage: 'The leader epoch in the request is older than the epoch on the broker.',
 }
-export const FENCED_STATE: StateError = {
+const FENCED_STATE: StateError = {
   errorCode: ErrorCode.FENCED_STATE_EPOCH,
   errorMessage: 'The share coordinator rejected the request because the share-group state epoch did not match.',
 }
-export const UNKNOWN_PARTITION: StateError = {
+const UNKNOWN_PARTITION: StateError = {
   errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'This server does not host this topic-partition.',
 }

@@ -19,7 +19,7 @@ export interface ShareState {
 
 export const NO_OFFSET = -1
 export const NO_EPOCH = -1
-export const UNKNOWN_COUNT = -1
+const UNKNOWN_COUNT = -1
 
 /** The leader epoch that marks a deleted state. */
 export const ENDED = -2

@@ -1,0 +1,49 @@
+// Finds exports that nothing uses. It compares words instead of resolving imports, so it is fast and also sees dynamic
+// imports, but it misses an export whose name occurs elsewhere with another meaning.
+
+const declaration = /^export (?:async |abstract )?(function\*?|const|class|interface|type) (\w+)/gm
+const reExport = /^export (type )?\{([^}]*)\} from '[^']+'/gm
+
+/** The entry points of the published package, whose users are outside this repository. */
+const isPublished = (path) => /^packages\/kavka\/src\/(index|testing)\.ts$/.test(path)
+/** The code for buckets already exports what backup and restore will need. */
+const isReserved = (path, name) =>
+  /^packages\/(tiering|object-store)\//.test(path) || ['tierBytes', 'PERFECT_STORE'].includes(name)
+const isPackageIndex = (path) => /^packages\/[^/]+\/src\/(testing\/)?index\.ts$/.test(path)
+const packageOf = (path) => /^packages\/[^/]+\/src\//.exec(path)?.[0]
+
+/**
+ * Returns one sentence per unused export. A type counts as used if its own file uses it, because another file can
+ * depend on it through a signature without naming it.
+ */
+export function checkUnusedExports(texts) {
+  const files = texts.filter(({ path }) => /\.(tsx?|[mc]js)$/.test(path))
+  /** word → one path per occurrence */
+  const uses = new Map()
+  for (const { path, text } of files) {
+    for (const word of text.replace(reExport, '').match(/\w+/g) ?? []) {
+      if (!uses.has(word)) uses.set(word, [])
+      uses.get(word).push(path)
+    }
+  }
+  /** Within its package, an index has users only if they import it. */
+  const indexUsers = new Set(files.filter(({ text }) => /'[./]+\/index\.ts'/.test(text)).map(({ path }) => path))
+  const problems = []
+  for (const { path, text } of files) {
+    if (isPublished(path) || /\/(gen|testdata)\//.test(path)) continue
+    for (const [, kind, name] of text.matchAll(declaration)) {
+      const paths = uses.get(name)
+      const isUsed = /interface|type/.test(kind) ? paths.length > 1 : paths.some((user) => user !== path)
+      if (!isUsed && !isReserved(path, name)) problems.push(`${path}: no other file uses the export ${name}`)
+    }
+    if (!isPackageIndex(path)) continue
+    const isOutside = (user) => packageOf(user) !== packageOf(path) || indexUsers.has(user)
+    for (const [, isType, list] of text.matchAll(reExport)) {
+      for (const [, name] of isType ? [] : list.matchAll(/(?<!type )\b(\w+)\s*(?:,|$)/g)) {
+        if (uses.get(name)?.some(isOutside) || isReserved(path, name)) continue
+        problems.push(`${path}: no other package uses the export ${name}`)
+      }
+    }
+  }
+  return problems
+}
