@@ -239,16 +239,12 @@ async function openState(
   const transport = world.createTransport({ clusterId, nodeId, voters }, { ...deps, trust })
   stops.add(() => transport.close())
   const past = logs === null || [...logs.logs()].length === 0 ? 'new' : 'member'
-  const metadata = await createMetadataSide(
-    { ...settings, past, quorumFile: file },
-    { ...deps, transport, voters, fail },
-  )
+  const connected = { ...deps, transport, voters, fail }
+  const metadata = await createMetadataSide({ ...settings, past, quorumFile: file }, connected)
   stops.add(() => metadata.stop())
 
   const broker =
-    logs === null
-      ? null
-      : createBrokerSide(settings, metadata, { logs, dynamicConfig }, { ...deps, transport, trust, voters, fail })
+    logs === null ? null : createBrokerSide(settings, metadata, { logs, dynamicConfig }, { ...connected, trust })
   if (broker !== null) stops.add(() => broker.stop())
   return success({
     settings,
