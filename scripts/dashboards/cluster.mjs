@@ -7,6 +7,9 @@ const allTopics = '{job="$job", namespace="$namespace", instance=~"$instance", t
 const perSecond = (name, labels = here) => `sum by (instance, process) (rate(${name}${labels}[$__rate_interval]))`
 const latency = (request) =>
   `kafka_network_requestmetrics_totaltimems{job="$job", namespace="$namespace", instance=~"$instance", request="${request}", quantile="0.99"}`
+const REMOTE = 'kafka_server_brokertopicmetrics_remote'
+const remoteByTopic = (name) =>
+  `topk(20, sum by (topic) (${REMOTE}${name}{job="$job", namespace="$namespace", instance=~"$instance", topic!=""}))`
 
 export const cluster = {
   file: 'cluster',
@@ -94,6 +97,24 @@ export const cluster = {
           [perSecond('kafka_server_replicamanager_isrshrinks_total'), '{{instance}} {{process}} shrinks'],
           [perSecond('kafka_server_replicamanager_isrexpands_total'), '{{instance}} {{process}} expands'],
         ]),
+      ],
+    ],
+    [
+      'Tiered storage',
+      [
+        series('Uploads and downloads', 'Bps', [
+          [perSecond(`${REMOTE}copybytes_total`), '{{instance}} {{process}} uploads'],
+          [perSecond(`${REMOTE}fetchbytes_total`), '{{instance}} {{process}} downloads'],
+        ]),
+        series('Upload lag', 'bytes', [[remoteByTopic('copylagbytes'), '{{topic}}']]),
+        series('Size in the bucket', 'bytes', [[remoteByTopic('logsizebytes'), '{{topic}}']]),
+        series('Failed requests to the store', 'cps', [
+          [perSecond(`${REMOTE}copyerrors_total`), '{{instance}} {{process}} uploads'],
+          [perSecond(`${REMOTE}fetcherrors_total`), '{{instance}} {{process}} downloads'],
+          [perSecond(`${REMOTE}deleteerrors_total`), '{{instance}} {{process}} deletions'],
+        ]),
+        series('Failing replicas', 'short', [[`sum by (cause) (kavka_remote_failing_partitions${here})`, '{{cause}}']]),
+        series('Memory for downloads', 'bytes', [[`kavka_remote_cache_bytes${here}`]]),
       ],
     ],
   ],

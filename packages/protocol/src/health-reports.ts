@@ -1,4 +1,5 @@
 /** The broker reports with the evidence for the cluster's health verdicts. See `broker-reports.ts`. */
+import type { StoreErrorKind } from '@kavka/kernel'
 import type { TopicPartition } from './ids.ts'
 import type { BrokerMode, PlacementIntent } from './placement-commands.ts'
 
@@ -33,6 +34,40 @@ export interface BrokerSelfReport {
   readonly replicationProblems: readonly string[]
   /** Set on the broker that runs a stalled placement operation. */
   readonly placementStall: string | null
+  /** Absent if the cluster has no tier, or if the user may not describe the cluster. */
+  readonly tiering?: TieringReport | undefined
+}
+
+export interface TieringReport {
+  readonly bucket: string | null
+  readonly quotaBytesPerSecond: number | null
+  readonly troubles: readonly TieringTrouble[]
+  readonly disks: readonly TieredDisk[]
+}
+
+/** The replicas of one broker and role whose tiered storage fails or lags for the same cause. */
+export interface TieringTrouble {
+  /** `local`: the local log is unreadable. With `open-transaction` and `slow`, uploads lag without an error. */
+  readonly cause: StoreErrorKind | 'corrupt' | 'local' | 'open-transaction' | 'slow'
+  readonly isLeader: boolean
+  /** The error of one of the replicas. */
+  readonly message: string | null
+  readonly partitions: number
+  /** Some of the topics. */
+  readonly topics: readonly string[]
+  readonly lagBytes: number
+  readonly durationMs: number
+}
+
+/** A log directory with tiered replicas. */
+export interface TieredDisk {
+  readonly path: string
+  /** Identifies the file system on its host. */
+  readonly device?: string | undefined
+  readonly usableBytes: number
+  /** The recent growth of the records that are not uploaded. */
+  readonly growthBytesPerSecond: number
+  readonly isLagging: boolean
 }
 
 export interface BrokerEvidence {

@@ -157,6 +157,9 @@ export type {
   ClusterEvidence,
   ControllerEvidence,
   PartitionEvidence,
+  TieredDisk,
+  TieringReport,
+  TieringTrouble,
   TopicsEvidence,
 } from './health-reports.ts'
 export { STALL_REASONS } from './placement-reports.ts'

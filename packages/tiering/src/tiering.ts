@@ -10,6 +10,8 @@ import type { TierError } from './bucket/bucket.ts'
 import { TransferLimits } from './bucket/transfer-limits.ts'
 import { DownloadMemory } from './read/download-memory.ts'
 import { ReplicaTier } from './replica-tier.ts'
+import { UploadMonitor } from './status/upload-monitor.ts'
+import type { ReplicaStatus } from './status/upload-monitor.ts'
 import { TierEraser } from './tier-eraser.ts'
 import type { TieringContext, TieringPorts } from './tiering-context.ts'
 
@@ -26,6 +28,7 @@ export class Tiering {
   readonly context: TieringContext
   readonly #dependencies: TieringDependencies
   readonly #eraser: TierEraser
+  readonly #monitor: UploadMonitor
   /** `active` is the state of the metadata in which the tier was looked up. */
   readonly #replicas = new WeakMap<PartitionView, { readonly active: object; readonly tier: ReplicaTier | null }>()
   readonly #busy = new Set<ReplicaTier>()
@@ -60,6 +63,7 @@ export class Tiering {
       }),
     }
     this.#eraser = new TierEraser(this.context)
+    this.#monitor = new UploadMonitor(scheduler, (topic) => !dependencies.topicConfig(topic).remoteLogCopyDisable)
   }
 
   /** Call it before the replicas receive the same image, because a new leader must continue its tier. */
@@ -98,6 +102,10 @@ export class Tiering {
     }
   }
 
+  statuses(): ReplicaStatus[] {
+    return Array.from(this.replicas(), (tier) => this.#monitor.statusOf(tier))
+  }
+
   stop(): void {
     const { stopped, changes, memory } = this.context
     if (stopped.count > 0) return
@@ -113,6 +121,7 @@ export class Tiering {
     for (const tierId of this.#shared) if (!this.#image.tiers.byId.has(tierId)) this.#shared.delete(tierId)
     const checked = new Set(this.#shared)
     for (const tier of this.replicas()) {
+      this.#monitor.sample(tier)
       if (tier.view.role === 'leader') {
         void this.#run(tier, () => this.#lead(tier))
         continue

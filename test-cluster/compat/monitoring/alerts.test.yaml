@@ -414,3 +414,43 @@ tests:
               summary: "Group billing of shop is blocked: stuck-partition"
               description: The group makes no progress on some partitions. `kavka group describe` gives the evidence and the remedy.
               runbook: docs/runbook.md#kafkagroupblocked
+
+  - interval: 1m
+    input_series:
+      - series: kavka_remote_failing_partitions{job="shop", instance="a:8080", cause="denied"}
+        values: 0x5 3x30
+      - series: kavka_remote_failing_partitions{job="shop", instance="a:8080", cause="unavailable"}
+        values: 0x22 1 1 1 0x10
+      - series: kavka_cluster_problems{job="shop", instance="a:8080", kind="uploads-lagging"}
+        values: 2x30
+      - series: kavka_log_directory_time_to_full_seconds{job="shop", instance="a:8080", process="1", directory="/data"}
+        values: 32768x30
+      - series: kavka_log_directory_time_to_full_seconds{job="shop", instance="a:8080", process="1001", directory="/data/broker_1001"}
+        values: 32768x30
+      - series: kavka_log_directory_time_to_full_seconds{job="shop", instance="b:8080", directory="/data"}
+        values: 32768x30
+    alert_rule_test:
+      - alertname: KafkaRemoteStorageFailing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, cause: denied, severity: warning}
+            exp_annotations:
+              summary: "Tiered storage of 3 replicas of shop fails: denied"
+              description: Records that are not uploaded stay on the local disks. `kavka cluster health` shows the store's error and how long the disks will last.
+              runbook: docs/runbook.md#kafkaremotestoragefailing
+      - alertname: KafkaRemoteCopyLagging
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "Uploads of 2 partitions of shop lag"
+              description: Closed segments wait for their upload, although no request fails. `kavka cluster health` shows the evidence.
+              runbook: docs/runbook.md#kafkaremotecopylagging
+      - alertname: KafkaRemoteCopyFillsDisk
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, instance: "a:8080", directory: /data, severity: critical}
+            exp_annotations:
+              summary: "Log directory /data of a:8080 is full in 4h 33m 4s"
+              description: Uploads fail or lag, and records cannot leave the disk before they are uploaded. Repair the uploads, enlarge the disk, or slow down the producers.
+              runbook: docs/runbook.md#kafkaremotecopyfillsdisk

@@ -31,7 +31,11 @@ const AFTER_ONE_KILL = [
 ]
 
 /** These metrics have no series in a healthy cluster, so only their declaration can be checked. */
-const ABSENT_WHILE_HEALTHY = ['kavka_tombstone_removal_blocked_partitions', 'kavka_log_lost_offsets']
+const ABSENT_WHILE_HEALTHY = [
+  'kavka_tombstone_removal_blocked_partitions',
+  'kavka_log_lost_offsets',
+  'kavka_log_directory_time_to_full_seconds',
+]
 /** Only a node with several processes exports this metric. `host-processes.long.test.ts` checks it. */
 const FROM_SUPERVISOR = 'kavka_process_restarts_total'
 
@@ -51,8 +55,8 @@ export const monitoringSuite: CompatSuite = {
 }
 
 async function watchCluster(): Promise<void> {
-  const cluster = await ProcessCluster.create()
   const directory = mkdtempSync(join(tmpdir(), 'kavka-monitoring-'))
+  const cluster = await ProcessCluster.create({ properties: { 'kavka.bucket.url': join(directory, 'bucket') } })
   try {
     // Adds certificates, which one alert monitors, while still accepting the plaintext load.
     secureCluster(cluster, '--transition')
@@ -63,6 +67,11 @@ async function watchCluster(): Promise<void> {
       partitions: 3,
       replicationFactor: 3,
       configs: { 'min.insync.replicas': '3' },
+    })
+    await load.client.createTopic('tiered', {
+      partitions: 1,
+      replicationFactor: 3,
+      configs: { 'remote.storage.enable': 'true' },
     })
     const consumer = await consume(cluster.bootstrap)
     try {

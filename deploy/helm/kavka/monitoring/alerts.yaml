@@ -237,3 +237,33 @@ groups:
           summary: "Group {{ $labels.consumergroup }} of {{ $labels.job }} is blocked: {{ $labels.cause }}"
           description: The group makes no progress on some partitions. `kavka group describe` gives the evidence and the remedy.
           runbook: docs/runbook.md#kafkagroupblocked
+
+      - alert: KafkaRemoteStorageFailing
+        expr: sum by (namespace, job, cause) (kavka_remote_failing_partitions) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Tiered storage of {{ $value }} replicas of {{ $labels.job }} fails: {{ $labels.cause }}"
+          description: Records that are not uploaded stay on the local disks. `kavka cluster health` shows the store's error and how long the disks will last.
+          runbook: docs/runbook.md#kafkaremotestoragefailing
+
+      - alert: KafkaRemoteCopyLagging
+        expr: max by (namespace, job) (kavka_cluster_problems{kind="uploads-lagging"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Uploads of {{ $value }} partitions of {{ $labels.job }} lag"
+          description: Closed segments wait for their upload, although no request fails. `kavka cluster health` shows the evidence.
+          runbook: docs/runbook.md#kafkaremotecopylagging
+
+      - alert: KafkaRemoteCopyFillsDisk
+        expr: 1 / sum without (process) (1 / label_replace(kavka_log_directory_time_to_full_seconds, "directory", "$1", "directory", "(.*)/broker_[0-9]+")) < 6 * 3600
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}"
+          description: Uploads fail or lag, and records cannot leave the disk before they are uploaded. Repair the uploads, enlarge the disk, or slow down the producers.
+          runbook: docs/runbook.md#kafkaremotecopyfillsdisk

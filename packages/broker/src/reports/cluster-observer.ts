@@ -42,6 +42,7 @@ export interface ClusterObserverDependencies extends Pick<
   minIsr(topic: string): number
   offlineDirectories(): readonly string[]
   replicationProblems(): readonly string[]
+  tieringReport(): BrokerSelfReport['tiering']
 }
 
 export interface Viewer {
@@ -96,6 +97,7 @@ export class ClusterObserver {
       corruptLogs,
       replicationProblems: this.#deps.replicationProblems(),
       placementStall: placement.localStatus.progress?.stall?.message ?? null,
+      tiering: this.#deps.tieringReport(),
     }
   }
 
@@ -215,7 +217,11 @@ function isInSync(image: MetadataImage, id: NodeId, epoch: number): boolean {
 /** Paths, addresses and placement operations require Describe on the cluster. */
 function visibleTo({ isVisible, mayDescribeCluster }: Viewer, self: BrokerSelfReport): BrokerSelfReport {
   const corruptLogs = self.corruptLogs.filter(({ topic }) => isVisible(topic))
-  if (mayDescribeCluster) return { ...self, corruptLogs }
+  const tiering = self.tiering && {
+    ...self.tiering,
+    troubles: self.tiering.troubles.map((one) => ({ ...one, topics: one.topics.filter((topic) => isVisible(topic)) })),
+  }
+  if (mayDescribeCluster) return { ...self, corruptLogs, tiering }
   const offlineDirectories = self.offlineDirectories.map(() => 'a log directory')
-  return { ...self, corruptLogs, offlineDirectories, replicationProblems: [], placementStall: null }
+  return { ...self, corruptLogs, offlineDirectories, replicationProblems: [], placementStall: null, tiering: undefined }
 }

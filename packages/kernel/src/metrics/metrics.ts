@@ -10,6 +10,8 @@ export interface MetricSpec<L extends string = never> {
   readonly name: string
   readonly help: string
   readonly labels?: readonly L[]
+  /** While this returns false, a scrape omits the metric and does not collect it. */
+  readonly isExposed?: () => boolean
 }
 
 /** A monotonic counter. `add` is a plain addition without label hashing; text is built only on a scrape. */
@@ -92,7 +94,7 @@ export function createMetrics(scheduler: Pick<Scheduler, 'soon'> = systemSchedul
     contentType: CONTENT_TYPE,
     text: async () => {
       loading ??= registryOf(declarations.values(), withProcess)
-      return textOf(await loading, scheduler)
+      return textOf(await loading, scheduler, (name) => declarations.get(name)?.spec.isExposed?.() ?? true)
     },
     includeProcess: () => {
       withProcess = true
@@ -117,9 +119,14 @@ export function createMetrics(scheduler: Pick<Scheduler, 'soon'> = systemSchedul
  * Renders one family per event-loop tick. With thousands of partitions a scrape takes half a second and must not block
  * clients.
  */
-async function textOf(registry: Registry, scheduler: Pick<Scheduler, 'soon'>): Promise<string> {
+async function textOf(
+  registry: Registry,
+  scheduler: Pick<Scheduler, 'soon'>,
+  isExposed: (name: string) => boolean,
+): Promise<string> {
   const families: string[] = []
   for (const { name } of registry.getMetricsAsArray()) {
+    if (!isExposed(name)) continue
     families.push(await registry.getSingleMetricAsString(name))
     await new Promise<void>((resolve) => {
       scheduler.soon(resolve)

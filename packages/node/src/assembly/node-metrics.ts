@@ -25,6 +25,7 @@ import { registerReplicationMetrics } from '../metrics/replication-metrics.ts'
 import { registerShareConsumerMetrics } from '../metrics/share-consumer-metrics.ts'
 import { registerCoordinatorMetrics } from '../metrics/coordinator-metrics.ts'
 import { registerShareMetrics } from '../metrics/share-metrics.ts'
+import { registerTieringMetrics } from '../metrics/tiering-metrics.ts'
 import { registerTopicPartitionMetrics } from '../metrics/topic-partition-metrics.ts'
 import { registerTrashMetrics } from '../metrics/trash-metrics.ts'
 import { registerTransactionMetrics } from '../metrics/transaction-metrics.ts'
@@ -32,6 +33,7 @@ import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { NodeSettings } from './node-settings.ts'
 import type { NodeDependencies } from './node-parts.ts'
+import { reportOnTiering } from './tiering-side.ts'
 
 /** Renders the metrics for a scrape, after fetching the required data from other brokers. */
 export interface Scrape {
@@ -106,6 +108,11 @@ export function registerBrokerMetrics(
   registerLogCleanerMetrics(metrics, broker.logs)
   registerTrashMetrics(metrics, broker.logs.trash, broker.trash)
   registerLogDirectoryMetrics(metrics, broker.logs)
+  const { tiering } = broker
+  registerTieringMetrics(metrics, deps.scheduler, {
+    tiering,
+    reportOf: (all) => reportOnTiering(tiering, all, deps.fs),
+  })
   registerPartitions(settings, metrics, metadata, () => broker.replicas.partitions())
   registerBrokerState(metrics, broker, metadata)
   return registerLag(settings, deps, image, broker)
@@ -179,7 +186,11 @@ function registerLag(
   let reports: readonly GroupReport[] = []
   registerLagDiagnosisMetrics(deps.metrics, () => reports)
   let diagnosis: ClusterDiagnosis | null = null
-  registerClusterVerdictMetrics(deps.metrics, () => diagnosis)
+  registerClusterVerdictMetrics(
+    deps.metrics,
+    () => diagnosis,
+    () => image().tiers.byId.size > 0,
+  )
   return {
     contentType: deps.metrics.contentType,
     text: async () => {

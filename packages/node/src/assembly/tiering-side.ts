@@ -1,11 +1,15 @@
 /** Connects tiered storage to the parts of a broker. */
+import { dirname } from 'node:path'
 import type { DynamicConfig } from '@kavka/broker'
 import type { ControllerChannel } from '@kavka/controller'
 import { bucketSettingsOf } from '@kavka/kernel'
 import { nodeId } from '@kavka/protocol'
+import type { TieringReport } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { BatchWorkers } from '@kavka/storage'
-import { Tiering } from '@kavka/tiering'
+import { Tiering, tieringReport } from '@kavka/tiering'
+import type { ReplicaStatus } from '@kavka/tiering'
+import { spaceOf } from '../metrics/disk-metrics.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 
@@ -40,5 +44,18 @@ export function createTiering(
     config: () => dynamicConfig.current,
     topicConfig: (topic) => dynamicConfig.topicConfig(topic),
     openStore: bucket && (() => deps.openObjectStore(bucket)),
+  })
+}
+
+export function reportOnTiering(
+  { context }: Tiering,
+  statuses: readonly ReplicaStatus[],
+  fs: World['fs'],
+): TieringReport {
+  return tieringReport(statuses, {
+    config: context.config(),
+    wallMs: context.scheduler.wallMs(),
+    directoryOf: (log) => dirname(log.directory),
+    spaceOf: (directory) => spaceOf(fs, directory)[0] ?? null,
   })
 }

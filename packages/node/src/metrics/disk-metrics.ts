@@ -58,7 +58,8 @@ export function registerSyncTimes(
   logs.onSynced((elapsedMs) => times.observe(elapsedMs, clock.monotonicMs()))
 }
 
-function spaceOf(
+/** Returns nothing if the directory has failed. */
+export function spaceOf(
   fs: Pick<FileSystem, 'space'>,
   path: string,
 ): (ReturnType<FileSystem['space']> & { readonly path: string })[] {

@@ -74,6 +74,10 @@ export class TestNodes {
     this.nodes.delete(nodeId)
   }
 
+  metricsText(nodeId: number): Promise<string> {
+    return this.#metrics.get(nodeId)!.text()
+  }
+
   /** Stops all nodes and removes their data. */
   async clear(): Promise<void> {
     await Promise.all([...this.nodes.keys()].map((nodeId) => this.stop(nodeId)))

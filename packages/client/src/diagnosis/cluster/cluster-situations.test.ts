@@ -1,5 +1,12 @@
 /** Situations whose true cause is known, with every verdict that each of them may produce. */
-import type { BrokerEvidence, BrokerSelfReport, ClusterEvidence, ControllerEvidence } from '@kavka/protocol'
+import type {
+  BrokerEvidence,
+  BrokerSelfReport,
+  ClusterEvidence,
+  ControllerEvidence,
+  TieringReport,
+  TieringTrouble,
+} from '@kavka/protocol'
 import { diagnoseCluster } from './diagnose-cluster.ts'
 import { surveyTopics } from './topic-survey.ts'
 
@@ -38,6 +45,16 @@ interface Situation {
 }
 
 const reporting = (self: Partial<BrokerSelfReport>) => ({ self: { ...SELF, ...self } })
+const GIB = 2 ** 30
+const DISK = { path: '/data', device: '1', usableBytes: 36 * GIB, growthBytesPerSecond: GIB / 1_000, isLagging: true }
+const TROUBLE = { isLeader: true, message: 'Failed', partitions: 2, topics: ['orders'], lagBytes: GIB, durationMs: 1 }
+const tiering = (
+  trouble: (Partial<TieringTrouble> & Pick<TieringTrouble, 'cause'>) | null,
+  more: Partial<TieringReport> = {},
+) => {
+  const troubles = trouble === null ? [] : [{ ...TROUBLE, ...trouble }]
+  return reporting({ tiering: { bucket: 's3://a', quotaBytesPerSecond: null, disks: [DISK], troubles, ...more } })
+}
 const votersDown = (...ids: number[]) => ({ controller: { ...QUORUM, votersDown: ids } })
 
 function diagnose({ brokers = {}, partition, controller = QUORUM, operation = null, minIsr = 2 }: Situation) {
@@ -288,6 +305,48 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     'unavailable',
     ['corrupt-logs corruption 1,2', 'brokers-down broker-down 2', 'under-replicated broker-down 2'],
     'The repair waits, because broker 2 is unavailable',
+  ],
+  [
+    'denied uploads, while a follower has the smallest disk',
+    { brokers: { 1: tiering({ cause: 'denied' }), 2: tiering(null, { disks: [{ ...DISK, usableBytes: 18 * GIB }] }) } },
+    'degraded',
+    ['tiering-failed bucket-denied 1'],
+    'Access to the bucket is denied. At the recent write rate, a disk of broker 2 is full in about 5 h.',
+  ],
+  [
+    'an outage of the bucket, with two brokers on one disk',
+    { brokers: { 1: tiering({ cause: 'unavailable' }), 2: { ...tiering({ cause: 'unavailable' }), host: 1 } } },
+    'degraded',
+    ['tiering-failed bucket-unavailable 1,2'],
+    'is full in about 5 h',
+  ],
+  [
+    'denied deletions, which delay no upload',
+    { brokers: { 1: tiering({ cause: 'denied', lagBytes: 0 }) } },
+    'degraded',
+    ['tiering-failed bucket-denied 1'],
+    'Tiered storage fails for 2 partitions on broker 1. Access to the bucket is denied. Check',
+  ],
+  [
+    'slow uploads with a quota',
+    { brokers: { 1: tiering({ cause: 'slow', message: null }, { quotaBytesPerSecond: 1_024, disks: [] }) } },
+    'degraded',
+    ['uploads-lagging unknown 1'],
+    'Broker 1 may upload 1 KiB/s',
+  ],
+  [
+    'a follower with another bucket',
+    { brokers: { 1: tiering(null), 2: tiering({ cause: 'not-found', isLeader: false }, { bucket: 's3://b' }) } },
+    'degraded',
+    ['bucket-unreadable configuration 2'],
+    'The bucket of broker 2 is s3://b',
+  ],
+  [
+    'a follower whose directory is not shared',
+    { brokers: { 1: tiering(null), 2: tiering({ cause: 'not-found', isLeader: false }) } },
+    'degraded',
+    ['bucket-unreadable unknown 2'],
+    'or an object was deleted',
   ],
 ])('%s', (_, situation, status, verdicts, text) => {
   const found = diagnose(situation)

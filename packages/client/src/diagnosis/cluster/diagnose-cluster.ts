@@ -7,6 +7,7 @@ import { notices } from './notices.ts'
 import { partitionVerdicts } from './partition-verdicts.ts'
 import { isDown } from './replica-causes.ts'
 import type { Brokers } from './replica-causes.ts'
+import { tieringVerdicts } from './tiering-verdicts.ts'
 import { isUnderMinIsr, missingReplicas } from './topic-survey.ts'
 import { ascending, VERDICT_KINDS } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
@@ -43,7 +44,12 @@ export function diagnoseCluster(evidence: ClusterEvidence): ClusterDiagnosis {
   const lost = lostController(evidence)
   const found =
     lost === null
-      ? [...nodeVerdicts(evidence, brokers), ...partitionVerdicts(evidence, brokers), ...notices(evidence)]
+      ? [
+          ...nodeVerdicts(evidence, brokers),
+          ...partitionVerdicts(evidence, brokers),
+          ...tieringVerdicts(evidence),
+          ...notices(evidence),
+        ]
       : [lost]
   const verdicts = found.toSorted(
     (a, b) =>

@@ -1,5 +1,7 @@
 /** A finding about the cluster: a symptom, its cause as far as the evidence shows it, and the remedy. */
 
+export const TIERING_VERDICT_KINDS = ['tiering-failed', 'bucket-unreadable', 'uploads-lagging'] as const
+
 /** The symptoms, in the order in which verdicts of the same severity are reported. */
 export const VERDICT_KINDS = [
   'no-controller',
@@ -12,6 +14,7 @@ export const VERDICT_KINDS = [
   'controllers-replaced',
   'controllers-down',
   'under-replicated',
+  ...TIERING_VERDICT_KINDS,
   'placement-stalled',
   'reassignment',
   'maintenance',
@@ -36,6 +39,10 @@ export const VERDICT_REASONS = [
   'reassignment',
   'new-metadata-directory',
   'configuration',
+  'bucket-unavailable',
+  'bucket-denied',
+  'bucket-object',
+  'open-transaction',
 ] as const
 
 export type VerdictKind = (typeof VERDICT_KINDS)[number]

@@ -58,6 +58,9 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'offline-partitions': 'offline partitions',
   'under-min-isr': 'partitions under min ISR',
   'under-replicated': 'under-replicated partitions',
+  'tiering-failed': 'tiered storage fails',
+  'bucket-unreadable': 'bucket unreadable for followers',
+  'uploads-lagging': 'uploads lag',
 }
 
 export function addHealthCommand(cluster: Command): void {

@@ -1,0 +1,103 @@
+/** Tests what an operator sees of tiered storage, on one node with a directory as the bucket. */
+import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { clusterEvidence, diagnoseCluster, KafkaClient } from '@kavka/client'
+import { buildBatch, ErrorCode } from '@kavka/protocol'
+import { TestNodes } from '../testing/test-nodes.ts'
+
+const REMOTE = 'kafka_server_brokertopicmetrics_remote'
+const parent = mkdtempSync(join(tmpdir(), 'kavka-bucket-'))
+const bucket = join(parent, 'bucket')
+const cluster = new TestNodes({ 'kavka.bucket.url': bucket, 'remote.log.manager.task.interval.ms': '10' })
+let client: KafkaClient
+
+beforeAll(async () => {
+  await cluster.startAll(1)
+  client = new KafkaClient({ 'bootstrap.servers': `127.0.0.1:${cluster.nodes.get(1)!.port}` })
+}, 20_000)
+
+afterAll(async () => {
+  client.close()
+  await cluster.clear()
+  rmSync(parent, { recursive: true, force: true })
+}, 20_000)
+
+async function until(condition: () => Promise<boolean>): Promise<void> {
+  while (!(await condition())) await sleep(10)
+}
+
+/** Each record gets its own segment, because two do not fit into one. */
+async function produce(): Promise<void> {
+  const records = buildBatch([{ timestamp: Date.now() - 1_000, key: null, value: Buffer.alloc(600_000) }])
+  const body = { acks: -1, timeoutMs: 5_000, topicData: [{ name: 'orders', partitionData: [{ index: 0, records }] }] }
+  await until(async () => {
+    const { responses } = await client.toBroker(1, 'Produce', body, { versionMax: 12 })
+    return responses[0]!.partitionResponses[0]!.errorCode === ErrorCode.NONE
+  })
+}
+
+async function verdicts() {
+  return diagnoseCluster(await clusterEvidence(client)).verdicts
+}
+
+function objects(suffix: string): string[] {
+  const names = readdirSync(parent, { recursive: true, encoding: 'utf8' })
+  return names
+    .filter((name) => name.endsWith(suffix))
+    .map((name) => join(parent, name))
+    .toSorted()
+}
+
+/** Waits until a series has at least this value, and returns the whole scrape. */
+async function reaches(series: string, min: number): Promise<string> {
+  for (; ; await sleep(10)) {
+    const text = await cluster.metricsText(1)
+    const line = text.split('\n').find((one) => one.startsWith(`${series} `))
+    if (Number(line?.slice(series.length)) >= min) return text
+  }
+}
+
+test('a cluster without a tier exposes nothing of tiered storage', async () => {
+  expect(await cluster.metricsText(1)).not.toMatch(/brokertopicmetrics_remote|kavka_remote|time_to_full/)
+  expect((await clusterEvidence(client)).brokers[0]!.self).not.toHaveProperty('tiering')
+})
+
+test('the lag grows while the store is down (KAFKA-19530, KAFKA-19995), and health names the cause', async () => {
+  const settings = { 'remote.storage.enable': 'true', 'local.retention.ms': '1', 'segment.bytes': String(2 ** 20) }
+  const configs = Object.entries(settings).map(([name, value]) => ({ name, value }))
+  const topics = [{ name: 'orders', numPartitions: 1, replicationFactor: 1, configs }]
+  await client.toBroker(1, 'CreateTopics', { topics, timeoutMs: 10_000 })
+  await produce()
+  await reaches(`${REMOTE}logsizebytes{topic="orders"}`, 600_000)
+  expect(await verdicts()).toEqual([])
+
+  renameSync(bucket, `${bucket}-unmounted`)
+  await produce()
+  await reaches(`${REMOTE}copyerrors_total`, 1)
+  await produce()
+  await produce()
+  const text = await reaches(`${REMOTE}copylagsegments{topic="orders"}`, 3)
+  expect(text).toMatch(/remotecopylagbytes\{topic=""\} 1800\d{3}\n/)
+  expect(text).toContain('kavka_remote_failing_partitions{cause="unavailable"} 1\n')
+  expect(text).toMatch(/^kavka_log_directory_time_to_full_seconds\{directory=".*node-1"\} \d+$/m)
+  const [verdict] = await verdicts()
+  expect(verdict).toMatchObject({ kind: 'tiering-failed', reason: 'bucket-unavailable', topics: ['orders'] })
+  expect(verdict!.cause).toMatch(/^Uploads fail for 1 partition on broker 1\. .* is full in about \d+ /)
+
+  renameSync(`${bucket}-unmounted`, bucket)
+  await reaches(`${REMOTE}logsizebytes{topic="orders"}`, 2_400_000)
+  await until(async () => (await verdicts()).length === 0)
+}, 30_000)
+
+test('a manifest that fails to load is reported, with the lag that it causes (KAFKA-19425)', async () => {
+  await cluster.stop(1)
+  for (const path of objects('manifest.json')) writeFileSync(path, '{}')
+  await cluster.start(1)
+  await produce()
+  await produce()
+  const text = await reaches(`${REMOTE}copylagsegments{topic="orders"}`, 1)
+  expect(text).toContain('kavka_remote_failing_partitions{cause="corrupt"} 1\n')
+  expect(await verdicts()).toMatchObject([{ kind: 'tiering-failed', reason: 'bucket-object' }])
+}, 30_000)
