@@ -25,6 +25,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
     txn: async () => (await import('./commands/txn/index.ts')).addTxnCommands,
     broker: async () => (await import('./commands/broker/index.ts')).addBrokerCommands,
     quorum: async () => (await import('./commands/quorum/index.ts')).addQuorumCommands,
+    bucket: async () => (await import('./commands/bucket/index.ts')).addBucketCommands,
     config: async () => (await import('./commands/config/index.ts')).addConfigCommands,
     doctor: async () => (await import('./commands/doctor.ts')).addDoctorCommand,
   },

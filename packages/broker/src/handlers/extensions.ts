@@ -5,6 +5,7 @@
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { AlterPlacementRequest, ApiMessages, ExtensionApiName } from '@kavka/protocol'
 import type { AnyApiHandler } from './api-table.ts'
+import { checkBucketHandler } from './check-bucket.ts'
 import { FORWARD_TIMEOUT_MS, forwardedHandler } from './forwarded/forwarded.ts'
 import type { ApiHandler } from './handler.ts'
 import type { BrokerServices, NodeServices, ReportPermission } from './services.ts'
@@ -70,4 +71,5 @@ export const brokerExtensionHandlers: readonly AnyApiHandler<BrokerServices>[] =
   delegateConnection,
   callService,
   readReplicaBatches,
+  checkBucketHandler,
 ]

@@ -4,6 +4,7 @@ import type { AuditTrail, MetadataImage, SupportedFeature, VoterDirectory } from
 import type { NodeAddress } from '@kavka/transport'
 import type { DescribeReportRequest, DescribeReportResponse, Encodable, NodeId, TopicPartition } from '@kavka/protocol'
 import type { FetchSessionCache, ReplicaManager, ReplicaManagerShell } from '@kavka/replication'
+import type { Tiering } from '@kavka/tiering'
 import type {
   GroupCoordinator,
   ProducerIds,
@@ -63,6 +64,7 @@ export interface NodeServices {
 export interface BrokerServices extends NodeServices {
   readonly replicas: ReplicaManager
   readonly readReplicaBatches: ReplicaManagerShell['readBatches']
+  readonly tiering: Pick<Tiering, 'context'>
   readonly fetchSessions: FetchSessionCache
   readonly readers: PartitionReaders
   readonly topicCreation: TopicCreation

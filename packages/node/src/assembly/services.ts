@@ -193,6 +193,7 @@ function brokerServices(
     produceGate: new ProduceGate(),
     recordChecks: new RecordChecks({ replicas, batchWorkers, scheduler, calendar }),
     reports: reporter!,
+    tiering: broker.tiering,
     peerServices,
     readReplicaBatches: replicas.readBatches.bind(replicas),
   }

@@ -91,6 +91,25 @@ test('the lag grows while the store is down (KAFKA-19530, KAFKA-19995), and heal
   await until(async () => (await verdicts()).length === 0)
 }, 30_000)
 
+test('the bucket check finds a missing object and deletes an orphan', async () => {
+  const check = (body: object) => client.toBroker(1, 'CheckBucket', body)
+  expect(await check({ verify: true })).toMatchObject({
+    partitions: 1,
+    objects: 4,
+    faults: [],
+    orphans: [],
+    next: null,
+  })
+  const [first] = objects('.log')
+  renameSync(first!, first!.replace(/0\.log$/, '9.log'))
+  expect(await check({ topic: 'orders', deleteOrphans: true })).toMatchObject({
+    faults: [{ topic: 'orders', problem: 'missing', content: 'records', startOffset: 0, endOffset: 1 }],
+    orphans: [{ key: expect.stringMatching(/9\.log$/) as string }],
+  })
+  expect(objects('.log')).toHaveLength(3)
+  await expect(check({ topic: 'other' })).rejects.toThrow('Topic other does not exist or is not tiered')
+})
+
 test('a manifest that fails to load is reported, with the lag that it causes (KAFKA-19425)', async () => {
   await cluster.stop(1)
   for (const path of objects('manifest.json')) writeFileSync(path, '{}')

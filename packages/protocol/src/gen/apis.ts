@@ -70,6 +70,8 @@ import {
   alterPlacementResponseCodec,
   callServiceRequestCodec,
   callServiceResponseCodec,
+  checkBucketRequestCodec,
+  checkBucketResponseCodec,
   commitTierRequestCodec,
   commitTierResponseCodec,
   delegateConnectionRequestCodec,
@@ -332,6 +334,7 @@ export const ApiKey = {
   DelegateConnection: 10006,
   CallService: 10007,
   ReadReplicaBatches: 10008,
+  CheckBucket: 10009,
   CommitTier: 10020,
   RemoveTier: 10021,
 } as const
@@ -349,6 +352,7 @@ export type ExtensionApiName =
   | 'DelegateConnection'
   | 'CallService'
   | 'ReadReplicaBatches'
+  | 'CheckBucket'
   | 'CommitTier'
   | 'RemoveTier'
 
@@ -1353,6 +1357,16 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: readReplicaBatchesRequestCodec,
     responseCodec: readReplicaBatchesResponseCodec,
+  },
+  {
+    key: 10009,
+    name: 'CheckBucket',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: checkBucketRequestCodec,
+    responseCodec: checkBucketResponseCodec,
   },
   {
     key: 10020,

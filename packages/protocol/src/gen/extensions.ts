@@ -3,6 +3,8 @@
 //   schema/extensions/alter-placement-response.kschema
 //   schema/extensions/call-service-request.kschema
 //   schema/extensions/call-service-response.kschema
+//   schema/extensions/check-bucket-request.kschema
+//   schema/extensions/check-bucket-response.kschema
 //   schema/extensions/commit-tier-request.kschema
 //   schema/extensions/commit-tier-response.kschema
 //   schema/extensions/delegate-connection-request.kschema
@@ -714,6 +716,402 @@ export const callServiceResponseCodec: MessageCodec<CallServiceResponse> = defin
     }
 
     return { read: readCallServiceResponse, write: writeCallServiceResponse, defaults: defaultCallServiceResponse }
+  },
+})
+
+export interface CheckBucketRequest {
+  readonly topic: string | null
+  readonly verify: boolean
+  readonly deleteOrphans: boolean
+  readonly from: CheckBucketRequestPosition | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CheckBucketRequestPosition {
+  readonly tierId: string
+  readonly partition: number
+  readonly offset: number
+  readonly endOffset: number
+  readonly token: string | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const checkBucketRequestCodec: MessageCodec<CheckBucketRequest> = defineCodec({
+  name: 'CheckBucketRequest',
+  apiKey: 10009,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultCheckBucketRequest(): CheckBucketRequest {
+      return {
+        topic: null,
+        verify: false,
+        deleteOrphans: false,
+        from: null,
+      }
+    }
+
+    function readCheckBucketRequest(r: Reader, v: number): CheckBucketRequest {
+      const topic: string | null = r.compactNullableString()
+      const verify: boolean = r.bool()
+      const deleteOrphans: boolean = r.bool()
+      const from: CheckBucketRequestPosition | null = (r.int8() < 0 ? null : readCheckBucketRequestPosition(r, v))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, verify, deleteOrphans, from, unknownTags }
+      }
+      return { topic, verify, deleteOrphans, from }
+    }
+
+    function writeCheckBucketRequest(w: Writer, x: Encodable<CheckBucketRequest>, v: number): void {
+      const topic = x.topic ?? null
+      w.compactNullableString(topic)
+      const verify = x.verify ?? false
+      w.bool(verify)
+      const deleteOrphans = x.deleteOrphans ?? false
+      w.bool(deleteOrphans)
+      const from = x.from ?? null
+      if (from === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeCheckBucketRequestPosition(w, from, v)
+      }
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readCheckBucketRequestPosition(r: Reader, _v: number): CheckBucketRequestPosition {
+      const tierId: string = r.compactString()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const endOffset: number = r.int64()
+      const token: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { tierId, partition, offset, endOffset, token, unknownTags }
+      }
+      return { tierId, partition, offset, endOffset, token }
+    }
+
+    function writeCheckBucketRequestPosition(w: Writer, x: Encodable<CheckBucketRequestPosition>, _v: number): void {
+      const tierId = x.tierId ?? ''
+      w.compactString(tierId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const token = x.token ?? null
+      w.compactNullableString(token)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readCheckBucketRequest, write: writeCheckBucketRequest, defaults: defaultCheckBucketRequest }
+  },
+})
+
+export interface CheckBucketResponse {
+  readonly throttleTimeMs: number
+  readonly errorCode: number
+  readonly errorMessage: string | null
+  readonly bucket: string
+  readonly partitions: number
+  readonly objects: number
+  readonly sizeBytes: number
+  readonly hiddenTopics: number
+  readonly faults: readonly CheckBucketResponseFault[]
+  readonly orphans: readonly CheckBucketResponseOrphan[]
+  readonly unknown: readonly CheckBucketResponseUnknown[]
+  readonly next: CheckBucketResponsePosition | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CheckBucketResponseFault {
+  readonly topic: string
+  readonly isInTrash: boolean
+  readonly partition: number
+  readonly key: string
+  readonly problem: string
+  readonly content: string
+  readonly startOffset: number
+  readonly endOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CheckBucketResponseOrphan {
+  readonly key: string
+  readonly sizeBytes: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CheckBucketResponseUnknown {
+  readonly prefix: string
+  readonly kind: string
+  readonly objects: number
+  readonly sizeBytes: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CheckBucketResponsePosition {
+  readonly tierId: string
+  readonly partition: number
+  readonly offset: number
+  readonly endOffset: number
+  readonly token: string | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const checkBucketResponseCodec: MessageCodec<CheckBucketResponse> = defineCodec({
+  name: 'CheckBucketResponse',
+  apiKey: 10009,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultCheckBucketResponse(): CheckBucketResponse {
+      return {
+        throttleTimeMs: 0,
+        errorCode: 0,
+        errorMessage: null,
+        bucket: '',
+        partitions: 0,
+        objects: 0,
+        sizeBytes: 0,
+        hiddenTopics: 0,
+        faults: [],
+        orphans: [],
+        unknown: [],
+        next: null,
+      }
+    }
+
+    function readCheckBucketResponse(r: Reader, v: number): CheckBucketResponse {
+      const throttleTimeMs: number = r.int32()
+      const errorCode: number = r.int16()
+      const errorMessage: string | null = r.compactNullableString()
+      const bucket: string = r.compactString()
+      const partitions: number = r.int32()
+      const objects: number = r.int32()
+      const sizeBytes: number = r.int64()
+      const hiddenTopics: number = r.int32()
+      const faults: readonly CheckBucketResponseFault[] = readCheckBucketResponseFaultList(r, v, r.compactArrayCount(26))
+      const orphans: readonly CheckBucketResponseOrphan[] = readCheckBucketResponseOrphanList(r, v, r.compactArrayCount(10))
+      const unknown: readonly CheckBucketResponseUnknown[] = readCheckBucketResponseUnknownList(r, v, r.compactArrayCount(15))
+      const next: CheckBucketResponsePosition | null = (r.int8() < 0 ? null : readCheckBucketResponsePosition(r, v))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          throttleTimeMs,
+          errorCode,
+          errorMessage,
+          bucket,
+          partitions,
+          objects,
+          sizeBytes,
+          hiddenTopics,
+          faults,
+          orphans,
+          unknown,
+          next,
+          unknownTags,
+        }
+      }
+      return {
+        throttleTimeMs,
+        errorCode,
+        errorMessage,
+        bucket,
+        partitions,
+        objects,
+        sizeBytes,
+        hiddenTopics,
+        faults,
+        orphans,
+        unknown,
+        next,
+      }
+    }
+
+    function writeCheckBucketResponse(w: Writer, x: Encodable<CheckBucketResponse>, v: number): void {
+      const throttleTimeMs = x.throttleTimeMs ?? 0
+      w.int32(throttleTimeMs)
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      const errorMessage = x.errorMessage ?? null
+      w.compactNullableString(errorMessage)
+      const bucket = x.bucket ?? ''
+      w.compactString(bucket)
+      const partitions = x.partitions ?? 0
+      w.int32(partitions)
+      const objects = x.objects ?? 0
+      w.int32(objects)
+      const sizeBytes = x.sizeBytes ?? 0
+      w.int64(sizeBytes)
+      const hiddenTopics = x.hiddenTopics ?? 0
+      w.int32(hiddenTopics)
+      const faults = x.faults ?? []
+      w.unsignedVarint(faults.length + 1)
+      writeCheckBucketResponseFaultList(w, faults, v)
+      const orphans = x.orphans ?? []
+      w.unsignedVarint(orphans.length + 1)
+      writeCheckBucketResponseOrphanList(w, orphans, v)
+      const unknown = x.unknown ?? []
+      w.unsignedVarint(unknown.length + 1)
+      writeCheckBucketResponseUnknownList(w, unknown, v)
+      const next = x.next ?? null
+      if (next === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeCheckBucketResponsePosition(w, next, v)
+      }
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readCheckBucketResponseFault(r: Reader, _v: number): CheckBucketResponseFault {
+      const topic: string = r.compactString()
+      const isInTrash: boolean = r.bool()
+      const partition: number = r.int32()
+      const key: string = r.compactString()
+      const problem: string = r.compactString()
+      const content: string = r.compactString()
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          topic,
+          isInTrash,
+          partition,
+          key,
+          problem,
+          content,
+          startOffset,
+          endOffset,
+          unknownTags,
+        }
+      }
+      return { topic, isInTrash, partition, key, problem, content, startOffset, endOffset }
+    }
+
+    function readCheckBucketResponseFaultList(r: Reader, v: number, count: number): CheckBucketResponseFault[] {
+      const list: CheckBucketResponseFault[] = []
+      for (let i = 0; i < count; i++) list.push(readCheckBucketResponseFault(r, v))
+      return list
+    }
+
+    function writeCheckBucketResponseFault(w: Writer, x: Encodable<CheckBucketResponseFault>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const isInTrash = x.isInTrash ?? false
+      w.bool(isInTrash)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const key = x.key ?? ''
+      w.compactString(key)
+      const problem = x.problem ?? ''
+      w.compactString(problem)
+      const content = x.content ?? ''
+      w.compactString(content)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCheckBucketResponseFaultList(w: Writer, list: readonly Encodable<CheckBucketResponseFault>[], v: number): void {
+      for (const item of list) writeCheckBucketResponseFault(w, item, v)
+    }
+
+    function readCheckBucketResponseOrphan(r: Reader, _v: number): CheckBucketResponseOrphan {
+      const key: string = r.compactString()
+      const sizeBytes: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { key, sizeBytes, unknownTags }
+      }
+      return { key, sizeBytes }
+    }
+
+    function readCheckBucketResponseOrphanList(r: Reader, v: number, count: number): CheckBucketResponseOrphan[] {
+      const list: CheckBucketResponseOrphan[] = []
+      for (let i = 0; i < count; i++) list.push(readCheckBucketResponseOrphan(r, v))
+      return list
+    }
+
+    function writeCheckBucketResponseOrphan(w: Writer, x: Encodable<CheckBucketResponseOrphan>, _v: number): void {
+      const key = x.key ?? ''
+      w.compactString(key)
+      const sizeBytes = x.sizeBytes ?? 0
+      w.int64(sizeBytes)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCheckBucketResponseOrphanList(w: Writer, list: readonly Encodable<CheckBucketResponseOrphan>[], v: number): void {
+      for (const item of list) writeCheckBucketResponseOrphan(w, item, v)
+    }
+
+    function readCheckBucketResponseUnknown(r: Reader, _v: number): CheckBucketResponseUnknown {
+      const prefix: string = r.compactString()
+      const kind: string = r.compactString()
+      const objects: number = r.int32()
+      const sizeBytes: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { prefix, kind, objects, sizeBytes, unknownTags }
+      }
+      return { prefix, kind, objects, sizeBytes }
+    }
+
+    function readCheckBucketResponseUnknownList(r: Reader, v: number, count: number): CheckBucketResponseUnknown[] {
+      const list: CheckBucketResponseUnknown[] = []
+      for (let i = 0; i < count; i++) list.push(readCheckBucketResponseUnknown(r, v))
+      return list
+    }
+
+    function writeCheckBucketResponseUnknown(w: Writer, x: Encodable<CheckBucketResponseUnknown>, _v: number): void {
+      const prefix = x.prefix ?? ''
+      w.compactString(prefix)
+      const kind = x.kind ?? ''
+      w.compactString(kind)
+      const objects = x.objects ?? 0
+      w.int32(objects)
+      const sizeBytes = x.sizeBytes ?? 0
+      w.int64(sizeBytes)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCheckBucketResponseUnknownList(w: Writer, list: readonly Encodable<CheckBucketResponseUnknown>[], v: number): void {
+      for (const item of list) writeCheckBucketResponseUnknown(w, item, v)
+    }
+
+    function readCheckBucketResponsePosition(r: Reader, _v: number): CheckBucketResponsePosition {
+      const tierId: string = r.compactString()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const endOffset: number = r.int64()
+      const token: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { tierId, partition, offset, endOffset, token, unknownTags }
+      }
+      return { tierId, partition, offset, endOffset, token }
+    }
+
+    function writeCheckBucketResponsePosition(w: Writer, x: Encodable<CheckBucketResponsePosition>, _v: number): void {
+      const tierId = x.tierId ?? ''
+      w.compactString(tierId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const token = x.token ?? null
+      w.compactNullableString(token)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readCheckBucketResponse, write: writeCheckBucketResponse, defaults: defaultCheckBucketResponse }
   },
 })
 

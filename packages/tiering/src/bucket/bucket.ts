@@ -72,6 +72,14 @@ export class Bucket {
     return success(content as T)
   }
 
+  /** Tests that an object exists and has at least this size, by reading one byte. */
+  async probe(key: string, sizeBytes: number): Outcome<void> {
+    const read = await this.#get(key, { position: Math.max(0, sizeBytes - 1), length: 1 })
+    if (!read.ok) return read
+    if (read.value.length > 0 || sizeBytes === 0) return success(undefined)
+    return failure({ kind: 'corrupt', message: `Object ${key} has fewer than ${sizeBytes} bytes` })
+  }
+
   delete(keys: readonly string[]): Outcome<void> {
     if (keys.length === 0) return Promise.resolve(success(undefined))
     for (const key of keys) this.#forget(key)

@@ -8,6 +8,9 @@ import type { Random } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
 
 export const LAYOUT_VERSION = 1
+export const LAYOUT_PREFIX = `v${LAYOUT_VERSION}/`
+/** The cluster that wrote an adopted manifest may still run, so the two must not compete for a version. */
+export const ADOPTION_VERSION_STEP = 1_000_000_000
 export const MANIFEST_FILE = 'manifest.json'
 
 export interface Attempt {
@@ -16,7 +19,7 @@ export interface Attempt {
 }
 
 export function clusterPrefix(clusterId: string): string {
-  return `v${LAYOUT_VERSION}/${clusterId.replaceAll(/[^\w-]/g, '_')}/`
+  return `${LAYOUT_PREFIX}${clusterId.replaceAll(/[^\w-]/g, '_')}/`
 }
 
 export function tierPrefix(clusterId: string, tierId: Uuid): string {
@@ -45,6 +48,12 @@ export function attemptPrefix({ manifestVersion, manifestAttempt }: Attempt): st
 export function versionOfName(name: string): number | null {
   const [, version] = /^(\d{12,})-[0-9a-f]{16}\/[^/]+$/.exec(name) ?? []
   return version === undefined ? null : Number(version)
+}
+
+/** Returns the first offset of a chunk or page, 0 for a manifest, and null if the name is not of this layout. */
+export function offsetOfName(name: string): number | null {
+  const match = /\/(?:manifest\.json|(\d{20})\.(?:log|snapshot|aborted\.json|page\d+\.json))$/.exec(name)
+  return match === null || versionOfName(name) === null ? null : Number(match[1] ?? 0)
 }
 
 export function manifestName(attempt: Attempt): string {

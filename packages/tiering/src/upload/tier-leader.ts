@@ -12,7 +12,7 @@ import type { PartitionView } from '@kavka/replication'
 import { isLost } from '../bucket/bucket.ts'
 import type { Outcome, TierError } from '../bucket/bucket.ts'
 import { encodeChecked } from '../bucket/checked-json.ts'
-import { LAYOUT_VERSION, manifestName, newAttempt } from '../bucket/layout.ts'
+import { ADOPTION_VERSION_STEP, LAYOUT_VERSION, manifestName, newAttempt } from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
 import type { TransferLimits } from '../bucket/transfer-limits.ts'
 import { ManifestDraft } from '../manifest/manifest-draft.ts'
@@ -28,8 +28,6 @@ import type { TierChange } from './tier-commits.ts'
 
 /** Other partitions get their turn after this many chunks. */
 const CHUNKS_PER_STEP_MAX = 16
-/** The cluster that wrote an adopted manifest may still run, so the two must not compete for a version. */
-const ADOPTION_VERSION_STEP = 1_000_000_000
 
 /** `local`: the local log could not be read. */
 export type StepError = TierError | { readonly kind: 'local'; readonly message: string }

@@ -1,0 +1,59 @@
+/** Serves CheckBucket, the request of `kavka bucket check`. */
+import { failure, success } from '@kavka/kernel'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
+import type { CheckBucketRequest, CheckBucketResponse, Encodable } from '@kavka/protocol'
+import { checkBucket, tieredTopics } from '@kavka/tiering'
+import { CLUSTER } from '../security/authorizer.ts'
+import type { May } from '../security/permission.ts'
+import type { ApiHandler, Need } from './handler.ts'
+import type { BrokerServices } from './services.ts'
+
+const CATCH_UP_ATTEMPTS = 5
+
+export const checkBucketHandler: ApiHandler<CheckBucketRequest, CheckBucketResponse, BrokerServices, 'Describe Topic'> =
+  {
+    apiKey: ApiKey.CheckBucket,
+    versions: [0, 0],
+    access: {
+      needs: ({ topic, deleteOrphans }): Need[] => [
+        [deleteOrphans ? 'Alter Cluster' : 'Describe Cluster', CLUSTER],
+        ...(topic === null ? [] : [['Describe Topic', topic] as const]),
+      ],
+      refused: (errorCode) => ({ errorCode }),
+    },
+    handle: async (request, _context, services, may) => ({
+      kind: 'response',
+      body: await respond(request, services, may),
+    }),
+  }
+
+async function respond(
+  request: CheckBucketRequest,
+  services: BrokerServices,
+  may: May<'Describe Topic'>,
+): Promise<Encodable<CheckBucketResponse>> {
+  const { nodeId, config, tiering, logger } = services
+  const bucket = config.kavkaBucketUrl?.url
+  if (bucket === undefined)
+    return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `Broker ${nodeId} has no bucket (kavka.bucket.url)` }
+  const all = tieredTopics(services.image()).filter(({ topic }) => (request.topic ?? topic) === topic)
+  if (request.topic !== null && request.from === null && all.length === 0)
+    return {
+      errorCode: ErrorCode.INVALID_REQUEST,
+      errorMessage: `Topic ${request.topic} does not exist or is not tiered`,
+    }
+  const visible = all.filter(({ topic }) => may('Describe Topic', topic))
+  const checked = await checkBucket({ ...tiering.context, catchUp: () => catchUp(services) }, request, visible)
+  if (!checked.ok) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage: checked.error.message }
+  const { length: objects } = checked.value.orphans
+  if (request.deleteOrphans && objects > 0)
+    logger.info({ event: 'orphans-deleted', objects }, `Deleted ${objects} orphaned objects from the bucket`)
+  return { ...checked.value, bucket, hiddenTopics: request.from === null ? all.length - visible.length : 0 }
+}
+
+async function catchUp({ metadata, nodeId }: BrokerServices) {
+  for (let attempt = 0; attempt < CATCH_UP_ATTEMPTS; attempt++)
+    if ((await metadata.catchUp()) === 'current') return success(undefined)
+  const message = `Broker ${nodeId} cannot confirm with the active controller that its metadata is fresh. Run \`kavka cluster health\``
+  return failure({ kind: 'unavailable', message } as const)
+}

@@ -1,0 +1,144 @@
+/** Adds up the responses of a bucket check, and explains its findings. */
+import { counted } from '@kavka/client'
+import type { CheckBucketResponse } from '@kavka/protocol'
+import { section, table } from '../../output/table.ts'
+import { formatSize } from '../../units.ts'
+
+/** Further findings are only counted. */
+const KEPT_MAX = 10_000
+const SHOWN_MAX = 20
+
+type Fault = CheckBucketResponse['faults'][number]
+type Unknown = CheckBucketResponse['unknown'][number]
+
+const UNKNOWN_KINDS: Readonly<Record<string, string>> = {
+  cluster: 'another cluster ID',
+  tier: 'no topic in the metadata',
+  name: 'not written by Kavka',
+  history: 'unused since older metadata was restored',
+}
+
+export class CheckReport {
+  readonly #run: { readonly broker: number; readonly verify: boolean; readonly deleteOrphans: boolean }
+  readonly #totals = { partitions: 0, objects: 0, sizeBytes: 0, hiddenTopics: 0, faults: 0, orphans: 0, orphanBytes: 0 }
+  readonly #faults: ReturnType<typeof explained>[] = []
+  readonly #orphans: { readonly key: string; readonly sizeBytes: number }[] = []
+  readonly #unknown = new Map<string, Omit<Unknown, 'unknownTags'>>()
+  #bucket = ''
+  #error: string | null = null
+
+  constructor(run: { readonly broker: number; readonly verify: boolean; readonly deleteOrphans: boolean }) {
+    this.#run = run
+  }
+
+  add(page: CheckBucketResponse): void {
+    const totals = this.#totals
+    this.#bucket = page.bucket
+    for (const key of ['partitions', 'objects', 'sizeBytes', 'hiddenTopics'] as const) totals[key] += page[key]
+    for (const fault of page.faults) if (totals.faults++ < KEPT_MAX) this.#faults.push(explained(fault))
+    for (const { key, sizeBytes } of page.orphans) {
+      if (totals.orphans++ < KEPT_MAX) this.#orphans.push({ key, sizeBytes })
+      totals.orphanBytes += sizeBytes
+    }
+    for (const { prefix, kind, objects, sizeBytes } of page.unknown) {
+      const before = this.#unknown.get(prefix)
+      const sums = { objects: objects + (before?.objects ?? 0), sizeBytes: sizeBytes + (before?.sizeBytes ?? 0) }
+      if (before !== undefined || this.#unknown.size < KEPT_MAX) this.#unknown.set(prefix, { prefix, kind, ...sums })
+    }
+  }
+
+  failed(message: string): void {
+    this.#error = message
+  }
+
+  json() {
+    return {
+      intact: this.#totals.faults === 0 && this.#error === null,
+      error: this.#error,
+      bucket: this.#bucket,
+      ...this.#run,
+      totals: this.#totals,
+      faults: this.#faults,
+      orphans: this.#orphans,
+      unknown: [...this.#unknown.values()],
+    }
+  }
+
+  progress(): string {
+    const { objects, sizeBytes, partitions } = this.#totals
+    return `Checked ${counted(objects, 'object')} (${formatSize(sizeBytes)}) of ${counted(partitions, 'partition')}`
+  }
+
+  text(): string {
+    const { broker, verify, deleteOrphans } = this.#run
+    const { faults, orphans, orphanBytes, hiddenTopics } = this.#totals
+    const orphaned = `${counted(orphans, 'orphaned object')} (${formatSize(orphanBytes)})`
+    const lines = [
+      `${this.progress()} in ${this.#bucket}, through broker ${broker}.`,
+      this.#error !== null && `The check is incomplete: ${this.#error}`,
+      hiddenTopics > 0 && `Skipped ${counted(hiddenTopics, 'topic')} that you may not describe.`,
+      `Found ${faults === 0 ? 'no missing or corrupt object' : counted(faults, 'missing or corrupt object')}.`,
+      !verify && 'The checksums of the records were not verified; --verify downloads and verifies them.',
+      orphans > 0 && (deleteOrphans ? `Deleted ${orphaned}.` : `Found ${orphaned}; --delete-orphans deletes them.`),
+    ]
+    const unknown = [...this.#unknown.values()]
+    const unknownRows = unknown
+      .slice(0, SHOWN_MAX)
+      .map(({ prefix, kind, objects, sizeBytes }) => [
+        prefix,
+        objects,
+        formatSize(sizeBytes),
+        UNKNOWN_KINDS[kind] ?? kind,
+      ])
+    const orphanRows = this.#orphans.slice(0, SHOWN_MAX).map(({ key, sizeBytes }) => [key, formatSize(sizeBytes)])
+    return [
+      `${lines.filter((line) => line !== false).join('\n')}\n`,
+      ...this.#faults.slice(0, SHOWN_MAX).map(faultText),
+      orphans > 0 && section('ORPHANS', table(['KEY', 'SIZE'], orphanRows)),
+      unknown.length > 0 &&
+        section('UNKNOWN PREFIXES (never deleted)', table(['PREFIX', 'OBJECTS', 'SIZE', 'REASON'], unknownRows)),
+      Math.max(faults, orphans, unknown.length) > SHOWN_MAX &&
+        `Only the first ${SHOWN_MAX} findings of each kind are shown. --json lists up to ${KEPT_MAX}.\n`,
+    ]
+      .filter((part) => part !== false)
+      .join('\n')
+  }
+}
+
+function explained({ topic, isInTrash, partition, key, problem, content, startOffset, endOffset }: Fault) {
+  const offsets = `offsets ${startOffset} to ${endOffset - 1}`
+  const unreadable = `Consumers cannot read ${offsets} from the bucket`
+  const putBack = 'Put the object back, from an earlier version in the bucket or from a copy.'
+  const trim = `${isInTrash ? 'restore the topic from the trash and ' : ''}run \`kavka topic trim ${topic} --partition ${partition} --before ${endOffset}\``
+  const giveUp = `${putBack} To give up all records before offset ${endOffset} instead, ${trim}.`
+  const [effect, fix] = {
+    producers: [
+      `No record is affected. A replica whose log starts at offset ${endOffset} cannot recognize retries of earlier batches.`,
+      `${putBack} It is no longer used once the local log starts after that offset.`,
+    ],
+    aborted: [`${unreadable}, because their aborted transactions are not known.`, giveUp],
+    page: [`${unreadable}, because the list of their objects is lost.`, giveUp],
+    manifest: [
+      `${unreadable}, and uploads stop after the next leader change.`,
+      `Check that every broker uses the same bucket. ${giveUp}`,
+    ],
+  }[content] ?? [`${unreadable}.`, giveUp]
+  const [firstOffset, lastOffset] = [startOffset, endOffset - 1]
+  return {
+    topic,
+    inTrash: isInTrash,
+    partition,
+    key,
+    problem,
+    content,
+    firstOffset,
+    lastOffset,
+    effect: effect!,
+    fix: fix!,
+  }
+}
+
+function faultText({ topic, inTrash, partition, key, problem, effect, fix }: ReturnType<typeof explained>): string {
+  const subject = `${topic}-${partition}${inTrash ? ' (in the trash)' : ''}`
+  return `${problem === 'missing' ? 'Missing' : 'Corrupt'}: ${key}\n  Partition ${subject}: ${effect}\n  Fix: ${fix}\n`
+}
