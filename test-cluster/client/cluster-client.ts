@@ -152,11 +152,13 @@ export class ClusterClient {
    * Asks the leader of a partition for its latest offset (-1), its earliest offset (-2), or the offset at a timestamp.
    */
   async listOffset(topic: string, partition: number, timestamp: number): Promise<number> {
+    // The timestamps of tiered storage need a later version.
+    const version = timestamp < -3 ? 11 : 7
     return eventually(
       async () => {
         const leader = await this.leader(topic, partition)
         if (leader === null) return null
-        const { topics } = await leader.connection.requestInVersion('ListOffsets', 7, {
+        const { topics } = await leader.connection.requestInVersion('ListOffsets', version, {
           replicaId: -1,
           isolationLevel: 0,
           topics: [{ name: topic, partitions: [{ partitionIndex: partition, currentLeaderEpoch: -1, timestamp }] }],

@@ -163,6 +163,11 @@ export interface BrokerReports {
   readonly self: { readonly query: null; readonly report: BrokerSelfReport }
   /** One topic, or all. */
   readonly topics: { readonly query: string | null; readonly report: readonly TopicReport[] }
+  /** The bytes in the bucket for each partition of one tiered topic, or of all. Requires Describe on the cluster. */
+  readonly tiers: {
+    readonly query: string | null
+    readonly report: readonly (readonly [topic: string, sizeBytes: readonly number[]])[]
+  }
   /** Requires Describe on the cluster. */
   readonly clients: { readonly query: null; readonly report: readonly ClientReport[] }
   /** Requires ClusterAction. */

@@ -8,6 +8,8 @@ import {
   producersFromLeaders,
 } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { tierBytes, tierOf } from '@kavka/controller'
+import type { Tier } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { ConsoleNode } from '../console-node.ts'
@@ -56,6 +58,7 @@ export async function summarize(
     lags.set(topic, lag === null || lags.get(topic) === null ? null : Math.max(lag, lags.get(topic) ?? 0))
   return topics.map(({ name, partitions }) => {
     const registered = node.image().topics.byName.get(name)?.partitions
+    const tier = tierOfTopic(node, name)
     const [recordsInPerSec = null, bytesInPerSec = null] = recorder.rateOf(name) ?? []
     return {
       name,
@@ -68,6 +71,8 @@ export async function summarize(
       ).length,
       // If a leader failed to respond, a sum without its partitions would suggest that records were lost.
       ...(reported.get(name) === partitions.length ? totals.get(name)! : UNKNOWN),
+      // The leaders report sizes only to a user with Describe on the cluster.
+      ...(tier && { remoteBytes: totals.get(name)?.sizeBytes == null ? null : tierBytes(tier) }),
       recordsInPerSec,
       bytesInPerSec,
       lag: lags.get(name) ?? null,
@@ -102,13 +107,22 @@ export async function describeTopic(
       partitions.map(({ partition }) => ({ topic, partition })),
     ),
   ])
+  const tier = tierOfTopic(node, topic)
   const partitionDetails = partitions.map((one, index) => ({
     ...one,
     startOffset: starts[index]!.value?.offset ?? null,
     endOffset: ends[index]!.value?.offset ?? null,
     sizeBytes: sizes.get(`${one.leader} ${one.partition}`) ?? null,
+    ...(tier && {
+      remoteBytes: summary!.remoteBytes == null ? null : (tier.partitions.get(one.partition)?.sizeBytes ?? 0),
+    }),
   }))
   return { ...summary!, partitionDetails }
+}
+
+function tierOfTopic(node: ConsoleNode, name: string): Tier | null {
+  const topic = node.image().topics.byName.get(name)
+  return topic === undefined ? null : tierOf(node.image(), topic.id)
 }
 
 /** By `broker partition`. */

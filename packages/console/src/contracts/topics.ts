@@ -12,6 +12,8 @@ import {
 
 export const topicParams = z.object({ topic: resourceName })
 
+const remoteBytes = count.optional().describe('The size in the bucket; absent unless the topic is tiered')
+
 const topicSummary = z.object({
   name: z.string(),
   internal: z.boolean(),
@@ -21,6 +23,7 @@ const topicSummary = z.object({
   underReplicatedPartitions: z.number(),
   /** Of the leader replicas. */
   sizeBytes: count,
+  remoteBytes,
   /** End offsets minus start offsets. */
   records: count,
   recordsInPerSec: count,
@@ -38,6 +41,7 @@ const partition = z.object({
   startOffset: count,
   endOffset: count,
   sizeBytes: count,
+  remoteBytes,
 })
 
 const topicList = z.object({ topics: z.array(topicSummary) })

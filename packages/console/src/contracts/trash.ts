@@ -8,6 +8,7 @@ const trashedTopic = z.object({
   expiresAtMs: z.number(),
   partitions: z.number(),
   sizeBytes: z.number().describe('Of all replicas'),
+  remoteBytes: z.number().describe('The size in the bucket'),
   incompletePartitions: z.number().describe('Partitions of which no running broker has a complete replica'),
   restore: z.object({ name: z.string(), openTransactions: z.number() }).nullable().describe('The restore in progress'),
   problem: z.string().nullable().describe('The reason why the last restore failed'),

@@ -1493,6 +1493,7 @@ export interface ListTrashResponseTopic {
   readonly incompletePartitionCount: number
   readonly restore: ListTrashResponseRestore | null
   readonly problem: string | null
+  readonly remoteBytes: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1525,7 +1526,7 @@ export const listTrashResponseCodec: MessageCodec<ListTrashResponse> = defineCod
       const errorMessage: string | null = r.compactNullableString()
       const retentionMs: number = r.int64()
       const outdatedNodeId: number = r.int32()
-      const topics: readonly ListTrashResponseTopic[] = readListTrashResponseTopicList(r, v, r.compactArrayCount(52))
+      const topics: readonly ListTrashResponseTopic[] = readListTrashResponseTopicList(r, v, r.compactArrayCount(60))
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
         return {
@@ -1568,6 +1569,7 @@ export const listTrashResponseCodec: MessageCodec<ListTrashResponse> = defineCod
       const incompletePartitionCount: number = r.int32()
       const restore: ListTrashResponseRestore | null = (r.int8() < 0 ? null : readListTrashResponseRestore(r, v))
       const problem: string | null = r.compactNullableString()
+      const remoteBytes: number = r.int64()
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
         return {
@@ -1580,6 +1582,7 @@ export const listTrashResponseCodec: MessageCodec<ListTrashResponse> = defineCod
           incompletePartitionCount,
           restore,
           problem,
+          remoteBytes,
           unknownTags,
         }
       }
@@ -1593,6 +1596,7 @@ export const listTrashResponseCodec: MessageCodec<ListTrashResponse> = defineCod
         incompletePartitionCount,
         restore,
         problem,
+        remoteBytes,
       }
     }
 
@@ -1625,6 +1629,8 @@ export const listTrashResponseCodec: MessageCodec<ListTrashResponse> = defineCod
       }
       const problem = x.problem ?? null
       w.compactNullableString(problem)
+      const remoteBytes = x.remoteBytes ?? 0
+      w.int64(remoteBytes)
       w.unknownTagsOnly(x.unknownTags)
     }
 

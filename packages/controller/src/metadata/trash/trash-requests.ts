@@ -24,6 +24,7 @@ import { apiError, decided, decidedInParts } from '../decision.ts'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { nodeThatCannotRead } from '../features/readable-parts.ts'
 import type { MetadataRecord } from '../records.ts'
+import { tierBytes, tierOf } from '../tiers-part.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { sourcesOf } from './restore-plan.ts'
 import { currentTopicId } from './restored-topics-part.ts'
@@ -113,6 +114,7 @@ function summaryOf(context: DecisionContext, entry: TrashEntry): TrashedTopicSum
     restore:
       entry.restoreName === null ? null : { name: entry.restoreName, openTransactions: openTransactionsIn(sources) },
     problem: entry.problem,
+    remoteBytes: tierBytes(tierOf(context.image, topicId)),
   }
 }
 

@@ -10,6 +10,7 @@ import { formatSize } from '../../units.ts'
 import { logDirsOf } from '../log-dirs.ts'
 import { describedConfigs } from '../config/described-configs.ts'
 import { existingTopics } from './existing-topics.ts'
+import { remoteSizes } from './tier-sizes.ts'
 
 interface PartitionRow {
   readonly partition: number
@@ -21,6 +22,8 @@ interface PartitionRow {
   readonly end: number | null
   /** The size of the leader's replica; null if the leader did not respond or denied the request. */
   readonly sizeBytes: number | null
+  /** The size in the bucket. Only tiered topics have it. */
+  readonly remoteBytes?: number
 }
 
 export function addDescribeTopicCommand(topic: Command): void {
@@ -50,11 +53,13 @@ async function describe(client: KafkaClient, view: TopicView) {
     )
     return results.map(({ value }) => value?.offset ?? null)
   }
-  const [starts, ends, sizes] = await Promise.all([
+  const [starts, ends, sizes, tiers] = await Promise.all([
     offsetsAt(OffsetTime.EARLIEST),
     offsetsAt(OffsetTime.LATEST),
     leaderSizes(client, view),
+    remoteSizes(client, view.name),
   ])
+  const remote = tiers.get(view.name)
   const partitions = view.partitions.map(({ partition, leaderId, replicas, isr }, index): PartitionRow => ({
     partition,
     leader: leaderId < 0 ? null : leaderId,
@@ -63,6 +68,7 @@ async function describe(client: KafkaClient, view: TopicView) {
     start: starts[index]!,
     end: ends[index]!,
     sizeBytes: sizes.get(partition) ?? null,
+    ...(remote && { remoteBytes: remote[partition] ?? 0 }),
   }))
   return {
     topic: view.name,
@@ -96,7 +102,7 @@ function textOf({ topic, id, configs, partitions }: Described): string {
       ['replicas', partitions[0]?.replicas.length ?? 0],
     ],
   )
-  const rows = partitions.map(({ partition, leader, replicas, inSync, start, end, sizeBytes }) => [
+  const rows = partitions.map(({ partition, leader, replicas, inSync, start, end, sizeBytes, remoteBytes }) => [
     partition,
     leader,
     replicas.join(','),
@@ -104,11 +110,13 @@ function textOf({ topic, id, configs, partitions }: Described): string {
     start,
     end,
     formatSize(sizeBytes),
+    ...(remoteBytes === undefined ? [] : [formatSize(remoteBytes)]),
   ])
+  const sizes = partitions[0]?.remoteBytes === undefined ? ['SIZE'] : ['LOCAL', 'REMOTE']
   const settings = Object.entries(configs)
   return [
     summary,
     ...(settings.length === 0 ? [] : [section('CONFIGS', table(['KEY', 'VALUE'], settings))]),
-    section('PARTITIONS', table(['PARTITION', 'LEADER', 'REPLICAS', 'IN-SYNC', 'START', 'END', 'SIZE'], rows)),
+    section('PARTITIONS', table(['PARTITION', 'LEADER', 'REPLICAS', 'IN-SYNC', 'START', 'END', ...sizes], rows)),
   ].join('\n')
 }

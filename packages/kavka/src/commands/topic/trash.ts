@@ -17,21 +17,25 @@ export function addTrashCommand(topic: Command): void {
         id: one.topicId,
         partitions: one.partitionCount,
         sizeBytes: one.sizeBytes,
+        ...(one.remoteBytes > 0 && { remoteBytes: one.remoteBytes }),
         deletedAtMs: one.deletedAtMs,
         expiresAtMs: one.expiresAtMs,
         status: statusOf(one),
       }))
       if (rows.length === 0) return { json: rows, text: `${trashDisabledReason(listing) ?? 'The trash is empty'}.\n` }
+      const hasRemote = rows.some(({ remoteBytes }) => remoteBytes !== undefined)
+      const sizes = hasRemote ? ['LOCAL', 'REMOTE'] : ['SIZE']
       const cells = rows.map((row) => [
         row.topic,
         row.id,
         row.partitions,
         formatSize(row.sizeBytes),
+        ...(hasRemote ? [formatSize(row.remoteBytes ?? null)] : []),
         formatTime(row.deletedAtMs),
         formatTime(row.expiresAtMs),
         row.status,
       ])
-      return { json: rows, text: table(['TOPIC', 'ID', 'PARTITIONS', 'SIZE', 'DELETED', 'EXPIRES', 'STATUS'], cells) }
+      return { json: rows, text: table(['TOPIC', 'ID', 'PARTITIONS', ...sizes, 'DELETED', 'EXPIRES', 'STATUS'], cells) }
     }),
   )
 }

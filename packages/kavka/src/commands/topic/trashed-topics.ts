@@ -20,7 +20,10 @@ export function onlyTopic(found: readonly TrashedTopicSummary[]): TrashedTopicSu
   if (found.length === 1) return found[0]!
   const choices = found
     .slice(0, TOPICS_NAMED_MAX)
-    .map((one) => `  --id ${one.topicId}  (deleted ${formatTime(one.deletedAtMs)}, ${formatSize(one.sizeBytes)})`)
+    .map(
+      (one) =>
+        `  --id ${one.topicId}  (deleted ${formatTime(one.deletedAtMs)}, ${formatSize(one.sizeBytes + one.remoteBytes)})`,
+    )
   if (found.length > choices.length)
     choices.push(`  and ${found.length - choices.length} older, which \`kavka topic trash\` lists`)
   throw new UsageError(

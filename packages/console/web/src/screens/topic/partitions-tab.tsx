@@ -5,7 +5,7 @@ import { ActionButton } from '../../components/dialog/action-button.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
-import { formatBytes } from '../../format/quantities.ts'
+import { sizeColumns } from '../../components/table/size-columns.ts'
 import { ReassignDialog } from '../reassignments/reassign-dialog.tsx'
 import { ReplicationFactorButton } from '../rebalancing/replication-factor-button.tsx'
 import { AddPartitionsDialog } from './add-partitions-dialog.tsx'
@@ -17,7 +17,10 @@ export function PartitionsTab({ topic }: { topic: TopicDetail }) {
     { title: 'Replicas on brokers', value: (row) => row.leader, cell: (row) => <Replicas partition={row} /> },
     numberColumn('Start offset', (row) => row.startOffset, { width: 150, priority: 3 }),
     numberColumn('End offset', (row) => row.endOffset, { width: 150, priority: 2 }),
-    numberColumn('Size', (row) => row.sizeBytes, { width: 100, priority: 2, format: formatBytes }),
+    ...sizeColumns<TopicDetail['partitionDetails'][number]>(topic.remoteBytes !== undefined, {
+      width: 100,
+      priority: 2,
+    }),
     {
       title: 'Actions',
       hideTitle: true,

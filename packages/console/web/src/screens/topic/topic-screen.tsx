@@ -34,7 +34,12 @@ export function TopicScreen() {
             <Stats
               items={[
                 { label: 'Records', value: formatCount(topic.records) },
-                { label: 'Size', value: formatBytes(topic.sizeBytes) },
+                ...(topic.remoteBytes === undefined
+                  ? [{ label: 'Size', value: formatBytes(topic.sizeBytes) }]
+                  : [
+                      { label: 'Local size', value: formatBytes(topic.sizeBytes) },
+                      { label: 'Remote size', value: formatBytes(topic.remoteBytes) },
+                    ]),
                 { label: 'Rate', value: formatRate(topic.recordsInPerSec) },
                 { label: 'Last record', value: <Ago ms={topic.lastRecordMs} /> },
                 { label: 'Largest lag', value: formatCount(topic.lag) },

@@ -10,14 +10,15 @@ import { PageHeader } from '../../components/page-header.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { DataTable } from '../../components/table/data-table.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
-import { formatBytes, formatRate, plural } from '../../format/quantities.ts'
+import { sizeColumns } from '../../components/table/size-columns.ts'
+import { formatRate, plural } from '../../format/quantities.ts'
 import { TopicLink } from '../../navigation/topic-link.tsx'
 import { useFilter } from '../../navigation/use-filter.ts'
 import { useUrlState } from '../../navigation/use-url-state.ts'
 import { TopicBadges } from '../topic/topic-badges.tsx'
 import { CreateTopicDialog } from './create-topic-dialog.tsx'
 
-const COLUMNS: Column<TopicSummary>[] = [
+const columnsOf = (isTiered: boolean): Column<TopicSummary>[] => [
   {
     title: 'Name',
     value: (topic) => topic.name,
@@ -31,7 +32,7 @@ const COLUMNS: Column<TopicSummary>[] = [
   numberColumn('Partitions', (topic) => topic.partitions, { width: 95, priority: 2 }),
   numberColumn('Replicas', (topic) => topic.replicationFactor, { width: 90, priority: 3 }),
   numberColumn('Records', (topic) => topic.records, { width: 130, priority: 3 }),
-  numberColumn('Size', (topic) => topic.sizeBytes, { width: 90, format: formatBytes }),
+  ...sizeColumns<TopicSummary>(isTiered, { width: 90 }),
   numberColumn('Rate', (topic) => topic.recordsInPerSec, { width: 90, priority: 2, format: formatRate }),
   numberColumn('Lag', (topic) => topic.lag, { width: 100 }),
   {
@@ -83,7 +84,7 @@ export function TopicsScreen() {
             <DataTable
               label="Topics"
               rows={rows}
-              columns={COLUMNS}
+              columns={columnsOf(rows.some((topic) => topic.remoteBytes !== undefined))}
               order="Name"
               rowKey={(topic) => topic.name}
               empty={q ? 'No topic matches the filter.' : 'There are no topics that you can see.'}

@@ -40,7 +40,7 @@ export function RestoreDialog({ topic, onClose }: { topic: TrashedTopic; onClose
     >
       <p>
         This restores the topic that was deleted {formatAgo(topic.deletedAtMs)} ({plural(topic.partitions, 'partition')}
-        , {formatBytes(topic.sizeBytes)}) with its records, settings and group offsets.
+        , {formatBytes(topic.sizeBytes + topic.remoteBytes)}) with its records, settings and group offsets.
       </p>
       <TextField
         label="Name"

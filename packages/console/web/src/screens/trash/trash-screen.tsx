@@ -13,6 +13,7 @@ import { Notice } from '../../components/notice.tsx'
 import type { Column } from '../../components/table/columns.ts'
 import { ListPage } from '../../components/table/list-page.tsx'
 import { numberColumn } from '../../components/table/number-column.ts'
+import { sizeColumns } from '../../components/table/size-columns.ts'
 import { formatBytes, formatDuration } from '../../format/quantities.ts'
 import { formatAgo } from '../../format/times.ts'
 import { RestoreDialog } from './restore-dialog.tsx'
@@ -38,18 +39,18 @@ function PurgeDialog({ topic, onClose }: { topic: TrashedTopic; onClose: () => v
       onClose={onClose}
     >
       <p>
-        This erases the records ({formatBytes(topic.sizeBytes)}) of the topic that was deleted{' '}
+        This erases the records ({formatBytes(topic.sizeBytes + topic.remoteBytes)}) of the topic that was deleted{' '}
         {formatAgo(topic.deletedAtMs)}. It cannot be undone. A live topic with the same name is not affected.
       </p>
     </ActionDialog>
   )
 }
 
-const columnsOf = (onRestore: (topic: TrashedTopic) => void): Column<TrashedTopic>[] => [
+const columnsOf = (onRestore: (topic: TrashedTopic) => void, isTiered: boolean): Column<TrashedTopic>[] => [
   { title: 'Topic', value: (row) => row.name, phoneDetail: (row) => <Status topic={row} /> },
   { title: 'Status', width: 130, priority: 2, cell: (row) => <Status topic={row} /> },
   numberColumn('Partitions', (row) => row.partitions, { width: 100, priority: 3 }),
-  numberColumn('Size', (row) => row.sizeBytes, { width: 100, priority: 2, format: formatBytes }),
+  ...sizeColumns<TrashedTopic>(isTiered, { width: 100, priority: 2 }),
   {
     title: 'Deleted',
     width: 120,
@@ -102,7 +103,7 @@ export function TrashScreen() {
         title="Trash"
         query={query}
         rows={(data) => data.topics}
-        columns={columnsOf(setRestoring)}
+        columns={columnsOf(setRestoring, query.data?.topics.some(({ remoteBytes }) => remoteBytes > 0) ?? false)}
         order="-Deleted"
         rowKey={(row) => row.topicId}
         empty="The trash has no topics that you can see."
