@@ -13,6 +13,7 @@ export async function consumeLoad(options: {
   readonly bootstrap: string
   readonly topic: string
   readonly secondsMax: number
+  readonly fromOffset?: number
 }): Promise<ConsumeFigures> {
   const { topic } = options
   const client = new ClusterClient(options.bootstrap)
@@ -29,7 +30,7 @@ export async function consumeLoad(options: {
     topics[0]!.partitions.map(async ({ partitionIndex: partition, leaderId }, index) => {
       const leader = brokers.find(({ nodeId }) => nodeId === leaderId)!
       const connection = await openConnection(leader.host, leader.port)
-      let fetchOffset = 0
+      let fetchOffset = options.fromOffset ?? 0
       while (fetchOffset < ends[index]! && performance.now() < endMs) {
         const { responses } = await connection.requestInVersion('Fetch', 12, {
           replicaId: -1,

@@ -1,0 +1,150 @@
+// `npm run bench -- tiering [--seconds N] [--rounds N]`: the cost of uploads and the speed of reads from the bucket,
+// with one node and a real S3 server on loopback. It ends with the metadata of a simulated petabyte.
+import { execFileSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { parseArgs } from 'node:util'
+import { S3Server } from '../bucket/s3-server.ts'
+import { ClusterClient } from '../client/cluster-client.ts'
+import { eventually } from '../process/eventually.ts'
+import { ProcessCluster } from '../process/process-cluster.ts'
+import { consumeLoad } from './consume-load.ts'
+import { usageOf } from './process-usage.ts'
+import { produceLoad } from './produce-load.ts'
+
+const { values } = parseArgs({
+  options: { seconds: { type: 'string', default: '4' }, rounds: { type: 'string', default: '3' } },
+})
+const seconds = Number(values.seconds)
+const LATENCIES_MS = [0, 100]
+/** Four times the default cache, so that a second reader finds nothing in it. */
+const HISTORY_BYTES = 512 * 2 ** 20
+const READERS = 100
+const WAIT = { withinMs: 300_000, everyMs: 250 }
+const REMOTE = 'kafka_server_brokertopicmetrics_remote'
+const TIERED = { 'remote.storage.enable': 'true' }
+const EARLIEST_LOCAL = -4
+const EARLIEST_PENDING_UPLOAD = -6
+const RECORD_BYTES = 1_024
+const SEGMENT_BYTES = 16 * 2 ** 20
+
+const store = await S3Server.start({ proxy: true })
+const properties = { ...store.properties('bench'), 'remote.log.manager.task.interval.ms': '500' }
+const cluster = await ProcessCluster.start({ nodes: 1, properties })
+const { bootstrap } = cluster
+const client = new ClusterClient(bootstrap)
+const usage = () => usageOf(cluster.node(1).pid)
+try {
+  await measureUploads()
+  await measureReads()
+} finally {
+  client.close()
+  await cluster.dispose()
+  await store.stop()
+}
+const petabyte = fileURLToPath(new URL('../../packages/tiering/bench/petabyte.mjs', import.meta.url))
+execFileSync(process.execPath, [petabyte], { stdio: 'inherit' })
+
+/** The CPU time includes the uploads that remain when the producers stop. */
+async function measureUploads(): Promise<void> {
+  const cases = [null, ...LATENCIES_MS].map((latencyMs) => ({
+    latencyMs,
+    rates: [] as number[],
+    costs: [] as number[],
+    shares: [] as number[],
+  }))
+  for (let round = 0; round <= Number(values.rounds); round++) {
+    for (const [index, { latencyMs, rates, costs, shares }] of cases.entries()) {
+      const topic = await createTopic(`produce-${round}-${index}`, 4, latencyMs === null ? {} : TIERED)
+      store.proxy.latencyMs = latencyMs ?? 0
+      const before = usage().cpuSeconds
+      const load = await produce(topic, round === 0 ? 1 : seconds)
+      if (latencyMs !== null) await eventually(() => isUploaded(topic), { what: 'the uploads end', ...WAIT })
+      // The first round only warms the node up.
+      if (round === 0) continue
+      costs.push((usage().cpuSeconds - before) / (load.bytes / 1e9))
+      rates.push(load.bytes / 1e6 / load.seconds)
+      shares.push((await metric(`${REMOTE}logsizebytes{topic="${topic}"}`)) / load.bytes)
+    }
+  }
+  console.log(`Produce, medians of ${values.rounds} alternating rounds of ${seconds} s`)
+  console.table(
+    cases.map(({ latencyMs, rates, costs, shares }) => ({
+      uploads: latencyMs === null ? 'none' : `+${latencyMs} ms`,
+      'MB/s': `${median(rates).toFixed(0)} (${rates.map((rate) => rate.toFixed(0)).join(', ')})`,
+      ratio: (median(rates) / median(cases[0]!.rates)).toFixed(2),
+      'CPU s/GB': median(costs).toFixed(2),
+      'share uploaded': median(shares).toFixed(2),
+    })),
+  )
+}
+
+async function measureReads(): Promise<void> {
+  store.proxy.latencyMs = 0
+  const topic = await createTopic('history', 1, { ...TIERED, 'local.retention.ms': '1000' })
+  for (let bytes = 0; bytes < HISTORY_BYTES;) bytes += (await produce(topic, 1)).bytes
+  const end = await client.listOffset(topic, 0, -1)
+  const isRemote = async () => (await client.listOffset(topic, 0, EARLIEST_LOCAL)) === end
+  await eventually(isRemote, { what: 'the records leave the disk', ...WAIT })
+  const rows = []
+  for (const readers of [1, READERS]) {
+    for (const latencyMs of LATENCIES_MS) {
+      store.proxy.latencyMs = latencyMs
+      const [before, downloadedBefore] = [usage(), await metric(`${REMOTE}fetchbytes_total`)]
+      let peakMegabytes = 0
+      const sampler = setInterval(() => (peakMegabytes = Math.max(peakMegabytes, usage().rssMegabytes)), 50)
+      const read = (_: unknown, index: number) =>
+        consumeLoad({ bootstrap, topic, secondsMax: 2 * seconds, fromOffset: Math.floor((end * index) / readers) })
+      const loads = await Promise.all(Array.from({ length: readers }, read)).finally(() => clearInterval(sampler))
+      const bytes = loads.reduce((sum, load) => sum + load.bytes, 0)
+      rows.push({
+        readers,
+        latency: `+${latencyMs} ms`,
+        'MB/s': (bytes / 1e6 / Math.max(...loads.map((load) => load.seconds))).toFixed(0),
+        'CPU s/GB': ((usage().cpuSeconds - before.cpuSeconds) / (bytes / 1e9)).toFixed(2),
+        'downloaded / read': (((await metric(`${REMOTE}fetchbytes_total`)) - downloadedBefore) / bytes).toFixed(2),
+        'RSS MB before, peak': `${before.rssMegabytes.toFixed(0)}, ${peakMegabytes.toFixed(0)}`,
+        'cache MB': ((await metric('kavka_remote_cache_bytes')) / 1e6).toFixed(0),
+      })
+    }
+  }
+  console.log('Reads of one partition from the bucket, with each reader at its own offset')
+  console.table(rows)
+}
+
+async function createTopic(name: string, partitions: number, own: Readonly<Record<string, string>>): Promise<string> {
+  const configs = { 'segment.bytes': String(SEGMENT_BYTES), ...own }
+  await client.createTopic(name, { partitions, replicationFactor: 1, configs })
+  return name
+}
+
+function produce(topic: string, duration: number): ReturnType<typeof produceLoad> {
+  return produceLoad({
+    bootstrap,
+    topic,
+    recordBytes: RECORD_BYTES,
+    batchBytes: 2 ** 17,
+    acks: -1,
+    seconds: duration,
+    inFlight: 5,
+  })
+}
+
+/** A scrape would cost the node too much CPU time here. Only the active segments may remain. */
+async function isUploaded(topic: string): Promise<boolean> {
+  for (const { partitionIndex } of await client.partitions(topic)) {
+    const [pending, end] = await Promise.all(
+      [EARLIEST_PENDING_UPLOAD, -1].map((time) => client.listOffset(topic, partitionIndex, time)),
+    )
+    if ((end! - pending!) * RECORD_BYTES > SEGMENT_BYTES) return false
+  }
+  return true
+}
+
+async function metric(series: string): Promise<number> {
+  const lines = (await (await fetch(`${cluster.httpAddress(1)}/metrics`)).text()).split('\n')
+  return Number(lines.find((line) => line.startsWith(`${series} `))?.slice(series.length) ?? 0)
+}
+
+function median(figures: readonly number[]): number {
+  return figures.toSorted((a, b) => a - b)[Math.floor(figures.length / 2)]!
+}
