@@ -6,13 +6,24 @@ import type { Scheduler, Signal } from '@kavka/kernel'
 import { nodeRequest } from '@kavka/controller'
 import type { ControllerChannel, TierPartition } from '@kavka/controller'
 import { ApiKey } from '@kavka/protocol'
-import type { CommitTierRequest, Encodable, NodeId, Uuid } from '@kavka/protocol'
+import type { CommitTierRequest, NodeId, Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 
 const REQUEST_TIMEOUT_MS = 10_000
 const RESEND_MS = 1_000
 
 export type TierChange = Partial<Omit<TierPartition, 'tierId' | 'partition'>>
+
+/** A request to the controller of the same process is not encoded, so it gets no default values. */
+const NO_CHANGE = {
+  startOffset: 0,
+  endOffset: 0,
+  lastEpoch: -1,
+  manifestVersion: -1,
+  manifestAttempt: '',
+  sizeBytes: 0,
+  maxTimestampMs: -1,
+}
 
 interface CommitPorts {
   readonly nodeId: NodeId
@@ -29,11 +40,12 @@ export async function commitChange(
   { isLeading, deadlineMs }: { readonly isLeading: () => boolean; readonly deadlineMs: number },
 ): Promise<boolean> {
   const { topicPartition, leaderEpoch } = tier.view
-  const body: Encodable<CommitTierRequest> = {
+  const body: CommitTierRequest = {
     brokerId: nodeId,
     tierId: tier.tierId,
     partition: topicPartition.partition,
     leaderEpoch,
+    ...NO_CHANGE,
     ...change,
   }
   const isOver = (): boolean => !isLeading() || isDecided(tier.state, change)
