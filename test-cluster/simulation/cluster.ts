@@ -31,6 +31,8 @@ import type { SwarmOptions } from './swarm.ts'
 import { AwaitedSteps } from './awaited-steps.ts'
 import type { GroupStep } from './consumer-groups/member-requests.ts'
 import type { ShareStep } from './share-groups/shared-topic.ts'
+import { BucketChecks } from './tiering/bucket-checks.ts'
+import { TierHistoryChecks } from './tiering/tier-history-checks.ts'
 import type { StepName } from './transactions/steps.ts'
 import { TransactionChecks } from './transactions/transaction-checks.ts'
 import { changingAddresses } from './world/addresses.ts'
@@ -68,6 +70,9 @@ export class Cluster implements ClusterView {
   readonly ownership: OwnershipChecks
   readonly deliveries: DeliveryChecks
   readonly transactions: TransactionChecks
+  readonly bucket: BucketChecks
+  /** Null without tiered storage, and with the operator profile. */
+  readonly tierHistory: TierHistoryChecks | null
   readonly steps = new AwaitedSteps<StepName>()
   readonly groupSteps = new AwaitedSteps<GroupStep | ShareStep>()
   /** No other fault is injected until this time, because a multi-step fault is in progress. */
@@ -107,6 +112,10 @@ export class Cluster implements ClusterView {
     this.deliveries = new DeliveryChecks(world, this)
     this.transactions = new TransactionChecks(world)
     this.replication.onCommitted = (truth, batch) => this.transactions.committed(truth, batch)
+    this.bucket = new BucketChecks(world, this)
+    this.tierHistory = swarm.tiering === null || swarm.operator !== null ? null : new TierHistoryChecks(this)
+    this.bucket.listener = this.tierHistory
+    this.replication.deletedBelow = (truth) => this.tierHistory?.startOf(truth) ?? Infinity
     this.reassignments = new ReassignmentChecks(world)
     const { replication, reassignments } = this
     this.metadata = new MetadataChecks({

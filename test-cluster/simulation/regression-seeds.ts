@@ -16,6 +16,8 @@ export interface RegressionSeed {
   readonly changesVoters?: true
   /** Set if the run has the operator profile. Other regression seeds never choose that profile. */
   readonly hasOperator?: true
+  /** Set if the run has tiered storage. Other regression seeds have no bucket. */
+  readonly hasTiering?: true
 }
 
 export const regressionSeeds: readonly RegressionSeed[] = [

@@ -10,7 +10,7 @@ import { GroupConsumers } from './consumer-groups/group-consumers.ts'
 import { Producer } from './clients/producer.ts'
 import { startOffsetAsker } from './clients/offset-asker.ts'
 import { startOffsetKeeper, startOffsetReader } from './clients/offset-keeper.ts'
-import { startTopicAdmin, startTopicWatcher } from './clients/topic-admin.ts'
+import { PASSING_TOPICS, startTopicAdmin, startTopicWatcher } from './clients/topic-admin.ts'
 import { Cluster } from './cluster.ts'
 import { FaultInjector } from './faults/fault-injector.ts'
 import { planFaults } from './faults/fault-plan.ts'
@@ -21,11 +21,14 @@ import { planSteps } from './operator/operator-load.ts'
 import type { OperatorStep } from './operator/operator-load.ts'
 import { OperatorRun } from './operator/operator-run.ts'
 import { ShareConsumers } from './share-groups/share-consumers.ts'
+import { SHARED_TOPIC } from './share-groups/shared-topic.ts'
 import { swarmOf } from './swarm-of-seed.ts'
 import type { SwarmOptions } from './swarm.ts'
 import type { ProbeName } from './world/probes.ts'
 import type { PredicateName } from './invariants/predicates.ts'
-import { transactionalTopics } from './transactions/transactional-load.ts'
+import { tierSettingsOf } from './tiering/tier-load.ts'
+import { TierRun } from './tiering/tier-run.ts'
+import { POSTINGS_TOPIC, transactionalTopics } from './transactions/transactional-load.ts'
 import { TransactionalClients } from './transactions/transactional-clients.ts'
 import { World } from './world/world.ts'
 import type { Violation } from './world/world.ts'
@@ -65,6 +68,7 @@ const REBALANCE_MS_MAX = 15_000
 const SETTLE_MS_MAX = 40_000
 /** Clients and faults start at this time, regardless of when the cluster came up. */
 const FAULTS_FROM_MS = 3_000
+const TIERED_TOPICS: readonly string[] = [GROUP_TOPIC, ...PASSING_TOPICS, POSTINGS_TOPIC, SHARED_TOPIC]
 
 export async function simulate(options: RunOptions): Promise<RunResult> {
   const run = new Run(options)
@@ -86,6 +90,7 @@ class Run {
   #transactional: TransactionalClients | null = null
   #readers: GroupConsumers | null = null
   #sharers: ShareConsumers | null = null
+  #tiers: TierRun | null = null
 
   constructor(options: RunOptions) {
     this.#options = options
@@ -136,6 +141,7 @@ class Run {
     await this.#endTransactions()
     await this.#awaitRebalance()
     await this.#settle()
+    await this.#finishTiering()
     await this.#untilQuiescent()
     if (this.#world.violation === null) this.#judgeAtQuiescence()
   }
@@ -188,6 +194,7 @@ class Run {
       address = this.#sharers.nextAddress
     }
     if (swarm.changesVoters) startVoterAdmin('voter-admin', address++, this.#cluster)
+    this.#tiers = swarm.tiering && new TierRun(swarm.tiering, TIERED_TOPICS, this.#cluster)
     this.#cluster.clientAddresses = Array.from({ length: address - 100 }, (_, index) => 100 + index)
   }
 
@@ -197,16 +204,18 @@ class Run {
   }
 
   #createTopics(): void {
+    const { tiering } = this.#cluster.swarm
     const create = async (
       name: string,
       partitions: number,
       configs: Readonly<Record<string, string>>,
     ): Promise<void> => {
-      while (!this.#cluster.isHealing && !(await this.#admin.createTopic(name, partitions, configs)))
+      const all = { ...configs, ...(TIERED_TOPICS.includes(name) && tierSettingsOf(tiering)) }
+      while (!this.#cluster.isHealing && !(await this.#admin.createTopic(name, partitions, all)))
         await this.#admin.client.process.sleep(200)
     }
     void (async () => {
-      await create(GROUP_TOPIC, 2, {})
+      await create(GROUP_TOPIC, 2, tiering === null ? {} : { 'retention.bytes': String(tiering.retentionBytes) })
       await create('t1', 1, {})
       if (this.#cluster.swarm.transactions !== null)
         for (const [name, partitions, configs] of transactionalTopics) await create(name, partitions, configs)
@@ -254,6 +263,7 @@ class Run {
 
   async #healAll(): Promise<void> {
     this.#injector.heal([])
+    this.#tiers?.heal()
     for (const producer of this.#producers) producer.isStopping = true
     for (const member of this.#members) member.mayLeave = false
     this.#transactional?.stop()
@@ -298,9 +308,16 @@ class Run {
       this.#world.judge('G11 EverythingIsSettled', isSettled, { problem: sharers.unsettled() })
   }
 
+  async #finishTiering(): Promise<void> {
+    if (this.#tiers === null || this.#world.violation !== null) return
+    let isOver = false
+    void this.#tiers.judgeAtTheEnd().then(() => (isOver = true))
+    await this.#world.run(() => isOver, Infinity)
+  }
+
   /** Waits for replicas to catch up with any recent coordinator writes. */
   async #untilQuiescent(): Promise<void> {
-    if ((this.#readers === null && this.#sharers === null) || this.#world.violation !== null) return
+    if ((this.#readers ?? this.#sharers ?? this.#tiers) === null || this.#world.violation !== null) return
     const isStill = await this.#world.run(() => this.#unhealed() === null, this.#world.nowMs + HEAL_MS_MAX)
     if (this.#world.violation === null) this.#world.judge('L1 ClusterHeals', isStill, { problem: this.#unhealed() })
   }

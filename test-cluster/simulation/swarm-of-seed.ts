@@ -1,12 +1,17 @@
-import { mutants } from './mutants/mutants.ts'
+import { mutants as allMutants } from './mutants/mutants.ts'
 import { isOperatorTrouble, withOperator } from './operator/operator-load.ts'
-import { regressionSeeds } from './regression-seeds.ts'
+import { regressionSeeds as allRegressionSeeds } from './regression-seeds.ts'
 import { chooseSwarm } from './swarm.ts'
 import type { SwarmOptions } from './swarm.ts'
+import { chooseTiering } from './tiering/tier-load.ts'
 import { World } from './world/world.ts'
 
 /** Mutants without a recorded seed are detected by one of the seeds up to this one. */
 const FIRST_SEEDS = 20
+
+// The seeds that are pinned for tiered storage choose their options like any new seed.
+const mutants = allMutants.filter(({ takes }) => takes !== 'tiering')
+const regressionSeeds = allRegressionSeeds.filter(({ hasTiering }) => hasTiering !== true)
 
 /** Returns the options that a seed chooses. */
 export function swarmOf(seed: number): SwarmOptions {
@@ -35,6 +40,8 @@ export function swarmOf(seed: number): SwarmOptions {
     mayKeepTrash: isFree,
   })
   const swarm = isFree && seed > FIRST_SEEDS && seed % 3 === 0 ? withOperator(chosen, world.random('operator')) : chosen
-  // Probes would change the course of the pinned seeds too.
-  return { ...swarm, changesAddresses: mayLimitMemory && seed > FIRST_SEEDS && seed % 2 === 1 }
+  // Probes and a bucket would change the course of the pinned seeds too.
+  const isNew = mayLimitMemory && seed > FIRST_SEEDS
+  const tiering = isNew ? chooseTiering(world.random('tiering')) : null
+  return { ...swarm, changesAddresses: isNew && seed % 2 === 1, tiering }
 }

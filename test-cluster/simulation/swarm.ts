@@ -10,6 +10,7 @@ import { chooseShareGroup } from './share-groups/share-group-load.ts'
 import type { ShareGroupLoad } from './share-groups/share-group-load.ts'
 import { chooseTempo, INTENSE } from './tempo.ts'
 import type { Tempo } from './tempo.ts'
+import type { TierLoad } from './tiering/tier-load.ts'
 import { chooseTransactions } from './transactions/transactional-load.ts'
 import type { TransactionalLoad } from './transactions/transactional-load.ts'
 
@@ -80,6 +81,8 @@ export interface SwarmOptions {
   readonly shareGroup: ShareGroupLoad | null
   /** If set, the run has the operator profile, which replaces the other workloads, faults and node settings. */
   readonly operator: OperatorLoad | null
+  /** Null if the nodes have no bucket. */
+  readonly tiering: TierLoad | null
 }
 
 /** A workload that deletes and re-creates topics while clients produce to them and consume from them. */
@@ -170,6 +173,7 @@ export type Trouble =
   | FaultKind
   | OperatorStep
   | 'operator'
+  | 'tiering'
   | 'passing-topics'
   | 'transactions'
   | 'consumer-group'
@@ -190,9 +194,11 @@ export function hasChosen(
     compresses,
     memoryPoolBytes,
     operator,
+    tiering,
   }: SwarmOptions,
   trouble: Trouble,
 ): boolean {
+  if (trouble === 'tiering') return tiering !== null
   if (operator !== null) return trouble === 'operator' || operator.steps.some((step) => step === trouble)
   if (trouble === 'compression') return compresses
   if (trouble === 'voter-changes') return changesVoters
@@ -291,6 +297,7 @@ export function chooseSwarm(
     detectsSilentHosts,
     trashRetentionMs: mayKeepTrash ? [null, null, 3_000, 0][stream('trash').below(4)]! : 0,
     operator: null,
+    tiering: null,
     denseIndexes: handOvers.below(3) === 0,
     faultKinds: [
       ...chosenFaults(random, disks, durability === 'page-cache'),

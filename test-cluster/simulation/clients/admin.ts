@@ -154,7 +154,15 @@ export class Admin {
   ): Promise<boolean> {
     const body = { topics: [{ name, partitions: [{ partitionIndex, offset }] }], timeoutMs }
     const request = { apiKey: ApiKey.DeleteRecords, apiVersion: 2, oldestApiVersion: 0, body }
-    const answer = await ask<DeleteRecordsResponse>(this.client, leader, request, timeoutMs + EXTRA_WAIT_MS)
+    const { tierHistory, replication } = this.client.cluster
+    const answer = await ask<DeleteRecordsResponse>(this.client, leader, request, timeoutMs + EXTRA_WAIT_MS, {
+      arriving: (node) => {
+        const view = tierHistory && node.replicas?.partition({ topic: name, partition: partitionIndex })
+        if (view == null) return
+        const truth = replication.truth.of(view.topicId, name, partitionIndex)
+        tierHistory!.deletionRequested(truth, offset < 0 ? truth.committedEnd : Math.min(offset, truth.committedEnd))
+      },
+    })
     return answer?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE
   }
 

@@ -154,13 +154,15 @@ class OffsetAsker {
       { topicPartition, timestamp, leaderEpoch },
       {
         arriving: (node) => {
-          const asked = cluster.replication.disks.hasRotten(node.id) ? null : answering(node, topicPartition)
+          const asked = cluster.replication.disks.hasRotten(node.id)
+            ? null
+            : withBothTiers(cluster, node, topicPartition)
           // Take a copy, because the log can change while its files are read.
           before = asked === null ? null : { ...asked, batches: [...asked.batches] }
           visibleEnd = node.replicas?.partition(topicPartition)?.highWatermark ?? 0
         },
         answering: (answer, node) => {
-          const after = before === null ? null : answering(node, topicPartition)
+          const after = before === null ? null : withBothTiers(cluster, node, topicPartition)
           if (before === null || after === null || after.leaderEpoch !== before.leaderEpoch) return
           cluster.answers.timestampFound(before, after, timestamp, visibleEnd, answer)
         },
@@ -184,6 +186,16 @@ class OffsetAsker {
     })
     return answer?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE
   }
+}
+
+/** Like `answering`, with the committed batches that only the bucket has. */
+function withBothTiers(cluster: Cluster, node: SimulatedNode, topicPartition: TopicPartition): AnsweringReplica | null {
+  const local = answering(node, topicPartition)
+  if (local === null || cluster.tierHistory === null) return local
+  const { topicId, records } = node.replicas!.partition(topicPartition)!
+  const { committed } = cluster.replication.truth.of(topicId, topicPartition.topic, topicPartition.partition)
+  const remote = committed.filter(({ base }) => base < (local.batches[0]?.base ?? local.logStartOffset))
+  return { ...local, logStartOffset: records.startOffset, batches: [...remote, ...local.batches] }
 }
 
 /** Returns null unless the node is the leader. */

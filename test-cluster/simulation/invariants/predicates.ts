@@ -1,6 +1,6 @@
 /**
  * The names of all checked invariants. Prefixes: R quorum, C metadata, P replication, T idempotence and transactions, G
- * groups, S storage, D durability as users see it, L liveness.
+ * groups, S storage, B the bucket, D durability as users see it, L liveness.
  */
 export const predicateNames = [
   'R1 ElectionSafety',
@@ -104,6 +104,14 @@ export const predicateNames = [
   'S10 OfflineByItsDiskAlone',
   'S11 SuccessorBeginsAnew',
   'S12 DeletedLeavesTheDisk',
+  'B1 ObjectIsImmutable',
+  'B2 CommittedObjectExists',
+  'B3 ChunksDoNotOverlap',
+  'B4 TierOffsetsNeverDecrease',
+  'B5 ChunkIsCommittedLog',
+  'B6 RecordIsInOneTier',
+  'B7 RetentionKeepsItsRecords',
+  'B8 TieringCatchesUp',
   'D1 LastCopySurvives',
   'D2 RecordStaysInItsTopic',
   'D2 RecordKeepsItsOffset',

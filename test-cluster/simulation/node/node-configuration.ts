@@ -143,5 +143,6 @@ function propertiesOf(id: NodeId, voterIds: readonly NodeId[], swarm: SwarmOptio
     ['kavka.tail.cache.bytes', String(swarm.disk.tailCacheBytes)],
     ['log.retention.ms', String(swarm.tempo.retentionMs ?? -1)],
     ['log.retention.check.interval.ms', swarm.tempo.retentionMs === null ? '300000' : '5000'],
+    ...Object.entries(swarm.tiering?.properties ?? {}),
   ])
 }

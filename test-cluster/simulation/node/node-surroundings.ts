@@ -50,7 +50,8 @@ export class NodeSurroundings {
       switchboard,
       sockets,
       replication,
-      swarm: { congestionProbability },
+      bucket,
+      swarm: { congestionProbability, tiering },
     } = this.#cluster
     const { logger, ends } = this.#options
     const random = world.random(`node-${id}-${machine.incarnations}`)
@@ -64,6 +65,7 @@ export class NodeSurroundings {
       random,
       observer: this.#observer,
       earlyFencing: this.#cluster.earlyFencing,
+      onImage: tiering && ((image) => bucket.published(image)),
       congestionMs: () =>
         congestionProbability > 0 && random.unit() < congestionProbability ? random.unit() * CONGESTION_MS_MAX : null,
       isCleaned: (topic) => this.#cluster.isCleaned(topic),

@@ -17,7 +17,7 @@ export function observerOf(cluster: Cluster): ReplicaObserver & QuorumObserver {
 }
 
 function replicaObserver(cluster: Cluster): ReplicaObserver {
-  const { replication, deleted, transactions } = cluster
+  const { replication, deleted, transactions, tierHistory } = cluster
   return {
     given: (nodeId, topicPartition, errorCode) => deleted.given(nodeId, topicPartition, errorCode),
     opened: (replica) => replication.opened(replica),
@@ -26,15 +26,24 @@ function replicaObserver(cluster: Cluster): ReplicaObserver {
       replication.appending(replica, records)
       transactions.stateLog.appending(replica.topicPartition.topic, records)
     },
-    appended: (replica, from, by) => replication.appended(replica, from, by),
+    appended: (replica, from, by) => {
+      replication.appended(replica, from, by)
+      if (by === 'leader') tierHistory?.appended(replica)
+    },
     duplicate: () => replication.duplicate(),
     forgotten: (replica) => replication.forgotten(replica),
     truncating: (replica, endOffset, kind) => replication.truncating(replica, endOffset, kind),
     truncated: (replica) => replication.truncated(replica),
     shortened: (replica) => judgeShortened(cluster, replica),
     highWatermark: (replica, highWatermark) => replication.highWatermark(replica, highWatermark),
-    logStart: (replica, logStart) => replication.logStart(replica, logStart),
-    segmentsDeleted: (replica) => replication.segmentsDeleted(replica),
+    logStart: (replica, logStart) => {
+      replication.logStart(replica, logStart)
+      tierHistory?.localStartMoved(replica, 'advanced')
+    },
+    segmentsDeleted: (replica) => {
+      replication.segmentsDeleted(replica)
+      tierHistory?.localStartMoved(replica, 'retention')
+    },
   }
 }
 

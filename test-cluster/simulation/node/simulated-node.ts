@@ -1,4 +1,5 @@
 /** One incarnation of a node: the production code, running with a simulated clock, disk and network. */
+import type { MetadataImage } from '@kavka/controller'
 import { createMetrics, replaceFileDurably, silentLogger } from '@kavka/kernel'
 import type { Logger, Random, SummaryFamily } from '@kavka/kernel'
 import { startNode } from '@kavka/node'
@@ -29,6 +30,8 @@ export interface NodeDependencies {
   /** Null if the run is judged only from outside. */
   readonly observer: (ReplicaObserver & QuorumObserver) | null
   readonly earlyFencing: { probeDropped(from: NodeId, to: NodeId): void; fenced(brokerId: NodeId): void }
+  /** Called when the node has applied metadata. Null if no checker needs that. */
+  readonly onImage: ((image: MetadataImage) => void) | null
   readonly congestionMs: () => number | null
   readonly isCleaned: (topic: string) => boolean
   /** Called when the process exits by itself. */
@@ -163,9 +166,10 @@ export class SimulatedNode {
   }
 
   #assembled(parts: NodeParts): void {
-    const { observer, disk, rot, onFatal } = this.#deps
+    const { observer, disk, rot, onFatal, onImage } = this.#deps
     this.#parts = parts
     void parts.failed.then(onFatal)
+    if (onImage !== null) parts.metadata.imageChanges.subscribe(() => onImage(parts.metadata.loader.image))
     if (observer === null) return
     observeLoader(this, parts.metadata.loader, observer)
     const { broker } = parts

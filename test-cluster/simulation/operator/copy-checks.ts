@@ -2,7 +2,7 @@
 import type { MetadataImage } from '@kavka/controller'
 import type { Cluster } from '../cluster.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
-import { copiesOn, isOfReplica } from './disk-copies.ts'
+import { BUCKET, copiesIn, copiesOn, isOfReplica, isUploaded } from './disk-copies.ts'
 import type { Copy } from './disk-copies.ts'
 import { describeAck, keyOf } from './ledger.ts'
 import type { Ack, Ledger, Lineage, LiveTopic } from './ledger.ts'
@@ -72,7 +72,8 @@ export class CopyChecks {
     for (const key of before.keys()) if (!this.#copies.has(key)) this.#destroyed.add(key)
     for (const ack of this.#ledger.acks()) {
       const left = this.copiesOf(ack)
-      if (ack.claim === 'nothing' || left.some((copy) => isOfReplica(copy) && this.#isAssigned(copy, ack))) continue
+      const isServable = (copy: Copy): boolean => isUploaded(copy) || (isOfReplica(copy) && this.#isAssigned(copy, ack))
+      if (ack.claim === 'nothing' || left.some(isServable)) continue
       ack.claim = left.length === 0 ? 'nothing' : 'kept'
       if (!ack.isTrimmed) ack.lineage.mayReuseOffsets = true
     }
@@ -109,7 +110,7 @@ export class CopyChecks {
   /** D3: a replica in the ISR has every record that consumers are owed, so that a failover loses none. */
   judgeInSync({ name, partitions, lineage }: LiveTopic): void {
     for (const ack of lineage.acks) {
-      if (ack.claim !== 'served' || ack.isTrimmed) continue
+      if (ack.claim !== 'served' || ack.isTrimmed || this.copiesOf(ack).some(isUploaded)) continue
       const holders = this.copiesOf(ack).filter(isOfReplica)
       const lacking = partitions[ack.batch.partition]!.isr.filter((id) => holders.every(({ node }) => node !== id))
       this.#cluster.world.judge('D3 InSyncReplicaIsComplete', lacking.length === 0, () => ({
@@ -139,6 +140,10 @@ export class CopyChecks {
   #scan(): Copies {
     const cluster = this.#cluster
     const copies = cluster.nodeIds.flatMap((id) => [...copiesOn(id, cluster.machine(id).disk, this.#ledger.batches)])
+    const { bucket } = cluster.world
+    for (const key of bucket.keys())
+      if (key.endsWith('.log') && (cluster.bucket.counts(key) || cluster.bucket.isRewound))
+        copies.push(...copiesIn(BUCKET, key, bucket.peek(key)!, this.#ledger.batches))
     return Map.groupBy(
       copies.filter((copy) => !this.#flippedEpochs.has(`${keyOf(copy)}/${copy.leaderEpoch}`)),
       keyOf,

@@ -14,6 +14,9 @@ export interface Copy {
   readonly leaderEpoch: number
 }
 
+/** Stands for the node of a copy that is in the bucket. */
+export const BUCKET = 0 as NodeId
+
 /** The broker assigns the base offset (8 bytes) and the leader epoch (4 bytes). The length is between them. */
 const LENGTH_AT = 8
 const LEADER_EPOCH_AT = 12
@@ -29,6 +32,10 @@ export function* filesIn(disk: MemoryFileSystem, directory = ''): Iterable<strin
   }
 }
 
+export function isUploaded({ node }: Copy): boolean {
+  return node === BUCKET
+}
+
 export function isDiscarded(path: string): boolean {
   return DISCARDED.test(path)
 }
@@ -40,16 +47,18 @@ export function isOfReplica({ path }: Copy): boolean {
 
 export function* copiesOn(node: NodeId, disk: MemoryFileSystem, batches: readonly Batch[]): Iterable<Copy> {
   for (const path of filesIn(disk)) {
-    if (isDiscarded(path) || path.endsWith('index')) continue
-    const content = disk.peek(path)
-    for (const { 1: number, index } of content.toString('latin1').matchAll(BATCH_MARK)) {
-      const batch = batches[Number(number)]
-      if (batch === undefined) continue
-      const at = index - batch.markAt
-      if (!isIntact(content, at, batch.bytes)) continue
-      const base = Number(content.readBigInt64BE(at))
-      yield { node, path, at, batch, base, leaderEpoch: content.readInt32BE(at + LEADER_EPOCH_AT) }
-    }
+    if (!isDiscarded(path) && !path.endsWith('index')) yield* copiesIn(node, path, disk.peek(path), batches)
+  }
+}
+
+export function* copiesIn(node: NodeId, path: string, content: Buffer, batches: readonly Batch[]): Iterable<Copy> {
+  for (const { 1: number, index } of content.toString('latin1').matchAll(BATCH_MARK)) {
+    const batch = batches[Number(number)]
+    if (batch === undefined) continue
+    const at = index - batch.markAt
+    if (!isIntact(content, at, batch.bytes)) continue
+    const base = Number(content.readBigInt64BE(at))
+    yield { node, path, at, batch, base, leaderEpoch: content.readInt32BE(at + LEADER_EPOCH_AT) }
   }
 }
 

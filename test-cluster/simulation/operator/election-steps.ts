@@ -1,7 +1,7 @@
 /** The operator elects replicas that lack acknowledged records. */
 import type { TopicImage } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
-import { isOfReplica } from './disk-copies.ts'
+import { isOfReplica, isUploaded } from './disk-copies.ts'
 import type { Copy } from './disk-copies.ts'
 import { nodeAway, nodeBack } from './node-steps.ts'
 import type { Scene, Step } from './scene.ts'
@@ -52,7 +52,7 @@ function giveUpAbsent(scene: Scene, topic: TopicImage, partitions: readonly numb
     if (ack.claim !== 'served' || !partitions.includes(partition)) continue
     const replicas = topic.partitions[partition]!.replicas.filter((id) => present.includes(id))
     const found = copies.copiesOf(ack)
-    if (found.some((copy) => replicas.includes(copy.node) && isOfReplica(copy))) continue
+    if (found.some((copy) => isUploaded(copy) || (replicas.includes(copy.node) && isOfReplica(copy)))) continue
     ack.claim = found.some((copy) => checkpointedHighWatermark(scene, copy) >= ack.base + count) ? 'kept' : 'nothing'
   }
 }

@@ -73,7 +73,7 @@ export class Hosts {
   }
 
   configure(id: NodeId, quorum: QuorumSetting): void {
-    this.#cluster.machine(id).settings = operatorSettingsOf(id, quorum, this.#load)
+    this.#cluster.machine(id).settings = operatorSettingsOf(id, quorum, this.#load, this.#cluster.swarm.tiering)
   }
 
   /** Writes the files that `kafka-storage format` writes. The tool itself works only on a real file system. */

@@ -116,6 +116,7 @@ export const olderMetadata: Step = async (scene, random) => {
   for (const lineage of ledger.lineages) lineage.giveUpTail()
   ledger.areCoordinatorsIntact = false
   ledger.isMetadataRewound = true
+  cluster.bucket.isRewound = true
   await startInAnyOrder(scene, random)
   ledger.isPaused = false
   await scene.sleep(8_000)

@@ -5,6 +5,7 @@
 import { seededRandom } from '@kavka/kernel'
 import type { Cluster } from '../cluster.ts'
 import type { PlannedFault } from '../faults/fault-plan.ts'
+import { TierRun } from '../tiering/tier-run.ts'
 import { flip, flipAndCrash, replaceDisk } from './disk-steps.ts'
 import { uncleanElection } from './election-steps.ts'
 import { judgeAtTheEnd } from './final-checks.ts'
@@ -65,7 +66,7 @@ const steps: Readonly<Record<OperatorStep, Step>> = {
 }
 
 /** The other invariants rely on observers inside the nodes, and on a metadata log that is never replaced. */
-const JUDGED = /^(D\d|L1 Cluster)/
+const JUDGED = /^([BD]\d|L1 Cluster)/
 const RUN_MS_MAX = 1_800_000
 
 export class OperatorRun {
@@ -96,7 +97,7 @@ export class OperatorRun {
 
   async #operate(plan: readonly PlannedFault<OperatorStep>[]): Promise<void> {
     const scene = this.#scene
-    const { world, ledger, copies, hosts } = scene
+    const { world, ledger, copies, hosts, cluster } = scene
     world.judge('L1 ClusterComesUp', await scene.heal(), () => ({ problem: hosts.problem() }))
     for (const name of TOPIC_NAMES.slice(0, 2)) await create(scene, name)
     const reader = new Reader(scene, 101)
@@ -106,6 +107,7 @@ export class OperatorRun {
     void new TransactionalWriter(scene, 'transactional', 103, false).run()
     void runWriter(scene, 'busy-writer', 104, 250)
     void runWriter(scene, 'idle-writer', 105, 2_500)
+    const tiers = cluster.swarm.tiering && new TierRun(cluster.swarm.tiering, TOPIC_NAMES, cluster)
     await scene.sleep(3_000)
     for (const { kind, dice, durationMs } of plan) {
       // Older metadata voids too much of the ledger for further steps.
@@ -117,6 +119,10 @@ export class OperatorRun {
       copies.audit()
       if (hosts.problem() === null) hosts.suspects.clear()
     }
-    if (!ledger.isMetadataRewound) await judgeAtTheEnd(scene, reader, pipeline)
+    if (ledger.isMetadataRewound) return
+    cluster.isHealing = tiers !== null
+    tiers?.heal()
+    await judgeAtTheEnd(scene, reader, pipeline)
+    await tiers?.judgeAtTheEnd()
   }
 }

@@ -2,6 +2,7 @@
 import type { NodeSettings } from '@kavka/node'
 import type { NodeId } from '@kavka/protocol'
 import { settingsOf } from '../node/node-configuration.ts'
+import type { TierLoad } from '../tiering/tier-load.ts'
 import type { OperatorLoad } from './operator-load.ts'
 
 /** How a node finds the quorum. */
@@ -10,7 +11,12 @@ export interface QuorumSetting {
   readonly ids: readonly NodeId[]
 }
 
-export function operatorSettingsOf(id: NodeId, { key, ids }: QuorumSetting, load: OperatorLoad): NodeSettings {
+export function operatorSettingsOf(
+  id: NodeId,
+  { key, ids }: QuorumSetting,
+  load: OperatorLoad,
+  tiering: TierLoad | null,
+): NodeSettings {
   const isStatic = key === 'controller.quorum.voters'
   const isController = isStatic ? ids.includes(id) : id <= load.voterCount
   const internalReplicas = String(Math.min(3, load.nodeCount))
@@ -28,6 +34,7 @@ export function operatorSettingsOf(id: NodeId, { key, ids }: QuorumSetting, load
     'transaction.state.log.num.partitions': '1',
     'transaction.state.log.replication.factor': internalReplicas,
     'transaction.state.log.min.isr': load.nodeCount < 3 ? '1' : '2',
+    ...tiering?.properties,
     ...load.properties,
   }
   const settings = settingsOf(id, new Map(Object.entries(properties)))

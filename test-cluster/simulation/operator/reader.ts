@@ -76,7 +76,7 @@ export class Reader {
 
   /** Reads to the end. Without `from`, or if it is out of range, the read starts at the log start offset. */
   async read(target: Target, from: number | null, isolation: Read['isolation']): Promise<ReadResult> {
-    const { ledger, history, world } = this.#scene
+    const { ledger, history, world, cluster } = this.#scene
     const { topicId, partition, leader } = target
     const lineage = ledger.lineageOf(topicId, this.#scene.image)
     const batches = new Set<string>()
@@ -86,10 +86,12 @@ export class Reader {
       this.client.stale(target)
       return stopped('no leader')
     }
+    // A fetch that does not wait gets nothing from the bucket at first.
+    const wait = cluster.swarm.tiering === null ? { maxWaitMs: 0, minBytes: 0 } : { maxWaitMs: 700, minBytes: 1 }
     for (;;) {
       const read = { lineage, partition, isolation, startedMs: world.nowMs }
       const topics = [{ topicId, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: BYTES_MAX }] }]
-      const body = { maxWaitMs: 0, minBytes: 0, isolationLevel: Number(isolation === 'committed'), topics }
+      const body = { ...wait, isolationLevel: Number(isolation === 'committed'), topics }
       const request = { apiKey: ApiKey.Fetch, apiVersion: 17, body }
       const found = (await ask<FetchResponse>(this.client, leader, request, TIMEOUT_MS))?.responses[0]?.partitions[0]
       if (found?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && from !== null && offset === from)

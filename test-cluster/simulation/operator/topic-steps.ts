@@ -3,6 +3,7 @@ import { listTrash as listDeletedTopics } from '@kavka/client'
 import type { Random } from '@kavka/kernel'
 import { buildBatch } from '@kavka/protocol'
 import type { TrashedTopicSummary } from '@kavka/protocol'
+import { tierSettingsOf } from '../tiering/tier-load.ts'
 import { filesIn } from './disk-copies.ts'
 import type { Lineage, LiveTopic } from './ledger.ts'
 import { lateMetadata, nodeAway, nodeBack } from './node-steps.ts'
@@ -17,8 +18,10 @@ interface Trashed extends TrashedTopicSummary {
 
 const BULK_BATCH_BYTES = 60_000
 
-export async function create({ commands, ledger, load }: Scene, name: string): Promise<void> {
-  await commands.kavka(`topic create ${name} -p ${PARTITION_COUNT} -r ${load.replicationFactor} -c ${ledger.newTag()}`)
+export async function create({ commands, ledger, load, cluster }: Scene, name: string): Promise<void> {
+  const tiered = Object.entries(tierSettingsOf(cluster.swarm.tiering)).map((setting) => setting.join('='))
+  const settings = [ledger.newTag(), ...tiered].join(' -c ')
+  await commands.kavka(`topic create ${name} -p ${PARTITION_COUNT} -r ${load.replicationFactor} -c ${settings}`)
 }
 
 export async function listTrash({ commands, ledger }: Scene): Promise<Trashed[] | null> {

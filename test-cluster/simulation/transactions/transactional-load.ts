@@ -4,7 +4,7 @@ import { TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import type { Flow } from './attempt.ts'
 
-const POSTINGS_TOPIC = 'postings'
+export const POSTINGS_TOPIC = 'postings'
 export const POSTINGS_PARTITIONS = 2
 /**
  * A compacted topic. Plain producers write records without keys, and the leading underscores make them skip this topic.

@@ -163,6 +163,12 @@ export const probeNames = [
   'older metadata restored',
   'voter list extended',
   'trash filled a disk',
+  'bucket faulty',
+  'records only in the bucket',
+  'retention passed uploaded records',
+  'manifest version contested',
+  'manifest has pages',
+  'tier ended',
 ] as const
 
 export type ProbeName = (typeof probeNames)[number]

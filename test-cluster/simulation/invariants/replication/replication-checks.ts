@@ -40,6 +40,8 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
   readonly #isCleaned: (topic: string) => boolean
   /** Called for each batch when it is committed. */
   onCommitted: (truth: PartitionTruth, batch: ShadowBatch) => void = () => {}
+  /** Returns the offset from which the bucket keeps what the replicas have deleted, including the producer state. */
+  deletedBelow: (truth: PartitionTruth) => number = () => Infinity
   readonly #inSync: InSyncChecks
   readonly #holders: HolderChecks
   readonly #withFailedSync = new WeakSet<SimulatedProcess>()
@@ -363,7 +365,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
       before: known?.epoch ?? null,
     })
     // As in Kafka, a new replica does not know a producer if the leader has deleted all of that producer's batches.
-    const isForgotten = known !== undefined && known.lastOffset < truth.retainedFrom
+    const isForgotten = known !== undefined && known.lastOffset < Math.min(truth.retainedFrom, this.deletedBelow(truth))
     const isNewest = (known?.epoch ?? 0) <= batch.producerEpoch
     this.#world.judge('T3 ProducerEpochMonotone', isNewest || isForgotten, details)
     // Markers have no sequence, and every coordinator batch starts at sequence 0.

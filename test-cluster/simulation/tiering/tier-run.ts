@@ -1,0 +1,44 @@
+/** The part of a run that exists only with tiered storage: the faults of the bucket, two clients, and the last checks. */
+import { Client } from '../clients/client.ts'
+import type { Cluster } from '../cluster.ts'
+import { HistoryReader } from './history-reader.ts'
+import { startStoreFaults } from './store-faults.ts'
+import { runTierAdmin } from './tier-admin.ts'
+import type { TierLoad } from './tier-load.ts'
+
+const ADMIN_ADDRESS = 96
+const READER_ADDRESS = 97
+const FINISH_MS_MAX = 60_000
+const POLL_MS = 250
+
+export class TierRun {
+  readonly #load: TierLoad
+  readonly #cluster: Cluster
+  readonly #admin: Client
+  readonly #reader: HistoryReader | null
+  /** Ends the faults of the bucket. */
+  readonly heal: () => void
+
+  /** `topics` are the names that may be tiered. */
+  constructor(load: TierLoad, topics: readonly string[], cluster: Cluster) {
+    this.#load = load
+    this.#cluster = cluster
+    this.#admin = new Client('tier-admin', ADMIN_ADDRESS, cluster)
+    const { tierHistory } = cluster
+    this.#reader = tierHistory && new HistoryReader(new Client('history', READER_ADDRESS, cluster), tierHistory)
+    this.heal = startStoreFaults(load, cluster.world)
+    void runTierAdmin(this.#admin, load, topics)
+    void this.#reader?.sample()
+  }
+
+  /** B8: in a healthy cluster, the uploads catch up, obsolete objects are deleted, and the history can be read. */
+  async judgeAtTheEnd(): Promise<void> {
+    const { world, bucket } = this.#cluster
+    const hasStaleListings = this.#load.storeFaults.some(({ staleListingMs }) => staleListingMs !== undefined)
+    const problem = (): string | null => this.#reader?.unread ?? bucket.unfinished(hasStaleListings)
+    void this.#reader?.readAll()
+    const untilMs = world.nowMs + FINISH_MS_MAX
+    while (problem() !== null && world.nowMs < untilMs) await this.#admin.process.sleep(POLL_MS)
+    world.judge('B8 TieringCatchesUp', problem() === null, () => ({ problem: problem() }))
+  }
+}
