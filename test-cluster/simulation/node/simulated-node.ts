@@ -88,6 +88,10 @@ export class SimulatedNode {
     return this.#parts?.broker?.transactions ?? null
   }
 
+  get tiering(): Broker['tiering'] | null {
+    return this.#parts?.broker?.tiering ?? null
+  }
+
   get brokerEpoch(): number {
     return this.#parts?.broker?.membership.brokerEpoch ?? -1
   }

@@ -45,7 +45,7 @@ export class HistoryReader {
     this.unread = null
   }
 
-  /** Returns the next offset, or null if the fetch returned no records. `fetch` compares them with the committed log. */
+  /** Returns the next offset, or null without records. `fetch` compares the records with the committed log. */
   async #read(truth: PartitionTruth, fetchOffset: number): Promise<number | null> {
     const client = this.#client
     const { cluster } = client

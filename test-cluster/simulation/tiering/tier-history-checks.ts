@@ -1,4 +1,4 @@
-/** B5 to B7: the two tiers, compared with the committed batches. Only runs with observers inside the nodes have them. */
+/** B5 to B7: the two tiers, compared with the committed batches. They need the observers inside the nodes. */
 import { tierOf } from '@kavka/controller'
 import type { MetadataImage, Tier } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'

@@ -1,4 +1,4 @@
-/** The part of a run that exists only with tiered storage: the faults of the bucket, two clients, and the last checks. */
+/** The parts of a run with tiered storage: the faults of the bucket, two clients, and the last checks. */
 import { Client } from '../clients/client.ts'
 import type { Cluster } from '../cluster.ts'
 import { HistoryReader } from './history-reader.ts'

@@ -1,4 +1,7 @@
 /** The console's resources on three nodes. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import {
   AcknowledgeType,
   brokerReport,
@@ -12,7 +15,10 @@ import type * as Api from '@kavka/console'
 import { ConsoleClient, eventually } from '../../testing/console-client.ts'
 import { TestNodes } from '../../testing/test-nodes.ts'
 
+const bucket = mkdtempSync(join(tmpdir(), 'kavka-bucket-'))
 const nodes = new TestNodes({
+  'kavka.bucket.url': bucket,
+  'remote.log.manager.task.interval.ms': '20',
   'kavka.console.enable': 'true',
   'kavka.console.allow.anonymous': 'true',
   'controlled.shutdown.enable': 'false',
@@ -25,6 +31,7 @@ jest.setTimeout(30_000)
 const api = new ConsoleClient(nodes)
 const closers: (() => void)[] = []
 const MINUTE_AGO = Date.now() - 60_000
+const EARLIEST_LOCAL = -4
 let kafka: KafkaClient
 
 const properties = (more = {}) => ({ 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(1)!.port}`, ...more })
@@ -52,10 +59,11 @@ beforeAll(async () => {
   })
   await Promise.all(Array.from({ length: 1_500 }, (_, id) => producer.send(record(id))))
 }, 60_000)
-afterAll(() => {
+afterAll(async () => {
   for (const close of closers) close()
   kafka.close()
-  return nodes.clear()
+  await nodes.clear()
+  rmSync(bucket, { recursive: true, force: true })
 }, 30_000)
 
 test('topics are listed, described, changed and deleted', async () => {
@@ -239,6 +247,26 @@ test("the topic's limit decides whether a record is too large", async () => {
     status: 413,
     body: { error: { code: 'MESSAGE_TOO_LARGE', message: expect.stringContaining('max.message.bytes') } },
   })
+})
+
+test('a search and a share group read records that only the bucket has', async () => {
+  const configs = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' }
+  await api.send('POST', '/topics', { name: 'history', partitions: 1, replicationFactor: 3, configs })
+  for (const id of [0, 1, 2]) await api.send('POST', '/topics/history/records', { key: `${id}`, value: `{"id":${id}}` })
+  const topics = [{ name: 'history', partitions: [{ partitionIndex: 0, timestamp: EARLIEST_LOCAL }] }]
+  await eventually(async () => {
+    const listed = await kafka.toLeader({ topic: 'history', partition: 0 }, 'ListOffsets', { replicaId: -1, topics })
+    expect(listed.topics[0]!.partitions[0]!.offset).toBe(3)
+  })
+  const found: number[] = []
+  for await (const event of api.events<Api.RecordEvent>('/topics/history/records/search?filter=value.id%3D1'))
+    if (event.type === 'records') found.push(...idsOf(event))
+  expect(found).toEqual([1])
+  await api.send('PATCH', '/groups/historians/configs', { configs: { 'share.auto.offset.reset': 'earliest' } })
+  const consumer = opened(new ShareConsumer(properties({ 'group.id': 'historians' }), ['history']))
+  const offsets: number[] = []
+  while (offsets.length < 3) offsets.push(...(await consumer.poll(100)).map(({ offset }) => offset))
+  expect(offsets).toEqual([0, 1, 2])
 })
 
 test("the schema registry's topic is internal", async () => {
