@@ -16,6 +16,7 @@ export interface WriteLoadOptions {
   readonly recordsPerBatch?: number
   readonly valueBytes?: number
   readonly security?: ConnectionSecurity
+  readonly configs?: Readonly<Record<string, string>>
 }
 
 /** Continuously writes to each partition of a topic with one idempotent and one non-idempotent writer. */
@@ -35,7 +36,11 @@ export class WriteLoad {
   static async start(options: WriteLoadOptions): Promise<WriteLoad> {
     const { bootstrap, topic, partitions, replicationFactor = 3, recordsPerBatch = 10, valueBytes = 100 } = options
     const client = new ClusterClient(bootstrap, options.security)
-    await client.createTopic(topic, { partitions, replicationFactor, configs: { 'min.insync.replicas': '2' } })
+    await client.createTopic(topic, {
+      partitions,
+      replicationFactor,
+      configs: { 'min.insync.replicas': '2', ...options.configs },
+    })
     const common = { topic, recordsPerBatch, valueBytes, nowMs: () => performance.now(), pauseMs: PAUSE_MS }
     const writers: PartitionWriter[] = []
     for (let partition = 0; partition < partitions; partition++) {
