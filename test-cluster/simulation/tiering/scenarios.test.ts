@@ -78,6 +78,20 @@ describe('uploads and retention', () => {
       expect(await cluster.readAll('orders')).toEqual([3, 4, 5])
     }))
 
+  test('a former leader whose uploaded segments are still on its disk follows its successor', () =>
+    withTieredCluster(
+      { ...THREE_NODES, properties: { 'log.retention.check.interval.ms': '3600000' } },
+      async (cluster) => {
+        await createHistory(cluster, 'orders', 4, [2, 3])
+        const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas: [3, 2] }] }]
+        await cluster.ask(1, ApiKey.AlterPartitionReassignments, 0, { timeoutMs: 5_000, topics })
+        const topicPartitions = [{ topic: 'orders', partitions: [0] }]
+        await cluster.ask(1, ApiKey.ElectLeaders, 2, { electionType: 0, topicPartitions, timeoutMs: 5_000 })
+        await cluster.until(() => cluster.leaderOf('orders') === 3)
+        expect((await cluster.timed(cluster.produce('orders', 1))).elapsedMs).toBeLessThan(1_000)
+      },
+    ))
+
   test("DeleteRecords works on the active controller's node", () =>
     withTieredCluster(SMALL_SEGMENTS, async (cluster) => {
       await createHistory(cluster, 'orders', 4)

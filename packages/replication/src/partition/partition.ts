@@ -331,11 +331,11 @@ export class Partition implements PartitionView {
     return outcome
   }
 
-  /** A leader notifies its followers, and a follower reports the new log start offset once it is durable. */
+  /** A follower reports only a durable log start offset, and a leader can become a follower at any time. */
   deleteRecordsBefore(offset: Offset): void {
     if (!this.log.advanceLogStartOffset(offset)) return
-    if (this.role === 'leader') this.waiters.notifyProgress()
-    else void this.log.syncLogStartOffset().then(() => this.#dependencies.events.acknowledge(this))
+    this.waiters.notifyProgress()
+    void this.log.syncLogStartOffset().then(() => this.#dependencies.events.acknowledge(this))
   }
 
   recordsLoaded(): void {
