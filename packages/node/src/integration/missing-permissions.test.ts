@@ -227,7 +227,8 @@ test('a denial also applies to a recreated topic, and the old topic ID is unknow
 })
 
 test('an API that the broker does not advertise closes the connection, including inter-node APIs', async () => {
-  const { apiKeys } = await client.ask<ApiVersionsResponse>(ApiKey.ApiVersions, 0, {})
+  const request = { clientSoftwareName: 'test', clientSoftwareVersion: '1', includeExtensions: true }
+  const { apiKeys } = await client.ask<ApiVersionsResponse>(ApiKey.ApiVersions, 3, request)
   // The telemetry APIs stay available to clients that connected while a subscription existed.
   const served = new Set([
     ...apiKeys.map(({ apiKey }) => apiKey),
