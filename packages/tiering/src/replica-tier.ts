@@ -21,6 +21,8 @@ import type { StepError } from './upload/tier-leader.ts'
 
 /** How long a follower waits for the metadata to show the upload that let its leader delete local records. */
 const METADATA_WAIT_MS = 5_000
+/** A failed read is retried every second, so its log line is repeated only this often. */
+const REPORT_INTERVAL_MS = 60_000
 
 export interface TierProblem {
   readonly kind: StepError['kind']
@@ -41,6 +43,7 @@ export class ReplicaTier implements PartitionTier {
   readonly #downloads = new Signal()
   #leader: { readonly epoch: number; readonly work: TierLeader } | null = null
   #isLoadingProducers = false
+  #reportedRead: { readonly kind: TierError['kind']; readonly atMs: number } | null = null
 
   constructor(tierId: Uuid, view: PartitionView, context: TieringContext) {
     this.tierId = tierId
@@ -94,7 +97,7 @@ export class ReplicaTier implements PartitionTier {
     if (found === null) return failure(ErrorCode.REQUEST_TIMED_OUT)
     if (found.ok) return found
     this.#reportRead(found.error)
-    return failure(errorCodeOf(found.error))
+    return failure(found.error.kind === 'unavailable' ? ErrorCode.REQUEST_TIMED_OUT : errorCodeOf(found.error))
   }
 
   async raiseStartOffset(startOffset: number, timeoutMs: number): Promise<number> {
@@ -221,7 +224,10 @@ export class ReplicaTier implements PartitionTier {
   }
 
   #reportRead({ kind, message }: TierError): void {
-    if (this.#context.stopped.count > 0) return
+    const nowMs = this.#context.scheduler.monotonicMs()
+    const isRepeated = kind === this.#reportedRead?.kind && nowMs < this.#reportedRead.atMs + REPORT_INTERVAL_MS
+    if (this.#context.stopped.count > 0 || isRepeated) return
+    this.#reportedRead = { kind, atMs: nowMs }
     const partition = topicPartitionName(this.view.topicPartition)
     const advice = kind === 'not-found' || kind === 'corrupt' ? 'Run `kavka bucket check`' : 'The read is retried'
     this.#context.logger.warn(

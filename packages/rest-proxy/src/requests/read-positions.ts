@@ -72,7 +72,7 @@ export async function fetchUntilEnds(
     if (scheduler.monotonicMs() >= deadlineMs)
       throw new RestError(
         RestCode.UNAVAILABLE,
-        `Partition ${behind.topic}-${behind.partition} has unread records, but its leader did not return them in time; retry. The leader may be overloaded or have used up kavka.queued.max.response.bytes`,
+        `Partition ${behind.topic}-${behind.partition} has unread records, but its leader did not return them in time; retry. The leader may be overloaded, be waiting for its bucket, or have used up kavka.queued.max.response.bytes`,
       )
     if (await read.fetch(STEP_MS)) return
   }

@@ -28,6 +28,11 @@ import type { TierChange } from './tier-commits.ts'
 
 /** Other partitions get their turn after this many chunks. */
 const CHUNKS_PER_STEP_MAX = 16
+/**
+ * A follower that local retention overtakes starts again at the new offset. While a replica is out of sync, retention
+ * pauses this long between two deletions, or that follower might never receive a record.
+ */
+const CATCH_UP_MS = 10_000
 
 /** `local`: the local log could not be read. */
 export type StepError = TierError | { readonly kind: 'local'; readonly message: string }
@@ -61,6 +66,8 @@ export class TierLeader {
   #isContested = true
   /** The bucket has no manifest above this version. */
   #searchedVersion = -1
+  /** When local retention last advanced the log start offset. */
+  #retainedMs = -Infinity
   #chunksMax = CHUNKS_PER_STEP_MAX
 
   constructor(dependencies: TierLeaderDependencies) {
@@ -164,8 +171,12 @@ export class TierLeader {
       return success(undefined)
     }
     const found = await findCheckpoint(nodes, stored.readPage, Math.min(expiredEnd, state()?.endOffset ?? 0))
-    if (found.ok && found.value !== null) this.#deleteLocallyBefore(found.value.endOffset)
-    return found.ok ? success(undefined) : found
+    if (!found.ok) return found
+    const isWaiting = view.isr.length < view.replicas.length && clock.monotonicMs() < this.#retainedMs + CATCH_UP_MS
+    if (found.value === null || found.value.endOffset <= log.logStartOffset || isWaiting) return success(undefined)
+    this.#retainedMs = clock.monotonicMs()
+    this.#deleteLocallyBefore(found.value.endOffset)
+    return success(undefined)
   }
 
   #deleteLocallyBefore(offset: number): void {

@@ -63,7 +63,7 @@ function obstacleToDisabling({ remoteLogDeleteOnDisable }: TopicConfig): string 
   if (remoteLogDeleteOnDisable) return null
   return (
     'It is invalid to disable remote storage without deleting remote data. To keep the records in the bucket readable ' +
-    'and stop uploads, set remote.storage.enable=true,remote.log.copy.disable=true. To delete them, set ' +
+    'and stop uploads, set remote.storage.enable=true,remote.log.copy.disable=true and remove local.retention.*. To delete them, set ' +
     'remote.storage.enable=false,remote.log.delete.on.disable=true.'
   )
 }
