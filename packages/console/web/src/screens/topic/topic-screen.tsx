@@ -34,12 +34,11 @@ export function TopicScreen() {
             <Stats
               items={[
                 { label: 'Records', value: formatCount(topic.records) },
-                ...(topic.remoteBytes === undefined
-                  ? [{ label: 'Size', value: formatBytes(topic.sizeBytes) }]
-                  : [
-                      { label: 'Local size', value: formatBytes(topic.sizeBytes) },
-                      { label: 'Remote size', value: formatBytes(topic.remoteBytes) },
-                    ]),
+                {
+                  label: topic.remoteBytes === undefined ? 'Size' : 'Local size',
+                  value: formatBytes(topic.sizeBytes),
+                  detail: topic.remoteBytes !== undefined && `Remote: ${formatBytes(topic.remoteBytes)}`,
+                },
                 { label: 'Rate', value: formatRate(topic.recordsInPerSec) },
                 { label: 'Last record', value: <Ago ms={topic.lastRecordMs} /> },
                 { label: 'Largest lag', value: formatCount(topic.lag) },
