@@ -35,3 +35,10 @@ test.each<ReplicaBatches>([
   }
   expect(await requestReplicaBatches({ request } as BrokerChannel, 2 as NodeId, missing)).toEqual(result)
 })
+
+test('CheckBucket needs Alter on the cluster to delete orphans, and Describe on a topic that it names', () => {
+  const { access } = brokerExtensionHandlers.find(({ apiKey }) => apiKey === ApiKey.CheckBucket)!
+  const needs = (request: object) => access!.needs(request as never, {} as never).map(([permission]) => permission)
+  expect(needs({ topic: null, deleteOrphans: false })).toEqual(['Describe Cluster'])
+  expect(needs({ topic: 'orders', deleteOrphans: true })).toEqual(['Alter Cluster', 'Describe Topic'])
+})
