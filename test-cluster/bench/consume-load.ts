@@ -14,6 +14,8 @@ export async function consumeLoad(options: {
   readonly topic: string
   readonly secondsMax: number
   readonly fromOffset?: number
+  /** Called when all connections are open. The reading starts when it resolves. */
+  readonly connected?: () => Promise<void>
 }): Promise<ConsumeFigures> {
   const { topic } = options
   const client = new ClusterClient(options.bootstrap)
@@ -22,14 +24,20 @@ export async function consumeLoad(options: {
     topics[0]!.partitions.map(({ partitionIndex }) => client.listOffset(topic, partitionIndex, -1)),
   )
   client.close()
+  const connections = await Promise.all(
+    topics[0]!.partitions.map(({ leaderId }) => {
+      const leader = brokers.find(({ nodeId }) => nodeId === leaderId)!
+      return openConnection(leader.host, leader.port)
+    }),
+  )
+  await options.connected?.()
   const startedMs = performance.now()
   const endMs = startedMs + options.secondsMax * 1000
   let records = 0
   let bytes = 0
   await Promise.all(
-    topics[0]!.partitions.map(async ({ partitionIndex: partition, leaderId }, index) => {
-      const leader = brokers.find(({ nodeId }) => nodeId === leaderId)!
-      const connection = await openConnection(leader.host, leader.port)
+    topics[0]!.partitions.map(async ({ partitionIndex: partition }, index) => {
+      const connection = connections[index]!
       let fetchOffset = options.fromOffset ?? 0
       while (fetchOffset < ends[index]! && performance.now() < endMs) {
         const { responses } = await connection.requestInVersion('Fetch', 12, {

@@ -1,8 +1,9 @@
-// `npm run bench -- tiering [--seconds N] [--rounds N]`: the cost of uploads and the speed of reads from the bucket,
-// with one node and a real S3 server on loopback. It ends with the metadata of a simulated petabyte.
+// `npm run bench -- tiering [--megabytes N] [--rounds N] [--profile DIRECTORY]`: the cost of uploads and the speed of
+// reads, with one node and a real S3 server on loopback. It ends with the metadata of a simulated petabyte.
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { Signal, systemScheduler } from '@kavka/kernel'
 import { S3Server } from '../bucket/s3-server.ts'
 import { ClusterClient } from '../client/cluster-client.ts'
 import { eventually } from '../process/eventually.ts'
@@ -12,9 +13,15 @@ import { usageOf } from './process-usage.ts'
 import { produceLoad } from './produce-load.ts'
 
 const { values } = parseArgs({
-  options: { seconds: { type: 'string', default: '4' }, rounds: { type: 'string', default: '3' } },
+  options: {
+    megabytes: { type: 'string', default: '256' },
+    rounds: { type: 'string', default: '3' },
+    profile: { type: 'string' },
+  },
 })
-const seconds = Number(values.seconds)
+/** A single reader has no time limit, because the next one would otherwise find its records in the cache. */
+const READ_SECONDS = 8
+const PAGE_CACHE = '9223372036854775807'
 const LATENCIES_MS = [0, 100]
 /** Four times the default cache, so that a second reader finds nothing in it. */
 const HISTORY_BYTES = 512 * 2 ** 20
@@ -29,7 +36,9 @@ const SEGMENT_BYTES = 16 * 2 ** 20
 
 const store = await S3Server.start({ proxy: true })
 const properties = { ...store.properties('bench'), 'remote.log.manager.task.interval.ms': '500' }
-const cluster = await ProcessCluster.start({ nodes: 1, properties })
+const profiler = `--cpu-prof --cpu-prof-interval=5000 --cpu-prof-dir=${values.profile}`
+const launching = () => (values.profile === undefined ? {} : { environment: { NODE_OPTIONS: profiler } })
+const cluster = await ProcessCluster.start({ nodes: 1, properties, launching })
 const { bootstrap } = cluster
 const client = new ClusterClient(bootstrap)
 const usage = () => usageOf(cluster.node(1).pid)
@@ -38,6 +47,8 @@ try {
   await measureReads()
 } finally {
   client.close()
+  // A node writes its profile only at a clean exit.
+  if (values.profile !== undefined) await cluster.node(1).signal('SIGTERM')
   await cluster.dispose()
   await store.stop()
 }
@@ -54,10 +65,10 @@ async function measureUploads(): Promise<void> {
   }))
   for (let round = 0; round <= Number(values.rounds); round++) {
     for (const [index, { latencyMs, rates, costs, shares }] of cases.entries()) {
-      const topic = await createTopic(`produce-${round}-${index}`, 4, latencyMs === null ? {} : TIERED)
+      const topic = await createTopic(`produce-${round}-${index}`, 2, latencyMs === null ? {} : TIERED)
       store.proxy.latencyMs = latencyMs ?? 0
       const before = usage().cpuSeconds
-      const load = await produce(topic, round === 0 ? 1 : seconds)
+      const load = await produce(topic, round === 0 ? 4 * SEGMENT_BYTES : Number(values.megabytes) * 1e6)
       if (latencyMs !== null) await eventually(() => isUploaded(topic), { what: 'the uploads end', ...WAIT })
       // The first round only warms the node up.
       if (round === 0) continue
@@ -66,7 +77,7 @@ async function measureUploads(): Promise<void> {
       shares.push((await metric(`${REMOTE}logsizebytes{topic="${topic}"}`)) / load.bytes)
     }
   }
-  console.log(`Produce, medians of ${values.rounds} alternating rounds of ${seconds} s`)
+  console.log(`Produce, medians of ${values.rounds} alternating rounds of ${values.megabytes} MB`)
   console.table(
     cases.map(({ latencyMs, rates, costs, shares }) => ({
       uploads: latencyMs === null ? 'none' : `+${latencyMs} ms`,
@@ -81,19 +92,30 @@ async function measureUploads(): Promise<void> {
 async function measureReads(): Promise<void> {
   store.proxy.latencyMs = 0
   const topic = await createTopic('history', 1, { ...TIERED, 'local.retention.ms': '1000' })
-  for (let bytes = 0; bytes < HISTORY_BYTES;) bytes += (await produce(topic, 1)).bytes
+  await produce(topic, HISTORY_BYTES)
   const end = await client.listOffset(topic, 0, -1)
   const isRemote = async () => (await client.listOffset(topic, 0, EARLIEST_LOCAL)) === end
   await eventually(isRemote, { what: 'the records leave the disk', ...WAIT })
-  const rows = []
   for (const readers of [1, READERS]) {
+    const rows = []
     for (const latencyMs of LATENCIES_MS) {
       store.proxy.latencyMs = latencyMs
       const [before, downloadedBefore] = [usage(), await metric(`${REMOTE}fetchbytes_total`)]
       let peakMegabytes = 0
       const sampler = setInterval(() => (peakMegabytes = Math.max(peakMegabytes, usage().rssMegabytes)), 50)
+      const connecting = new Signal()
+      const connected = async (): Promise<void> => {
+        connecting.notify()
+        await connecting.until(() => connecting.count === readers, systemScheduler, WAIT.withinMs)
+      }
       const read = (_: unknown, index: number) =>
-        consumeLoad({ bootstrap, topic, secondsMax: 2 * seconds, fromOffset: Math.floor((end * index) / readers) })
+        consumeLoad({
+          bootstrap,
+          topic,
+          connected,
+          secondsMax: readers === 1 ? Infinity : READ_SECONDS,
+          fromOffset: Math.floor((end * index) / readers),
+        })
       const loads = await Promise.all(Array.from({ length: readers }, read)).finally(() => clearInterval(sampler))
       const bytes = loads.reduce((sum, load) => sum + load.bytes, 0)
       rows.push({
@@ -106,27 +128,27 @@ async function measureReads(): Promise<void> {
         'cache MB': ((await metric('kavka_remote_cache_bytes')) / 1e6).toFixed(0),
       })
     }
+    console.log('Reads of one partition from the bucket, with each reader at its own offset')
+    console.table(rows)
   }
-  console.log('Reads of one partition from the bucket, with each reader at its own offset')
-  console.table(rows)
 }
 
 async function createTopic(name: string, partitions: number, own: Readonly<Record<string, string>>): Promise<string> {
-  const configs = { 'segment.bytes': String(SEGMENT_BYTES), ...own }
+  const configs = { 'segment.bytes': String(SEGMENT_BYTES), 'flush.messages': PAGE_CACHE, ...own }
   await client.createTopic(name, { partitions, replicationFactor: 1, configs })
   return name
 }
 
-function produce(topic: string, duration: number): ReturnType<typeof produceLoad> {
-  return produceLoad({
-    bootstrap,
-    topic,
-    recordBytes: RECORD_BYTES,
-    batchBytes: 2 ** 17,
-    acks: -1,
-    seconds: duration,
-    inFlight: 5,
-  })
+/** Writes a volume instead of a duration, so that the share of closed segments does not depend on the host's speed. */
+async function produce(topic: string, bytesMin: number): Promise<{ bytes: number; seconds: number }> {
+  const options = { bootstrap, topic, recordBytes: RECORD_BYTES, batchBytes: 2 ** 17, inFlight: 5 }
+  const total = { bytes: 0, seconds: 0 }
+  while (total.bytes < bytesMin) {
+    const { bytes, seconds } = await produceLoad({ ...options, acks: -1, seconds: 1 })
+    total.bytes += bytes
+    total.seconds += seconds
+  }
+  return total
 }
 
 /** A scrape would cost the node too much CPU time here. Only the active segments may remain. */
