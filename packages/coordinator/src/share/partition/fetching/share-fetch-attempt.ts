@@ -150,7 +150,7 @@ export class ShareFetchAttempt {
       startOffset: offset(fromOffset),
       endOffsetMax: offset(this.#visibleEnd(view)),
       bytesMax: Math.min(this.#bytesLeft, expected),
-      minimum: this.results.length === 0 ? 'at-least-one-batch' : 'none',
+      minimum: this.#taken.length === 0 ? 'at-least-one-batch' : 'none',
       isolation: this.#partitions.configOf(this.#parameters.groupId).isolation,
     })
     if (!(reading instanceof Promise)) {
