@@ -445,6 +445,12 @@ export const regressionSeeds: readonly RegressionSeed[] = [
     seed: 793_117_376,
     found: 'T2, a false alarm: a log knew the sequence of a producer of which retention had left only a marker',
   },
+  { seed: 32, hasTiering: true, found: 'R18: a tier commit to the controller in the same process lacked its offsets' },
+  {
+    seed: 311,
+    hasTiering: true,
+    found: 'G11: an error of another partition kept a share fetch from returning a batch above its size limit',
+  },
   {
     seed: 793_118_226,
     bug: 'a broker with stale metadata deletes a topic by name',

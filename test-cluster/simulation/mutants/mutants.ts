@@ -14,6 +14,7 @@ import { requestMutants } from './request-mutants.ts'
 import { shareGroupMutants } from './share-group-mutants.ts'
 import { storageMutants } from './storage-mutants.ts'
 import { streamsGroupMutants } from './streams-group-mutants.ts'
+import { tieringMutants } from './tiering-mutants.ts'
 import { transactionMutants } from './transaction-mutants.ts'
 import { trashMutants } from './trash-mutants.ts'
 
@@ -34,4 +35,5 @@ export const mutants: readonly Mutant[] = [
   ...transactionMutants,
   ...trashMutants,
   ...placementMutants,
+  ...tieringMutants,
 ]

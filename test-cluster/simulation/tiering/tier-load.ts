@@ -15,7 +15,7 @@ export interface TierLoad {
   readonly storeFaults: readonly Partial<ObjectStoreFaults>[]
 }
 
-export const LATE_WRITE_MS_MAX = 3_000
+const LATE_WRITE_MS_MAX = 3_000
 
 const SHARE_OF_SEEDS = 3
 const STORE_FAULTS: readonly Partial<ObjectStoreFaults>[] = [
