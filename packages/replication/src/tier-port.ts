@@ -19,6 +19,8 @@ export interface PartitionTier {
   nextDownload(timeoutMs: number): Promise<void>
   /** Finds the first record below `endOffset` that has at least this timestamp. The error is a protocol error code. */
   offsetForTimestamp(timestampMs: number, endOffset: number): Promise<Result<TimestampedOffset | null, number>>
+  /** Called when the replica becomes the leader. */
+  elected(): void
   /** On a leader: durably raises the log start offset of the partition. Resolves with a protocol error code. */
   raiseStartOffset(offset: number, timeoutMs: number): Promise<number>
   /**

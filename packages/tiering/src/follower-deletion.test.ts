@@ -25,9 +25,9 @@ function follower(readManifest: () => Promise<boolean>) {
   return { scheduler, changes, deleted, state, view, deletion }
 }
 
-test('a follower keeps its records until it finds the manifest of its current leader', async () => {
+test('a follower keeps its records until it finds a manifest that lists them', async () => {
   let isShared = false
-  const { scheduler, deleted, view, deletion } = follower(() => Promise.resolve(isShared))
+  const { scheduler, deleted, state, deletion } = follower(() => Promise.resolve(isShared))
   expect(deletion.mayDeleteBefore(50)).toBe(false)
   await scheduler.advance(60_000)
   expect(deleted).toEqual([])
@@ -35,8 +35,8 @@ test('a follower keeps its records until it finds the manifest of its current le
   deletion.retry()
   await scheduler.advance(1)
   expect([deleted, deletion.mayDeleteBefore(80)]).toEqual([[50], true])
-  Object.assign(view, { leaderId: 2, leaderEpoch: 5 })
-  expect(deletion.mayDeleteBefore(90)).toBe(false)
+  state.endOffset = 150
+  expect(deletion.mayDeleteBefore(120)).toBe(false)
 })
 
 test('DeleteRecords takes effect as soon as the metadata shows it, while the bucket does not respond', async () => {

@@ -1,9 +1,9 @@
 /**
- * Lets a follower delete uploaded records only after it has read its leader's manifest. If the brokers have different
- * buckets, such as a directory that is not mounted on every host, the followers therefore keep the records.
+ * Lets a follower delete uploaded records only after it has read a manifest that lists them. If the brokers have
+ * different buckets, such as a directory that is not mounted on every host, the followers therefore keep the records.
  */
 import type { TierPartition } from '@kavka/controller'
-import type { NodeId, Offset } from '@kavka/protocol'
+import type { Offset } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 
 export interface FollowerDeletionDependencies {
@@ -17,8 +17,8 @@ export interface FollowerDeletionDependencies {
 
 export class FollowerDeletion {
   readonly #dependencies: FollowerDeletionDependencies
-  /** The leader whose manifest this broker has read. */
-  #confirmedLeader: NodeId | null = null
+  /** The end offset of the latest manifest that this broker has read. */
+  #confirmedEnd = 0
   /** The leader's local start offset, which this replica has not applied. */
   #held: { readonly leaderEpoch: number; readonly offset: number } | null = null
   #isWaiting = false
@@ -52,18 +52,17 @@ export class FollowerDeletion {
   }
 
   async #confirm(): Promise<void> {
-    const { view, state, until, readManifest } = this.#dependencies
-    const { leaderId } = view
+    const { state, until, readManifest } = this.#dependencies
     this.#isReading = true
     const isUploaded = await until(() => (state()?.endOffset ?? 0) >= (this.#held?.offset ?? 0))
-    if (isUploaded && this.#held !== null && (await readManifest())) this.#confirmedLeader = leaderId
+    const endOffset = state()?.endOffset ?? 0
+    if (isUploaded && this.#held !== null && (await readManifest())) this.#confirmedEnd = endOffset
     this.#isReading = false
     this.#applyIfSafe()
   }
 
   #isSafe(offset: number): boolean {
-    const { view, state } = this.#dependencies
-    return offset <= (state()?.startOffset ?? 0) || (view.leaderId !== null && view.leaderId === this.#confirmedLeader)
+    return offset <= Math.max(this.#dependencies.state()?.startOffset ?? 0, this.#confirmedEnd)
   }
 
   #applyIfSafe(): void {

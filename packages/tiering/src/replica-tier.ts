@@ -36,6 +36,7 @@ export class ReplicaTier implements PartitionTier {
   readonly view: PartitionView
   /** Why the background work of this replica fails, or null. */
   problem: TierProblem | null = null
+  readonly elected: () => void
   readonly followerDeletion: FollowerDeletion
   readonly #context: TieringContext
   readonly #stored: StoredPartition
@@ -45,7 +46,8 @@ export class ReplicaTier implements PartitionTier {
   #isLoadingProducers = false
   #reportedRead: { readonly kind: TierError['kind']; readonly atMs: number } | null = null
 
-  constructor(tierId: Uuid, view: PartitionView, context: TieringContext) {
+  constructor(tierId: Uuid, view: PartitionView, context: TieringContext, elected: (tier: ReplicaTier) => void) {
+    this.elected = () => elected(this)
     this.tierId = tierId
     this.view = view
     this.#context = context

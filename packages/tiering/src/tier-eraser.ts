@@ -6,15 +6,20 @@ import { BUCKET_FEATURE, nodeRequest } from '@kavka/controller'
 import { ApiKey } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { tierPrefix } from './bucket/layout.ts'
+import { listManifests } from './manifest/newest-manifest.ts'
+import type { ListedManifest } from './manifest/newest-manifest.ts'
 import type { TieringContext } from './tiering-context.ts'
 
 /** An upload that began before its leader learned of the deletion has ended by then. */
 const UPLOADS_END_MS = 120_000
+/** A tier that is kept is listed again only this often. */
+const KEPT_CHECK_MS = 3_600_000
 const REQUEST_TIMEOUT_MS = 10_000
 
 export class TierEraser {
   readonly #context: TieringContext
   #firstSeenMs = new Map<Uuid, number>()
+  readonly #keptUntilMs = new Map<Uuid, number>()
   #isRunning = false
 
   constructor(context: TieringContext) {
@@ -35,9 +40,18 @@ export class TierEraser {
   }
 
   async #eraseTier(tierId: Uuid, isQuiet: boolean): Promise<void> {
-    const { bucket, clusterId, controller, nodeId, logger, stopped } = this.#context
+    const { bucket, clusterId, controller, nodeId, logger, scheduler, stopped } = this.#context
+    if (scheduler.monotonicMs() < (this.#keptUntilMs.get(tierId) ?? 0)) return
     const prefix = tierPrefix(clusterId, tierId)
-    const deleted = await bucket.deleteUnder(prefix, (key) => key.startsWith(prefix))
+    const listed = await listManifests(bucket, prefix)
+    if (listed.ok && listed.value.some((manifest) => this.#isUnknown(tierId, manifest))) {
+      this.#keptUntilMs.set(tierId, scheduler.monotonicMs() + KEPT_CHECK_MS)
+      return logger.warn(
+        { event: 'tier-kept', prefix },
+        `Keeping the objects under ${prefix} although their topic was erased: they are newer than the metadata, which was probably restored from a backup. Delete them yourself if you do not need them`,
+      )
+    }
+    const deleted = listed.ok ? await bucket.deleteUnder(prefix, (key) => key.startsWith(prefix)) : listed
     if (stopped.count > 0) return
     if (!deleted.ok)
       return logger.warn(
@@ -52,6 +66,12 @@ export class TierEraser {
     if (!isQuiet) return
     const message = { apiKey: ApiKey.RemoveTier, apiVersion: 0, body: { tierId } }
     await controller.request(nodeRequest(nodeId, message), REQUEST_TIMEOUT_MS)
+  }
+
+  /** An upload that was in flight at the deletion is one version ahead. */
+  #isUnknown(tierId: Uuid, { partition, attempt }: ListedManifest): boolean {
+    const known = this.#context.image().tiers.byId.get(tierId)?.partitions.get(partition)
+    return attempt.manifestVersion > (known?.manifestVersion ?? 0) + 1
   }
 
   #isResponsible(): boolean {

@@ -88,7 +88,10 @@ export class Tiering {
     if (known?.active === active) return known.tier
     const tierId = tierOf(this.#image, view.topicId)?.id
     const kept = known?.tier?.tierId === tierId ? known?.tier : undefined
-    const tier = tierId === undefined ? null : (kept ?? new ReplicaTier(tierId, view, this.context))
+    const tier =
+      tierId === undefined
+        ? null
+        : (kept ?? new ReplicaTier(tierId, view, this.context, (one) => void this.#run(one, () => this.#lead(one))))
     this.#replicas.set(view, { active, tier })
     return tier
   }

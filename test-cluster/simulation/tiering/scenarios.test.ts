@@ -53,6 +53,7 @@ describe('uploads and retention', () => {
   test('the objects of failed and interrupted uploads are deleted (KAFKA-17062, KAFKA-17428)', () =>
     withTieredCluster(THREE_NODES, async (cluster) => {
       await cluster.createTopic('orders', TIERED, [2, 3])
+      await cluster.sleep(SEVERAL_ROUNDS_MS)
       cluster.bucket.faults.lostResponseRate = 1
       await cluster.produce('orders', 5)
       await cluster.until(() => cluster.orphans().length > 2)

@@ -42,7 +42,12 @@ export const tiersPart: ImagePart<Tiers, { tier: TierRecord; 'tier-partition': T
         const isDeleting = state === 'deleting'
         const others = activeByTopicId.get(topicId) === id ? activeByTopicId.delete(topicId) : activeByTopicId
         return {
-          byId: byId.set(id, { id, topicId, isDeleting, partitions: PersistentMap.empty() }),
+          byId: byId.set(id, {
+            id,
+            topicId,
+            isDeleting,
+            partitions: byId.get(id)?.partitions ?? PersistentMap.empty(),
+          }),
           activeByTopicId: isDeleting ? others : others.set(topicId, id),
         }
       },

@@ -9,6 +9,7 @@ import type { PartitionTier } from '../tier-port.ts'
 export function startLeading(log: PartitionLog, epoch: LeaderEpoch, tier: PartitionTier | null, logger: Logger): void {
   log.assignEpochStart(epoch)
   log.repair?.skipMissingTail(epoch)
+  tier?.elected()
   if (tier?.state == null || !continueTier(log, tier.state, logger)) return
   log.assignEpochStart(epoch)
   if (log.tiering?.lacksProducers === true) tier.loadProducers()

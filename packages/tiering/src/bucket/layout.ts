@@ -13,6 +13,8 @@ export const LAYOUT_PREFIX = `v${LAYOUT_VERSION}/`
 export const ADOPTION_VERSION_STEP = 1_000_000_000
 export const MANIFEST_FILE = 'manifest.json'
 
+const HISTORY_LENGTH = 8
+
 export interface Attempt {
   readonly manifestVersion: number
   readonly manifestAttempt: string
@@ -31,8 +33,14 @@ export function partitionPrefix(clusterId: string, tierId: Uuid, partition: numb
   return `${tierPrefix(clusterId, tierId)}${partition}/`
 }
 
-export function newAttempt(manifestVersion: number, random: Random): Attempt {
-  return { manifestVersion, manifestAttempt: Buffer.from(random.bytes(8)).toString('hex') }
+/** The first half of the name identifies the *history*: the manifests that follow each other without a restore. */
+export function newAttempt(manifestVersion: number, random: Random, previous?: Attempt): Attempt {
+  const hex = (): string => Buffer.from(random.bytes(HISTORY_LENGTH / 2)).toString('hex')
+  return { manifestVersion, manifestAttempt: (previous === undefined ? hex() : historyOf(previous)) + hex() }
+}
+
+export function historyOf({ manifestAttempt }: Attempt): string {
+  return manifestAttempt.slice(0, HISTORY_LENGTH)
 }
 
 /** The common prefix of all attempts to create the version. */

@@ -56,7 +56,15 @@ export interface AbortedContent {
   readonly aborted: readonly (readonly [producerId: number, firstOffset: number, markerOffset: number])[]
 }
 
+/** A history (see `newAttempt`), and its last version that this manifest continues. */
+export interface Ancestor {
+  readonly history: string
+  readonly version: number
+}
+
 export interface ManifestContent extends PageContent {
+  /** Oldest first. Each restore of the metadata adds one. */
+  readonly ancestors: readonly Ancestor[]
   /** The objects that earlier versions used and this one does not. A new leader deletes them again. */
   readonly obsolete: readonly string[]
 }
@@ -73,7 +81,7 @@ export interface ManifestOrigin {
   readonly writtenAtMs: number
 }
 
-export const EMPTY_MANIFEST: ManifestContent = { nodes: [], obsolete: [] }
+export const EMPTY_MANIFEST: ManifestContent = { nodes: [], ancestors: [], obsolete: [] }
 
 export function isChunk(node: ManifestNode): node is Chunk {
   return node.height === 0

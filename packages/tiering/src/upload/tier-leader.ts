@@ -19,7 +19,7 @@ import { ManifestDraft } from '../manifest/manifest-draft.ts'
 import { findCheckpoint } from '../manifest/manifest-search.ts'
 import { EMPTY_MANIFEST, maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
 import type { ManifestContent, ManifestNode, ManifestOrigin } from '../manifest/manifest.ts'
-import { findNewestManifest } from '../manifest/newest-manifest.ts'
+import { ancestorOf, findDescendant, listManifests } from '../manifest/newest-manifest.ts'
 import type { StoredPartition } from '../manifest/stored-partition.ts'
 import { readChunk } from './chunk-source.ts'
 import { ObsoleteObjects } from './obsolete-objects.ts'
@@ -54,6 +54,11 @@ export interface TierLeaderDependencies {
   readonly commit: (change: TierChange) => Promise<boolean>
 }
 
+interface CommittedManifest extends Omit<ManifestContent, 'obsolete'> {
+  readonly attempt: string
+  readonly logStartOffset: number
+}
+
 const IDLE = success('idle' as const)
 const MORE = success('more' as const)
 
@@ -61,13 +66,14 @@ export class TierLeader {
   readonly #dependencies: TierLeaderDependencies
   readonly #obsolete: ObsoleteObjects
   /** The committed manifest stays in memory, so that an idle partition sends no request. */
-  #manifest: { readonly attempt: string; readonly nodes: readonly ManifestNode[] } | null = null
+  #manifest: CommittedManifest | null = null
   /** An earlier leader or a failed step may have written objects for the next version. */
   #isContested = true
   /** The bucket has no manifest above this version. */
   #searchedVersion = -1
   /** When local retention last advanced the log start offset. */
   #retainedMs = -Infinity
+  #firstVersion = 1
   #chunksMax = CHUNKS_PER_STEP_MAX
 
   constructor(dependencies: TierLeaderDependencies) {
@@ -80,9 +86,10 @@ export class TierLeader {
     const { view, state, isLeading } = this.#dependencies
     if (!isLeading()) return IDLE
     const tier = state()
-    if (view.log.logStartOffset > (tier?.endOffset ?? 0))
+    if (tier === null) return this.#beginTier()
+    if (view.log.logStartOffset > tier.endOffset)
       return (await this.#adoptNewerManifest(tier)) ?? this.#skipToLocalStart(tier)
-    this.#deleteLocallyBefore(tier?.startOffset ?? 0)
+    this.#deleteLocallyBefore(tier.startOffset)
     const loaded = await this.#loadManifest(tier)
     if (!loaded.ok && loaded.error.kind === 'not-found') return (await this.#adoptNewerManifest(tier)) ?? loaded
     if (!loaded.ok) return loaded
@@ -97,28 +104,41 @@ export class TierLeader {
     return !retained.ok ? retained : deleted.ok ? IDLE : deleted
   }
 
+  /** From now on, the metadata has the log start offset, also in a backup. This step needs no bucket. */
+  async #beginTier(): Step {
+    const { view, commit } = this.#dependencies
+    return (await commit({ startOffset: view.log.logStartOffset })) ? MORE : IDLE
+  }
+
   /**
    * Recovers the history if the metadata is older than the bucket. It adopts only the offsets that the metadata knows
    * as uploaded or that precede the local log, because the log can have other records after them. Returns null if the
    * bucket has no newer manifest.
    */
-  async #adoptNewerManifest(tier: TierPartition | null): Promise<Awaited<Step> | null> {
+  async #adoptNewerManifest(tier: TierPartition): Promise<Awaited<Step> | null> {
     const { view, stored, random, logger, commit } = this.#dependencies
-    const version = tier?.manifestVersion ?? 0
-    if (this.#searchedVersion === version) return null
-    const found = await findNewestManifest(stored, version)
+    if (this.#searchedVersion === tier.manifestVersion) return null
+    const listed = await listManifests(stored.bucket, stored.prefix)
+    if (!listed.ok) return listed
+    const found = await findDescendant(stored.bucket, listed.value, tier)
     if (!found.ok) return found
-    const endOffset = Math.max(tier?.endOffset ?? 0, view.log.logStartOffset)
+    const endOffset = Math.max(tier.endOffset, view.log.logStartOffset)
     if (found.value === null) {
-      this.#searchedVersion = version
+      this.#searchedVersion = tier.manifestVersion
       return null
     }
-    const attempt = newAttempt(found.value.version + ADOPTION_VERSION_STEP, random)
+    const attempt = newAttempt(listed.value[0]!.attempt.manifestVersion + ADOPTION_VERSION_STEP, random)
+    const ancestors = tier.manifestVersion === 0 ? [] : [...found.value.earlier, ancestorOf(tier)]
     const draft = new ManifestDraft(found.value.nodes, attempt)
     const ended = await draft.endAt(endOffset, stored.readPage)
     if (!ended.ok) return ended
-    const startOffset = Math.min(endOffset, Math.max(tier?.startOffset ?? 0, found.value.logStartOffset))
-    const written = await this.#putManifest(draft, attempt, { nodes: draft.nodes, obsolete: [] }, startOffset)
+    const startOffset = Math.min(endOffset, Math.max(tier.startOffset, found.value.logStartOffset))
+    const written = await this.#putManifest(
+      draft,
+      attempt,
+      { nodes: draft.nodes, ancestors, obsolete: [] },
+      startOffset,
+    )
     if (!written.ok) return written
     if (!(await commit({ ...attempt, ...totalsOf(draft), startOffset, endOffset }))) return IDLE
     const partition = topicPartitionName(view.topicPartition)
@@ -129,12 +149,11 @@ export class TierLeader {
     return MORE
   }
 
-  /** The log started above 0 when the tier was created, or this replica has applied retention with older settings. */
-  async #skipToLocalStart(tier: TierPartition | null): Step {
+  /** This replica has applied retention with older settings, or had a later start offset than the first leader. */
+  async #skipToLocalStart(tier: TierPartition): Step {
     const { view, logger, commit } = this.#dependencies
     const { logStartOffset: endOffset } = view.log
-    if (tier === null || tier.startOffset >= tier.endOffset)
-      return (await commit({ startOffset: endOffset })) ? MORE : IDLE
+    if (tier.startOffset >= tier.endOffset) return (await commit({ startOffset: endOffset })) ? MORE : IDLE
     const partition = topicPartitionName(view.topicPartition)
     logger.warn(
       { event: 'tier-gap', partition, firstOffset: tier.endOffset, lastOffset: endOffset - 1 },
@@ -143,15 +162,23 @@ export class TierLeader {
     return (await commit({ endOffset })) ? MORE : IDLE
   }
 
-  async #loadManifest(tier: TierPartition | null): Outcome<readonly ManifestNode[]> {
-    const attempt = tier?.manifestAttempt ?? ''
-    if (this.#manifest?.attempt === attempt) return success(this.#manifest.nodes)
-    const read = await this.#dependencies.stored.manifest(tier)
+  async #loadManifest(tier: TierPartition): Outcome<readonly ManifestNode[]> {
+    const { stored } = this.#dependencies
+    if (this.#manifest?.attempt === tier.manifestAttempt) return success(this.#manifest.nodes)
+    if (tier.manifestVersion === 0) {
+      // A cluster that was restored to a time before the first upload must not take the later uploads for failed ones.
+      const listed = await listManifests(stored.bucket, stored.prefix)
+      if (!listed.ok) return listed
+      const newest = listed.value[0]?.attempt.manifestVersion ?? 0
+      if (newest > 1) this.#firstVersion = newest + ADOPTION_VERSION_STEP
+    }
+    const read = await stored.manifest(tier)
     // Deleting all uploaded records is the way out for a partition whose manifest is lost.
-    if (!read.ok && !(isLost(read.error) && tier!.startOffset >= tier!.endOffset)) return read
-    const { nodes, obsolete } = read.ok ? read.value : EMPTY_MANIFEST
-    if (tier !== null && tier.manifestVersion > 0) this.#obsolete.committed(tier, obsolete, true)
-    this.#manifest = { attempt, nodes }
+    if (!read.ok && !(isLost(read.error) && tier.startOffset >= tier.endOffset)) return read
+    const { nodes, ancestors, obsolete } = read.ok ? read.value : EMPTY_MANIFEST
+    if (tier.manifestVersion > 0) this.#obsolete.committed(tier, obsolete, true)
+    const { logStartOffset = 0 } = (read.ok ? read.value : {}) as Partial<ManifestOrigin>
+    this.#manifest = { attempt: tier.manifestAttempt, nodes, ancestors, logStartOffset }
     return success(nodes)
   }
 
@@ -186,9 +213,13 @@ export class TierLeader {
 
   async #writeNextVersion(nodes: readonly ManifestNode[]): Step {
     const { view, stored, config, state, clock, random, isLeading, commit } = this.#dependencies
-    const tier = state() ?? { startOffset: 0, endOffset: 0, manifestVersion: 0, manifestAttempt: '' }
-    if (tier.manifestAttempt !== this.#manifest?.attempt) return MORE
-    const attempt = newAttempt(tier.manifestVersion + 1, random)
+    const tier = state()
+    if (tier === null || tier.manifestAttempt !== this.#manifest?.attempt) return MORE
+    const { ancestors, logStartOffset } = this.#manifest
+    const attempt =
+      tier.manifestVersion === 0
+        ? newAttempt(this.#firstVersion, random)
+        : newAttempt(tier.manifestVersion + 1, random, tier)
     const draft = new ManifestDraft(nodes, attempt)
     const bounds = { ...tier, sizeBytes: sizeOf(nodes) }
     const expiry = expiryOf(bounds, view.log.tiering!.segments(), totalLimits(config()), clock.wallMs())
@@ -197,14 +228,20 @@ export class TierLeader {
     const wasContested = this.#isContested
     const uploaded = await this.#uploadChunks(draft, attempt, tier.endOffset)
     if (!uploaded.ok) return uploaded
-    if (!draft.isChanged || !isLeading()) return IDLE
+    // The manifest records DeleteRecords too, or a restore of older metadata would bring the records back.
+    const hasNewStart = nodes.length > 0 && tier.startOffset > logStartOffset
+    if (!(draft.isChanged || hasNewStart) || !isLeading()) return IDLE
     const startOffset = Math.max(tier.startOffset, draft.expiredEndOffset)
     const previous = tier.manifestVersion > 0 ? [manifestName(tier)] : []
-    const content = { nodes: draft.nodes, obsolete: [...this.#obsolete.remaining, ...previous, ...draft.obsolete] }
+    const content = {
+      nodes: draft.nodes,
+      ancestors,
+      obsolete: [...this.#obsolete.remaining, ...previous, ...draft.obsolete],
+    }
     const written = await this.#putManifest(draft, attempt, content, startOffset)
     if (!written.ok) return written
     if (!(await commit({ ...attempt, ...uploaded.value, ...totalsOf(draft), startOffset }))) return IDLE
-    this.#manifest = { attempt: attempt.manifestAttempt, nodes: draft.nodes }
+    this.#manifest = { attempt: attempt.manifestAttempt, nodes: draft.nodes, ancestors, logStartOffset: startOffset }
     this.#isContested = false
     this.#obsolete.committed(attempt, content.obsolete, wasContested)
     return MORE
