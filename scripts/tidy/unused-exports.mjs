@@ -6,9 +6,6 @@ const reExport = /^export (type )?\{([^}]*)\} from '[^']+'/gm
 
 /** The entry points of the published package, whose users are outside this repository. */
 const isPublished = (path) => /^packages\/kavka\/src\/(index|testing)\.ts$/.test(path)
-/** The code for buckets already exports what backup and restore will need. */
-const isReserved = (path, name) =>
-  /^packages\/(tiering|object-store)\//.test(path) || ['tierBytes', 'PERFECT_STORE'].includes(name)
 const isPackageIndex = (path) => /^packages\/[^/]+\/src\/(testing\/)?index\.ts$/.test(path)
 const packageOf = (path) => /^packages\/[^/]+\/src\//.exec(path)?.[0]
 
@@ -34,13 +31,13 @@ export function checkUnusedExports(texts) {
     for (const [, kind, name] of text.matchAll(declaration)) {
       const paths = uses.get(name)
       const isUsed = /interface|type/.test(kind) ? paths.length > 1 : paths.some((user) => user !== path)
-      if (!isUsed && !isReserved(path, name)) problems.push(`${path}: no other file uses the export ${name}`)
+      if (!isUsed) problems.push(`${path}: no other file uses the export ${name}`)
     }
     if (!isPackageIndex(path)) continue
     const isOutside = (user) => packageOf(user) !== packageOf(path) || indexUsers.has(user)
     for (const [, isType, list] of text.matchAll(reExport)) {
       for (const [, name] of isType ? [] : list.matchAll(/(?<!type )\b(\w+)\s*(?:,|$)/g)) {
-        if (uses.get(name)?.some(isOutside) || isReserved(path, name)) continue
+        if (uses.get(name)?.some(isOutside)) continue
         problems.push(`${path}: no other package uses the export ${name}`)
       }
     }

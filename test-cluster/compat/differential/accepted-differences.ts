@@ -1,18 +1,9 @@
 import type { AcceptedDifference } from './accepted.ts'
 
-const NOT_YET = 'Not done yet'
-
 /**
  * Intentional differences from Apache Kafka. docs/reference/differences.md documents those that are visible to users.
  */
 export const acceptedDifferences: readonly AcceptedDifference[] = [
-  // Features that Kavka lacks. Remove each entry when its feature is implemented.
-  {
-    api: 'DescribeConfigs',
-    field: 'results/2 compacted/configs/*/synonyms/log.*',
-    kavka: 'nothing',
-    why: `${NOT_YET}: the brokers' defaults for tiered storage.`,
-  },
   {
     api: 'DescribeConfigs',
     caseName: 'the broker',

@@ -15,7 +15,7 @@ const PROBES_MAX = 16
  * `path` leads to the offset in the object's name. A later manifest adds only objects of its own version, so a true
  * result stays true, even if the state of the path is stale.
  */
-export function isOrphan(name: string, { state, nodes, obsolete, lost }: ManifestPath): boolean {
+function isOrphan(name: string, { state, nodes, obsolete, lost }: ManifestPath): boolean {
   const version = versionOfName(name)
   // An object of a later version belongs to an upload in flight, and an unreadable manifest or page may use any object.
   if (version === null || state === null || version > state.manifestVersion || lost !== null) return false
