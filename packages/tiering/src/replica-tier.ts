@@ -19,8 +19,10 @@ import { commitChange } from './upload/tier-commits.ts'
 import { TierLeader } from './upload/tier-leader.ts'
 import type { StepError } from './upload/tier-leader.ts'
 
-/** How long a follower waits for the metadata to show the upload that let its leader delete local records. */
+/** How long a follower waits for the metadata to show what its leader has done. */
 const METADATA_WAIT_MS = 5_000
+/** After this long without the upload in its metadata, an empty follower starts without the producer state. */
+const CHECKPOINT_WAIT_MS = 60_000
 /** A failed read is retried every second, so its log line is repeated only this often. */
 const REPORT_INTERVAL_MS = 60_000
 
@@ -192,7 +194,7 @@ export class ReplicaTier implements PartitionTier {
   async #loadProducers(): Promise<void> {
     const { log } = this.view
     const { logEndOffset } = log
-    await this.#until(() => (this.state?.endOffset ?? 0) >= logEndOffset)
+    await this.#until(() => (this.state?.endOffset ?? 0) >= logEndOffset, CHECKPOINT_WAIT_MS)
     const { state } = this
     const manifest = await this.#stored.manifest(state)
     const found = manifest.ok
@@ -212,9 +214,9 @@ export class ReplicaTier implements PartitionTier {
       log.tiering!.loadProducers(read.ok && Buffer.isBuffer(read.value) ? read.value : null)
   }
 
-  #until(condition: () => boolean): Promise<boolean> {
+  #until(condition: () => boolean, timeoutMs = METADATA_WAIT_MS): Promise<boolean> {
     const { changes, stopped, scheduler } = this.#context
-    return changes.until(() => condition() || stopped.count > 0, scheduler, METADATA_WAIT_MS)
+    return changes.until(() => condition() || stopped.count > 0, scheduler, timeoutMs)
   }
 
   #downloaded(error: TierError | null): void {
