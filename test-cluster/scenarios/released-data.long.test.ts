@@ -63,6 +63,8 @@ const WITH_ACLS = {
   'super.users': 'User:ANONYMOUS',
 }
 
+/** The registry adds this setting in the background once it has loaded the schemas of an earlier release. */
+const RESERVED_IDS = 'kavka.schema.registry.reserved.ids'
 const WITH_REGISTRY = { 'kavka.schema.registry.enable': 'true', 'kavka.schema.registry.allow.anonymous': 'true' }
 /** The dynamic quorum of format 3 has these ports in its metadata log. */
 const CONTROLLER_PORTS = [46_593, 46_594, 46_595]
@@ -235,8 +237,10 @@ function testsOfEveryFormat(): void {
   })
 
   test('broker settings are preserved', async () => {
-    for (const [broker, configs] of Object.entries(expected.brokerConfigs))
-      expect([broker, await setAtRunTime(BROKER, broker)]).toEqual([broker, configs])
+    for (const [broker, configs] of Object.entries(expected.brokerConfigs)) {
+      const { [RESERVED_IDS]: _added, ...preserved } = await setAtRunTime(BROKER, broker)
+      expect([broker, preserved]).toEqual([broker, configs])
+    }
   })
 
   test('every record is preserved byte for byte', async () => {
@@ -304,6 +308,13 @@ describe('format 3 (ea825fa4)', () => {
     expect(await get('/subjects')).toEqual(['customers-value', 'invoices-value', 'money'])
     expect(await get('/config/customers-value')).toEqual(compatibility)
   }, 60_000)
+
+  test('the registry reserves the IDs that the release has assigned', async () => {
+    const reserved = await eventually(async () => (await setAtRunTime(BROKER, '1'))[RESERVED_IDS], {
+      what: RESERVED_IDS,
+    })
+    expect(reserved).toMatch(/:0:1000$/)
+  })
 
   test('the quorum is still dynamic and has its voters', async () => {
     const { topics } = await client.toAnyBroker('DescribeQuorum', {

@@ -10,7 +10,7 @@ import type { PlayedSeed } from './workers/seed-pool.ts'
  */
 const FIRST_SEEDS = 5
 /** `.ci/run` runs all regression seeds. */
-const latestFinds = regressionSeeds.slice(-4)
+const latestFinds = regressionSeeds.slice(-1)
 const TEST_MS_MAX = 240_000
 
 const firstSeeds = Array.from({ length: FIRST_SEEDS }, (_, index) => Number(process.env['SEED'] ?? 1) + index)
