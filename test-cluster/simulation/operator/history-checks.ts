@@ -79,7 +79,10 @@ export class HistoryChecks {
   groupOffset(lineage: Lineage, partition: number, offset: number): void {
     const skipped = lineage.acks.find(
       (ack) =>
-        ack.batch.partition === partition && ack.base < offset && !lineage.consumed.has(keyOf(ack)) && this.isOwed(ack),
+        ack.batch.partition === partition &&
+        (ack.firstUntrimmed ?? ack.base) < offset &&
+        !lineage.consumed.has(keyOf(ack)) &&
+        this.isOwed(ack),
     )
     this.#world.judge('D6 GroupSkipsNothing', skipped === undefined, () => ({ offset, skipped: describeAck(skipped!) }))
   }

@@ -81,6 +81,8 @@ export interface Ack {
   claim: Claim
   /** DeleteRecords was requested for it. It may be gone, but its offsets stay used. */
   isTrimmed: boolean
+  /** Set if a trim ended inside the batch. */
+  firstUntrimmed?: number
 }
 
 /** A restore brings the settings back, so this harmless setting tells the lineage of a topic. */

@@ -208,8 +208,11 @@ export async function trimTopic(scene: Scene, { name, lineage }: LiveTopic, rand
   if (last === undefined) return
   const offset = last.base + random.below(last.batch.count + 1)
   const markTrimmed = (): void => {
-    for (const ack of lineage.acks)
-      if (ack.batch.partition === partition && ack.base + ack.batch.count <= offset) ack.isTrimmed = true
+    for (const ack of lineage.acks) {
+      if (ack.batch.partition !== partition || ack.base >= offset) continue
+      if (ack.base + ack.batch.count <= offset) ack.isTrimmed = true
+      else ack.firstUntrimmed = Math.max(ack.firstUntrimmed ?? 0, offset)
+    }
   }
   markTrimmed()
   const output = await commands.kavka(`topic trim ${name} -p ${partition} --before ${offset} --yes`)
