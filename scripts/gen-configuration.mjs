@@ -24,6 +24,7 @@ const AREAS = [
   ['Log storage', 'log-keys', 'logKeys'],
   ['Bucket', 'bucket-keys', 'bucketKeys'],
   ['Tiered storage', 'tiering-keys', 'tieringKeys'],
+  ['Backup', 'backup-keys', 'backupKeys'],
   ['Topics and replication', 'replication-keys', 'replicationKeys'],
   ['Consumer groups', 'group-keys', 'groupKeys'],
   ['Share groups', 'share-group-keys', 'shareGroupKeys'],

@@ -15,6 +15,7 @@ export const layers = {
   replication: { packages: ['kernel', 'protocol', 'storage', 'controller'], outside: [] },
   'object-store': { packages: ['kernel'], outside: ['aws4', '@aws-sdk/credential-provider-node'] },
   tiering: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
+  backup: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication', 'tiering'], outside: [] },
   transport: {
     packages: ['kernel', 'protocol', 'security', 'controller', 'replication'],
     outside: ['@grpc/grpc-js', 'protobufjs'],
@@ -29,6 +30,7 @@ export const layers = {
   },
   broker: {
     packages: [
+      'backup',
       'client',
       'controller',
       'coordinator',
@@ -56,6 +58,7 @@ export const layers = {
   },
   node: {
     packages: [
+      'backup',
       'broker',
       'client',
       'console',

@@ -5,6 +5,7 @@ import type {
   AbortedTransaction,
   AppendOrigin,
   CheckedRecords,
+  FollowerAppendOutcome,
   LentMemory,
   LogReadOutcome,
   LogReadRequest,
@@ -186,6 +187,14 @@ export interface PartitionView {
   readonly isUnderReplicated: boolean
   readonly isUnderMinIsr: boolean
   readonly isAtMinIsr: boolean
+  /** True while a restore fills the topic from a bucket. Clients and coordinators must not use it. */
+  readonly isLoading: boolean
+  /** True on a leader whose high watermark covers everything that earlier leaders have committed. */
+  readonly knowsCommitted: boolean
+  /** On a leader: appends batches that already have their offsets and this leader's epoch. */
+  appendCopied(batches: Buffer): FollowerAppendOutcome
+  /** On a leader: applies a new result of `backedUpOffset`. */
+  reviewTombstones(): void
   /** Raises the start offset of the local log. The followers of a leader do the same. */
   deleteRecordsBefore(offset: Offset): void
   /** Wakes the fetches that wait for this partition. */

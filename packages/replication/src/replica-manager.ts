@@ -100,6 +100,8 @@ export interface ReplicaManagerDependencies {
   readonly readReplica?: ReadReplica
   /** By default, no topic has a tier. */
   readonly tierOf?: TierOf
+  /** The backup needs the tombstones and markers from this offset on. Infinity by default. */
+  readonly backedUpOffset?: (partition: PartitionView) => number
 }
 
 export class ReplicaManagerShell implements ReplicaManager {
@@ -321,6 +323,7 @@ export class ReplicaManagerShell implements ReplicaManager {
       logger,
       readReplica,
       tierOf: dependencies.tierOf,
+      backedUpOffset: dependencies.backedUpOffset,
       isEligible: (id, brokerEpoch) => brokers.isEligible(id, brokerEpoch),
       isRegistered: (id) => brokers.isRegistered(id),
       controllersCompareLogs: () => controllersCompareLogs(brokers.image),

@@ -178,7 +178,10 @@ export interface LogRepair {
   forgetMissingTail(): void
 }
 
-/** The access that tiered storage needs to copy a log to a bucket, and to continue a log whose start is there. */
+/**
+ * The access that tiered storage and the backup need to copy a log to a bucket, and to continue a log whose start is
+ * there.
+ */
 export interface LogTiering {
   /** Oldest first. The last one is the active segment. */
   segments(): readonly RetentionSegment[]
@@ -195,6 +198,22 @@ export interface LogTiering {
   readonly lacksProducers: boolean
   /** Durably gives such a log a result of `producersAt`. Null stands for no producers. */
   loadProducers(snapshot: Buffer | null): void
+  /** Keeps the committed records readable as they are now. */
+  pin(): PinnedLog
+}
+
+/**
+ * The committed records of a log at one moment. Until the release, DeleteRecords does not hide them, later records do
+ * not replace them, and retention waits for up to ten minutes. A pin does not protect them from a truncation.
+ */
+export interface PinnedLog {
+  readonly startOffset: number
+  readonly endOffset: number
+  /** Tombstones and markers below this offset may be missing. */
+  readonly cleanedByAllOffset: number
+  /** Lets retention delete the records below `offset`. */
+  skipTo(offset: number): void
+  release(): void
 }
 
 export interface AbortedRange extends AbortedTransaction {
@@ -256,8 +275,11 @@ export interface LogReadRequest {
   readonly bytesMax: number
   /** `at-least-one-batch`: the first batch is returned whole even when larger than `bytesMax` (KIP-74). */
   readonly minimum: 'at-least-one-batch' | 'none'
-  /** `files` bypasses the read cache, for a caller that checks the disk. */
-  readonly source?: 'files'
+  /**
+   * `files` bypasses the read cache, for a caller that checks the disk. `pinned` does too, and can start below the log
+   * start offset while the segment exists.
+   */
+  readonly source?: 'files' | 'pinned'
   /** With `read_committed`, the result includes `aborted`, and the read fails if that list cannot be determined. */
   readonly isolation?: 'read_uncommitted' | 'read_committed'
 }

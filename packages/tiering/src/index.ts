@@ -4,3 +4,29 @@ export type { ReplicaTier } from './replica-tier.ts'
 export { tieringReport } from './status/tiering-report.ts'
 export type { ReplicaStatus } from './status/upload-monitor.ts'
 export { checkBucket, tieredTopics } from './check/bucket-check.ts'
+
+// The backup stores partitions in the same chunks and manifests.
+export { isLost } from './bucket/bucket.ts'
+export type { Bucket, Outcome, TierError } from './bucket/bucket.ts'
+export { encodeChecked } from './bucket/checked-json.ts'
+export {
+  attemptPrefix,
+  BACKUPS_PREFIX,
+  ChunkSuffix,
+  LAYOUT_VERSION,
+  MANIFEST_FILE,
+  manifestName,
+  newAttempt,
+  partitionPrefix,
+  tierPrefix,
+  versionPrefix,
+} from './bucket/layout.ts'
+export type { Attempt } from './bucket/layout.ts'
+export { inheritedLocations, isInheriting } from './inherited-objects.ts'
+export { ManifestDraft } from './manifest/manifest-draft.ts'
+export { blocksOf, visitNodes } from './manifest/manifest-search.ts'
+export { isChunk, objectsOf, sizeOf } from './manifest/manifest.ts'
+export type { Chunk, ManifestContent, ManifestNode, ManifestOrigin } from './manifest/manifest.ts'
+export { PartitionObjects, StoredPartition } from './manifest/stored-partition.ts'
+export type { TieringContext } from './tiering-context.ts'
+export { readRecords } from './upload/chunk-source.ts'

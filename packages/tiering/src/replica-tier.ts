@@ -10,6 +10,7 @@ import { isLost } from './bucket/bucket.ts'
 import type { TierError } from './bucket/bucket.ts'
 import { partitionPrefix } from './bucket/layout.ts'
 import { FollowerDeletion } from './follower-deletion.ts'
+import { inheritedLocations, isInheriting, isRehearsed } from './inherited-objects.ts'
 import { findCheckpoint } from './manifest/manifest-search.ts'
 import { StoredPartition } from './manifest/stored-partition.ts'
 import { PartitionBlocks } from './read/partition-blocks.ts'
@@ -56,6 +57,7 @@ export class ReplicaTier implements PartitionTier {
     const stored = new StoredPartition(
       context.bucket,
       partitionPrefix(context.clusterId, tierId, view.topicPartition.partition),
+      (name) => inheritedLocations(context, { topicId: view.topicId, ...view.topicPartition }, name),
     )
     this.#stored = stored
     this.followerDeletion = new FollowerDeletion({
@@ -136,7 +138,8 @@ export class ReplicaTier implements PartitionTier {
   /** Runs one step of the leader's work, and returns whether another one is due. */
   async lead(): Promise<boolean> {
     const isLeading = this.#leadership()
-    if (!isLeading()) return false
+    const { topicId, topicPartition, isLoading } = this.view
+    if (!isLeading() || isLoading || isRehearsed(this.#context.image(), topicId)) return false
     if (this.#leader?.epoch !== this.view.leaderEpoch) {
       const context = this.#context
       const work = new TierLeader({
@@ -146,6 +149,8 @@ export class ReplicaTier implements PartitionTier {
         clock: context.calendar,
         config: () => context.topicConfig(this.view.topicPartition.topic),
         state: () => this.state,
+        isInheriting: () => isInheriting(context.image(), topicId, topicPartition.partition),
+        hasBackup: () => context.image().backup.current?.state === 'active',
         isLeading,
         commit: (change) => commitChange(context, this, change, { isLeading, deadlineMs: Infinity }),
       })

@@ -1,6 +1,7 @@
 /**
- * Deletes the objects of tiers that the metadata marks as `deleting`. The active broker with the lowest ID does this. A
- * tier that the metadata does not mention is never deleted, because it may belong to another cluster or a newer state.
+ * Deletes the objects of tiers that the metadata marks as `deleting` and that no restore point uses. The active broker
+ * with the lowest ID does this. A tier that the metadata does not mention is never deleted, because it may belong to
+ * another cluster or a newer state.
  */
 import { BUCKET_FEATURE, nodeRequest } from '@kavka/controller'
 import { ApiKey } from '@kavka/protocol'
@@ -29,7 +30,8 @@ export class TierEraser {
   async erase(): Promise<void> {
     if (this.#isRunning) return
     const { image, scheduler, stopped } = this.#context
-    const deleting = [...image().tiers.byId.values()].filter(({ isDeleting }) => isDeleting)
+    const firstPoint = image().backup.current?.firstSequence ?? Infinity
+    const deleting = [...image().tiers.byId.values()].filter((tier) => tier.isDeleting && tier.lastPoint < firstPoint)
     const nowMs = scheduler.monotonicMs()
     this.#firstSeenMs = new Map(deleting.map(({ id }) => [id, this.#firstSeenMs.get(id) ?? nowMs]))
     if (deleting.length === 0 || !this.#isResponsible()) return

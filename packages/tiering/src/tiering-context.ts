@@ -24,6 +24,8 @@ export interface TieringPorts {
 /** What the partitions of a broker share. */
 export interface TieringContext extends TieringPorts {
   readonly bucket: Bucket
+  /** A bucket at any location, with this broker's endpoint and credentials. It counts its requests separately. */
+  readonly bucketAt: (url: string) => Bucket
   readonly memory: DownloadMemory
   readonly uploads: TransferLimits
   readonly downloads: TransferLimits

@@ -1,7 +1,7 @@
 /** Tiered storage on one broker. It does nothing, and has no timer, while the cluster has no tier. */
-import { every, failure, Signal, success } from '@kavka/kernel'
-import type { ObjectStore, Result, TimerHandle } from '@kavka/kernel'
-import { emptyImage, tierOf } from '@kavka/controller'
+import { bucketSettingsOf, every, failure, parseBucketUrl, Signal, success } from '@kavka/kernel'
+import type { BucketSettings, ObjectStore, Result, TimerHandle } from '@kavka/kernel'
+import { emptyImage, tierOf, wholeClusterRestore } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
@@ -16,12 +16,16 @@ import { TierEraser } from './tier-eraser.ts'
 import type { TieringContext, TieringPorts } from './tiering-context.ts'
 
 export interface TieringDependencies extends TieringPorts {
-  /** Null if the broker has no bucket. It is called before the first request. */
-  readonly openStore: (() => ObjectStore) | null
+  /** Called before the first request to a location. */
+  readonly openStore: (settings: BucketSettings) => ObjectStore
   readonly partitions: () => Iterable<PartitionView>
 }
 
 const NO_BUCKET: TierError = { kind: 'misconfigured', message: 'This broker has no bucket; set kavka.bucket.url' }
+const READ_ONLY: TierError = {
+  kind: 'denied',
+  message: 'This cluster was restored with --read-only, so it writes to no bucket',
+}
 const STOPPED: TierError = { kind: 'unavailable', message: 'The broker is stopping' }
 
 export class Tiering {
@@ -34,8 +38,10 @@ export class Tiering {
   readonly #busy = new Set<ReplicaTier>()
   /** The tiers whose manifest this broker has read as a follower. */
   readonly #shared = new Set<Uuid>()
+  /** By URL. */
+  readonly #stores = new Map<string, ObjectStore>()
+  readonly #buckets = new Map<string, Bucket>()
   #image: MetadataImage = emptyImage
-  #store: ObjectStore | null = null
   #timer: TimerHandle | null = null
 
   constructor(dependencies: TieringDependencies) {
@@ -47,7 +53,8 @@ export class Tiering {
       stopped,
       changes: new Signal(),
       image: () => this.#image,
-      bucket: new Bucket(() => this.#openStore()),
+      bucket: new Bucket((access) => this.#openStore(config().kavkaBucketUrl?.url, access)),
+      bucketAt: (url) => this.#bucketAt(url),
       memory: new DownloadMemory(() => config().kavkaRemoteCacheBytes, scheduler),
       uploads: new TransferLimits({
         scheduler,
@@ -116,7 +123,7 @@ export class Tiering {
     changes.notify()
     memory.stop()
     this.#timer?.cancel()
-    this.#store?.close()
+    for (const store of this.#stores.values()) store.close()
   }
 
   #round(): void {
@@ -156,9 +163,22 @@ export class Tiering {
     while (await uploads.run(step));
   }
 
-  #openStore(): Result<ObjectStore, TierError> {
-    const { openStore } = this.#dependencies
+  #bucketAt(url: string): Bucket {
+    const bucket = this.#buckets.get(url) ?? new Bucket((access) => this.#openStore(url, access))
+    this.#buckets.set(url, bucket)
+    return bucket
+  }
+
+  #openStore(url: string | undefined, access: 'read' | 'write'): Result<ObjectStore, TierError> {
+    const { openStore, config } = this.#dependencies
     if (this.context.stopped.count > 0) return failure(STOPPED)
-    return openStore === null ? failure(NO_BUCKET) : success((this.#store ??= openStore()))
+    if (url === undefined) return failure(NO_BUCKET)
+    if (access === 'write' && wholeClusterRestore(this.#image)?.isReadOnly === true) return failure(READ_ONLY)
+    if (!this.#stores.has(url)) {
+      const location = parseBucketUrl(url)
+      if (!location.ok) return failure({ kind: 'misconfigured', message: `Invalid bucket URL: ${location.error}` })
+      this.#stores.set(url, openStore(bucketSettingsOf({ ...config(), kavkaBucketUrl: location.value })!))
+    }
+    return success(this.#stores.get(url)!)
   }
 }

@@ -5,6 +5,7 @@
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { AlterPlacementRequest, ApiMessages, ExtensionApiName } from '@kavka/protocol'
 import type { AnyApiHandler } from './api-table.ts'
+import { backupHandlers } from './backup.ts'
 import { checkBucketHandler } from './check-bucket.ts'
 import { FORWARD_TIMEOUT_MS, forwardedHandler } from './forwarded/forwarded.ts'
 import type { ApiHandler } from './handler.ts'
@@ -72,4 +73,5 @@ export const brokerExtensionHandlers: readonly AnyApiHandler<BrokerServices>[] =
   callService,
   readReplicaBatches,
   checkBucketHandler,
+  ...backupHandlers,
 ]

@@ -4,6 +4,7 @@ import type { AuditTrail, MetadataImage, SupportedFeature, VoterDirectory } from
 import type { NodeAddress } from '@kavka/transport'
 import type { DescribeReportRequest, DescribeReportResponse, Encodable, NodeId, TopicPartition } from '@kavka/protocol'
 import type { FetchSessionCache, ReplicaManager, ReplicaManagerShell } from '@kavka/replication'
+import type { Backup } from '@kavka/backup'
 import type { Tiering } from '@kavka/tiering'
 import type {
   GroupCoordinator,
@@ -64,6 +65,7 @@ export interface NodeServices {
 export interface BrokerServices extends NodeServices {
   readonly replicas: ReplicaManager
   readonly readReplicaBatches: ReplicaManagerShell['readBatches']
+  readonly backup: Backup
   readonly tiering: Pick<Tiering, 'context'>
   readonly fetchSessions: FetchSessionCache
   readonly readers: PartitionReaders

@@ -39,6 +39,7 @@ export type Traffic =
   | 'probes'
   | 'placement'
   | 'repair'
+  | 'backup'
 
 interface PooledConnection {
   readonly key: string

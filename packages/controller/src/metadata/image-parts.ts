@@ -1,9 +1,11 @@
 /** The registry of image parts. Declare a new part in its own file and add it here. */
 import { aclAddressRangesPart } from './acls/acl-address-ranges-part.ts'
 import { aclsPart } from './acls/acls-part.ts'
+import { backupPart } from './backup-part.ts'
 import { delegationTokensPart } from './delegation-tokens/delegation-tokens-part.ts'
 import { placementPart } from './placement-part.ts'
 import { quotasPart } from './quotas/quotas-part.ts'
+import { restoresPart } from './restores-part.ts'
 import { scramPart } from './scram/scram-part.ts'
 import { tiersPart } from './tiers-part.ts'
 import { restoredTopicsPart } from './trash/restored-topics-part.ts'
@@ -12,10 +14,12 @@ import { trashPart } from './trash/trash-part.ts'
 export const imageParts = {
   aclAddressRanges: aclAddressRangesPart,
   acls: aclsPart,
+  backup: backupPart,
   clientQuotas: quotasPart,
   delegationTokens: delegationTokensPart,
   placement: placementPart,
   restoredTopics: restoredTopicsPart,
+  restores: restoresPart,
   scram: scramPart,
   tiers: tiersPart,
   trash: trashPart,

@@ -4,6 +4,7 @@ import type { MetadataRecord, SupportedFeature } from './records.ts'
 import type { RecordCodec } from './record-codec.ts'
 import { MetadataDelta } from './delta.ts'
 import { partRecords } from './part-records.ts'
+import { producerIdsFrom } from './producer-ids/allocate-producer-ids.ts'
 import { emptyIndexedImage } from './partition-index.ts'
 import type { IndexedImage } from './partition-index.ts'
 
@@ -77,5 +78,5 @@ function* configRecords(image: MetadataImage): Generator<MetadataRecord> {
 function* producerIdRecords(image: MetadataImage): Generator<MetadataRecord> {
   // A snapshot does not need to know which broker received the last block.
   if (image.nextProducerId === 0) return
-  yield { kind: 'producer-ids', brokerId: 0 as never, brokerEpoch: 0 as never, nextProducerId: image.nextProducerId }
+  yield producerIdsFrom(image.nextProducerId)
 }

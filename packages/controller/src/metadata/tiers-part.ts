@@ -22,6 +22,8 @@ export interface Tier {
   /** The ID that the topic had when the tier was created. A restore from the trash gives the topic another one. */
   readonly topicId: Uuid
   readonly isDeleting: boolean
+  /** While deleting: the backup's points up to this sequence number may use the objects. */
+  readonly lastPoint: number
   /** By partition number. A partition without an entry has uploaded nothing. */
   readonly partitions: PersistentMap<number, TierPartition>
 }
@@ -37,7 +39,7 @@ export const tiersPart: ImagePart<Tiers, { tier: TierRecord; 'tier-partition': T
   records: {
     tier: {
       codec: tierRecordCodec,
-      replay({ byId, activeByTopicId }, { tierId: id, topicId, state }) {
+      replay({ byId, activeByTopicId }, { tierId: id, topicId, state, lastPoint }) {
         if (state === 'removed') return { byId: byId.delete(id), activeByTopicId }
         const isDeleting = state === 'deleting'
         const others = activeByTopicId.get(topicId) === id ? activeByTopicId.delete(topicId) : activeByTopicId
@@ -46,6 +48,7 @@ export const tiersPart: ImagePart<Tiers, { tier: TierRecord; 'tier-partition': T
             id,
             topicId,
             isDeleting,
+            lastPoint,
             partitions: byId.get(id)?.partitions ?? PersistentMap.empty(),
           }),
           activeByTopicId: isDeleting ? others : others.set(topicId, id),
@@ -64,7 +67,7 @@ export const tiersPart: ImagePart<Tiers, { tier: TierRecord; 'tier-partition': T
   },
   *snapshot({ byId }) {
     for (const tier of byId.values()) {
-      yield tierRecord(tier, tier.isDeleting ? 'deleting' : 'active')
+      yield tierRecord(tier, tier.isDeleting ? 'deleting' : 'active', tier.lastPoint)
       for (const record of tier.partitions.values()) yield { ...record, kind: 'tier-partition' }
     }
   },
@@ -73,8 +76,9 @@ export const tiersPart: ImagePart<Tiers, { tier: TierRecord; 'tier-partition': T
 export function tierRecord(
   { id, topicId }: Pick<Tier, 'id' | 'topicId'>,
   state: 'active' | 'deleting' | 'removed',
+  lastPoint = 0,
 ): TierRecord & { readonly kind: 'tier' } {
-  return { kind: 'tier', tierId: id, topicId, state }
+  return { kind: 'tier', tierId: id, topicId, state, lastPoint }
 }
 
 /** Returns the active tier of a live or deleted topic. */

@@ -2,6 +2,7 @@
 import type { NodeId } from '@kavka/protocol'
 import type { SilenceEvidence } from '../liveness/evidence.ts'
 import { VOTER_LEASE_MS } from '../liveness/timing.ts'
+import { restoreUpkeep } from '../metadata/backup/update-restore.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
@@ -97,10 +98,14 @@ export function uncleanRecoveryDuty(recovery: UncleanRecovery, again: () => void
   return duty(cause, (context) => passOf(recovery.elections(context), again))
 }
 
-/** Returns the duties for the trash and the tiers that may be due. */
+/** Returns the duties for the trash, the tiers and the restores that may be due. */
 export function topicDuties(image: MetadataImage, nowMs: number): Operation[] {
   const hasTrash = image.trash.size + image.restoredTopics.byId.size > 0
-  return [...(hasTrash ? [trashDuty(nowMs)] : []), ...(isTierUpkeepDue(image) ? [tierDuty()] : [])]
+  return [
+    ...(hasTrash ? [trashDuty(nowMs)] : []),
+    ...(isTierUpkeepDue(image) ? [tierDuty()] : []),
+    ...(restoreUpkeep(image).length > 0 ? [restoreDuty()] : []),
+  ]
 }
 
 function trashDuty(nowMs: number): Operation {
@@ -112,6 +117,12 @@ function trashDuty(nowMs: number): Operation {
 function tierDuty(): Operation {
   return duty({ reason: 'tiers', description: 'tiered storage was enabled, or a tiered topic was erased' }, (context) =>
     decided(tierUpkeep(context), null),
+  )
+}
+
+function restoreDuty(): Operation {
+  return duty({ reason: 'restores', description: 'a topic from a backup was erased' }, ({ image }) =>
+    decided(restoreUpkeep(image), null),
   )
 }
 

@@ -25,6 +25,9 @@ import type { Permissions } from '../metadata/access/permissions.ts'
 import { decideCreateAcls } from '../metadata/acls/create-acls.ts'
 import { decideDeleteAcls } from '../metadata/acls/delete-acls.ts'
 import type { StandardAuthorizer } from '../metadata/acls/standard-authorizer.ts'
+import { decideStartRestore } from '../metadata/backup/start-restore.ts'
+import { decideUpdateBackup } from '../metadata/backup/update-backup.ts'
+import { decideUpdateRestore } from '../metadata/backup/update-restore.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { describeHold } from '../metadata/reachability.ts'
 import type { Reachability } from '../metadata/reachability.ts'
@@ -143,6 +146,9 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.UpdateTrash, decideTrashOfNode],
   [ApiKey.CommitTier, ofNodes(decideCommitTier)],
   [ApiKey.RemoveTier, ofNodes(decideRemoveTier)],
+  [ApiKey.UpdateBackup, ofNodes(decideUpdateBackup)],
+  [ApiKey.StartRestore, ofNodes(decideStartRestore)],
+  [ApiKey.UpdateRestore, ofNodes(decideUpdateRestore)],
 ])
 
 /** The supported APIs. `QuorumController.handle` returns UNSUPPORTED_VERSION for all others. */

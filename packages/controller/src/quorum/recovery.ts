@@ -12,13 +12,12 @@ import type { PersistedState } from '../raft/ready.ts'
 import { decodeVotersRecord, encodeVotersRecord } from '../raft/voters-record.ts'
 import type { Voter, VotersRecord } from '../raft/voters-record.ts'
 import { RaftStorage } from './raft-storage.ts'
+import { PRODUCER_ID_GAP } from '../metadata/producer-ids/allocate-producer-ids.ts'
 import type { StorageProblem } from './raft-storage.ts'
 import type { Identity } from './storage-codec.ts'
 
 /** Other survivors may have entered later epochs without a leader. The recovered log must be newer than all of them. */
 const EPOCH_GAP = 1_000
-/** The lost entries may have allocated producer IDs that are still in use. */
-const PRODUCER_ID_GAP = 100_000_000
 /** Keeps each entry far below the size limit. */
 const RECORDS_PER_ENTRY = 2_000
 

@@ -12,6 +12,7 @@ import { nodeTrustKeys } from './node-trust-keys.ts'
 import { processKeys } from './process-keys.ts'
 import { quotaKeys } from './quota-keys.ts'
 import { rebalanceKeys } from './rebalance-keys.ts'
+import { backupKeys } from './backup-keys.ts'
 import { tieringKeys } from './tiering-keys.ts'
 import { replicationKeys } from './replication-keys.ts'
 import { saslKeys } from './sasl-keys.ts'
@@ -38,6 +39,7 @@ export const brokerConfigKeys = {
   ...replicationKeys,
   ...rebalanceKeys,
   ...tieringKeys,
+  ...backupKeys,
   ...groupKeys,
   ...transactionKeys,
   ...accessKeys,

@@ -7,7 +7,7 @@ import { key, oneOf, optionalString, password } from './config-key.ts'
 import type { ConfigKey } from './config-key.ts'
 import type { ConfigValues } from './config-table.ts'
 
-/** The object store for tiered storage. */
+/** The object store for tiered storage and the backup. */
 export const bucketKeys = {
   kavkaBucketUrl: optional<BucketLocation>('kavka.bucket.url', parseBucketUrl, ({ url }) => url, {
     doc: 'The bucket of this cluster: s3://BUCKET/PREFIX, or a directory that all nodes share, as file:///DIRECTORY or a path that starts with / or ./. Use the same location on all nodes, and a separate prefix for each cluster. Default: no bucket; `kavka dev` and `kavka cluster` use a local directory.',
@@ -72,12 +72,16 @@ export function bucketSettingsOf(config: BucketConfig): BucketSettings | null {
   }
 }
 
-export function contradictionsOfBucket(config: BucketConfig): ConfigError[] {
+export function contradictionsOfBucket(config: BucketConfig & { readonly kavkaBackupEnable: boolean }): ConfigError[] {
   const { kavkaBucketAccessKeyId: id, kavkaBucketSecretAccessKey: secret } = bucketKeys
   const errors: ConfigError[] = []
   if ((config.kavkaBucketAccessKeyId === null) !== (config.kavkaBucketSecretAccessKey === null)) {
     const [missing, given] = config.kavkaBucketAccessKeyId === null ? [id, secret] : [secret, id]
     errors.push({ key: missing.name, value: null, problem: `must be set, because ${given.name} is set` })
+  }
+  if (config.kavkaBackupEnable && config.kavkaBucketUrl === null) {
+    const problem = 'must be set, because kavka.backup.enable is true'
+    errors.push({ key: bucketKeys.kavkaBucketUrl.name, value: null, problem })
   }
   const isIpAddress = /\/\/(\[|[\d.]+(:|$))/.test(config.kavkaBucketEndpoint ?? '')
   if (isIpAddress && config.kavkaBucketPathStyle === 'false') {

@@ -5,6 +5,7 @@ import { nodeId as brandedNodeId } from '@kavka/protocol'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
+import type { Backup } from '@kavka/backup'
 import type { Tiering } from '@kavka/tiering'
 import { BrokerMembership, requestReplicaBatches, TrashKeeper, trashNoteSender } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
@@ -12,6 +13,7 @@ import type { NodeTransport } from '../world/node-transport.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
+import { createBackup } from './backup-side.ts'
 import { withFullDiskPause } from './full-disk-pause.ts'
 import { directoryMoveBytesPerSecond, withMoveThrottles } from './move-throttle.ts'
 import { createPlacement } from './placement.ts'
@@ -42,6 +44,7 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
   readonly replicationCheck: ReplicationCheck | null
   readonly throttles: NodeThrottles
   readonly tiering: Tiering
+  readonly backup: Backup
   readonly trash: TrashKeeper
   readonly placement: PlacementService
   readonly fetchSessions: FetchSessionCache
@@ -157,6 +160,7 @@ export function createBrokerSide(
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
     throttles: withFullDiskPause(withMoveThrottles(throttles, dynamicConfig, scheduler), dynamicConfig, logs, logger),
     tierOf: (partition) => tiering.tierOf(partition),
+    backedUpOffset: (partition) => backup.backedUpOffset(partition),
     onDeferredReplica: () => servingChanges.notify(),
     readReplica: (replica, request) => requestReplicaBatches(coordinators.channels.channel('repair'), replica, request),
   })
@@ -174,16 +178,13 @@ export function createBrokerSide(
   handleFailedDirectories(logs, membership, deps)
   const trash = createTrashKeeper(settings, metadata, { ...opened, replicas }, deps)
   const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
+  const backup: Backup = createBackup(tiering, replicas, coordinators, deps)
   const stop = async (): Promise<void> => {
-    tiering.stop()
-    placement.stop()
-    trash.stop()
-    coordinators.stop()
-    replicationCheck?.stop()
+    for (const part of [tiering, placement, trash, coordinators, replicationCheck]) part?.stop()
     await replicas.stop()
   }
   const parts = { logs, membership, replicas, replicationCheck, throttles, tiering, trash, placement, fetchSessions }
-  return { ...coordinators, ...parts, stop }
+  return { ...coordinators, ...parts, backup, stop }
 }
 
 function handleFailedDirectories(logs: LogManager, membership: BrokerMembership, deps: BrokerSideDependencies): void {

@@ -36,6 +36,7 @@ export function followMetadata(
       dynamicConfig.update(image, changes, events)
       broker.tiering.publish(image)
       broker.replicas.publish(image, changes, previous)
+      broker.backup.publish()
       broker.trash.publish(image, changes, previous)
       broker.groups.publish(image, changes, previous)
       broker.share.coordinator.publish(image, changes, previous)

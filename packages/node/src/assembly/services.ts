@@ -194,6 +194,7 @@ function brokerServices(
     recordChecks: new RecordChecks({ replicas, batchWorkers, scheduler, calendar }),
     reports: reporter!,
     tiering: broker.tiering,
+    backup: broker.backup,
     peerServices,
     readReplicaBatches: replicas.readBatches.bind(replicas),
   }

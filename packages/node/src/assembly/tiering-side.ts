@@ -2,7 +2,6 @@
 import { dirname } from 'node:path'
 import type { DynamicConfig } from '@kavka/broker'
 import type { ControllerChannel } from '@kavka/controller'
-import { bucketSettingsOf } from '@kavka/kernel'
 import { nodeId } from '@kavka/protocol'
 import type { TieringReport } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
@@ -30,7 +29,6 @@ export function createTiering(
   deps: TieringSideDependencies,
 ): Tiering {
   const { scheduler, calendar, random, batchWorkers, loggers } = deps
-  const bucket = bucketSettingsOf(config)
   return new Tiering({
     nodeId: nodeId(config.nodeId),
     clusterId,
@@ -43,7 +41,7 @@ export function createTiering(
     logger: loggers.get('kafka.log.remote.RemoteLogManager'),
     config: () => dynamicConfig.current,
     topicConfig: (topic) => dynamicConfig.topicConfig(topic),
-    openStore: bucket && (() => deps.openObjectStore(bucket)),
+    openStore: (settings) => deps.openObjectStore(settings),
   })
 }
 

@@ -68,14 +68,20 @@ import {
 import {
   alterPlacementRequestCodec,
   alterPlacementResponseCodec,
+  backupStepRequestCodec,
+  backupStepResponseCodec,
   callServiceRequestCodec,
   callServiceResponseCodec,
   checkBucketRequestCodec,
   checkBucketResponseCodec,
   commitTierRequestCodec,
   commitTierResponseCodec,
+  createRestorePointRequestCodec,
+  createRestorePointResponseCodec,
   delegateConnectionRequestCodec,
   delegateConnectionResponseCodec,
+  describeBackupRequestCodec,
+  describeBackupResponseCodec,
   describeReportRequestCodec,
   describeReportResponseCodec,
   listTrashRequestCodec,
@@ -86,8 +92,16 @@ import {
   readReplicaBatchesResponseCodec,
   removeTierRequestCodec,
   removeTierResponseCodec,
+  restoreBackupRequestCodec,
+  restoreBackupResponseCodec,
   restoreTopicRequestCodec,
   restoreTopicResponseCodec,
+  startRestoreRequestCodec,
+  startRestoreResponseCodec,
+  updateBackupRequestCodec,
+  updateBackupResponseCodec,
+  updateRestoreRequestCodec,
+  updateRestoreResponseCodec,
   updateTrashRequestCodec,
   updateTrashResponseCodec,
 } from './extensions.ts'
@@ -335,8 +349,15 @@ export const ApiKey = {
   CallService: 10007,
   ReadReplicaBatches: 10008,
   CheckBucket: 10009,
+  DescribeBackup: 10010,
+  CreateRestorePoint: 10011,
+  RestoreBackup: 10012,
   CommitTier: 10020,
   RemoveTier: 10021,
+  BackupStep: 10022,
+  UpdateBackup: 10023,
+  StartRestore: 10024,
+  UpdateRestore: 10025,
 } as const
 
 /** Kavka's own APIs have the keys from this one on. */
@@ -353,8 +374,15 @@ export type ExtensionApiName =
   | 'CallService'
   | 'ReadReplicaBatches'
   | 'CheckBucket'
+  | 'DescribeBackup'
+  | 'CreateRestorePoint'
+  | 'RestoreBackup'
   | 'CommitTier'
   | 'RemoveTier'
+  | 'BackupStep'
+  | 'UpdateBackup'
+  | 'StartRestore'
+  | 'UpdateRestore'
 
 /** One row an API that still has versions: its facts and its two codecs. */
 export const apiRows = [
@@ -1369,6 +1397,36 @@ export const apiRows = [
     responseCodec: checkBucketResponseCodec,
   },
   {
+    key: 10010,
+    name: 'DescribeBackup',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: describeBackupRequestCodec,
+    responseCodec: describeBackupResponseCodec,
+  },
+  {
+    key: 10011,
+    name: 'CreateRestorePoint',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: createRestorePointRequestCodec,
+    responseCodec: createRestorePointResponseCodec,
+  },
+  {
+    key: 10012,
+    name: 'RestoreBackup',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: restoreBackupRequestCodec,
+    responseCodec: restoreBackupResponseCodec,
+  },
+  {
     key: 10020,
     name: 'CommitTier',
     listeners: ['controller'],
@@ -1387,5 +1445,45 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: removeTierRequestCodec,
     responseCodec: removeTierResponseCodec,
+  },
+  {
+    key: 10022,
+    name: 'BackupStep',
+    listeners: ['broker'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: backupStepRequestCodec,
+    responseCodec: backupStepResponseCodec,
+  },
+  {
+    key: 10023,
+    name: 'UpdateBackup',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: updateBackupRequestCodec,
+    responseCodec: updateBackupResponseCodec,
+  },
+  {
+    key: 10024,
+    name: 'StartRestore',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: startRestoreRequestCodec,
+    responseCodec: startRestoreResponseCodec,
+  },
+  {
+    key: 10025,
+    name: 'UpdateRestore',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: updateRestoreRequestCodec,
+    responseCodec: updateRestoreResponseCodec,
   },
 ] as const

@@ -2,6 +2,8 @@
 //   schema/metadata-records/abort-transaction-record.kschema
 //   schema/metadata-records/access-control-entry-record.kschema
 //   schema/metadata-records/acl-address-range-record.kschema
+//   schema/metadata-records/backup-point-record.kschema
+//   schema/metadata-records/backup-record.kschema
 //   schema/metadata-records/begin-transaction-record.kschema
 //   schema/metadata-records/broker-registration-change-record.kschema
 //   schema/metadata-records/clear-elr-record.kschema
@@ -21,9 +23,12 @@
 //   schema/metadata-records/remove-delegation-token-record.kschema
 //   schema/metadata-records/remove-topic-record.kschema
 //   schema/metadata-records/remove-user-scram-credential-record.kschema
+//   schema/metadata-records/restore-progress-record.kschema
+//   schema/metadata-records/restore-record.kschema
 //   schema/metadata-records/restored-topic-record.kschema
 //   schema/metadata-records/tier-partition-record.kschema
 //   schema/metadata-records/tier-record.kschema
+//   schema/metadata-records/topic-from-backup-record.kschema
 //   schema/metadata-records/topic-record.kschema
 //   schema/metadata-records/trash-outcome-record.kschema
 //   schema/metadata-records/trash-report-record.kschema
@@ -222,6 +227,118 @@ export const aclAddressRangeRecordCodec: MessageCodec<AclAddressRangeRecord> = d
     }
 
     return { read: readAclAddressRangeRecord, write: writeAclAddressRangeRecord, defaults: defaultAclAddressRangeRecord }
+  },
+})
+
+export interface BackupPointRecord {
+  readonly sequence: number
+  readonly attempt: string
+  readonly timeMs: number
+  readonly isComplete: boolean
+  readonly topics: number
+  readonly sizeBytes: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const backupPointRecordCodec: MessageCodec<BackupPointRecord> = defineCodec({
+  name: 'BackupPointRecord',
+  apiKey: 1043,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultBackupPointRecord(): BackupPointRecord {
+      return {
+        sequence: 0,
+        attempt: '',
+        timeMs: 0,
+        isComplete: false,
+        topics: 0,
+        sizeBytes: 0,
+      }
+    }
+
+    function readBackupPointRecord(r: Reader, _v: number): BackupPointRecord {
+      const sequence: number = r.int64()
+      const attempt: string = r.compactString()
+      const timeMs: number = r.int64()
+      const isComplete: boolean = r.bool()
+      const topics: number = r.int32()
+      const sizeBytes: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { sequence, attempt, timeMs, isComplete, topics, sizeBytes, unknownTags }
+      }
+      return { sequence, attempt, timeMs, isComplete, topics, sizeBytes }
+    }
+
+    function writeBackupPointRecord(w: Writer, x: Encodable<BackupPointRecord>, _v: number): void {
+      const sequence = x.sequence ?? 0
+      w.int64(sequence)
+      const attempt = x.attempt ?? ''
+      w.compactString(attempt)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      const isComplete = x.isComplete ?? false
+      w.bool(isComplete)
+      const topics = x.topics ?? 0
+      w.int32(topics)
+      const sizeBytes = x.sizeBytes ?? 0
+      w.int64(sizeBytes)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readBackupPointRecord, write: writeBackupPointRecord, defaults: defaultBackupPointRecord }
+  },
+})
+
+export interface BackupRecord {
+  readonly backupId: Uuid
+  readonly state: string
+  readonly startedAtMs: number
+  readonly firstSequence: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const backupRecordCodec: MessageCodec<BackupRecord> = defineCodec({
+  name: 'BackupRecord',
+  apiKey: 1042,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultBackupRecord(): BackupRecord {
+      return {
+        backupId: ZERO_UUID,
+        state: '',
+        startedAtMs: 0,
+        firstSequence: 0,
+      }
+    }
+
+    function readBackupRecord(r: Reader, _v: number): BackupRecord {
+      const backupId: Uuid = r.uuid()
+      const state: string = r.compactString()
+      const startedAtMs: number = r.int64()
+      const firstSequence: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { backupId, state, startedAtMs, firstSequence, unknownTags }
+      }
+      return { backupId, state, startedAtMs, firstSequence }
+    }
+
+    function writeBackupRecord(w: Writer, x: Encodable<BackupRecord>, _v: number): void {
+      const backupId = x.backupId ?? ZERO_UUID
+      w.uuid(backupId)
+      const state = x.state ?? ''
+      w.compactString(state)
+      const startedAtMs = x.startedAtMs ?? 0
+      w.int64(startedAtMs)
+      const firstSequence = x.firstSequence ?? 0
+      w.int64(firstSequence)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readBackupRecord, write: writeBackupRecord, defaults: defaultBackupRecord }
   },
 })
 
@@ -2057,6 +2174,138 @@ export const removeUserScramCredentialRecordCodec: MessageCodec<RemoveUserScramC
   },
 })
 
+export interface RestoreProgressRecord {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly nextOffset: number
+  readonly isTierCopied: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const restoreProgressRecordCodec: MessageCodec<RestoreProgressRecord> = defineCodec({
+  name: 'RestoreProgressRecord',
+  apiKey: 1046,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultRestoreProgressRecord(): RestoreProgressRecord {
+      return {
+        topicId: ZERO_UUID,
+        partition: 0,
+        nextOffset: 0,
+        isTierCopied: false,
+      }
+    }
+
+    function readRestoreProgressRecord(r: Reader, _v: number): RestoreProgressRecord {
+      const topicId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const nextOffset: number = r.int64()
+      const isTierCopied: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, partition, nextOffset, isTierCopied, unknownTags }
+      }
+      return { topicId, partition, nextOffset, isTierCopied }
+    }
+
+    function writeRestoreProgressRecord(w: Writer, x: Encodable<RestoreProgressRecord>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const nextOffset = x.nextOffset ?? 0
+      w.int64(nextOffset)
+      const isTierCopied = x.isTierCopied ?? false
+      w.bool(isTierCopied)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readRestoreProgressRecord, write: writeRestoreProgressRecord, defaults: defaultRestoreProgressRecord }
+  },
+})
+
+export interface RestoreRecord {
+  readonly restoreId: Uuid
+  readonly url: string
+  readonly backupId: Uuid
+  readonly sequence: number
+  readonly timeMs: number
+  readonly isWholeCluster: boolean
+  readonly isReadOnly: boolean
+  readonly state: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const restoreRecordCodec: MessageCodec<RestoreRecord> = defineCodec({
+  name: 'RestoreRecord',
+  apiKey: 1044,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultRestoreRecord(): RestoreRecord {
+      return {
+        restoreId: ZERO_UUID,
+        url: '',
+        backupId: ZERO_UUID,
+        sequence: 0,
+        timeMs: 0,
+        isWholeCluster: false,
+        isReadOnly: false,
+        state: '',
+      }
+    }
+
+    function readRestoreRecord(r: Reader, _v: number): RestoreRecord {
+      const restoreId: Uuid = r.uuid()
+      const url: string = r.compactString()
+      const backupId: Uuid = r.uuid()
+      const sequence: number = r.int64()
+      const timeMs: number = r.int64()
+      const isWholeCluster: boolean = r.bool()
+      const isReadOnly: boolean = r.bool()
+      const state: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          restoreId,
+          url,
+          backupId,
+          sequence,
+          timeMs,
+          isWholeCluster,
+          isReadOnly,
+          state,
+          unknownTags,
+        }
+      }
+      return { restoreId, url, backupId, sequence, timeMs, isWholeCluster, isReadOnly, state }
+    }
+
+    function writeRestoreRecord(w: Writer, x: Encodable<RestoreRecord>, _v: number): void {
+      const restoreId = x.restoreId ?? ZERO_UUID
+      w.uuid(restoreId)
+      const url = x.url ?? ''
+      w.compactString(url)
+      const backupId = x.backupId ?? ZERO_UUID
+      w.uuid(backupId)
+      const sequence = x.sequence ?? 0
+      w.int64(sequence)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      const isWholeCluster = x.isWholeCluster ?? false
+      w.bool(isWholeCluster)
+      const isReadOnly = x.isReadOnly ?? false
+      w.bool(isReadOnly)
+      const state = x.state ?? ''
+      w.compactString(state)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readRestoreRecord, write: writeRestoreRecord, defaults: defaultRestoreRecord }
+  },
+})
+
 export interface RestoredTopicRecord {
   readonly topicId: Uuid
   readonly formerIds: readonly Uuid[]
@@ -2317,6 +2566,7 @@ export interface TierRecord {
   readonly tierId: Uuid
   readonly topicId: Uuid
   readonly state: string
+  readonly lastPoint: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -2331,6 +2581,7 @@ export const tierRecordCodec: MessageCodec<TierRecord> = defineCodec({
         tierId: ZERO_UUID,
         topicId: ZERO_UUID,
         state: '',
+        lastPoint: 0,
       }
     }
 
@@ -2338,11 +2589,12 @@ export const tierRecordCodec: MessageCodec<TierRecord> = defineCodec({
       const tierId: Uuid = r.uuid()
       const topicId: Uuid = r.uuid()
       const state: string = r.compactString()
+      const lastPoint: number = r.int64()
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { tierId, topicId, state, unknownTags }
+        return { tierId, topicId, state, lastPoint, unknownTags }
       }
-      return { tierId, topicId, state }
+      return { tierId, topicId, state, lastPoint }
     }
 
     function writeTierRecord(w: Writer, x: Encodable<TierRecord>, _v: number): void {
@@ -2352,10 +2604,228 @@ export const tierRecordCodec: MessageCodec<TierRecord> = defineCodec({
       w.uuid(topicId)
       const state = x.state ?? ''
       w.compactString(state)
+      const lastPoint = x.lastPoint ?? 0
+      w.int64(lastPoint)
       w.unknownTagsOnly(x.unknownTags)
     }
 
     return { read: readTierRecord, write: writeTierRecord, defaults: defaultTierRecord }
+  },
+})
+
+export interface TopicFromBackupRecord {
+  readonly topicId: Uuid
+  readonly restoreId: Uuid
+  readonly sourceTopicId: Uuid
+  readonly firstEpoch: number
+  readonly offsetGap: number
+  readonly tierId: Uuid
+  readonly tierOrigins: readonly TopicFromBackupRecordOrigin[]
+  readonly partitions: readonly TopicFromBackupRecordPartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface TopicFromBackupRecordOrigin {
+  readonly url: string
+  readonly prefix: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface TopicFromBackupRecordPartition {
+  readonly startOffset: number
+  readonly endOffset: number
+  readonly sizeBytes: number
+  readonly manifestVersion: number
+  readonly manifestAttempt: string
+  readonly tier: TopicFromBackupRecordTier | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface TopicFromBackupRecordTier {
+  readonly startOffset: number
+  readonly sizeBytes: number
+  readonly maxTimestampMs: number
+  readonly manifestVersion: number
+  readonly manifestAttempt: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const topicFromBackupRecordCodec: MessageCodec<TopicFromBackupRecord> = defineCodec({
+  name: 'TopicFromBackupRecord',
+  apiKey: 1045,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultTopicFromBackupRecord(): TopicFromBackupRecord {
+      return {
+        topicId: ZERO_UUID,
+        restoreId: ZERO_UUID,
+        sourceTopicId: ZERO_UUID,
+        firstEpoch: 0,
+        offsetGap: 0,
+        tierId: ZERO_UUID,
+        tierOrigins: [],
+        partitions: [],
+      }
+    }
+
+    function readTopicFromBackupRecord(r: Reader, v: number): TopicFromBackupRecord {
+      const topicId: Uuid = r.uuid()
+      const restoreId: Uuid = r.uuid()
+      const sourceTopicId: Uuid = r.uuid()
+      const firstEpoch: number = r.int32()
+      const offsetGap: number = r.int64()
+      const tierId: Uuid = r.uuid()
+      const tierOrigins: readonly TopicFromBackupRecordOrigin[] = readTopicFromBackupRecordOriginList(r, v, r.compactArrayCount(3))
+      const partitions: readonly TopicFromBackupRecordPartition[] = readTopicFromBackupRecordPartitionList(r, v, r.compactArrayCount(35))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          topicId,
+          restoreId,
+          sourceTopicId,
+          firstEpoch,
+          offsetGap,
+          tierId,
+          tierOrigins,
+          partitions,
+          unknownTags,
+        }
+      }
+      return {
+        topicId,
+        restoreId,
+        sourceTopicId,
+        firstEpoch,
+        offsetGap,
+        tierId,
+        tierOrigins,
+        partitions,
+      }
+    }
+
+    function writeTopicFromBackupRecord(w: Writer, x: Encodable<TopicFromBackupRecord>, v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const restoreId = x.restoreId ?? ZERO_UUID
+      w.uuid(restoreId)
+      const sourceTopicId = x.sourceTopicId ?? ZERO_UUID
+      w.uuid(sourceTopicId)
+      const firstEpoch = x.firstEpoch ?? 0
+      w.int32(firstEpoch)
+      const offsetGap = x.offsetGap ?? 0
+      w.int64(offsetGap)
+      const tierId = x.tierId ?? ZERO_UUID
+      w.uuid(tierId)
+      const tierOrigins = x.tierOrigins ?? []
+      w.unsignedVarint(tierOrigins.length + 1)
+      writeTopicFromBackupRecordOriginList(w, tierOrigins, v)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeTopicFromBackupRecordPartitionList(w, partitions, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readTopicFromBackupRecordOrigin(r: Reader, _v: number): TopicFromBackupRecordOrigin {
+      const url: string = r.compactString()
+      const prefix: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { url, prefix, unknownTags }
+      }
+      return { url, prefix }
+    }
+
+    function readTopicFromBackupRecordOriginList(r: Reader, v: number, count: number): TopicFromBackupRecordOrigin[] {
+      const list: TopicFromBackupRecordOrigin[] = []
+      for (let i = 0; i < count; i++) list.push(readTopicFromBackupRecordOrigin(r, v))
+      return list
+    }
+
+    function writeTopicFromBackupRecordOrigin(w: Writer, x: Encodable<TopicFromBackupRecordOrigin>, _v: number): void {
+      const url = x.url ?? ''
+      w.compactString(url)
+      const prefix = x.prefix ?? ''
+      w.compactString(prefix)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeTopicFromBackupRecordOriginList(w: Writer, list: readonly Encodable<TopicFromBackupRecordOrigin>[], v: number): void {
+      for (const item of list) writeTopicFromBackupRecordOrigin(w, item, v)
+    }
+
+    function readTopicFromBackupRecordPartition(r: Reader, v: number): TopicFromBackupRecordPartition {
+      const startOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const sizeBytes: number = r.int64()
+      const manifestVersion: number = r.int64()
+      const manifestAttempt: string = r.compactString()
+      const tier: TopicFromBackupRecordTier | null = (r.int8() < 0 ? null : readTopicFromBackupRecordTier(r, v))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier, unknownTags }
+      }
+      return { startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier }
+    }
+
+    function readTopicFromBackupRecordPartitionList(r: Reader, v: number, count: number): TopicFromBackupRecordPartition[] {
+      const list: TopicFromBackupRecordPartition[] = []
+      for (let i = 0; i < count; i++) list.push(readTopicFromBackupRecordPartition(r, v))
+      return list
+    }
+
+    function writeTopicFromBackupRecordPartition(w: Writer, x: Encodable<TopicFromBackupRecordPartition>, v: number): void {
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const sizeBytes = x.sizeBytes ?? 0
+      w.int64(sizeBytes)
+      const manifestVersion = x.manifestVersion ?? 0
+      w.int64(manifestVersion)
+      const manifestAttempt = x.manifestAttempt ?? ''
+      w.compactString(manifestAttempt)
+      const tier = x.tier ?? null
+      if (tier === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeTopicFromBackupRecordTier(w, tier, v)
+      }
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeTopicFromBackupRecordPartitionList(w: Writer, list: readonly Encodable<TopicFromBackupRecordPartition>[], v: number): void {
+      for (const item of list) writeTopicFromBackupRecordPartition(w, item, v)
+    }
+
+    function readTopicFromBackupRecordTier(r: Reader, _v: number): TopicFromBackupRecordTier {
+      const startOffset: number = r.int64()
+      const sizeBytes: number = r.int64()
+      const maxTimestampMs: number = r.float64()
+      const manifestVersion: number = r.int64()
+      const manifestAttempt: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { startOffset, sizeBytes, maxTimestampMs, manifestVersion, manifestAttempt, unknownTags }
+      }
+      return { startOffset, sizeBytes, maxTimestampMs, manifestVersion, manifestAttempt }
+    }
+
+    function writeTopicFromBackupRecordTier(w: Writer, x: Encodable<TopicFromBackupRecordTier>, _v: number): void {
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const sizeBytes = x.sizeBytes ?? 0
+      w.int64(sizeBytes)
+      const maxTimestampMs = x.maxTimestampMs ?? 0
+      w.float64(maxTimestampMs)
+      const manifestVersion = x.manifestVersion ?? 0
+      w.int64(manifestVersion)
+      const manifestAttempt = x.manifestAttempt ?? ''
+      w.compactString(manifestAttempt)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readTopicFromBackupRecord, write: writeTopicFromBackupRecord, defaults: defaultTopicFromBackupRecord }
   },
 })
 

@@ -31,6 +31,8 @@ export function unacknowledgedCommitted(log: FollowedLog): FollowedLog {
 /** Returns the leader epoch of the record before `endOffset`. */
 export function epochBefore(log: FollowedLog, endOffset: number): LeaderEpoch | null {
   let epoch = log.latestEpoch
+  // The loop would count down through every number below the log's first epoch, which is a million after a restore.
+  if (epoch !== null && (log.endOffsetForEpoch(leaderEpoch(0))?.endOffset ?? -1) >= endOffset) return leaderEpoch(0)
   while (epoch !== null && epoch > 0) {
     const earlier = log.endOffsetForEpoch(leaderEpoch(epoch - 1))
     if (earlier === null || earlier.endOffset < endOffset) break

@@ -8,7 +8,7 @@ import type { MetadataChanges, MetadataImage, PartitionRegistration, TopicImage 
 import { ErrorCode, errorName, ZERO_UUID } from '@kavka/protocol'
 import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import { isCorruptTopicId } from '@kavka/storage'
-import type { LogConfig, ReplicaDeletionReason } from '@kavka/storage'
+import type { LogConfig, PartitionLog, ReplicaDeletionReason } from '@kavka/storage'
 import type { BrokerDirectory } from './broker-directory.ts'
 import type { DirectoryAssignments } from '../controller-requests/directory-assignments.ts'
 import type { LogReports } from '../controller-requests/log-reports.ts'
@@ -18,6 +18,7 @@ import type { HostedPartitions } from './hosted-partitions.ts'
 import type { LeaderStreams } from '../streams/leader-streams.ts'
 import type { LeadershipListeners } from './leadership-listeners.ts'
 import type { LogStore } from '../log-store.ts'
+import { applyBackupOrigin, backupOriginOf } from '../partition/backup-origin.ts'
 import { Partition } from '../partition/partition.ts'
 import type { PartitionDependencies } from '../partition/partition-dependencies.ts'
 import type { PartitionKey } from '../ports.ts'
@@ -267,6 +268,7 @@ export class ReplicaHosting {
   }
 
   #applyPartition(partition: Partition, registration: PartitionRegistration): void {
+    if (partition.isLoading) this.#followOrigin(partition, partition.hasLog ? partition.log : null)
     const stateBefore = partition.current.kind === 'offline' ? null : partition.current.state
     const change = partition.follow(registration)
     const { current } = partition
@@ -295,6 +297,7 @@ export class ReplicaHosting {
     const assigned = assignedDirectory(registration, localId)
     const config = logConfigOf(topic.name, image)
     const opened = logs.getOrCreate(topicPartition, topic.id, config, assigned, isCatchingUp(registration, localId))
+    this.#followOrigin(partition, opened.ok ? opened.value : null)
     if (opened.ok) {
       completeRestore(opened.value, image)
       partition.openLog(
@@ -312,6 +315,11 @@ export class ReplicaHosting {
       partition.takeOffline(errorCode)
     }
     return partition
+  }
+
+  #followOrigin(partition: Partition, log: PartitionLog | null): void {
+    partition.backupOrigin = backupOriginOf(this.#image!, partition.topicId, partition.partition)
+    if (partition.backupOrigin !== null && log !== null) applyBackupOrigin(log, partition.backupOrigin)
   }
 
   /** Marks the old log as stray if the topic was deleted and recreated while this broker was down. */

@@ -50,7 +50,17 @@ function restoreBatches(
       partitionLeaderEpoch,
     }),
   )
-  for (let baseOffset = endOffset + markers.length; baseOffset < nextOffset; baseOffset += OFFSETS_PER_BATCH_MAX) {
+  return [...batches, ...emptyBatches(endOffset + markers.length, nextOffset, { partitionLeaderEpoch, timestamp })]
+}
+
+/** Batches without records that cover the offsets in [startOffset, nextOffset). */
+export function emptyBatches(
+  startOffset: number,
+  nextOffset: number,
+  { partitionLeaderEpoch, timestamp }: { readonly partitionLeaderEpoch: number; readonly timestamp: number },
+): Buffer[] {
+  const batches: Buffer[] = []
+  for (let baseOffset = startOffset; baseOffset < nextOffset; baseOffset += OFFSETS_PER_BATCH_MAX) {
     const lastOffsetDelta = Math.min(OFFSETS_PER_BATCH_MAX, nextOffset - baseOffset) - 1
     batches.push(buildBatch([], { baseOffset, partitionLeaderEpoch, lastOffsetDelta, maxTimestamp: timestamp }))
   }

@@ -38,4 +38,5 @@ export interface PartitionDependencies<Partition> extends BrokerKnowledge, Known
   readonly events: PartitionEvents<Partition>
   readonly readReplica: ReadReplica
   readonly tierOf?: TierOf | undefined
+  readonly backedUpOffset?: ((partition: Partition) => number) | undefined
 }

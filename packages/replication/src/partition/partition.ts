@@ -2,10 +2,16 @@
 import { assert } from '@kavka/kernel'
 import { directoryOf, LOST_DIRECTORY } from '@kavka/controller'
 import type { PartitionRegistration } from '@kavka/controller'
-import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { LeaderEpoch, NodeId, Offset, TopicPartition, Uuid } from '@kavka/protocol'
-import type { AppendOrigin, CheckedRecords, LeaderAppendOutcome, PartitionLog } from '@kavka/storage'
-import type { CurrentLeader, PartitionView } from '../api.ts'
+import { ErrorCode } from '@kavka/protocol'
+import type { LeaderEpoch, NodeId, Offset, Uuid } from '@kavka/protocol'
+import type {
+  AppendOrigin,
+  CheckedRecords,
+  FollowerAppendOutcome,
+  LeaderAppendOutcome,
+  PartitionLog,
+} from '@kavka/storage'
+import type { PartitionView } from '../api.ts'
 import { FollowerState } from '../core/follower-state.ts'
 import { inMaximalIsr } from '../core/isr-state.ts'
 import type { IsrProposal, LeaderState, LeaderStep, ProposalAnswer } from '../core/leader-state.ts'
@@ -17,9 +23,10 @@ import { LeaderRepair } from './leader-repair.ts'
 import { LeaderVerification } from './leader-verification.ts'
 import type { VerificationState } from './leader-verification.ts'
 import { leaderStateAt, NO_CHANGE } from './partition-role.ts'
-import type { PartitionRole, RoleChange } from './partition-role.ts'
+import type { RoleChange } from './partition-role.ts'
 import type { PartitionDependencies, PartitionOptions } from './partition-dependencies.ts'
 import { PartitionRecords } from './partition-records.ts'
+import { PartitionStatus } from './partition-status.ts'
 import { startLeading } from './leader-start.ts'
 import { PartitionWaiters } from './partition-waiters.ts'
 import type { LeaderPartitionFrame } from '../ports.ts'
@@ -29,10 +36,7 @@ import type { LogReport } from './log-report.ts'
 import { ReplicaHealth } from './replica-health.ts'
 import { TombstoneGuard } from './tombstone-guard.ts'
 
-export class Partition implements PartitionView {
-  readonly topicPartition: TopicPartition
-  readonly name: string
-  readonly topicId: Uuid
+export class Partition extends PartitionStatus implements PartitionView {
   readonly waiters = new PartitionWaiters()
   readonly records: PartitionRecords
   readonly #options: PartitionOptions
@@ -42,19 +46,14 @@ export class Partition implements PartitionView {
   readonly #tombstones: TombstoneGuard
   #repair: LeaderRepair | null = null
   #log: PartitionLog | null = null
-  #registration: PartitionRegistration
-  #current: PartitionRole = { kind: 'follower', state: null }
 
   constructor(
     options: PartitionOptions,
     registration: PartitionRegistration,
     dependencies: PartitionDependencies<Partition>,
   ) {
-    this.topicPartition = options.topicPartition
-    this.name = topicPartitionName(options.topicPartition)
-    this.topicId = options.topicId
+    super(options, registration)
     this.#options = options
-    this.#registration = registration
     this.#dependencies = dependencies
     this.records = new PartitionRecords(this, dependencies.tierOf)
     this.#health = new ReplicaHealth(options.localId, registration, options.isRebuilding)
@@ -64,22 +63,6 @@ export class Partition implements PartitionView {
       isCurrent: (epoch) => this.leaderState?.leaderEpoch === epoch,
       settled: () => dependencies.events.verified(this),
     })
-  }
-
-  get partition(): number {
-    return this.topicPartition.partition
-  }
-
-  get current(): PartitionRole {
-    return this.#current
-  }
-
-  get role(): 'leader' | 'follower' | 'offline' {
-    return this.#current.kind
-  }
-
-  get registration(): PartitionRegistration {
-    return this.#registration
   }
 
   get hasLog(): boolean {
@@ -92,49 +75,8 @@ export class Partition implements PartitionView {
     return this.#log
   }
 
-  get leaderState(): LeaderState | null {
-    return this.#current.kind === 'leader' ? this.#current.state : null
-  }
-
-  get leaderId(): NodeId | null {
-    return this.#registration.leader
-  }
-
-  get leaderEpoch(): LeaderEpoch {
-    return this.#registration.leaderEpoch
-  }
-
-  get currentLeader(): CurrentLeader {
-    return { leaderId: this.leaderId, leaderEpoch: this.leaderEpoch }
-  }
-
-  get replicas(): readonly NodeId[] {
-    return this.#registration.replicas
-  }
-
-  get isr(): readonly NodeId[] {
-    return this.#registration.isr
-  }
-
   get highWatermark(): Offset {
     return this.leaderState?.highWatermark ?? this.log.highWatermark
-  }
-
-  get isUnderReplicated(): boolean {
-    const state = this.leaderState
-    return state !== null && state.isr.length < this.#targetReplicas()
-  }
-
-  get isUnderMinIsr(): boolean {
-    return this.leaderState?.isUnderMinIsr ?? false
-  }
-
-  get isAtMinIsr(): boolean {
-    return this.leaderState?.isAtMinIsr ?? false
-  }
-
-  get isReassigning(): boolean {
-    return this.#registration.addingReplicas.length > 0 || this.#registration.removingReplicas.length > 0
   }
 
   /**
@@ -144,16 +86,16 @@ export class Partition implements PartitionView {
   get directoryClaim(): Uuid | null {
     // An election needs the old directory in the metadata to recognize a replaced disk.
     if (this.leaderId === null && this.#dependencies.controllersCompareLogs()) return null
-    return this.newDirectoryAction === 'tell' ? this.#health.claim(this.#registration, this.#followedEpoch()) : null
+    return this.newDirectoryAction === 'tell' ? this.#health.claim(this.registration, this.#followedEpoch()) : null
   }
 
   get newDirectoryAction(): NewDirectoryAction {
     if (this.leaderId !== null || this.#dependencies.controllersCompareLogs()) return 'tell'
-    return this.#health.newDirectoryAction(this.#registration, this.#dependencies)
+    return this.#health.newDirectoryAction(this.registration, this.#dependencies)
   }
 
   get logReport(): LogReport {
-    return logReportOf(this.topicId, this.#registration, this.role === 'offline' ? null : this.#log, this.#health)
+    return logReportOf(this.topicId, this.registration, this.role === 'offline' ? null : this.#log, this.#health)
   }
 
   /**
@@ -179,14 +121,14 @@ export class Partition implements PartitionView {
    * verify its own first.
    */
   verificationFor(follower: NodeId): VerificationState | 'not-needed' {
-    const isLost = directoryOf(this.#registration, follower) === LOST_DIRECTORY
+    const isLost = directoryOf(this.registration, follower) === LOST_DIRECTORY
     return isLost ? this.#verification.state(this.log, this.leaderEpoch) : 'not-needed'
   }
 
   /** On a leader: true if the follower is in the ELR, or is in the ISR or proposed for it. */
   isElectable(follower: NodeId): boolean {
     const state = this.leaderState
-    return this.#registration.elr.includes(follower) || (state !== null && inMaximalIsr(state.isrState, follower))
+    return this.registration.elr.includes(follower) || (state !== null && inMaximalIsr(state.isrState, follower))
   }
 
   /** Returns the offset up to which consumers can read at this isolation level. */
@@ -204,7 +146,7 @@ export class Partition implements PartitionView {
     if (known > log.highWatermark) log.updateHighWatermark(known as Offset)
     log.onDurable(() => this.#madeDurable())
     log.cleaner.onCleaned(() =>
-      this.role === 'follower' ? this.#dependencies.events.acknowledge(this) : this.#reviewTombstones(),
+      this.role === 'follower' ? this.#dependencies.events.acknowledge(this) : this.reviewTombstones(),
     )
     log.onFailed((cause) => this.#dependencies.events.failed(this, cause))
     log.onCorrupt(() => {
@@ -220,11 +162,11 @@ export class Partition implements PartitionView {
 
   /** Applies a partition registration. Stale or repeated metadata does not undo newer state. */
   follow(registration: PartitionRegistration): RoleChange {
-    this.#registration = registration
+    this.setRegistration(registration)
     this.#health.follow(registration, this.#followedEpoch())
-    if (this.#current.kind === 'offline') {
+    if (this.current.kind === 'offline') {
       if (!this.#health.isAwaitingResync) return NO_CHANGE
-      this.#current = { kind: 'follower', state: null }
+      this.setRole({ kind: 'follower', state: null })
     }
     if (registration.leader !== this.#options.localId) return this.#followLeader(registration)
     const change = this.#lead(registration)
@@ -235,7 +177,7 @@ export class Partition implements PartitionView {
   /** Called if the log failed or could not be opened, or the replica is removed from this broker. */
   takeOffline(errorCode: number): RoleChange {
     const resigned = this.leaderState?.leaderEpoch ?? null
-    this.#current = { kind: 'offline', errorCode }
+    this.setRole({ kind: 'offline', errorCode })
     this.#failAll(errorCode)
     return { elected: null, resigned }
   }
@@ -250,6 +192,16 @@ export class Partition implements PartitionView {
     const state = this.leaderState
     assert(state !== null, 'append at a replica that does not lead', { partition: this.name })
     const outcome = this.log.appendAsLeader(records, state.leaderEpoch, origin, transactionVersion, checked)
+    if (outcome.kind !== 'appended') return outcome
+    state.appended(this.log.logEndOffset, this.#nowMs())
+    this.waiters.notifyData()
+    return outcome
+  }
+
+  appendCopied(batches: Buffer): FollowerAppendOutcome {
+    const state = this.leaderState
+    assert(state !== null, 'append at a replica that does not lead', { partition: this.name })
+    const outcome = this.log.appendAsFollower(batches, state.leaderEpoch)
     if (outcome.kind !== 'appended') return outcome
     state.appended(this.log.logEndOffset, this.#nowMs())
     this.waiters.notifyData()
@@ -274,7 +226,7 @@ export class Partition implements PartitionView {
   }
 
   followerCleaned(follower: NodeId, cleanedEndOffset: number): void {
-    if (this.#tombstones.report(follower, cleanedEndOffset)) this.#reviewTombstones()
+    if (this.#tombstones.report(follower, cleanedEndOffset)) this.reviewTombstones()
   }
 
   followerDisconnected(follower: NodeId): void {
@@ -315,7 +267,7 @@ export class Partition implements PartitionView {
 
   /** Called by the fetcher with this partition's part of a leader frame. */
   applyLeaderFrame(frame: LeaderPartitionFrame): FollowOutcome {
-    const current = this.#current
+    const current = this.current
     if (current.kind !== 'follower' || current.state === null) return 'ignored'
     if (current.state.isAnswer(frame)) {
       if (this.#health.isAwaitingResync) return this.#truncateForResync(frame)
@@ -389,7 +341,7 @@ export class Partition implements PartitionView {
   }
 
   #followedEpoch(): LeaderEpoch | null {
-    return this.#current.kind === 'follower' ? (this.#current.state?.leaderEpoch ?? null) : null
+    return this.current.kind === 'follower' ? (this.current.state?.leaderEpoch ?? null) : null
   }
 
   #lead(registration: PartitionRegistration): RoleChange {
@@ -397,7 +349,7 @@ export class Partition implements PartitionView {
     if (current !== null && current.leaderEpoch === registration.leaderEpoch) {
       this.#take(current.registrationChanged(registration, this.#nowMs()))
       this.#failWaitersUnderMinIsr(current)
-      this.#reviewTombstones()
+      this.reviewTombstones()
       return NO_CHANGE
     }
     this.#becomeLeader(registration)
@@ -410,37 +362,37 @@ export class Partition implements PartitionView {
     const { localId, lagMsMax } = this.#options
     const state = leaderStateAt(
       { localId, lagMsMax, nowMs: this.#nowMs(), log },
-      () => this.#registration,
+      () => this.registration,
       this.#dependencies,
     )
-    this.#current = { kind: 'leader', state }
+    this.setRole({ kind: 'leader', state })
     this.#tombstones.reset()
-    this.#reviewTombstones()
+    this.reviewTombstones()
     this.#take(state.checkIsr(this.#nowMs()))
     this.waiters.wakeFetches()
   }
 
   #followLeader(registration: PartitionRegistration): RoleChange {
     const resigned = this.leaderState?.leaderEpoch ?? null
-    const known = this.#current.kind === 'follower' ? this.#current.state : null
+    const known = this.current.kind === 'follower' ? this.current.state : null
     const isSameLeader = known?.leaderId === registration.leader && known?.leaderEpoch === registration.leaderEpoch
     if (!isSameLeader) {
       const { leader, leaderEpoch } = registration
-      this.#current = { kind: 'follower', state: leader === null ? null : new FollowerState(leader, leaderEpoch) }
+      this.setRole({ kind: 'follower', state: leader === null ? null : new FollowerState(leader, leaderEpoch) })
       this.#failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     }
     return { elected: null, resigned }
   }
 
-  #reviewTombstones(): void {
+  reviewTombstones(): void {
     if (this.leaderState === null) return
     const { cleanedByAllOffset } = this.log.cleaner
-    this.#tombstones.review(this.log, this.replicas)
+    this.#tombstones.review(this.log, this.replicas, this.#dependencies.backedUpOffset?.(this))
     if (this.log.cleaner.cleanedByAllOffset !== cleanedByAllOffset) this.waiters.notifyProgress()
   }
 
   #madeDurable(): void {
-    const current = this.#current
+    const current = this.current
     if (current.kind === 'offline') return
     if (current.kind === 'follower') return this.#dependencies.events.acknowledge(this)
     const durableEnd = this.log.durableEndOffset
@@ -472,11 +424,6 @@ export class Partition implements PartitionView {
   #failAll(errorCode: number): void {
     const leader = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER ? this.currentLeader : null
     this.waiters.failAll(errorCode, leader)
-  }
-
-  /** A replica that is being added by a reassignment does not count as missing. */
-  #targetReplicas(): number {
-    return this.replicas.length - this.#registration.addingReplicas.length
   }
 
   #nowMs(): number {

@@ -7,6 +7,7 @@ import { validatePosition } from '../core/divergence.ts'
 import { FetchReadAhead, giveBack, READS_AHEAD_MAX } from './fetch-read-ahead.ts'
 import { checkLeaderEpoch, findHosted, hasOtherTopicId } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
+import { sourceEpochEnd } from '../partition/backup-origin.ts'
 import type { Partition } from '../partition/partition.ts'
 
 export interface FetchReadDependencies {
@@ -215,7 +216,9 @@ export class FetchRead {
     if (wanted.fetchOffset < partition.records.startOffset) return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
     // Uploaded records are never truncated, so a position among them cannot diverge.
     const isRemote = wanted.fetchOffset < partition.log.logStartOffset
-    const verdict = isRemote ? null : validatePosition(partition.log, wanted.fetchOffset, wanted.lastFetchedEpoch)
+    const isRestored = wanted.fetchOffset <= (sourceEpochEnd(partition.backupOrigin, wanted.lastFetchedEpoch) ?? -1)
+    const verdict =
+      isRemote || isRestored ? null : validatePosition(partition.log, wanted.fetchOffset, wanted.lastFetchedEpoch)
     if (verdict?.kind === 'out-of-range') return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
     if (verdict?.kind === 'diverging') {
       const { epoch, endOffset } = verdict

@@ -3,6 +3,8 @@ import { ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import type { LeaderEpochAnswer, LeaderEpochQuery, OffsetAnswer, OffsetQuery } from '../api.ts'
+import { epochBefore } from '../core/followed-log.ts'
+import { sourceEpochEnd } from '../partition/backup-origin.ts'
 import { checkLeaderEpoch, findLed } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
 import type { Partition } from '../partition/partition.ts'
@@ -53,6 +55,8 @@ export function offsetForLeaderEpoch(directory: PartitionDirectory, query: Leade
   if (found.kind === 'error') return { errorCode: found.errorCode, leaderEpoch: -1, endOffset: -1 }
   const fenced = checkLeaderEpoch(found.partition, query.currentLeaderEpoch)
   if (fenced !== null) return { errorCode: fenced.errorCode, leaderEpoch: -1, endOffset: -1 }
+  const sourceEnd = sourceEpochEnd(found.partition.backupOrigin, query.leaderEpoch)
+  if (sourceEnd !== null) return { errorCode: ErrorCode.NONE, leaderEpoch: query.leaderEpoch, endOffset: sourceEnd }
   const end = query.leaderEpoch < 0 ? null : found.partition.log.endOffsetForEpoch(query.leaderEpoch as LeaderEpoch)
   return { errorCode: ErrorCode.NONE, leaderEpoch: end?.epoch ?? -1, endOffset: end?.endOffset ?? -1 }
 }
@@ -81,19 +85,7 @@ function visible(partition: Partition, query: OffsetQuery, lookup: TimestampLook
 
 /** The local log does not know the leader epochs of the records in the bucket. */
 function positionAt(log: PartitionLog, offset: number): OffsetAnswer {
-  return at(offset, -1, offset < log.logStartOffset ? -1 : epochAt(log, offset))
-}
-
-/** The epoch that `offset` belongs to, found by walking the epochs back from the latest; -1 when unknown. */
-function epochAt(log: PartitionLog, offset: number): number {
-  let epoch: number = log.latestEpoch ?? -1
-  while (epoch > 0) {
-    const before = log.endOffsetForEpoch((epoch - 1) as LeaderEpoch)
-    // `before` ends where `epoch` starts.
-    if (before === null || before.endOffset <= offset) return epoch
-    epoch = before.epoch
-  }
-  return epoch
+  return at(offset, -1, offset < log.logStartOffset ? -1 : (epochBefore(log, offset + 1) ?? -1))
 }
 
 function at(offset: number, timestampMs: number, leaderEpoch: number): OffsetAnswer {

@@ -25,7 +25,7 @@ import { CleanedLog } from './cleaner/cleaned-log.ts'
 import { LogRepairer } from './repair/log-repairer.ts'
 import { LogAppender } from './append/log-appender.ts'
 import { checkpointLog, closeCleanly, isCheckpointDue } from './sync/log-checkpoint.ts'
-import { emptyRead, readStored } from './read/log-file-reads.ts'
+import { emptyRead, isOutOfRange, readStored } from './read/log-file-reads.ts'
 import { abortedBetween } from './read/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp } from './read/timestamp-lookup.ts'
 import { deleteOldSegments } from './retention/log-retention.ts'
@@ -193,7 +193,7 @@ export class DiskLog implements PartitionLog {
     const { startOffset } = request
     const unavailable = log.unavailable()
     if (unavailable !== null) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: unavailable }
-    if (startOffset < log.logStartOffset || startOffset > log.logEndOffset) return { kind: 'offset-out-of-range' }
+    if (isOutOfRange(log, request)) return { kind: 'offset-out-of-range' }
     if (startOffset >= log.logEndOffset || startOffset >= request.endOffsetMax) return emptyRead(startOffset)
     const runs = log.tail.from(startOffset)
     return runs === null ? readStored(log, request) : readFromTail(runs, request)

@@ -29,6 +29,7 @@ import { LogIntegrity } from './corruption/log-integrity.ts'
 import { CompactionProgress } from './state/compaction-progress.ts'
 import { LogBounds } from './state/log-bounds.ts'
 import { RecoveryPoints } from './state/recovery-points.ts'
+import { LogPins } from './state/log-pins.ts'
 import { SegmentAccess } from './state/segment-access.ts'
 import { StoredEpochs } from './state/stored-epochs.ts'
 
@@ -73,6 +74,7 @@ export class LogState {
   readonly recovery: RecoveryPoints
   readonly compaction: CompactionProgress
   readonly access = new SegmentAccess()
+  readonly pins = new LogPins()
   readonly integrity: LogIntegrity
   readonly epochs: StoredEpochs
   readonly producers: ProducerState

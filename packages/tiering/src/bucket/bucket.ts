@@ -28,13 +28,13 @@ export function isLost({ kind }: TierError): boolean {
 
 export class Bucket {
   readonly counts: BucketCounts = { put: noCounts(), get: noCounts(), delete: noCounts(), list: noCounts() }
-  readonly #store: () => Result<ObjectStore, TierError>
+  readonly #store: (access: 'read' | 'write') => Result<ObjectStore, TierError>
   /** Least recently used first. Objects are immutable, so an entry never becomes stale. */
   readonly #json = new Map<string, { readonly content: Outcome<object>; sizeBytes: number }>()
   #jsonBytes = 0
 
   /** `store` is called for each request, so that nothing is loaded before the first one. */
-  constructor(store: () => Result<ObjectStore, TierError>) {
+  constructor(store: (access: 'read' | 'write') => Result<ObjectStore, TierError>) {
     this.#store = store
   }
 
@@ -137,7 +137,7 @@ export class Bucket {
   }
 
   async #request<T>(operation: keyof BucketCounts, send: (store: ObjectStore) => Outcome<T>): Outcome<T> {
-    const store = this.#store()
+    const store = this.#store(operation === 'put' || operation === 'delete' ? 'write' : 'read')
     const result = store.ok ? await send(store.value) : store
     this.counts[operation].requests++
     if (!result.ok) this.counts[operation].errors++

@@ -9,6 +9,8 @@ import type { Uuid } from '@kavka/protocol'
 
 export const LAYOUT_VERSION = 1
 export const LAYOUT_PREFIX = `v${LAYOUT_VERSION}/`
+/** The backup package has the layout below this prefix. A cluster's prefix never has a dot. */
+export const BACKUPS_PREFIX = `${LAYOUT_PREFIX}kavka.backups/`
 /** The cluster that wrote an adopted manifest may still run, so the two must not compete for a version. */
 export const ADOPTION_VERSION_STEP = 1_000_000_000
 export const MANIFEST_FILE = 'manifest.json'

@@ -5,7 +5,7 @@
 import { success } from '@kavka/kernel'
 import type { Uuid } from '@kavka/protocol'
 import type { Outcome } from '../bucket/bucket.ts'
-import { clusterPrefix, LAYOUT_PREFIX, offsetOfName } from '../bucket/layout.ts'
+import { BACKUPS_PREFIX, clusterPrefix, LAYOUT_PREFIX, offsetOfName } from '../bucket/layout.ts'
 import type { CheckContext, Findings } from './check-context.ts'
 
 type Unknown = { readonly prefix: string; readonly kind: 'cluster' | 'tier' | 'name' | 'history' }
@@ -37,6 +37,7 @@ function unknownPartOf({ clusterId, image }: CheckContext, key: string): Unknown
   const [, , tierId, partition = '', ...name] = parts
   const upTo = (count: number, kind: Unknown['kind']): Unknown =>
     parts.length > count ? { prefix: `${parts.slice(0, count).join('/')}/`, kind } : { prefix: key, kind: 'name' }
+  if (key.startsWith(BACKUPS_PREFIX)) return null
   if (!key.startsWith(clusterPrefix(clusterId))) return upTo(2, 'cluster')
   if (!image().tiers.byId.has(tierId as Uuid)) return upTo(3, 'tier')
   return /^\d+$/.test(partition) && offsetOfName(name.join('/')) !== null ? null : upTo(5, 'name')

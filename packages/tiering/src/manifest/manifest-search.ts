@@ -1,6 +1,7 @@
 /** Finds chunks in a manifest. A search reads at most a few pages of each height. */
 import { success } from '@kavka/kernel'
-import type { Outcome } from '../bucket/bucket.ts'
+import type { Result } from '@kavka/kernel'
+import type { Outcome, TierError } from '../bucket/bucket.ts'
 import { isChunk } from './manifest.ts'
 import type { Block, Chunk, ManifestNode, PageContent } from './manifest.ts'
 
@@ -72,4 +73,20 @@ async function search<T>(
     if (!found.ok || found.value !== null) return found
   }
   return success(null)
+}
+
+/** Visits the nodes that end after `offset` in offset order, and each page after its content. */
+export async function visitNodes<Failure>(
+  nodes: readonly ManifestNode[],
+  readPage: ReadPage,
+  offset: number,
+  visit: (node: ManifestNode) => Promise<Result<void, Failure>>,
+): Promise<Result<void, Failure | TierError>> {
+  for (const node of nodes.filter(({ endOffset }) => endOffset > offset)) {
+    const page = isChunk(node) ? success({ nodes: [] }) : await readPage(node.name)
+    const content = page.ok ? await visitNodes(page.value.nodes, readPage, offset, visit) : page
+    const visited = content.ok ? await visit(node) : content
+    if (!visited.ok) return visited
+  }
+  return success(undefined)
 }

@@ -1,5 +1,6 @@
 /** Reads the objects of one partition. */
 import { success } from '@kavka/kernel'
+import { isLost } from '../bucket/bucket.ts'
 import type { Bucket, Outcome } from '../bucket/bucket.ts'
 import { ChunkSuffix, manifestName } from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
@@ -7,35 +8,66 @@ import type { LocatedBlock, ReadPage } from './manifest-search.ts'
 import { EMPTY_MANIFEST } from './manifest.ts'
 import type { AbortedContent, Chunk, ManifestContent, PageContent } from './manifest.ts'
 
-export class StoredPartition {
+export interface ObjectLocation {
   readonly bucket: Bucket
-  readonly prefix: string
+  readonly key: string
+}
 
-  constructor(bucket: Bucket, prefix: string) {
-    this.bucket = bucket
-    this.prefix = prefix
+export class PartitionObjects {
+  readonly #locationsOf: (name: string) => readonly ObjectLocation[]
+
+  /** A read tries the locations in order. There must be at least one. */
+  constructor(locationsOf: (name: string) => readonly ObjectLocation[]) {
+    this.#locationsOf = locationsOf
   }
 
-  readonly readPage: ReadPage = (name) => this.bucket.json<PageContent>(this.prefix + name)
+  readonly readPage: ReadPage = (name) => this.#json<PageContent>(name)
 
   manifest(state: Attempt | null): Outcome<ManifestContent> {
     if (state === null || state.manifestVersion === 0) return Promise.resolve(success(EMPTY_MANIFEST))
-    return this.bucket.json<ManifestContent>(this.prefix + manifestName(state))
+    return this.#json<ManifestContent>(manifestName(state))
   }
 
   records({ chunk, block, position }: LocatedBlock): Outcome<Buffer> {
     const range = { position, length: block.sizeBytes }
-    return this.bucket.bytes(this.prefix + chunk.name + ChunkSuffix.records, block.crc32c, range)
+    return this.#read(chunk.name + ChunkSuffix.records, ({ bucket, key }) => bucket.bytes(key, block.crc32c, range))
   }
 
   aborted({ name, hasAborted }: Chunk): Outcome<AbortedContent> {
     if (!hasAborted) return Promise.resolve(success({ aborted: [] }))
-    return this.bucket.json<AbortedContent>(this.prefix + name + ChunkSuffix.aborted)
+    return this.#json<AbortedContent>(name + ChunkSuffix.aborted)
   }
 
   /** Returns the producer snapshot at the end of the chunk, or null if it has none. */
   producers({ name, producersCrc32c }: Chunk): Outcome<Buffer | null> {
     if (producersCrc32c === null) return Promise.resolve(success(null))
-    return this.bucket.bytes(this.prefix + name + ChunkSuffix.producers, producersCrc32c)
+    return this.#read(name + ChunkSuffix.producers, ({ bucket, key }) => bucket.bytes(key, producersCrc32c))
+  }
+
+  #json<T extends object>(name: string): Outcome<T> {
+    return this.#read(name, ({ bucket, key }) => bucket.json<T>(key))
+  }
+
+  /** An object counts as lost only if every location has answered. */
+  #read<T>(name: string, read: (location: ObjectLocation) => Outcome<T>): Outcome<T> {
+    const [first, ...others] = this.#locationsOf(name)
+    return others.reduce(async (earlier: Outcome<T>, location) => {
+      const failed = await earlier
+      if (failed.ok) return failed
+      const result = await read(location)
+      return !result.ok && isLost(result.error) ? failed : result
+    }, read(first!))
+  }
+}
+
+/** The objects of a tier. After a restore, `inherited` leads to those that are not copied yet. */
+export class StoredPartition extends PartitionObjects {
+  readonly bucket: Bucket
+  readonly prefix: string
+
+  constructor(bucket: Bucket, prefix: string, inherited: (name: string) => readonly ObjectLocation[] = () => []) {
+    super((name) => [...inherited(name), { bucket, key: prefix + name }])
+    this.bucket = bucket
+    this.prefix = prefix
   }
 }

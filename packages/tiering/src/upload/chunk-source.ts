@@ -23,24 +23,25 @@ export interface ChunkUpload {
   readonly objects: ReadonlyMap<string, readonly Buffer[]>
 }
 
+interface ChunkRange {
+  readonly startOffset: number
+  readonly endOffset: number
+}
+
+interface ChunkOptions {
+  readonly attempt: Attempt
+  readonly nowMs: number
+}
+
 /** `endOffset` is the end of a closed segment, at or below the last stable offset. The error is a message. */
 export async function readChunk(
   log: PartitionLog,
-  range: { readonly startOffset: number; readonly endOffset: number },
-  { attempt, nowMs }: { readonly attempt: Attempt; readonly nowMs: number },
+  range: ChunkRange,
+  options: ChunkOptions,
 ): Promise<Result<ChunkUpload, string>> {
-  const parts: Buffer[] = []
-  const blocks: Block[] = []
-  let endOffset = range.startOffset
-  while (endOffset < range.endOffset && sizeOf(blocks) + BLOCK_BYTES <= CHUNK_BYTES) {
-    const read = await readBatches(log, endOffset, range.endOffset)
-    if (!read.ok) return read
-    if (read.value !== null) {
-      parts.push(read.value)
-      blocks.push(blockOf(read.value))
-    }
-    endOffset = read.value === null ? range.endOffset : blocks.at(-1)!.endOffset
-  }
+  const read = await readRecords(log, range, { ...options, source: 'files' })
+  if (!read.ok) return read
+  const { name, endOffset } = read.value.chunk
   // Corruption can hide a transaction marker, and with it the outcome of the records in this chunk.
   const ranges = log.hasProducerGap ? null : log.tiering!.abortedRanges(range.startOffset, endOffset)
   if (ranges === null) return failure(`the aborted transactions at offset ${range.startOffset} are unknown`)
@@ -48,11 +49,35 @@ export async function readChunk(
   const hasCheckpoint = endOffset === range.endOffset
   const snapshot = hasCheckpoint ? log.tiering!.producersAt(endOffset) : null
   const producers = snapshot !== null && snapshot.length > EMPTY_SNAPSHOT_BYTES ? snapshot : null
-  const name = chunkName(attempt, range.startOffset)
-  const objects = new Map<string, readonly Buffer[]>()
-  if (parts.length > 0) objects.set(name + ChunkSuffix.records, parts)
+  const objects = new Map(read.value.objects)
   if (ranges.length > 0) objects.set(name + ChunkSuffix.aborted, [encodeChecked(aborted)])
   if (producers !== null) objects.set(name + ChunkSuffix.producers, [producers])
+  const producersCrc32c = producers === null ? null : crc32c(producers)
+  return success({
+    chunk: { ...read.value.chunk, hasCheckpoint, hasAborted: ranges.length > 0, producersCrc32c },
+    objects,
+  })
+}
+
+/** Reads a chunk that has only the batches. The error is a message. */
+export async function readRecords(
+  log: PartitionLog,
+  range: ChunkRange,
+  { attempt, nowMs, source }: ChunkOptions & { readonly source: 'files' | 'pinned' },
+): Promise<Result<ChunkUpload, string>> {
+  const parts: Buffer[] = []
+  const blocks: Block[] = []
+  let endOffset = range.startOffset
+  while (endOffset < range.endOffset && sizeOf(blocks) + BLOCK_BYTES <= CHUNK_BYTES) {
+    const read = await readBatches(log, endOffset, range.endOffset, source)
+    if (!read.ok) return read
+    if (read.value !== null) {
+      parts.push(read.value)
+      blocks.push(blockOf(read.value))
+    }
+    endOffset = read.value === null ? range.endOffset : blocks.at(-1)!.endOffset
+  }
+  const name = chunkName(attempt, range.startOffset)
   const maxTimestampMs = maxTimestampOf(blocks)
   const chunk: Chunk = {
     name,
@@ -62,23 +87,28 @@ export async function readChunk(
     sizeBytes: sizeOf(blocks),
     maxTimestampMs,
     newestMs: maxTimestampMs < 0 ? nowMs : maxTimestampMs,
-    hasCheckpoint,
-    hasAborted: ranges.length > 0,
-    producersCrc32c: producers === null ? null : crc32c(producers),
+    hasCheckpoint: false,
+    hasAborted: false,
+    producersCrc32c: null,
     blocks,
   }
-  return success({ chunk, objects })
+  return success({ chunk, objects: new Map(parts.length > 0 ? [[name + ChunkSuffix.records, parts]] : []) })
 }
 
 /** Returns up to a block of batches, or null if compaction has left none in the range. */
-async function readBatches(log: PartitionLog, start: number, end: number): Promise<Result<Buffer | null, string>> {
+async function readBatches(
+  log: PartitionLog,
+  start: number,
+  end: number,
+  source: 'files' | 'pinned',
+): Promise<Result<Buffer | null, string>> {
   // An empty result proves nothing, so the read is allowed to find the first batch after the range.
   const read = await log.read({
     startOffset: start as Offset,
     endOffsetMax: log.logEndOffset,
     bytesMax: BLOCK_BYTES,
     minimum: 'at-least-one-batch',
-    source: 'files',
+    source,
   })
   if (read.kind === 'failed') return failure(read.message)
   if (read.kind !== 'read' || read.sizeBytes === 0) return failure(`the local log has no record at offset ${start}`)

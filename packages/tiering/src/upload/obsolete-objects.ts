@@ -30,6 +30,11 @@ export class ObsoleteObjects {
     if (isContested) this.#contested = [...this.#contested, attempt].slice(-CONTESTED_VERSIONS_MAX)
   }
 
+  /** The backup finds the names in the committed manifests. */
+  leaveToBackup(): void {
+    this.#names = []
+  }
+
   /** An incomplete listing only leaves orphans, because nothing but the losers of a decided version is deleted. */
   async delete(): Outcome<void> {
     const { bucket, prefix } = this.#stored

@@ -12,7 +12,7 @@ import type { PartitionView } from '@kavka/replication'
 import { isLost } from '../bucket/bucket.ts'
 import type { Outcome, TierError } from '../bucket/bucket.ts'
 import { encodeChecked } from '../bucket/checked-json.ts'
-import { ADOPTION_VERSION_STEP, LAYOUT_VERSION, manifestName, newAttempt } from '../bucket/layout.ts'
+import { ADOPTION_VERSION_STEP, LAYOUT_VERSION, manifestName, newAttempt, versionPrefix } from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
 import type { TransferLimits } from '../bucket/transfer-limits.ts'
 import { ManifestDraft } from '../manifest/manifest-draft.ts'
@@ -48,6 +48,10 @@ export interface TierLeaderDependencies {
   readonly logger: Logger
   readonly config: () => TopicConfig
   readonly state: () => TierPartition | null
+  /** A restore still copies objects of the first manifest, so none of them may expire or be deleted. */
+  readonly isInheriting: () => boolean
+  /** Restore points use earlier manifests. The backup deletes the obsolete objects when those points expire. */
+  readonly hasBackup: () => boolean
   /** False for ever once this leader epoch or the tier has ended. */
   readonly isLeading: () => boolean
   /** Repeats the request until the metadata shows its result. Returns false if the leadership ends first. */
@@ -83,13 +87,15 @@ export class TierLeader {
 
   /** Steps must not overlap. */
   async step(): Step {
-    const { view, state, isLeading } = this.#dependencies
+    const { view, state, isLeading, isInheriting, hasBackup } = this.#dependencies
     if (!isLeading()) return IDLE
     const tier = state()
     if (tier === null) return this.#beginTier()
     if (view.log.logStartOffset > tier.endOffset)
       return (await this.#adoptNewerManifest(tier)) ?? this.#skipToLocalStart(tier)
     this.#deleteLocallyBefore(tier.startOffset)
+    const adopted = this.#manifest === null && hasBackup() ? await this.#adoptIfSuperseded(tier) : null
+    if (adopted !== null) return adopted
     const loaded = await this.#loadManifest(tier)
     if (!loaded.ok && loaded.error.kind === 'not-found') return (await this.#adoptNewerManifest(tier)) ?? loaded
     if (!loaded.ok) return loaded
@@ -99,7 +105,8 @@ export class TierLeader {
     const uploaded = isLeading() ? await this.#writeNextVersion(loaded.value) : IDLE
     this.#chunksMax = uploaded.ok ? CHUNKS_PER_STEP_MAX : 1
     if (!uploaded.ok) return uploaded
-    const deleted = await this.#obsolete.delete()
+    if (hasBackup()) this.#obsolete.leaveToBackup()
+    const deleted = isInheriting() ? IDLE : await this.#obsolete.delete()
     if (uploaded.value === 'more') return uploaded
     return !retained.ok ? retained : deleted.ok ? IDLE : deleted
   }
@@ -147,6 +154,15 @@ export class TierLeader {
       `The bucket has a newer manifest of partition ${partition} than the metadata, which was probably restored from a backup. The partition uses its records below offset ${endOffset}`,
     )
     return MORE
+  }
+
+  /** With a backup, a replaced manifest stays in the bucket. A failed upload is only one version ahead. */
+  async #adoptIfSuperseded(tier: TierPartition): Promise<Awaited<Step> | null> {
+    const { bucket, prefix } = this.#dependencies.stored
+    if (tier.manifestVersion === 0) return null
+    const later = await bucket.list(prefix + versionPrefix(tier.manifestVersion + 2))
+    if (!later.ok) return later
+    return later.value.objects.length === 0 ? null : this.#adoptNewerManifest(tier)
   }
 
   /** This replica has applied retention with older settings, or had a later start offset than the first leader. */
@@ -223,7 +239,7 @@ export class TierLeader {
     const draft = new ManifestDraft(nodes, attempt)
     const bounds = { ...tier, sizeBytes: sizeOf(nodes) }
     const expiry = expiryOf(bounds, view.log.tiering!.segments(), totalLimits(config()), clock.wallMs())
-    const expired = await draft.expire(expiry, stored.readPage)
+    const expired = this.#dependencies.isInheriting() ? IDLE : await draft.expire(expiry, stored.readPage)
     if (!expired.ok) return expired
     const wasContested = this.#isContested
     const uploaded = await this.#uploadChunks(draft, attempt, tier.endOffset)

@@ -27,6 +27,7 @@ import type { MetadataImage } from '../image.ts'
 import { resourceKey } from '../image.ts'
 import { elrEnabled } from '../partitions/partition-changes.ts'
 import type { ConfigRecord } from '../records.ts'
+import { checkBackupSettings } from './backup-settings.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
 import { checkSchemaValidation } from '../features/schema-validation.ts'
@@ -226,9 +227,11 @@ function checkOverrides(
     const contradiction = contradictionInGroupConfig(before, after, context.settings.config)
     return contradiction === null ? null : apiError(ErrorCode.INVALID_CONFIG, contradiction)
   }
-  return type === ConfigResourceType.BROKER && elrEnabled(context.image)
-    ? checkMinIsrWithElr(resource, before, after)
-    : null
+  if (type !== ConfigResourceType.BROKER) return null
+  return (
+    checkBackupSettings(context.image, resource, before, after) ??
+    (elrEnabled(context.image) ? checkMinIsrWithElr(resource, before, after) : null)
+  )
 }
 
 function checkTopic({ image, settings }: DecisionContext, before: Overrides, after: Overrides): ApiError | null {

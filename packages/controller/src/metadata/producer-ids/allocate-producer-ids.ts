@@ -3,8 +3,16 @@ import type { AllocateProducerIdsRequest, AllocateProducerIdsResponse, Encodable
 import { ErrorCode } from '@kavka/protocol'
 import type { Decision, DecisionContext } from '../decision.ts'
 import { decided } from '../decision.ts'
+import type { ProducerIdsRecord } from '../records.ts'
 
 const PRODUCER_ID_BLOCK_SIZE = 1000
+/** A cluster with older metadata skips this many IDs, because running producers may have IDs from the lost part. */
+export const PRODUCER_ID_GAP = 100_000_000
+
+/** A record that gives no block to a broker. */
+export function producerIdsFrom(nextProducerId: number): ProducerIdsRecord {
+  return { kind: 'producer-ids', brokerId: 0 as never, brokerEpoch: 0 as never, nextProducerId }
+}
 
 export function decideAllocateProducerIds(
   { image }: DecisionContext,

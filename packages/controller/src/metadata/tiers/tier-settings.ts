@@ -43,7 +43,7 @@ export function tiersDisabledBy(image: MetadataImage, configs: readonly ConfigRe
   return configs.flatMap(({ resourceType, resourceName, name, value }) => {
     if (resourceType !== ConfigResourceType.TOPIC || name !== REMOTE_STORAGE_ENABLE || isTrue(value)) return []
     const tier = tierOf(image, image.topics.byName.get(resourceName)!.id)
-    return tier === null ? [] : [tierRecord(tier, 'deleting')]
+    return tier === null ? [] : [tierRecord(tier, 'deleting', image.backup.current?.nextSequence)]
   })
 }
 

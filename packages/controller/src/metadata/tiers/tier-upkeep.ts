@@ -27,7 +27,9 @@ export function tierUpkeep({ image, random }: DecisionContext): MetadataRecord[]
 
 function erasedTiers(image: MetadataImage): MetadataRecord[] {
   return [...image.tiers.activeByTopicId].flatMap(([topicId, id]) =>
-    isLiveOrRestorable(image, topicId) ? [] : [tierRecord({ id, topicId }, 'deleting')],
+    isLiveOrRestorable(image, topicId)
+      ? []
+      : [tierRecord({ id, topicId }, 'deleting', image.backup.current?.nextSequence)],
   )
 }
 

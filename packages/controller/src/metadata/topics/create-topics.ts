@@ -121,9 +121,10 @@ function createdTopic(
   }
 }
 
-function topicConfigs(
+/** Validates the settings of a new topic. */
+export function topicConfigs(
   context: DecisionContext,
-  { name: topic, configs }: CreateTopicsRequestCreatableTopic,
+  { name: topic, configs }: Pick<CreateTopicsRequestCreatableTopic, 'name' | 'configs'>,
 ): Result<Map<string, string>, ApiError> {
   const values = new Map<string, string>()
   const nulls = configs.filter(({ value }) => value === null).map(({ name }) => name)

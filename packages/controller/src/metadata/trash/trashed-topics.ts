@@ -14,6 +14,7 @@ import { checkAllNodesCanRead, nodeThatCannotRead } from '../features/readable-p
 import { resourceKey } from '../image.ts'
 import type { MetadataChanges, MetadataImage, TopicImage } from '../image.ts'
 import type { ConfigRecord, MetadataRecord } from '../records.ts'
+import { isLoadingFromBackup } from '../restores-part.ts'
 import { restoreEpochOf } from './restore-plan.ts'
 import { currentTopicId, formerTopicIds } from './restored-topics-part.ts'
 import type { TrashEntry } from './trash-part.ts'
@@ -50,6 +51,8 @@ export function trashRetentionMs({ image, settings }: Pick<DecisionContext, 'ima
 export function trashRecords(context: DecisionContext, topic: TopicImage, nowMs: number): MetadataRecord[] {
   const retentionMs = trashRetentionMs(context)
   if (retentionMs === 0 || isCoordinatorTopic(topic.name)) return []
+  // Deleting a topic cancels its restore from a bucket, and its logs are incomplete.
+  if (isLoadingFromBackup(context.image, topic.id)) return []
   if (topic.partitions.length > TRASHED_PARTITIONS_MAX) return []
   return [
     {

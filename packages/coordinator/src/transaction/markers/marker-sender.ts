@@ -7,6 +7,7 @@ import type { NodeId, TrashNote, Uuid, WriteTxnMarkersRequest } from '@kavka/pro
 import { BatchedRequests } from '../../runtime/batched-requests.ts'
 import type { PartitionSet } from '../core/transaction.ts'
 import type { TransactionalProducer, TransactionEnding } from '../transaction-coordinator-api.ts'
+import { CommitGate } from './commit-gate.ts'
 import { answersByPartition } from './marker-channel.ts'
 import type { MarkerChannel } from './marker-channel.ts'
 import { MarkerTargets } from './marker-targets.ts'
@@ -49,6 +50,7 @@ export interface MarkerSenderDependencies {
 }
 
 export class MarkerSender {
+  readonly commits: CommitGate
   readonly #deps: MarkerSenderDependencies
   readonly #batches: BatchedRequests<Marker, ReadonlyMap<string, number>>
   /** Deduplicates deliveries, because a coordinator requests the markers again if its completion record fails. */
@@ -59,6 +61,7 @@ export class MarkerSender {
 
   constructor(deps: MarkerSenderDependencies) {
     this.#deps = deps
+    this.commits = new CommitGate(deps.scheduler)
     this.#batches = new BatchedRequests({
       itemsMax: MARKERS_PER_REQUEST_MAX,
       keyOf: ({ producerId }) => producerId,
@@ -90,7 +93,9 @@ export class MarkerSender {
     const key = `${ending.coordinatorPartition} ${ending.producerId} ${ending.producerEpoch}`
     if (this.#inFlight.has(key) || this.#stopped) return
     this.#inFlight.set(key, ending)
-    void this.#deliver(ending, owner, () => this.#inFlight.get(key) === ending && !this.#stopped).finally(() => {
+    const deliver = (): Promise<void> =>
+      this.#deliver(ending, owner, () => this.#inFlight.get(key) === ending && !this.#stopped)
+    void (ending.outcome === 'commit' ? this.commits.pass(deliver) : deliver()).finally(() => {
       if (this.#inFlight.get(key) === ending) this.#inFlight.delete(key)
       this.#leaderless.delete(ending)
     })
@@ -102,12 +107,15 @@ export class MarkerSender {
    * deliveries are requested again after the load.
    */
   forget(coordinatorPartition: number): void {
+    // The load can find commits that have some of their markers, which a hold must not delay.
+    this.commits.open()
     for (const [key, ending] of this.#inFlight)
       if (ending.coordinatorPartition === coordinatorPartition) this.#inFlight.delete(key)
   }
 
   stop(): void {
     this.#stopped = true
+    this.commits.open()
   }
 
   async #deliver(ending: CoordinatedEnding, owner: MarkerOwner, isWanted: () => boolean): Promise<void> {

@@ -108,7 +108,7 @@ export class CleanedLog implements LogCompaction {
     if (!this.isCompacted || segments.count === 1 || log.corruption !== null || log.unavailable() !== null) return null
     if (!log.access.canCompact) return null
     // Batches above the recovery point are not compacted, because recovery validates them in their original form.
-    const stableEndOffset = Math.min(log.lastStableOffset, log.recovery.recorded)
+    const stableEndOffset = Math.min(log.lastStableOffset, log.recovery.recorded, log.pins.lowest('stableOffset'))
     const { logStartOffset, logEndOffset } = log
     const { cleanedEndOffset } = log.compaction
     return log.guarded(() =>
@@ -152,7 +152,7 @@ export class CleanedLog implements LogCompaction {
       ),
       nowMs: log.ports.scheduler.wallMs(),
       deleteRetentionMs: config.deleteRetentionMs,
-      removableEndOffset: log.compaction.removableEndOffset,
+      removableEndOffset: Math.min(log.compaction.removableEndOffset, log.pins.lowest('cleanedByAllOffset')),
       segmentBytes: config.segmentBytes,
       segmentIndexBytes: config.segmentIndexBytes,
       indexIntervalBytes: config.indexIntervalBytes,

@@ -35,9 +35,14 @@ export function emptyRead(offset: Offset): LogReadOutcome {
   return { kind: 'read', records: NO_RECORDS, sizeBytes: 0, nextOffset: offset }
 }
 
+export function isOutOfRange(log: LogState, { startOffset, source }: LogReadRequest): boolean {
+  const firstOffset = source === 'pinned' ? log.segments.first.baseOffset : log.logStartOffset
+  return startOffset < firstOffset || startOffset > log.logEndOffset
+}
+
 /** Reads from the read cache if possible. A corrupt log bypasses it, so that all readers get the same errors. */
 export function readStored(log: LogState, request: LogReadRequest): LogReadOutcome | Promise<LogReadOutcome> {
-  if (log.corruption !== null || request.source === 'files') return readFiles(log, request)
+  if (log.corruption !== null || request.source !== undefined) return readFiles(log, request)
   const { contentVersion, ports } = log
   return (
     ports.readCache.read(log, request) ??
@@ -58,8 +63,7 @@ async function readFiles(log: LogState, request: LogReadRequest): Promise<LogRea
     const { generation } = log.access
     const outcome = await readSegments(log, request)
     // Retention may have deleted the records and their transaction index during the read.
-    const isOutside = request.startOffset > log.logEndOffset || request.startOffset < log.logStartOffset
-    if (isOutside && outcome.kind !== 'failed') {
+    if (isOutOfRange(log, request) && outcome.kind !== 'failed') {
       if (outcome.kind === 'read') outcome.memory?.giveBack()
       return { kind: 'offset-out-of-range' }
     }

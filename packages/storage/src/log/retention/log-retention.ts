@@ -17,17 +17,21 @@ export function deleteOldSegments(log: LogState): readonly string[] {
   // Staged writes for an old segment would recreate its file after the deletion.
   if (!log.writer.write()) return []
   const segments = log.segments.all
-  const plan = planRetention(retentionViews(log), log.config.remoteStorageEnable === true ? UNLIMITED : log.config, {
+  const views = retentionViews(log)
+  const plan = planRetention(views, log.config.remoteStorageEnable === true ? UNLIMITED : log.config, {
     logStartOffset: log.logStartOffset,
     highWatermark: log.highWatermark,
     nowMs: log.ports.scheduler.wallMs(),
     countMax: SEGMENTS_AT_ONCE_MAX,
   })
+  const endOffsets = views.slice(0, plan?.count ?? 0).map(({ endOffset }) => endOffset)
+  const count = log.pins.deletable(endOffsets, log.ports.scheduler.monotonicMs())
   if (plan === null) {
     warnOfFutureTimestamp(log)
     return []
   }
-  const { count, reason } = plan
+  if (count === 0) return []
+  const { reason } = plan
   const expired = reason === 'time' ? segments.slice(0, Math.min(count, segments.length - 1)) : []
   if (!expired.every((segment) => segment.verifyLargestTimestamp())) return deleteOldSegments(log)
   // A killed process may have deleted older segments only in the page cache. Sync those deletions first.

@@ -1,6 +1,6 @@
 /** Implements `LogTiering`. A disk error fails the log directory, and the result is then unknown. */
 import { assert } from '@kavka/kernel'
-import type { AbortedRange, LogTiering } from '../../partition-log.ts'
+import type { AbortedRange, LogTiering, PinnedLog } from '../../partition-log.ts'
 import { rollSegment } from '../append/segment-roll.ts'
 import type { LogState } from '../log-state.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
@@ -55,6 +55,20 @@ export class TieredLog implements LogTiering {
       if (replayProducers(log.segments, log.ports.files, producers, baseOffset) !== null) return null
       return encodeProducerSnapshot(Array.from(producers.entries, (one) => ({ ...one, transactionStartOffset: null })))
     })
+  }
+
+  pin(): PinnedLog {
+    const { pins, logStartOffset: startOffset, highWatermark, lastStableOffset, compaction } = this.#log
+    const { cleanedByAllOffset } = compaction
+    const pin = { neededOffset: startOffset, stableOffset: lastStableOffset, cleanedByAllOffset }
+    pins.add(pin)
+    return {
+      startOffset,
+      endOffset: highWatermark,
+      cleanedByAllOffset,
+      skipTo: (offset) => void (pin.neededOffset = offset),
+      release: () => pins.remove(pin),
+    }
   }
 
   get lacksProducers(): boolean {

@@ -1,0 +1,63 @@
+/** Background work that never overlaps itself, backs off after a failure, and remembers why it fails. */
+import type { BackupContext, Work } from './backup-context.ts'
+
+const BACKOFF_MS_MIN = 500
+const BACKOFF_MS_MAX = 60_000
+/** A leader election fails an attempt or two, which is no reason for a warning. */
+const QUIET_FAILURES = 2
+
+export interface TaskProblem {
+  readonly task: 'backup' | 'expiry' | 'restore'
+  readonly message: string
+  readonly sinceMs: number
+}
+
+const EVENTS = { backup: 'backup-failed', expiry: 'backup-expiry-failed', restore: 'backup-restore-failed' } as const
+
+export class RecurringTask {
+  /** The number of consecutive failures. */
+  failures = 0
+  readonly #context: BackupContext
+  readonly #task: TaskProblem['task']
+  readonly #purpose: string
+  #problem: TaskProblem | null = null
+  #isRunning = false
+  #retryMs = -Infinity
+
+  /** `purpose` completes "Failed to". */
+  constructor(context: BackupContext, task: TaskProblem['task'], purpose: string) {
+    this.#context = context
+    this.#task = task
+    this.#purpose = purpose
+  }
+
+  get isRunning(): boolean {
+    return this.#isRunning
+  }
+
+  get problem(): TaskProblem | null {
+    return this.failures > QUIET_FAILURES ? this.#problem : null
+  }
+
+  /** Forgets the failures and ends the backoff. */
+  reset(): void {
+    this.failures = 0
+    this.#problem = null
+    this.#retryMs = -Infinity
+  }
+
+  /** Does nothing during a run or a backoff. */
+  async run(work: () => Work, backoffMsMax = BACKOFF_MS_MAX): Promise<void> {
+    const { scheduler, calendar, logger, stopped } = this.#context
+    if (this.#isRunning || scheduler.monotonicMs() < this.#retryMs) return
+    this.#isRunning = true
+    const result = await work()
+    this.#isRunning = false
+    if (result.ok || stopped.count > 0) return this.reset()
+    const message = `Failed to ${this.#purpose}: ${result.error.message}`
+    this.#problem = { task: this.#task, message, sinceMs: this.#problem?.sinceMs ?? Math.floor(calendar.wallMs()) }
+    this.#retryMs =
+      scheduler.monotonicMs() + Math.min(BACKOFF_MS_MAX, backoffMsMax, BACKOFF_MS_MIN * 2 ** this.failures++)
+    logger[this.problem === null ? 'debug' : 'warn']({ event: EVENTS[this.#task] }, message)
+  }
+}

@@ -1,0 +1,45 @@
+/** The JSON objects that describe a backup to a reader without the cluster. */
+import type { BackupPoint, ClusterSettings } from '@kavka/controller'
+import type { BackupStepResponseLog, StartRestoreRequestConfig, StartRestoreRequestOrigin, Uuid } from '@kavka/protocol'
+
+/** One partition in a point. `backup-step-response.kschema` explains the fields. */
+export type BackedUpLog = BackupStepResponseLog
+
+export interface BackedUpTopic {
+  readonly name: string
+  readonly topicId: Uuid
+  readonly formerIds: readonly Uuid[]
+  readonly partitions: number
+  readonly replicationFactor: number
+  /** The highest of its partitions. */
+  readonly leaderEpoch: number
+  /** A topic of the coordinators or of the schema registry. */
+  readonly isInternal: boolean
+  readonly configs: readonly StartRestoreRequestConfig[]
+  /** The tiers of other clusters that had objects of this topic's tier, because a restore was still copying them. */
+  readonly tierOrigins: readonly StartRestoreRequestOrigin[]
+}
+
+export interface BackupOwner {
+  readonly layout: number
+  readonly clusterId: string
+  readonly backupId: Uuid
+}
+
+/** The object that publishes a restore point. */
+export interface PointSummary extends BackupOwner, BackupPoint {}
+
+export interface PointContent extends BackupOwner, ClusterSettings {
+  readonly nextProducerId: number
+  readonly topics: readonly BackedUpTopic[]
+  /** An incomplete point can lack partitions. */
+  readonly logs: readonly BackedUpLog[]
+}
+
+export function logKey({ topicId, partition }: Pick<BackedUpLog, 'topicId' | 'partition'>): string {
+  return `${topicId}-${partition}`
+}
+
+export function logsByKey(logs: readonly BackedUpLog[]): Map<string, BackedUpLog> {
+  return new Map(logs.map((log) => [logKey(log), log]))
+}

@@ -1,0 +1,76 @@
+/** Serves the requests of `kavka backup` and `kavka restore`, and the steps of the backup runner. */
+import type { BackupProblem } from '@kavka/backup'
+import type { Result } from '@kavka/kernel'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
+import type { ApiMessages, ExtensionApiName } from '@kavka/protocol'
+import { auditedRequest, CLUSTER } from '../security/authorizer.ts'
+import type { AnyApiHandler } from './api-table.ts'
+import type { ApiHandler, Need } from './handler.ts'
+import type { BrokerServices } from './services.ts'
+
+type Handler<Name extends ExtensionApiName> = ApiHandler<
+  ApiMessages[Name]['request'],
+  ApiMessages[Name]['response'],
+  BrokerServices
+>
+
+const refused = (errorCode: number): { readonly errorCode: number } => ({ errorCode })
+/** A location makes the brokers read it with their credentials, and a restore creates ACLs. */
+const ALTER_CLUSTER = { needs: (): Need[] => [['Alter Cluster', CLUSTER]], refused }
+
+const describeBackup: Handler<'DescribeBackup'> = {
+  apiKey: ApiKey.DescribeBackup,
+  versions: [0, 0],
+  access: { needs: ({ from }): Need[] => [[from === null ? 'Describe Cluster' : 'Alter Cluster', CLUSTER]], refused },
+  async handle({ from, allPoints }, _context, { backup }) {
+    if (from === null) return { kind: 'response', body: backup.status(allPoints) }
+    const found = await backup.backupsAt(from, allPoints)
+    return { kind: 'response', body: found.ok ? { ...backup.status(), backups: found.value } : errorOf(found.error) }
+  },
+}
+
+const createRestorePoint: Handler<'CreateRestorePoint'> = {
+  apiKey: ApiKey.CreateRestorePoint,
+  versions: [0, 0],
+  access: ALTER_CLUSTER,
+  handle: async (request, _context, { backup }) => ({
+    kind: 'response',
+    body: { ...bodyOf(await backup.createPoint(request)), runnerId: backup.runnerId },
+  }),
+}
+
+const restoreBackup: Handler<'RestoreBackup'> = {
+  apiKey: ApiKey.RestoreBackup,
+  versions: [0, 0],
+  access: ALTER_CLUSTER,
+  async handle(request, context, { backup, audit }) {
+    const begun = await backup.restore(request)
+    if (begun.ok && !request.validateOnly) {
+      const from = `from point ${begun.value.sequence} of backup ${begun.value.backupId}`
+      const topics = request.topics.map(({ name, newName }) => `topic ${name} being restored as ${newName} ${from}`)
+      audit.changed(auditedRequest(context), topics.length > 0 ? topics : [`cluster being restored ${from}`])
+    }
+    return { kind: 'response', body: bodyOf(begun) }
+  },
+}
+
+const backupStep: Handler<'BackupStep'> = {
+  apiKey: ApiKey.BackupStep,
+  versions: [0, 0],
+  handle: async (request, _context, { backup }) => ({ kind: 'response', body: await backup.step(request) }),
+}
+
+export const backupHandlers: readonly AnyApiHandler<BrokerServices>[] = [
+  describeBackup,
+  createRestorePoint,
+  restoreBackup,
+  backupStep,
+]
+
+function bodyOf<Body>(result: Result<Body, BackupProblem>): Body | ReturnType<typeof errorOf> {
+  return result.ok ? result.value : errorOf(result.error)
+}
+
+function errorOf({ errorCode = ErrorCode.KAFKA_STORAGE_ERROR, message }: BackupProblem) {
+  return { errorCode, errorMessage: message }
+}
