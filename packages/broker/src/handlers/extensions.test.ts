@@ -42,3 +42,13 @@ test('CheckBucket needs Alter on the cluster to delete orphans, and Describe on 
   expect(needs({ topic: null, deleteOrphans: false })).toEqual(['Describe Cluster'])
   expect(needs({ topic: 'orders', deleteOrphans: true })).toEqual(['Alter Cluster', 'Describe Topic'])
 })
+
+test.each([
+  [ApiKey.DescribeBackup, { from: null }, 'Describe Cluster'],
+  [ApiKey.DescribeBackup, { from: 's3://other' }, 'Alter Cluster'],
+  [ApiKey.CreateRestorePoint, {}, 'Alter Cluster'],
+  [ApiKey.RestoreBackup, { validateOnly: true }, 'Alter Cluster'],
+])('the backup API %i with %j needs %s', (key, request, permission) => {
+  const { access } = brokerExtensionHandlers.find(({ apiKey }) => apiKey === key)!
+  expect(access!.needs(request as never, {} as never).map(([needed]) => needed)).toEqual([permission])
+})
