@@ -1,3 +1,4 @@
 /** Continuous backup to a bucket, and the restore of a cluster or of single topics from it. */
 export { Backup } from './backup.ts'
 export type { Problem as BackupProblem } from './backup-context.ts'
+export { BACKUP_POSITION, oldestTierManifest, PointCheck } from './check/point-check.ts'

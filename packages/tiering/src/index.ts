@@ -22,6 +22,7 @@ export {
   versionPrefix,
 } from './bucket/layout.ts'
 export type { Attempt } from './bucket/layout.ts'
+export { checkChunk } from './check/chunk-check.ts'
 export { inheritedLocations, isInheriting } from './inherited-objects.ts'
 export { ManifestDraft } from './manifest/manifest-draft.ts'
 export { blocksOf, visitNodes } from './manifest/manifest-search.ts'

@@ -1,7 +1,8 @@
 /** Serves CheckBucket, the request of `kavka bucket check`. */
+import { BACKUP_POSITION, oldestTierManifest, PointCheck } from '@kavka/backup'
 import { failure, success } from '@kavka/kernel'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
-import type { CheckBucketRequest, CheckBucketResponse, Encodable } from '@kavka/protocol'
+import type { CheckBucketRequest, CheckBucketResponse, Encodable, Uuid } from '@kavka/protocol'
 import { checkBucket, tieredTopics } from '@kavka/tiering'
 import { CLUSTER } from '../security/authorizer.ts'
 import type { May } from '../security/permission.ts'
@@ -32,23 +33,38 @@ async function respond(
   services: BrokerServices,
   may: May<'Describe Topic'>,
 ): Promise<Encodable<CheckBucketResponse>> {
-  const { nodeId, config, tiering, logger } = services
+  const { nodeId, config, tiering, backup, logger } = services
   const bucket = config.kavkaBucketUrl?.url
   if (bucket === undefined)
     return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `Broker ${nodeId} has no bucket (kavka.bucket.url)` }
+  if (request.from?.tierId === BACKUP_POSITION.tierId) {
+    const isWanted = (topic: string): boolean => (request.topic ?? topic) === topic && may('Describe Topic', topic)
+    const point = await new PointCheck(backup.context, request.verify).run(request.from, isWanted)
+    return point.ok
+      ? { ...point.value, bucket }
+      : { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage: point.error.message }
+  }
+  const hasBackup = services.image().backup.current !== null
+  const isBackedUp = hasBackup && services.image().topics.byName.has(request.topic ?? '')
   const all = tieredTopics(services.image()).filter(({ topic }) => (request.topic ?? topic) === topic)
-  if (request.topic !== null && request.from === null && all.length === 0)
+  if (request.topic !== null && request.from === null && all.length === 0 && !isBackedUp)
     return {
       errorCode: ErrorCode.INVALID_REQUEST,
       errorMessage: `Topic ${request.topic} does not exist or is not tiered`,
     }
   const visible = all.filter(({ topic }) => may('Describe Topic', topic))
-  const checked = await checkBucket({ ...tiering.context, catchUp: () => catchUp(services) }, request, visible)
+  const ports = {
+    ...tiering.context,
+    catchUp: () => catchUp(services),
+    oldestManifest: (tierId: Uuid, partition: number) => oldestTierManifest(backup.context, tierId, partition),
+  }
+  const checked = await checkBucket(ports, request, visible)
   if (!checked.ok) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage: checked.error.message }
   const { length: objects } = checked.value.orphans
   if (request.deleteOrphans && objects > 0)
     logger.info({ event: 'orphans-deleted', objects }, `Deleted ${objects} orphaned objects from the bucket`)
-  return { ...checked.value, bucket, hiddenTopics: request.from === null ? all.length - visible.length : 0 }
+  const next = checked.value.next ?? (hasBackup ? BACKUP_POSITION : null)
+  return { ...checked.value, next, bucket, hiddenTopics: request.from === null ? all.length - visible.length : 0 }
 }
 
 async function catchUp({ metadata, nodeId }: BrokerServices) {

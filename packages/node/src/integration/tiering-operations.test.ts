@@ -29,9 +29,9 @@ async function until(condition: () => Promise<boolean>): Promise<void> {
 }
 
 /** Each record gets its own segment, because two do not fit into one. */
-async function produce(): Promise<void> {
+async function produce(name = 'orders'): Promise<void> {
   const records = buildBatch([{ timestamp: Date.now() - 1_000, key: null, value: Buffer.alloc(600_000) }])
-  const body = { acks: -1, timeoutMs: 5_000, topicData: [{ name: 'orders', partitionData: [{ index: 0, records }] }] }
+  const body = { acks: -1, timeoutMs: 5_000, topicData: [{ name, partitionData: [{ index: 0, records }] }] }
   await until(async () => {
     const { responses } = await client.toBroker(1, 'Produce', body, { versionMax: 12 })
     return responses[0]!.partitionResponses[0]!.errorCode === ErrorCode.NONE
@@ -109,6 +109,39 @@ test('the bucket check finds a missing object and deletes an orphan', async () =
   expect(objects('.log')).toHaveLength(3)
   await expect(check({ topic: 'other' })).rejects.toThrow('Topic other does not exist or is not tiered')
 })
+
+test('the bucket check keeps the objects of restore points, and finds a corrupt object of the backup', async () => {
+  const configs = [{ name: 'kavka.backup.enable', configOperation: 0, value: 'true' }]
+  await client.toBroker(1, 'IncrementalAlterConfigs', { resources: [{ resourceType: 4, resourceName: '', configs }] })
+  const createPoint = (full = false) =>
+    until(async () => (await client.toBroker(1, 'CreateRestorePoint', { full })).point !== null)
+  await until(async () => (await client.toBroker(1, 'DescribeBackup', {})).isEnabled)
+  await client.toBroker(1, 'CreateTopics', {
+    topics: [{ name: 'local', numPartitions: 1, replicationFactor: 1 }],
+    timeoutMs: 10_000,
+  })
+  await produce('local')
+  await createPoint()
+  // The second upload does not list the point's manifest as obsolete any more.
+  for (const sizeBytes of [3_000_000, 3_600_000]) {
+    await produce()
+    await reaches(`${REMOTE}logsizebytes{topic="orders"}`, sizeBytes)
+  }
+  const [first] = objects('.log').filter((path) => !path.includes('kavka.backups'))
+  writeFileSync(first!.replace(/\d\.log$/, '9.log'), 'x')
+  const tiers = await client.toBroker(1, 'CheckBucket', { deleteOrphans: true })
+  expect(tiers).toMatchObject({ orphans: [{ sizeBytes: 1 }], unknown: [] })
+
+  const check = () => client.toBroker(1, 'CheckBucket', { verify: true, from: tiers.next })
+  expect(await check()).toMatchObject({ objects: 1, faults: [] })
+  writeFileSync(
+    objects('.log').find((path) => path.includes('kavka.backups'))!,
+    Buffer.alloc(700_000),
+  )
+  expect((await check()).faults).toMatchObject([{ topic: 'local', problem: 'corrupt', content: 'backup' }])
+  await createPoint(true)
+  expect(await check()).toMatchObject({ objects: 1, faults: [] })
+}, 30_000)
 
 test('a manifest that fails to load is reported, with the lag that it causes (KAFKA-19425)', async () => {
   await cluster.stop(1)

@@ -1284,6 +1284,8 @@ export interface CheckBucketResponse {
   readonly objects: number
   readonly sizeBytes: number
   readonly hiddenTopics: number
+  readonly backupPartitions: number
+  readonly inheritedPartitions: number
   readonly faults: readonly CheckBucketResponseFault[]
   readonly orphans: readonly CheckBucketResponseOrphan[]
   readonly unknown: readonly CheckBucketResponseUnknown[]
@@ -1342,6 +1344,8 @@ export const checkBucketResponseCodec: MessageCodec<CheckBucketResponse> = defin
         objects: 0,
         sizeBytes: 0,
         hiddenTopics: 0,
+        backupPartitions: 0,
+        inheritedPartitions: 0,
         faults: [],
         orphans: [],
         unknown: [],
@@ -1358,6 +1362,8 @@ export const checkBucketResponseCodec: MessageCodec<CheckBucketResponse> = defin
       const objects: number = r.int32()
       const sizeBytes: number = r.int64()
       const hiddenTopics: number = r.int32()
+      const backupPartitions: number = r.int32()
+      const inheritedPartitions: number = r.int32()
       const faults: readonly CheckBucketResponseFault[] = readCheckBucketResponseFaultList(r, v, r.compactArrayCount(26))
       const orphans: readonly CheckBucketResponseOrphan[] = readCheckBucketResponseOrphanList(r, v, r.compactArrayCount(10))
       const unknown: readonly CheckBucketResponseUnknown[] = readCheckBucketResponseUnknownList(r, v, r.compactArrayCount(15))
@@ -1373,6 +1379,8 @@ export const checkBucketResponseCodec: MessageCodec<CheckBucketResponse> = defin
           objects,
           sizeBytes,
           hiddenTopics,
+          backupPartitions,
+          inheritedPartitions,
           faults,
           orphans,
           unknown,
@@ -1389,6 +1397,8 @@ export const checkBucketResponseCodec: MessageCodec<CheckBucketResponse> = defin
         objects,
         sizeBytes,
         hiddenTopics,
+        backupPartitions,
+        inheritedPartitions,
         faults,
         orphans,
         unknown,
@@ -1413,6 +1423,10 @@ export const checkBucketResponseCodec: MessageCodec<CheckBucketResponse> = defin
       w.int64(sizeBytes)
       const hiddenTopics = x.hiddenTopics ?? 0
       w.int32(hiddenTopics)
+      const backupPartitions = x.backupPartitions ?? 0
+      w.int32(backupPartitions)
+      const inheritedPartitions = x.inheritedPartitions ?? 0
+      w.int32(inheritedPartitions)
       const faults = x.faults ?? []
       w.unsignedVarint(faults.length + 1)
       writeCheckBucketResponseFaultList(w, faults, v)

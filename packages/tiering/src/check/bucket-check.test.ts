@@ -1,3 +1,4 @@
+import { emptyImage } from '@kavka/controller'
 import type { MetadataImage, Tier, TierPartition } from '@kavka/controller'
 import { failure, LONG_MAX, seededRandom, Signal, success } from '@kavka/kernel'
 import { crc32c } from '@kavka/protocol'
@@ -72,7 +73,8 @@ class Fixture {
       clusterId: 'cluster',
       bucket: new Bucket(() => success({ ...store.connect(), list })),
       downloads: new TransferLimits(limits),
-      image: () => ({ tiers: { byId: new Map([[TIER_ID, tier()]]) } }) as unknown as MetadataImage,
+      image: () => ({ ...emptyImage, tiers: { byId: new Map([[TIER_ID, tier()]]) } }) as unknown as MetadataImage,
+      oldestManifest: () => Promise.resolve(null),
       catchUp: () => {
         if (!this.hasController) return Promise.resolve(failure({ kind: 'unavailable', message: 'stale' } as const))
         this.seen = this.committed

@@ -7,6 +7,7 @@ import { tierOf } from '@kavka/controller'
 import type { MetadataImage, Tier } from '@kavka/controller'
 import type { CheckBucketRequest, CheckBucketResponse } from '@kavka/protocol'
 import type { Outcome } from '../bucket/bucket.ts'
+import { isInheriting } from '../inherited-objects.ts'
 import type { TieringContext } from '../tiering-context.ts'
 import type { CheckContext, Findings } from './check-context.ts'
 import { PartitionCheck } from './partition-check.ts'
@@ -26,7 +27,7 @@ export interface TieredTopic {
 }
 
 export type CheckPorts = Pick<TieringContext, 'bucket' | 'downloads' | 'image' | 'clusterId' | 'scheduler'> &
-  Pick<CheckContext, 'catchUp'>
+  Pick<CheckContext, 'catchUp' | 'oldestManifest'>
 
 /** Returns the live and the deleted topics that have a tier, in the order of the tier IDs. */
 export function tieredTopics(image: MetadataImage): TieredTopic[] {
@@ -50,7 +51,15 @@ export async function checkBucket(
 ): Outcome<Findings & { readonly next: Position }> {
   const { scheduler } = ports
   const { verify, deleteOrphans, from } = request
-  const found: Findings = { partitions: 0, objects: 0, sizeBytes: 0, faults: [], orphans: [], unknown: [] }
+  const found: Findings = {
+    partitions: 0,
+    inheritedPartitions: 0,
+    objects: 0,
+    sizeBytes: 0,
+    faults: [],
+    orphans: [],
+    unknown: [],
+  }
   const dueMs = scheduler.monotonicMs() + REQUEST_MS
   const isDue = (): boolean =>
     scheduler.monotonicMs() >= dueMs ||
@@ -77,6 +86,10 @@ async function checkTiers(context: CheckContext, topics: readonly TieredTopic[],
     const resumed = from?.tierId === tierId ? from : null
     for (const partition of [...tier.partitions.keys()].toSorted((a, b) => a - b)) {
       if (partition < (resumed?.partition ?? 0)) continue
+      if (isInheriting(context.image(), tier.topicId, partition)) {
+        found.inheritedPartitions++
+        continue
+      }
       if (found.partitions > 0 && context.isDue())
         return success({ ...NO_POSITION, tierId, partition, endOffset: tier.partitions.get(partition)!.endOffset })
       const position = resumed?.partition === partition ? resumed : null

@@ -1,5 +1,6 @@
-import type { CheckBucketResponse } from '@kavka/protocol'
+import type { CheckBucketResponse, Uuid } from '@kavka/protocol'
 import type { Outcome } from '../bucket/bucket.ts'
+import type { Attempt } from '../bucket/layout.ts'
 import type { TieringContext } from '../tiering-context.ts'
 
 export interface CheckContext extends Pick<TieringContext, 'bucket' | 'downloads' | 'image' | 'clusterId'> {
@@ -7,6 +8,8 @@ export interface CheckContext extends Pick<TieringContext, 'bucket' | 'downloads
   readonly deleteOrphans: boolean
   /** Waits until the image has everything that was committed before the call. */
   readonly catchUp: () => Outcome<void>
+  /** The manifest in the backup's oldest point, or null if it is unknown. */
+  readonly oldestManifest: (tierId: Uuid, partition: number) => Promise<Attempt | null>
   /** True when the response is due. */
   readonly isDue: () => boolean
   readonly found: Findings
@@ -15,6 +18,7 @@ export interface CheckContext extends Pick<TieringContext, 'bucket' | 'downloads
 /** The content of one response. */
 export interface Findings {
   partitions: number
+  inheritedPartitions: number
   objects: number
   sizeBytes: number
   readonly faults: Fault[]

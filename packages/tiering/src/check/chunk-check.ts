@@ -9,6 +9,8 @@ import type { Chunk } from '../manifest/manifest.ts'
 import { StoredPartition } from '../manifest/stored-partition.ts'
 import type { CheckContext, LostObject } from './check-context.ts'
 
+type ChunkPorts = Pick<CheckContext, 'bucket' | 'downloads' | 'verify'>
+
 interface Read extends Omit<LostObject, 'problem'> {
   readonly sizeBytes: number
   run(): Outcome<unknown>
@@ -16,7 +18,7 @@ interface Read extends Omit<LostObject, 'problem'> {
 
 /** `listed` has the sizes from a listing, by name. Without `verify`, only the objects that it lacks are requested. */
 export async function checkChunk(
-  context: CheckContext,
+  context: ChunkPorts,
   prefix: string,
   chunk: Chunk,
   listed: ReadonlyMap<string, number>,
@@ -51,7 +53,7 @@ function partsOf(chunk: Chunk): Omit<Read, 'run'>[] {
     .filter(({ name }) => objectsOf(chunk).includes(name))
 }
 
-function fullReads({ bucket }: CheckContext, prefix: string, chunk: Chunk): Read[] {
+function fullReads({ bucket }: ChunkPorts, prefix: string, chunk: Chunk): Read[] {
   const stored = new StoredPartition(bucket, prefix)
   return partsOf(chunk).flatMap((part): Read[] => {
     if (part.content === 'aborted') return [{ ...part, run: () => bucket.uncachedJson(prefix + part.name) }]
@@ -67,7 +69,7 @@ function fullReads({ bucket }: CheckContext, prefix: string, chunk: Chunk): Read
 }
 
 /** The manifest has only the size of the records, so the other objects must merely not be empty. */
-function probes({ bucket }: CheckContext, prefix: string, chunk: Chunk, listed: ReadonlyMap<string, number>): Read[] {
+function probes({ bucket }: ChunkPorts, prefix: string, chunk: Chunk, listed: ReadonlyMap<string, number>): Read[] {
   return partsOf(chunk).flatMap((part) => {
     const sizeBytes = part.content === 'records' ? chunk.sizeBytes : 1
     const isListed = (listed.get(part.name) ?? 0) >= sizeBytes

@@ -1,11 +1,13 @@
 /** Finds the listed objects of a partition that no manifest will ever use. */
 import { success } from '@kavka/kernel'
 import type { StoredObject } from '@kavka/kernel'
+import type { TierPartition } from '@kavka/controller'
 import type { Outcome } from '../bucket/bucket.ts'
 import { ADOPTION_VERSION_STEP, manifestName, offsetOfName, versionOfName } from '../bucket/layout.ts'
 import { objectsOf } from '../manifest/manifest.ts'
 import type { CheckContext } from './check-context.ts'
-import type { LiveManifest, ManifestPath } from './live-manifest.ts'
+import { LiveManifest } from './live-manifest.ts'
+import type { ManifestPath } from './live-manifest.ts'
 import { countUnknown } from './unknown-objects.ts'
 
 /** Consumers share the limit on concurrent downloads, and must not queue behind a whole listing. */
@@ -32,13 +34,20 @@ function precedesAdoption(name: string, { state }: ManifestPath): boolean {
   )
 }
 
+async function oldestKept(context: CheckContext, prefix: string, state: TierPartition): Promise<LiveManifest> {
+  const attempt = await context.oldestManifest(state.tierId, state.partition)
+  return new LiveManifest(context, prefix, () => attempt && { ...state, ...attempt })
+}
+
 export async function sweepOrphans(
-  { bucket, downloads, deleteOrphans, found }: CheckContext,
+  context: CheckContext,
   prefix: string,
   manifest: LiveManifest,
   objects: readonly StoredObject[],
 ): Outcome<void> {
+  const { bucket, downloads, deleteOrphans, found } = context
   const candidates: StoredObject[] = []
+  let oldest: LiveManifest | null = null
   for (const object of objects) {
     const name = object.key.slice(prefix.length)
     const offset = offsetOfName(name)
@@ -46,8 +55,15 @@ export async function sweepOrphans(
     const path = await manifest.pathTo(offset)
     if (!path.ok) return path
     if (!isOrphan(name, path.value)) continue
-    if (precedesAdoption(name, path.value)) countUnknown(found, { prefix, kind: 'history' }, object.size)
-    else candidates.push(object)
+    if (precedesAdoption(name, path.value)) {
+      countUnknown(found, { prefix, kind: 'history' }, object.size)
+      continue
+    }
+    // Restore points use earlier manifests, so the object must be an orphan of the oldest of them too.
+    if (context.image().backup.current !== null) oldest ??= await oldestKept(context, prefix, path.value.state!)
+    const kept = (await oldest?.pathTo(offset)) ?? path
+    if (!kept.ok) return kept
+    if (isOrphan(name, kept.value)) candidates.push(object)
   }
   // A listing can still have objects that the leader has deleted.
   const orphans: StoredObject[] = []

@@ -8,7 +8,7 @@ import type { Outcome } from '../bucket/bucket.ts'
 import { BACKUPS_PREFIX, clusterPrefix, LAYOUT_PREFIX, offsetOfName } from '../bucket/layout.ts'
 import type { CheckContext, Findings } from './check-context.ts'
 
-type Unknown = { readonly prefix: string; readonly kind: 'cluster' | 'tier' | 'name' | 'history' }
+type Unknown = { readonly prefix: string; readonly kind: 'cluster' | 'tier' | 'name' | 'history' | 'backup' }
 
 /** Lists one page of the whole layout, and returns the token of the next one. */
 export async function findUnknownObjects(context: CheckContext, token: string | null): Outcome<string | null> {
@@ -16,8 +16,10 @@ export async function findUnknownObjects(context: CheckContext, token: string | 
   const page = await bucket.list(LAYOUT_PREFIX, token ?? undefined)
   if (!page.ok) return page
   const { objects, next = null } = page.value
-  // A tier may have been created since this broker's image.
-  const caughtUp = objects.some(({ key }) => unknownPartOf(context, key)?.kind === 'tier') ? await catchUp() : null
+  // A tier or a backup may have been created since this broker's image.
+  const caughtUp = objects.some(({ key }) => ['tier', 'backup'].includes(unknownPartOf(context, key)?.kind ?? ''))
+    ? await catchUp()
+    : null
   if (caughtUp?.ok === false) return caughtUp
   for (const { key, size } of objects) {
     const unknown = unknownPartOf(context, key)
@@ -37,7 +39,7 @@ function unknownPartOf({ clusterId, image }: CheckContext, key: string): Unknown
   const [, , tierId, partition = '', ...name] = parts
   const upTo = (count: number, kind: Unknown['kind']): Unknown =>
     parts.length > count ? { prefix: `${parts.slice(0, count).join('/')}/`, kind } : { prefix: key, kind: 'name' }
-  if (key.startsWith(BACKUPS_PREFIX)) return null
+  if (key.startsWith(BACKUPS_PREFIX)) return parts[3] === image().backup.current?.backupId ? null : upTo(4, 'backup')
   if (!key.startsWith(clusterPrefix(clusterId))) return upTo(2, 'cluster')
   if (!image().tiers.byId.has(tierId as Uuid)) return upTo(3, 'tier')
   return /^\d+$/.test(partition) && offsetOfName(name.join('/')) !== null ? null : upTo(5, 'name')

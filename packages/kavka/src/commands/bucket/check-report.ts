@@ -14,13 +14,24 @@ type Unknown = CheckBucketResponse['unknown'][number]
 const UNKNOWN_KINDS: Readonly<Record<string, string>> = {
   cluster: 'another cluster ID',
   tier: 'no topic in the metadata',
+  backup: 'another backup, from which you can restore',
   name: 'not written by Kavka',
   history: 'unused since older metadata was restored',
 }
 
 export class CheckReport {
   readonly #run: { readonly broker: number; readonly verify: boolean; readonly deleteOrphans: boolean }
-  readonly #totals = { partitions: 0, objects: 0, sizeBytes: 0, hiddenTopics: 0, faults: 0, orphans: 0, orphanBytes: 0 }
+  readonly #totals = {
+    partitions: 0,
+    backupPartitions: 0,
+    inheritedPartitions: 0,
+    objects: 0,
+    sizeBytes: 0,
+    hiddenTopics: 0,
+    faults: 0,
+    orphans: 0,
+    orphanBytes: 0,
+  }
   readonly #faults: ReturnType<typeof explained>[] = []
   readonly #orphans: { readonly key: string; readonly sizeBytes: number }[] = []
   readonly #unknown = new Map<string, Omit<Unknown, 'unknownTags'>>()
@@ -34,7 +45,15 @@ export class CheckReport {
   add(page: CheckBucketResponse): void {
     const totals = this.#totals
     this.#bucket = page.bucket
-    for (const key of ['partitions', 'objects', 'sizeBytes', 'hiddenTopics'] as const) totals[key] += page[key]
+    for (const key of [
+      'partitions',
+      'backupPartitions',
+      'inheritedPartitions',
+      'objects',
+      'sizeBytes',
+      'hiddenTopics',
+    ] as const)
+      totals[key] += page[key]
     for (const fault of page.faults) if (totals.faults++ < KEPT_MAX) this.#faults.push(explained(fault))
     for (const { key, sizeBytes } of page.orphans) {
       if (totals.orphans++ < KEPT_MAX) this.#orphans.push({ key, sizeBytes })
@@ -65,18 +84,21 @@ export class CheckReport {
   }
 
   progress(): string {
-    const { objects, sizeBytes, partitions } = this.#totals
-    return `Checked ${counted(objects, 'object')} (${formatSize(sizeBytes)}) of ${counted(partitions, 'partition')}`
+    const { objects, sizeBytes, partitions, backupPartitions } = this.#totals
+    const ofBackup = ` in tiered storage and ${backupPartitions} in the newest restore point,`
+    return `Checked ${counted(objects, 'object')} (${formatSize(sizeBytes)}) of ${counted(partitions, 'partition')}${backupPartitions > 0 ? ofBackup : ''}`
   }
 
   text(): string {
     const { broker, verify, deleteOrphans } = this.#run
-    const { faults, orphans, orphanBytes, hiddenTopics } = this.#totals
+    const { faults, orphans, orphanBytes, hiddenTopics, inheritedPartitions } = this.#totals
     const orphaned = `${counted(orphans, 'orphaned object')} (${formatSize(orphanBytes)})`
     const lines = [
       `${this.progress()} in ${this.#bucket}, through broker ${broker}.`,
       this.#error !== null && `The check is incomplete: ${this.#error}`,
       hiddenTopics > 0 && `Skipped ${counted(hiddenTopics, 'topic')} that you may not describe.`,
+      inheritedPartitions > 0 &&
+        `Skipped ${counted(inheritedPartitions, 'tiered partition')} whose objects a restore has not copied.`,
       `Found ${faults === 0 ? 'no missing or corrupt object' : counted(faults, 'missing or corrupt object')}.`,
       !verify && 'The checksums of the records were not verified; --verify downloads and verifies them.',
       orphans > 0 && (deleteOrphans ? `Deleted ${orphaned}.` : `Found ${orphaned}; --delete-orphans deletes them.`),
@@ -115,6 +137,10 @@ function explained({ topic, isInTrash, partition, key, problem, content, startOf
     producers: [
       `No record is affected. A replica whose log starts at offset ${endOffset} cannot recognize retries of earlier batches.`,
       `${putBack} It is no longer used once the local log starts after that offset.`,
+    ],
+    backup: [
+      `The newest restore point cannot restore ${offsets}, and later points may use the same object.`,
+      'Run `kavka backup now --full`. Earlier points that use the object work again only if you put it back.',
     ],
     aborted: [`${unreadable}, because their aborted transactions are not known.`, giveUp],
     page: [`${unreadable}, because the list of their objects is lost.`, giveUp],

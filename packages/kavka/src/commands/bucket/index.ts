@@ -20,7 +20,7 @@ interface CheckOptions extends ClientOptions {
 }
 
 export function addBucketCommands(program: Command): void {
-  const bucket = program.command('bucket').description('check the bucket of tiered storage')
+  const bucket = program.command('bucket').description('check the bucket of tiered storage and the backup')
   clientCommand(
     bucket,
     'check',
