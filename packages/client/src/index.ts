@@ -93,7 +93,12 @@ export { describeCluster, fencedBrokers } from './admin/describe-cluster.ts'
 export { diagnoseCluster } from './diagnosis/cluster/diagnose-cluster.ts'
 export type { ClusterDiagnosis } from './diagnosis/cluster/diagnose-cluster.ts'
 export { missingReplicas, surveyTopics } from './diagnosis/cluster/topic-survey.ts'
-export { TIERING_VERDICT_KINDS, VERDICT_KINDS, VERDICT_REASONS } from './diagnosis/cluster/verdict.ts'
+export {
+  BACKUP_VERDICT_KINDS,
+  TIERING_VERDICT_KINDS,
+  VERDICT_KINDS,
+  VERDICT_REASONS,
+} from './diagnosis/cluster/verdict.ts'
 export type { Verdict, VerdictKind } from './diagnosis/cluster/verdict.ts'
 export { diagnoseGroup } from './diagnosis/group/diagnose-group.ts'
 export { isWaitingForTransaction } from './diagnosis/group/blocker-rules.ts'
@@ -101,7 +106,7 @@ export { LAG_HISTORY_MS, LagHistory } from './diagnosis/group/lag-history.ts'
 export type { GroupEvidence } from './diagnosis/group/lag-history.ts'
 export { lagMsOf, lagOf } from './diagnosis/group/measurement.ts'
 export type { PartitionMeasurement } from './diagnosis/group/measurement.ts'
-export { counted, listed } from './diagnosis/wording.ts'
+export { counted, durationText, listed, numbered } from './diagnosis/wording.ts'
 export { positionIn, resolvePosition } from './admin/positions.ts'
 export type { Position, ResolvedPosition } from './admin/positions.ts'
 export { AbortedTransactions, readFetched } from './consumer/fetched-records.ts'
@@ -151,3 +156,9 @@ export {
 export { deleteUser, describeUser, listUsers, setUserPassword } from './admin/users.ts'
 export type { ScramUser } from './admin/users.ts'
 export { groupedByHost } from './cluster/process-hosts.ts'
+export { backupStatus } from './admin/backup-status.ts'
+export type { BackupStatus, RestoreProgress } from './admin/backup-status.ts'
+export { createRestorePoint, listBackups } from './admin/restore-points.ts'
+export type { RestorePoint } from './admin/restore-points.ts'
+export { startRestore, waitForRestore } from './admin/restore-backup.ts'
+export { backupReportIn, isBackupStale } from './diagnosis/cluster/backup-verdicts.ts'

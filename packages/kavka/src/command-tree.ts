@@ -26,6 +26,8 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
     broker: async () => (await import('./commands/broker/index.ts')).addBrokerCommands,
     quorum: async () => (await import('./commands/quorum/index.ts')).addQuorumCommands,
     bucket: async () => (await import('./commands/bucket/index.ts')).addBucketCommands,
+    backup: async () => (await import('./commands/backup/index.ts')).addBackupCommands,
+    restore: async () => (await import('./commands/backup/restore.ts')).addRestoreCommand,
     config: async () => (await import('./commands/config/index.ts')).addConfigCommands,
     doctor: async () => (await import('./commands/doctor.ts')).addDoctorCommand,
   },

@@ -36,6 +36,22 @@ export interface BrokerSelfReport {
   readonly placementStall: string | null
   /** Absent if the cluster has no tier, or if the user may not describe the cluster. */
   readonly tiering?: TieringReport | undefined
+  /** Absent if the cluster has neither a backup nor a running restore, or if the user may not describe the cluster. */
+  readonly backup?: BackupReport | undefined
+}
+
+export interface BackupReport {
+  readonly isEnabled: boolean
+  readonly intervalMs: number
+  readonly retentionMs: number
+  readonly points: number
+  readonly newest: { readonly ageMs: number; readonly sizeBytes: number } | null
+  /** The age of the newest restore point, or of the backup if it has none. Null while it is disabled or idle. */
+  readonly unprotectedMs: number | null
+  /** The failing work of this broker. `task` is `backup`, `expiry` or `restore`. */
+  readonly problems: readonly { readonly task: string; readonly message: string; readonly durationMs: number }[]
+  readonly loadingTopics: number
+  readonly isCreatingTopics: boolean
 }
 
 export interface TieringReport {

@@ -152,6 +152,7 @@ export type {
   PlacementStep,
 } from './placement-commands.ts'
 export type {
+  BackupReport,
   BrokerEvidence,
   BrokerSelfReport,
   ClusterEvidence,

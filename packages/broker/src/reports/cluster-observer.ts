@@ -27,11 +27,12 @@ import { contextOfNode } from '../controller-gateway/controller-gateway.ts'
 import type { BrokerServices } from '../handlers/services.ts'
 import { replicasBehind } from '../lifecycle/readiness.ts'
 import type { PlacementService } from '../placement/placement-service.ts'
+import { BackupReporter } from './backup-reporter.ts'
 import { settledWithin } from './settled-within.ts'
 
 export interface ClusterObserverDependencies extends Pick<
   BrokerServices,
-  'nodeId' | 'scheduler' | 'image' | 'imageChanges' | 'replicas' | 'controller'
+  'nodeId' | 'scheduler' | 'image' | 'imageChanges' | 'replicas' | 'controller' | 'backup'
 > {
   /** A channel whose responses are never queued behind slow requests. */
   readonly probes: BrokerChannel
@@ -67,6 +68,7 @@ const SURVEYED = ['topics', 'brokers', 'configs', 'placement'] as const
 export class ClusterObserver {
   readonly #deps: ClusterObserverDependencies
   readonly #startedMs: number
+  readonly #backup: BackupReporter
   readonly #rounds = new Map<QueryOf<'health'>, Promise<Round>>()
   /** The time of the first unanswered request to each process. */
   readonly #askedSinceMs = new Map<string, number>()
@@ -75,6 +77,7 @@ export class ClusterObserver {
 
   constructor(deps: ClusterObserverDependencies) {
     this.#deps = deps
+    this.#backup = new BackupReporter(deps.backup)
     this.#startedMs = deps.scheduler.monotonicMs()
     const unsubscribe = deps.imageChanges.subscribe(() => {
       this.#hasCaughtUp = isInSync(deps.image(), deps.nodeId, deps.brokerEpoch())
@@ -98,6 +101,7 @@ export class ClusterObserver {
       replicationProblems: this.#deps.replicationProblems(),
       placementStall: placement.localStatus.progress?.stall?.message ?? null,
       tiering: this.#deps.tieringReport(),
+      backup: this.#backup.report(),
     }
   }
 
@@ -223,5 +227,13 @@ function visibleTo({ isVisible, mayDescribeCluster }: Viewer, self: BrokerSelfRe
   }
   if (mayDescribeCluster) return { ...self, corruptLogs, tiering }
   const offlineDirectories = self.offlineDirectories.map(() => 'a log directory')
-  return { ...self, corruptLogs, offlineDirectories, replicationProblems: [], placementStall: null, tiering: undefined }
+  return {
+    ...self,
+    corruptLogs,
+    offlineDirectories,
+    replicationProblems: [],
+    placementStall: null,
+    tiering: undefined,
+    backup: undefined,
+  }
 }

@@ -39,6 +39,14 @@ const overview = z.object({
   offlinePartitions: z.number(),
   underMinIsrPartitions: z.number(),
   underReplicatedPartitions: z.number(),
+  backup: z
+    .object({
+      isEnabled: z.boolean(),
+      points: z.number(),
+      ageMs: count.describe('The age of the newest restore point'),
+    })
+    .nullable()
+    .describe('Null without a continuous backup, or without Describe on the cluster'),
   /** Whether `/nodes` can kill, pause and restart nodes; true only under `kavka cluster`. */
   canControlNodes: z.boolean(),
   authorizedOperations,

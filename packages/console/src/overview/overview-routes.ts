@@ -1,7 +1,7 @@
-import { addressText, controllerIdOf, diagnoseCluster } from '@kavka/client'
+import { addressText, backupReportIn, controllerIdOf, diagnoseCluster } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route, RouteContext } from '@kavka/http'
-import type { NodeId } from '@kavka/protocol'
+import type { ClusterEvidence, NodeId } from '@kavka/protocol'
 import { authorizedOperations } from '../authorized-operations.ts'
 import type { ConsoleNode } from '../console-node.ts'
 import { commands } from '../contracts/commands.ts'
@@ -57,7 +57,13 @@ async function overviewOf(node: ConsoleNode, recorder: TimelineRecorder, context
     offlinePartitions: offline.length,
     underMinIsrPartitions: underMinIsr.length,
     underReplicatedPartitions: underReplicated.length,
+    backup: backupOf(reported),
     canControlNodes: node.supervisor !== null && access.may('Alter'),
     authorizedOperations: authorizedOperations(access),
   }
+}
+
+function backupOf(evidence: ClusterEvidence): Overview['backup'] {
+  const { isEnabled = false, points = 0, newest } = backupReportIn(evidence) ?? {}
+  return isEnabled || points > 0 ? { isEnabled, points, ageMs: newest?.ageMs ?? null } : null
 }

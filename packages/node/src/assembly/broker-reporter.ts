@@ -42,6 +42,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     controller: broker.gateway,
     probes: broker.channels.channel('probes'),
     replicas: broker.replicas,
+    backup: broker.backup,
     placement: broker.placement,
     groups: broker.groups,
     transactions: broker.transactions.coordinator,

@@ -4,11 +4,12 @@ import type { ClusterDiagnosis } from '@kavka/client'
 import type { Metrics } from '@kavka/kernel'
 import type { MetadataImage } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
-import type { GroupReport, NodeId, TopicPartition } from '@kavka/protocol'
+import type { BackupReport, GroupReport, NodeId, TopicPartition } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { Listener } from '@kavka/network'
 import { brokerStateNumber, EndOffsets } from '@kavka/broker'
 import type { BrokerReporter } from '@kavka/broker'
+import { registerBackupMetrics } from '../metrics/backup-metrics.ts'
 import { registerClusterVerdictMetrics } from '../metrics/cluster-verdict-metrics.ts'
 import { registerControllerMetrics } from '../metrics/controller-metrics.ts'
 import { registerSpace, registerSyncTimes } from '../metrics/disk-metrics.ts'
@@ -186,10 +187,12 @@ function registerLag(
   let reports: readonly GroupReport[] = []
   registerLagDiagnosisMetrics(deps.metrics, () => reports)
   let diagnosis: ClusterDiagnosis | null = null
+  let backup: BackupReport | undefined
+  registerBackupMetrics(deps.metrics, broker.backup, () => backup)
   registerClusterVerdictMetrics(
     deps.metrics,
     () => diagnosis,
-    () => image().tiers.byId.size > 0,
+    () => ({ hasTier: image().tiers.byId.size > 0, hasBackup: backup !== undefined }),
   )
   return {
     contentType: deps.metrics.contentType,
@@ -201,6 +204,7 @@ function registerLag(
       ])
       reports = groups ?? []
       diagnosis = evidence && diagnoseCluster(evidence)
+      backup = evidence?.brokers.find(({ id }) => id === nodeId)?.self?.backup
       return deps.metrics.text()
     },
   }

@@ -1,21 +1,25 @@
 /** The health verdicts as this broker sees them, for the alerts. */
-import { TIERING_VERDICT_KINDS, VERDICT_KINDS } from '@kavka/client'
+import { BACKUP_VERDICT_KINDS, TIERING_VERDICT_KINDS, VERDICT_KINDS } from '@kavka/client'
 import type { ClusterDiagnosis } from '@kavka/client'
 import type { GaugeSample, Metrics } from '@kavka/kernel'
 
 export function registerClusterVerdictMetrics(
   metrics: Metrics,
   diagnosis: () => ClusterDiagnosis | null,
-  hasTier: () => boolean,
+  features: () => { readonly hasTier: boolean; readonly hasBackup: boolean },
 ): void {
-  const untiered = VERDICT_KINDS.filter((kind) => !TIERING_VERDICT_KINDS.some((one) => one === kind))
   metrics.gauge({
     name: 'kavka_cluster_problems',
     help: 'Partitions, topics or nodes that each kind of health verdict names. Aggregate over brokers with max.',
     labels: ['kind'],
     collect: () => {
       const { verdicts = [], isStale = false } = diagnosis() ?? {}
-      const possible = hasTier() ? VERDICT_KINDS : untiered
+      const { hasTier, hasBackup } = features()
+      const unused = new Set<string>([
+        ...(hasTier ? [] : TIERING_VERDICT_KINDS),
+        ...(hasBackup ? [] : BACKUP_VERDICT_KINDS),
+      ])
+      const possible = VERDICT_KINDS.filter((kind) => !unused.has(kind))
       // A broker with stale metadata must not claim that the other problems are absent.
       const kinds = diagnosis() === null ? [] : possible.filter((kind) => !isStale || kind === 'no-controller')
       return kinds.map((kind): GaugeSample => [

@@ -2,6 +2,7 @@
 import { topicPartitionName } from '@kavka/protocol'
 import type { ClusterEvidence } from '@kavka/protocol'
 import { counted } from '../wording.ts'
+import { backupVerdicts } from './backup-verdicts.ts'
 import { brokersDown, lostController, nodeVerdicts } from './node-verdicts.ts'
 import { notices } from './notices.ts'
 import { partitionVerdicts } from './partition-verdicts.ts'
@@ -48,6 +49,7 @@ export function diagnoseCluster(evidence: ClusterEvidence): ClusterDiagnosis {
           ...nodeVerdicts(evidence, brokers),
           ...partitionVerdicts(evidence, brokers),
           ...tieringVerdicts(evidence),
+          ...backupVerdicts(evidence),
           ...notices(evidence),
         ]
       : [lost]

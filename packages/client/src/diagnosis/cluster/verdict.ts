@@ -1,6 +1,14 @@
 /** A finding about the cluster: a symptom, its cause as far as the evidence shows it, and the remedy. */
 
 export const TIERING_VERDICT_KINDS = ['tiering-failed', 'bucket-unreadable', 'uploads-lagging'] as const
+export const BACKUP_VERDICT_KINDS = [
+  'restore-failed',
+  'backup-failed',
+  'backup-stale',
+  'restore-loading',
+  'backup-expiry-failed',
+  'backup-disabled',
+] as const
 
 /** The symptoms, in the order in which verdicts of the same severity are reported. */
 export const VERDICT_KINDS = [
@@ -15,6 +23,7 @@ export const VERDICT_KINDS = [
   'controllers-down',
   'under-replicated',
   ...TIERING_VERDICT_KINDS,
+  ...BACKUP_VERDICT_KINDS,
   'placement-stalled',
   'reassignment',
   'maintenance',

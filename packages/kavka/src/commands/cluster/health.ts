@@ -61,6 +61,9 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'tiering-failed': 'tiered storage fails',
   'bucket-unreadable': 'bucket unreadable for followers',
   'uploads-lagging': 'uploads lag',
+  'restore-failed': 'restore fails',
+  'backup-failed': 'backup fails',
+  'backup-stale': 'backup is stale',
 }
 
 export function addHealthCommand(cluster: Command): void {

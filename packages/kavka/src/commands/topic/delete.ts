@@ -12,7 +12,10 @@ import { existingTopics, unchangedTopics } from './existing-topics.ts'
 
 export function addDeleteTopicCommand(topic: Command): void {
   clientCommand(topic, 'delete <topics...>', 'delete topics; they stay in the trash if it is enabled')
-    .option('--purge', 'erase the records immediately instead of keeping them in the trash')
+    .option(
+      '--purge',
+      'erase the records immediately instead of keeping them in the trash; restore points keep them until they expire',
+    )
     .option('-y, --yes', 'skip the confirmation prompt')
     .action((names: readonly string[], options: ClientOptions & ConfirmOptions & { readonly purge?: true }) =>
       runAndPrint(options, async (client) => {

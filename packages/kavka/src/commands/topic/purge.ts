@@ -10,7 +10,11 @@ import { runAndPrint } from '../../session/session.ts'
 import { trashedTopicsNamed } from './trashed-topics.ts'
 
 export function addPurgeTopicCommand(topic: Command): void {
-  clientCommand(topic, 'purge <topics...>', 'erase deleted topics from the trash; live topics are not affected')
+  clientCommand(
+    topic,
+    'purge <topics...>',
+    'erase deleted topics from the trash; live topics and the restore points of a backup are not affected',
+  )
     .option('--id <id>', 'only the deleted topic with this ID (see `kavka topic trash`)')
     .option('-y, --yes', 'skip the confirmation prompt')
     .action((names: readonly string[], options: ClientOptions & ConfirmOptions & { readonly id?: string }) =>
@@ -18,7 +22,7 @@ export function addPurgeTopicCommand(topic: Command): void {
         const listing = await listTrash(client)
         const topics = [...new Set(names)].flatMap((name) => trashedTopicsNamed(listing, name, options.id))
         await confirm(
-          `Erase ${topics.length} deleted topic(s) named ${[...new Set(names)].join(', ')} from the trash? This cannot be undone.`,
+          `Erase ${topics.length} deleted topic(s) named ${[...new Set(names)].join(', ')} from the trash? This cannot be undone. If the cluster has a backup, its restore points keep the records until they expire.`,
           options,
         )
         const purges = topics.map(async (one) => ({ about: one.name, ...(await purgeTopic(client, one.topicId)) }))

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router'
 import type { Overview, TimelineSample } from '../../api/contracts.ts'
 import { Stats } from '../../components/stats.tsx'
-import { formatByteRate, formatCount, formatRate, plural } from '../../format/quantities.ts'
+import { formatByteRate, formatCount, formatDuration, formatRate, plural } from '../../format/quantities.ts'
 
 export function ClusterStats({ overview, sample }: { overview: Overview; sample: TimelineSample | undefined }) {
   const { offlinePartitions, underMinIsrPartitions, underReplicatedPartitions, controllerId } = overview
@@ -43,7 +43,21 @@ export function ClusterStats({ overview, sample }: { overview: Overview; sample:
           tone: offlinePartitions > 0 ? 'danger' : undefined,
           detail: 'Partitions',
         },
+        ...backupStats(overview),
       ]}
     />
   )
+}
+
+function backupStats({ backup, problems }: Overview) {
+  if (backup === null) return []
+  const isAtRisk = problems.some(({ kind }) => ['backup-failed', 'backup-stale', 'backup-disabled'].includes(kind))
+  return [
+    {
+      label: 'Backup age',
+      value: backup.ageMs === null ? 'None yet' : formatDuration(backup.ageMs),
+      tone: isAtRisk ? ('warning' as const) : undefined,
+      detail: backup.isEnabled ? plural(backup.points, 'restore point') : 'Backup disabled',
+    },
+  ]
 }

@@ -40,7 +40,8 @@ function PurgeDialog({ topic, onClose }: { topic: TrashedTopic; onClose: () => v
     >
       <p>
         This erases the records ({formatBytes(topic.sizeBytes + topic.remoteBytes)}) of the topic that was deleted{' '}
-        {formatAgo(topic.deletedAtMs)}. It cannot be undone. A live topic with the same name is not affected.
+        {formatAgo(topic.deletedAtMs)}. It cannot be undone. A live topic with the same name is not affected. If the
+        cluster has a backup, its restore points keep the records until they expire.
       </p>
     </ActionDialog>
   )

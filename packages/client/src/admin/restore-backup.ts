@@ -1,0 +1,52 @@
+/** Starts a restore from a bucket, and waits until its topics serve. */
+import type { Encodable, RestoreBackupRequest, RestoreBackupResponse, Uuid } from '@kavka/protocol'
+import type { KafkaClient } from '../cluster/kafka-client.ts'
+import { isRetriable } from '../cluster/retriable.ts'
+import { backupRequest, BUCKET_TIMEOUTS } from './backup-request.ts'
+import { backupStatus } from './backup-status.ts'
+import type { RestoreProgress } from './backup-status.ts'
+
+const POLL_MS = 250
+/** A broker whose metadata lags does not know a new restore either. */
+const UNKNOWN_MS_MAX = 5_000
+
+/** Every retry has the same `restoreId`, so it continues the restore instead of starting another one. */
+export function startRestore(
+  client: KafkaClient,
+  request: Encodable<RestoreBackupRequest> & { readonly restoreId: Uuid },
+): Promise<RestoreBackupResponse> {
+  return backupRequest(client, 'RestoreBackup', request, BUCKET_TIMEOUTS)
+}
+
+/**
+ * Resolves with null if the restore was cancelled by the deletion of all its topics. Keeps waiting while the cluster is
+ * unreachable, because the restore survives that.
+ */
+export async function waitForRestore(
+  client: KafkaClient,
+  { restoreId, topics }: Pick<RestoreBackupResponse, 'restoreId' | 'topics'>,
+  onProgress: (progress: RestoreProgress | null, problems: readonly string[]) => void = () => {},
+): Promise<RestoreProgress | null> {
+  let unknownSinceMs: number | null = null
+  for (; ; await client.pause(POLL_MS)) {
+    try {
+      const { restores, problems, unknownOn } = await backupStatus(client)
+      const progress = restores.find((one) => one.restoreId === restoreId) ?? null
+      if (progress?.state === 'copying' || progress?.state === 'complete')
+        return progress.topics === 0 && topics.length > 0 ? null : progress
+      const nowMs = client.scheduler.monotonicMs()
+      unknownSinceMs = progress === null ? (unknownSinceMs ?? nowMs) : null
+      if (unknownSinceMs !== null && nowMs - unknownSinceMs >= UNKNOWN_MS_MAX) return null
+      onProgress(progress, [
+        ...problems
+          .filter(({ task }) => task === 'restore')
+          .map(({ broker, message }) => `Broker ${broker}: ${message}`),
+        ...unknownOn.map(({ broker }) => `Broker ${broker} does not respond`),
+      ])
+    } catch (error) {
+      if (!isRetriable(error)) throw error
+      unknownSinceMs = null
+      onProgress(null, [`Waiting for the cluster: ${(error as Error).message}`])
+    }
+  }
+}

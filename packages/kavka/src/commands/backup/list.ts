@@ -1,0 +1,34 @@
+import type { Command } from 'commander'
+import { listBackups } from '@kavka/client'
+import { section } from '../../output/table.ts'
+import { clientCommand } from '../../session/client-options.ts'
+import type { ClientOptions } from '../../session/client-options.ts'
+import { runAndPrint } from '../../session/session.ts'
+import { parseSourceUrl } from './source-url.ts'
+import { pointJson, pointTable } from './texts.ts'
+
+export function addListBackupsCommand(backup: Command): void {
+  clientCommand(backup, 'list', 'list the restore points, oldest first')
+    .option('--from <url>', "list the backups in this bucket instead of the cluster's own backup", parseSourceUrl)
+    .action((options: ClientOptions & { readonly from?: string }) =>
+      runAndPrint(options, async (client) => {
+        const { from = null } = options
+        const backups = (await listBackups(client, from)).filter(({ points }) => points.length > 0)
+        const sections = backups.map(({ backupId, clusterId, points }) =>
+          section(`Backup ${backupId} of cluster ${clusterId || '(unknown)'}`, pointTable(points)),
+        )
+        const empty =
+          from === null
+            ? 'This cluster has no restore points; see `kavka backup status`. Use --from URL for the backup of another cluster.\n'
+            : `The bucket ${from} has no restore points. Use the kavka.bucket.url of the cluster that wrote the backup, including its prefix.\n`
+        return {
+          json: backups.map(({ backupId, clusterId, points }) => ({
+            backupId,
+            clusterId: clusterId || null,
+            points: points.map((point) => pointJson(point)),
+          })),
+          text: sections.join('\n') || empty,
+        }
+      }),
+    )
+}

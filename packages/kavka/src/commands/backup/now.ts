@@ -1,0 +1,27 @@
+import type { Command } from 'commander'
+import { createRestorePoint } from '@kavka/client'
+import { visibleText } from '@kavka/kernel'
+import { clientCommand } from '../../session/client-options.ts'
+import type { ClientOptions } from '../../session/client-options.ts'
+import { runAndPrint } from '../../session/session.ts'
+import { pointJson, pointTable } from './texts.ts'
+
+export function addBackupNowCommand(backup: Command): void {
+  clientCommand(backup, 'now', 'create a restore point and wait for it')
+    .option('--full', 'upload all local records again, for example after the bucket has lost an object')
+    .action((options: ClientOptions & { readonly full?: true }) =>
+      runAndPrint(options, async (client) => {
+        let printed = ''
+        const onWaiting = (problem: string | null): void => {
+          const line =
+            problem === null
+              ? 'waiting for the restore point; the brokers continue if you stop this command'
+              : `retrying: ${problem}`
+          if (line !== printed) process.stderr.write(visibleText(`kavka: ${line}\n`))
+          printed = line
+        }
+        const point = await createRestorePoint(client, { full: options.full === true, onWaiting })
+        return { json: pointJson(point), text: pointTable([point]) }
+      }),
+    )
+}

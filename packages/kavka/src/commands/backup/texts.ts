@@ -1,0 +1,44 @@
+/** Formats restore points and the progress of restores. */
+import { counted } from '@kavka/client'
+import type { RestorePoint, RestoreProgress } from '@kavka/client'
+import { table } from '../../output/table.ts'
+import { formatSize } from '../../units.ts'
+
+export const ENABLE_COMMAND = '`kavka config set broker all kavka.backup.enable=true`'
+
+/** Includes the milliseconds, or `--at` with this text would select the previous point. */
+export function timeText(timeMs: number): string {
+  return new Date(timeMs).toISOString()
+}
+
+export function pointJson({ sequence, timeMs, topics, sizeBytes }: RestorePoint) {
+  return {
+    sequence,
+    time: timeText(timeMs),
+    topics: topics < 0 ? null : topics,
+    sizeBytes: sizeBytes < 0 ? null : sizeBytes,
+  }
+}
+
+export function pointTable(points: readonly RestorePoint[]): string {
+  return table(
+    ['POINT', 'TIME', 'TOPICS', 'SIZE'],
+    points
+      .map((point) => pointJson(point))
+      .map(({ sequence, time, topics, sizeBytes }) => [sequence, time, topics, formatSize(sizeBytes)]),
+  )
+}
+
+export function progressText({
+  state,
+  topics,
+  loadingTopics,
+  loadedBytes,
+  sizeBytes,
+  copyingPartitions,
+}: RestoreProgress): string {
+  if (state === 'creating') return `${counted(topics, 'topic')} created`
+  const serving = `${topics - loadingTopics} of ${counted(topics, 'topic')} serving`
+  if (state === 'loading') return `${serving}, ${formatSize(loadedBytes)} of ${formatSize(sizeBytes)} loaded`
+  return state === 'copying' ? `${serving}, ${counted(copyingPartitions, 'tiered partition')} to copy` : serving
+}
