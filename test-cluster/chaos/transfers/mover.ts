@@ -28,6 +28,8 @@ export interface MoverOptions {
   readonly input: string
   readonly output: string
   readonly outputPartitions: number
+  /** Each transaction also writes its offsets to this topic, keyed by the input partition. */
+  readonly progressTopic?: string | undefined
 }
 
 export interface MoverDependencies {
@@ -45,7 +47,6 @@ export class Mover {
   readonly #options: MoverOptions
   readonly #deps: MoverDependencies
   #life: Life | null = null
-  #begun = 0
   #stopped = false
 
   constructor(options: MoverOptions, deps: MoverDependencies) {
@@ -55,6 +56,12 @@ export class Mover {
 
   stop(): void {
     this.#stopped = true
+  }
+
+  /** Stops without waiting for a cluster that no longer exists. */
+  abort(): void {
+    this.stop()
+    this.#die()
   }
 
   async run(): Promise<void> {
@@ -107,7 +114,7 @@ export class Mover {
     const { attempts, random } = this.#deps
     const { input: topic } = this.#options
     const byPartition = Map.groupBy(orders, ({ partition }) => partition)
-    const attempt = `${this.#options.name}/${this.#begun++}`
+    const attempt = `${this.#options.name}/${attempts.size}`
     attempts.set(attempt, 'unknown')
     producer.beginTransaction()
     await this.#write(producer, orders, attempt)
@@ -129,7 +136,7 @@ export class Mover {
   }
 
   async #write(producer: Producer, orders: readonly ConsumerRecord[], attempt: string): Promise<void> {
-    const { output, outputPartitions } = this.#options
+    const { output, outputPartitions, progressTopic } = this.#options
     const write = (posting: Posting): Promise<unknown> => {
       return producer.send({ topic: output, partition: posting.account % outputPartitions, value: encode(posting) })
     }
@@ -140,6 +147,15 @@ export class Mover {
         return [
           write({ order, account: from, amount: -amount, attempt }),
           write({ order, account: to, amount, attempt }),
+          ...(progressTopic === undefined
+            ? []
+            : [
+                producer.send({
+                  topic: progressTopic,
+                  key: Buffer.from(String(partition)),
+                  value: Buffer.from(String(offset + 1)),
+                }),
+              ]),
         ]
       }),
     )

@@ -26,6 +26,9 @@ export interface TransferOptions {
   readonly replicationFactor: number
   /** Average pause between two orders. */
   readonly everyMs: number
+  readonly outputConfigs?: Readonly<Record<string, string>>
+  /** An existing topic. See `MoverOptions`. */
+  readonly progressTopic?: string
 }
 
 export class Transfers {
@@ -55,6 +58,7 @@ export class Transfers {
             input: this.#input,
             output: this.#output,
             outputPartitions: OUTPUT_PARTITIONS,
+            progressTopic: options.progressTopic,
           },
           { random: deps.random, attempts: this.#attempts, failed: (error) => this.#count(error) },
         ),
@@ -69,25 +73,37 @@ export class Transfers {
     const { bootstrap, replicationFactor } = options
     const client = new ClusterClient(bootstrap)
     try {
-      for (const [name, partitions] of [
-        [transfers.#input, INPUT_PARTITIONS],
-        [transfers.#output, OUTPUT_PARTITIONS],
+      for (const [name, partitions, configs] of [
+        [transfers.#input, INPUT_PARTITIONS, {}],
+        [transfers.#output, OUTPUT_PARTITIONS, options.outputConfigs],
       ] as const) {
         await client.createTopic(name, {
           partitions,
           replicationFactor,
-          configs: { 'min.insync.replicas': String(Math.min(2, replicationFactor)) },
+          configs: { 'min.insync.replicas': String(Math.min(2, replicationFactor)), ...configs },
         })
       }
     } finally {
       client.close()
     }
-    transfers.#running = Promise.all([
-      transfers.#order(),
-      transfers.#audit(),
-      ...transfers.#movers.map((mover) => mover.run()),
-    ])
+    transfers.run()
     return transfers
+  }
+
+  /** Returns the workload for a restored cluster, not yet running. The postings that readers have seen may be lost. */
+  restoredAt(bootstrap: string): Transfers {
+    const restored = new Transfers({ ...this.#options, bootstrap }, { random: this.#random, errors: this.#errors })
+    for (const [attempt, outcome] of this.#attempts) restored.#attempts.set(attempt, outcome)
+    return restored
+  }
+
+  run(): void {
+    this.#running = Promise.all([this.#order(), this.#audit(), ...this.#movers.map((mover) => mover.run())])
+  }
+
+  abort(): void {
+    this.#stopped = true
+    for (const mover of this.#movers) mover.abort()
   }
 
   /** Returns a one-line summary of the workload. */
