@@ -23,7 +23,7 @@ export const programs = {
     ['sync', 'bench/synced-produce/main.ts', 'produce with and without a sync before each acknowledgment'],
     ['takeover', 'bench/coordinator-takeover.ts', 'group coordinator failover after millions of commits'],
     ['testing', 'bench/clusters-in-tests.ts', 'the cost of `startCluster` from kavka/testing'],
-    ['tiering', 'bench/tiering.ts', 'uploads to and reads from a real S3 server, and a simulated petabyte'],
+    ['tiering', 'bench/tiering.ts', 'tiered storage, backup and restore on a real S3 server, and a simulated petabyte'],
     ['validation', 'bench/schema-validation.ts', 'the CPU cost of schema validation per record'],
     ['year', 'bench/year/main.ts', 'memory and disk growth of two nodes in a year of virtual time'],
   ],

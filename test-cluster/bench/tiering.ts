@@ -1,9 +1,13 @@
-// `npm run bench -- tiering [--megabytes N] [--rounds N] [--profile DIRECTORY]`: the cost of uploads and the speed of
-// reads, with one node and a real S3 server on loopback. It ends with the metadata of a simulated petabyte.
+// `npm run bench -- tiering [--only tiering|backup] [--megabytes N] [--rounds N] [--profile DIRECTORY]`: the cost of
+// uploads and the speed of reads and restores, with one node and a real S3 server on loopback. It ends with the metadata
+// of a simulated petabyte.
 import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { alterConfigs, createRestorePoint, KafkaClient, startRestore, waitForRestore } from '@kavka/client'
 import { Signal, systemScheduler } from '@kavka/kernel'
+import { ConfigResourceType, uuidFromBytes } from '@kavka/protocol'
 import { S3Server } from '../bucket/s3-server.ts'
 import { ClusterClient } from '../client/cluster-client.ts'
 import { eventually } from '../process/eventually.ts'
@@ -17,8 +21,10 @@ const { values } = parseArgs({
     megabytes: { type: 'string', default: '256' },
     rounds: { type: 'string', default: '3' },
     profile: { type: 'string' },
+    only: { type: 'string' },
   },
 })
+if (![undefined, 'tiering', 'backup'].includes(values.only)) throw new Error('--only must be tiering or backup')
 /** A single reader has no time limit, because the next one would otherwise find its records in the cache. */
 const READ_SECONDS = 8
 const PAGE_CACHE = '9223372036854775807'
@@ -35,25 +41,96 @@ const RECORD_BYTES = 1_024
 const SEGMENT_BYTES = 16 * 2 ** 20
 
 const store = await S3Server.start({ proxy: true })
-const properties = { ...store.properties('bench'), 'remote.log.manager.task.interval.ms': '500' }
+const properties = {
+  ...store.properties('bench'),
+  'remote.log.manager.task.interval.ms': '500',
+  // A round lasts seconds, and the uploads must compete with its producers.
+  'kavka.backup.interval.ms': '1000',
+  'kavka.topic.trash.retention.ms': '0',
+  'log.segment.delete.delay.ms': '0',
+}
 const profiler = `--cpu-prof --cpu-prof-interval=5000 --cpu-prof-dir=${values.profile}`
 const launching = () => (values.profile === undefined ? {} : { environment: { NODE_OPTIONS: profiler } })
 const cluster = await ProcessCluster.start({ nodes: 1, properties, launching })
 const { bootstrap } = cluster
 const client = new ClusterClient(bootstrap)
+const admin = new KafkaClient({ 'bootstrap.servers': bootstrap })
 const usage = () => usageOf(cluster.node(1).pid)
 try {
-  await measureUploads()
-  await measureReads()
+  // The backup comes first, because it would also upload the topics of the other measurements.
+  if (values.only !== 'tiering') await measureBackup()
+  if (values.only !== 'backup') {
+    await measureUploads()
+    await measureReads()
+  }
 } finally {
   client.close()
+  admin.close()
   // A node writes its profile only at a clean exit.
   if (values.profile !== undefined) await cluster.node(1).signal('SIGTERM')
   await cluster.dispose()
   await store.stop()
 }
 const petabyte = fileURLToPath(new URL('../../packages/tiering/bench/petabyte.mjs', import.meta.url))
-execFileSync(process.execPath, [petabyte], { stdio: 'inherit' })
+if (values.only !== 'backup') execFileSync(process.execPath, [petabyte], { stdio: 'inherit' })
+
+interface Sample {
+  readonly rate: number
+  readonly cost: number
+}
+
+/** The CPU time includes the restore point after the producers stop. A restore lasts until its topic serves. */
+async function measureBackup(): Promise<void> {
+  const cases = [null, ...LATENCIES_MS].map((latencyMs) => ({
+    latencyMs,
+    writes: [] as Sample[],
+    restores: [] as Sample[],
+  }))
+  const enable = (isOn: boolean) =>
+    alterConfigs(admin, { type: ConfigResourceType.BROKER, name: '' }, [['kavka.backup.enable', String(isOn)]])
+  for (let round = 0; round <= Number(values.rounds); round++) {
+    for (const [index, { latencyMs, writes, restores }] of cases.entries()) {
+      const topic = await createTopic(`backup-${round}-${index}`, 2, {})
+      store.proxy.latencyMs = latencyMs ?? 0
+      await enable(latencyMs !== null)
+      const before = usage().cpuSeconds
+      const load = await produce(topic, round === 0 ? SEGMENT_BYTES : Number(values.megabytes) * 1e6)
+      if (latencyMs !== null) await createRestorePoint(admin)
+      if (round > 0) writes.push(sampleOf(load, before))
+      await enable(false)
+      const restore = latencyMs === null ? null : await measureRestore(topic)
+      if (round > 0 && restore !== null) restores.push(restore)
+      await client.deleteTopics([topic])
+    }
+  }
+  const medianOf = (samples: readonly Sample[], field: keyof Sample) => median(samples.map((one) => one[field]))
+  console.log(
+    `Backup every second and restore of two partitions, medians of ${values.rounds} alternating rounds of ${values.megabytes} MB`,
+  )
+  console.table(
+    cases.map(({ latencyMs, writes, restores }) => ({
+      backup: latencyMs === null ? 'off' : `+${latencyMs} ms`,
+      'produce MB/s': `${medianOf(writes, 'rate').toFixed(0)} (${writes.map(({ rate }) => rate.toFixed(0)).join(', ')})`,
+      ratio: (medianOf(writes, 'rate') / medianOf(cases[0]!.writes, 'rate')).toFixed(2),
+      'CPU s/GB': medianOf(writes, 'cost').toFixed(2),
+      'restore MB/s': latencyMs === null ? '' : medianOf(restores, 'rate').toFixed(0),
+      'restore CPU s/GB': latencyMs === null ? '' : medianOf(restores, 'cost').toFixed(2),
+    })),
+  )
+}
+
+async function measureRestore(name: string): Promise<Sample> {
+  const [before, startedMs, newName] = [usage().cpuSeconds, performance.now(), `${name}-restored`]
+  const begun = await startRestore(admin, { restoreId: uuidFromBytes(randomBytes(16)), topics: [{ name, newName }] })
+  const { sizeBytes } = (await waitForRestore(admin, begun))!
+  const sample = sampleOf({ bytes: sizeBytes, seconds: (performance.now() - startedMs) / 1_000 }, before)
+  await client.deleteTopics([newName])
+  return sample
+}
+
+function sampleOf({ bytes, seconds }: { bytes: number; seconds: number }, cpuSecondsBefore: number): Sample {
+  return { rate: bytes / 1e6 / seconds, cost: (usage().cpuSeconds - cpuSecondsBefore) / (bytes / 1e9) }
+}
 
 /** The CPU time includes the uploads that remain when the producers stop. */
 async function measureUploads(): Promise<void> {
