@@ -117,5 +117,18 @@ export const cluster = {
         series('Memory for downloads', 'bytes', [[`kavka_remote_cache_bytes${here}`]]),
       ],
     ],
+    [
+      'Backup',
+      [
+        series('Age of the newest restore point', 's', [[`min(kavka_backup_age_seconds${here})`, 'age']]),
+        series('Backup and restore traffic', 'Bps', [
+          [`sum by (operation) (rate(kavka_backup_bytes_total${here}[$__rate_interval]))`, '{{operation}}'],
+        ]),
+        series('Failing tasks and loading topics', 'short', [
+          [`sum by (task) (kavka_backup_failing_tasks${here})`, '{{task}} failing'],
+          [`max(kavka_backup_loading_topics${here})`, 'loading topics'],
+        ]),
+      ],
+    ],
   ],
 }

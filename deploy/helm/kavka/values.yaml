@@ -38,6 +38,7 @@ image:
 # The chart sets listeners, advertised.listeners, node.id and process.roles, and rejects them here.
 config: {}
 #  log.retention.hours: 72
+#  kavka.backup.enable: true   # needs `bucket`
 
 storage:
   size: 100Gi
@@ -45,7 +46,7 @@ storage:
   className: ""
   accessModes: [ReadWriteOnce]
 
-# The bucket for tiered storage. Other kavka.bucket.* keys belong in `config`.
+# The bucket for tiered storage and the continuous backup. Other kavka.bucket.* keys belong in `config`.
 bucket:
   # s3://BUCKET/PREFIX, with a separate prefix for each cluster.
   url: ""

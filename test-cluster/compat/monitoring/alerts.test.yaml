@@ -454,3 +454,45 @@ tests:
               summary: "Log directory /data of a:8080 is full in 4h 33m 4s"
               description: Uploads fail or lag, and records cannot leave the disk before they are uploaded. Repair the uploads, enlarge the disk, or slow down the producers.
               runbook: docs/runbook.md#kafkaremotecopyfillsdisk
+
+  - interval: 1m
+    input_series:
+      - series: kavka_backup_age_seconds{job="shop", instance="a:8080"}
+        values: 0+60x30
+      - series: kavka_backup_interval_seconds{job="shop", instance="a:8080"}
+        values: 300x30
+      - series: kavka_backup_age_seconds{job="hourly", instance="a:8080"}
+        values: 3000+60x30
+      - series: kavka_backup_interval_seconds{job="hourly", instance="a:8080"}
+        values: 3600x30
+      - series: kavka_backup_failing_tasks{job="shop", instance="a:8080", task="backup"}
+        values: 0x22 1 1 1 0x10
+      - series: kavka_backup_failing_tasks{job="shop", instance="a:8080", task="expiry"}
+        values: 1x30
+      - series: kavka_backup_failing_tasks{job="shop", instance="a:8080", task="restore"}
+        values: 2x30
+    alert_rule_test:
+      - alertname: KafkaBackupStale
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "The backup of shop has had no new restore point for 25m 0s"
+              description: A disaster would lose all records since the newest restore point. `kavka backup status` shows the cause.
+              runbook: docs/runbook.md#kafkabackupstale
+      - alertname: KafkaBackupFailing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, task: expiry, severity: warning}
+            exp_annotations:
+              summary: "The expiry task of shop fails"
+              description: The brokers cannot create restore points, or cannot delete expired ones. `kavka backup status` shows the error.
+              runbook: docs/runbook.md#kafkabackupfailing
+      - alertname: KafkaRestoreFailing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "A restore into shop fails"
+              description: Clients cannot use a restored topic until all of its partitions are loaded. `kavka backup status` shows the error.
+              runbook: docs/runbook.md#kafkarestorefailing

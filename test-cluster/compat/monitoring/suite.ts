@@ -56,7 +56,13 @@ export const monitoringSuite: CompatSuite = {
 
 async function watchCluster(): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'kavka-monitoring-'))
-  const cluster = await ProcessCluster.create({ properties: { 'kavka.bucket.url': join(directory, 'bucket') } })
+  const cluster = await ProcessCluster.create({
+    properties: {
+      'kavka.bucket.url': join(directory, 'bucket'),
+      'kavka.backup.enable': 'true',
+      'kavka.backup.interval.ms': '5000',
+    },
+  })
   try {
     // Adds certificates, which one alert monitors, while still accepting the plaintext load.
     secureCluster(cluster, '--transition')

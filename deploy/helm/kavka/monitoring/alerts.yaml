@@ -267,3 +267,33 @@ groups:
           summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}"
           description: Uploads fail or lag, and records cannot leave the disk before they are uploaded. Repair the uploads, enlarge the disk, or slow down the producers.
           runbook: docs/runbook.md#kafkaremotecopyfillsdisk
+
+      - alert: KafkaBackupStale
+        expr: min by (namespace, job) (kavka_backup_age_seconds) > 2 * max by (namespace, job) (kavka_backup_interval_seconds) + 300
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The backup of {{ $labels.job }} has had no new restore point for {{ $value | humanizeDuration }}"
+          description: A disaster would lose all records since the newest restore point. `kavka backup status` shows the cause.
+          runbook: docs/runbook.md#kafkabackupstale
+
+      - alert: KafkaBackupFailing
+        expr: sum by (namespace, job, task) (kavka_backup_failing_tasks{task!="restore"}) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.task }} task of {{ $labels.job }} fails"
+          description: The brokers cannot create restore points, or cannot delete expired ones. `kavka backup status` shows the error.
+          runbook: docs/runbook.md#kafkabackupfailing
+
+      - alert: KafkaRestoreFailing
+        expr: sum by (namespace, job) (kavka_backup_failing_tasks{task="restore"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A restore into {{ $labels.job }} fails"
+          description: Clients cannot use a restored topic until all of its partitions are loaded. `kavka backup status` shows the error.
+          runbook: docs/runbook.md#kafkarestorefailing

@@ -59,9 +59,12 @@ async function reaches(series: string, min: number): Promise<string> {
   }
 }
 
-test('a cluster without a tier exposes nothing of tiered storage', async () => {
-  expect(await cluster.metricsText(1)).not.toMatch(/brokertopicmetrics_remote|kavka_remote|time_to_full/)
+test('a cluster without a tier or a backup exposes nothing of either', async () => {
+  expect(await cluster.metricsText(1)).not.toMatch(
+    /brokertopicmetrics_remote|kavka_remote|time_to_full|kavka_backup|backup-/,
+  )
   expect((await clusterEvidence(client)).brokers[0]!.self).not.toHaveProperty('tiering')
+  expect((await clusterEvidence(client)).brokers[0]!.self).not.toHaveProperty('backup')
 })
 
 test('the lag grows while the store is down (KAFKA-19530, KAFKA-19995), and health names the cause', async () => {

@@ -1,5 +1,6 @@
 /** Situations whose true cause is known, with every verdict that each of them may produce. */
 import type {
+  BackupReport,
   BrokerEvidence,
   BrokerSelfReport,
   ClusterEvidence,
@@ -54,6 +55,29 @@ const tiering = (
 ) => {
   const troubles = trouble === null ? [] : [{ ...TROUBLE, ...trouble }]
   return reporting({ tiering: { bucket: 's3://a', quotaBytesPerSecond: null, disks: [DISK], troubles, ...more } })
+}
+const BACKUP: BackupReport = {
+  isEnabled: true,
+  intervalMs: 300_000,
+  retentionMs: 86_400_000,
+  points: 1,
+  newest: { ageMs: 600_000, sizeBytes: GIB },
+  unprotectedMs: 600_000,
+  problems: [],
+  loadingTopics: 0,
+  isCreatingTopics: false,
+}
+/** `task` fails on broker 1. */
+const backup = (changes: Partial<BackupReport>, task?: string) => {
+  const report = { ...BACKUP, ...changes }
+  const problems = task === undefined ? [] : [{ task, message: 'Access denied', durationMs: 60_000 }]
+  return {
+    brokers: {
+      1: reporting({ backup: { ...report, problems } }),
+      2: reporting({ backup: report }),
+      3: reporting({ backup: report }),
+    },
+  }
 }
 const votersDown = (...ids: number[]) => ({ controller: { ...QUORUM, votersDown: ids } })
 
@@ -347,6 +371,36 @@ test.each<[string, Situation, status: string, verdicts: string[], text: string]>
     'degraded',
     ['bucket-unreadable unknown 2'],
     'or an object was deleted',
+  ],
+  ['a backup that has missed one point', backup({}), 'healthy', [], 'healthy'],
+  ['a stale backup', backup({ unprotectedMs: 960_000 }), 'degraded', ['backup-stale unknown '], 'is 16 min old'],
+  [
+    'a backup that has never worked',
+    backup({ newest: null, unprotectedMs: 960_000 }, 'backup'),
+    'degraded',
+    ['backup-failed unknown 1', 'backup-stale unknown '],
+    'Broker 1, for 60 s: Access denied',
+  ],
+  [
+    'a rolling restart that enables the backup',
+    { brokers: { 1: backup({ newest: null }, 'backup').brokers[1] } },
+    'healthy',
+    ['backup-failed unknown 1', 'backup-disabled configuration 2,3'],
+    'false on brokers 2, 3',
+  ],
+  [
+    'a disabled backup',
+    backup({ isEnabled: false, unprotectedMs: null }),
+    'healthy',
+    ['backup-disabled configuration '],
+    'expires in 24 h',
+  ],
+  [
+    'a failing restore',
+    backup({ isEnabled: false, newest: null, unprotectedMs: null, loadingTopics: 2 }, 'restore'),
+    'degraded',
+    ['restore-failed unknown 1', 'restore-loading unknown '],
+    'loading 2 topics',
   ],
 ])('%s', (_, situation, status, verdicts, text) => {
   const found = diagnose(situation)
