@@ -9,18 +9,23 @@ import type { BackupContext, Work } from '../backup-context.ts'
 import { RecurringTask } from '../recurring-task.ts'
 import { findHold } from '../stored/holds.ts'
 import { logKey, logsByKey } from '../stored/point-content.ts'
-import { checkBucketHas, isSuperseded, ownBucket, StoredBackup } from '../stored/stored-backup.ts'
+import { checkBucketHas, isSuperseded, ownBucket, StoredBackup, unpublishPoint } from '../stored/stored-backup.ts'
 import { deleteDroppedChunks, deleteFailedUploads, deleteObsoleteOfTier } from './unused-objects.ts'
 
 /** Bounds the metadata. Older points expire early. */
 const POINTS_MAX = 20_000
 const CONCURRENT_LOGS_MAX = 16
+/** A restore is in the metadata this long after its hold, or it has failed to start. */
+const RESTORE_START_MS_MAX = 60_000
 
 export class PointExpiry {
   readonly task: RecurringTask
   readonly #context: BackupContext
   readonly #published: () => BackupPoint | null
   #confirmedId: Uuid | null = null
+  /** The attempt of the point up to which this runner has deleted the obsolete objects of all tiers. */
+  #sweptAttempt: string | null = null
+  #ownHold: { readonly name: string; readonly sinceMs: number } | null = null
 
   constructor(context: BackupContext, published: () => BackupPoint | null) {
     this.#context = context
@@ -52,8 +57,7 @@ export class PointExpiry {
     const { kavkaBackupEnable, kavkaBackupRetentionMs } = config()
     if (oldest === undefined) return kavkaBackupEnable ? null : backup
     const isReplaced = next !== undefined && (!oldest.isComplete || (this.#published()?.sequence ?? 0) > firstSequence)
-    // A point with a time in the future must not keep all later ones.
-    const ageMs = calendar.wallMs() - Math.min(oldest.timeMs, next?.timeMs ?? Infinity)
+    const ageMs = ageOfOldest(backup, calendar.wallMs())
     const isOld = ageMs >= kavkaBackupRetentionMs || points.size > POINTS_MAX || (!oldest.isComplete && isReplaced)
     const isRead = [...image().restores.byId.values()].some(
       (one) => one.backupId === backupId && one.sequence === firstSequence && one.state !== 'complete',
@@ -100,13 +104,27 @@ export class PointExpiry {
       if (!hold.ok) return hold
       if (hold.value === null) return DONE
       const { key, holder } = hold.value
+      if (holder?.ownBackupId === stored.backupId) return this.#dropOwnHold(stored, key, holder.restoreId!)
       return problem(
         `A restore into cluster ${holder?.clusterId ?? '(unknown)'} holds the point from ${new Date(point.timeMs).toISOString()}. If that restore was abandoned, delete the object ${key}`,
       )
     }
     const free = await checkFree()
-    const deleted = free.ok ? await stored.bucket.delete([stored.summaryKey(point)]) : free
+    const deleted = free.ok ? await unpublishPoint(stored, point) : free
     return deleted.ok ? checkFree() : deleted
+  }
+
+  /**
+   * A crash or a delayed write can leave a hold without a running restore. This step always fails, so that the expiry
+   * starts again with fresh metadata.
+   */
+  async #dropOwnHold({ bucket }: StoredBackup, key: string, restoreId: Uuid): Work {
+    const nowMs = this.#context.scheduler.monotonicMs()
+    if (this.#ownHold?.name !== key + restoreId) this.#ownHold = { name: key + restoreId, sinceMs: nowMs }
+    const deleted = nowMs - this.#ownHold.sinceMs < RESTORE_START_MS_MAX ? DONE : await bucket.delete([key])
+    return deleted.ok
+      ? problem(`Restore ${restoreId} holds the point but is not running. The broker deletes its hold after a minute`)
+      : deleted
   }
 
   /** If either point is lost, its objects cannot be told apart, and they stay. */
@@ -115,8 +133,9 @@ export class PointExpiry {
     for (const read of [expired, kept]) if (!read.ok && !isLost(read.error)) return read
     if (expired.ok && kept.ok) {
       const [before, after] = [logsByKey(expired.value.logs), logsByKey(kept.value.logs)]
+      const isSwept = this.#sweptAttempt === oldest.attempt
       const tiers = kept.value.logs.flatMap(({ tier, ...log }) =>
-        tier === null || tier.manifestAttempt === before.get(logKey(log))?.tier?.manifestAttempt
+        tier === null || (isSwept && tier.manifestAttempt === before.get(logKey(log))?.tier?.manifestAttempt)
           ? []
           : [{ ...tier, partition: log.partition }],
       )
@@ -126,20 +145,22 @@ export class PointExpiry {
         () => deleteFailedUploads(stored, oldest, before),
       ])
       if (!deleted.ok) return deleted
+      this.#sweptAttempt = next.attempt
     }
     return stored.bucket.delete([stored.pointKey(oldest)])
   }
 
   async #erase(stored: StoredBackup): Work {
     const context = this.#context
-    const { backupId, bucket, prefix } = stored
+    const { backupId, bucket, prefix, summariesPrefix } = stored
     const tiers = [...context.image().tiers.byId.values()].flatMap(({ partitions }) => [...partitions.values()])
     const swept = await inBatches(
       tiers
         .filter(({ manifestVersion }) => manifestVersion > 0)
         .map((tier) => () => this.#deleteObsolete(stored, tier)),
     )
-    const deleted = swept.ok ? await bucket.deleteUnder(prefix, (key) => key.startsWith(prefix)) : swept
+    const deleteUnder = (start: string): Work<number> => bucket.deleteUnder(start, (key) => key.startsWith(start))
+    const deleted = swept.ok ? await allDone([summariesPrefix, prefix].map(deleteUnder)) : swept
     const removed = deleted.ok ? await updateBackup(context, { action: 'remove', backupId }) : deleted
     if (removed.ok)
       context.logger.info(
@@ -155,6 +176,13 @@ export class PointExpiry {
   ): Work {
     return deleteObsoleteOfTier(bucket, partitionPrefix(this.#context.clusterId, tier.tierId, tier.partition), tier)
   }
+}
+
+/** Points with times in the future must not keep all later ones, so they are as old as the first point after them. */
+function ageOfOldest({ points, firstSequence, nextSequence }: BackupState, nowMs: number): number {
+  let sequence = firstSequence
+  while (sequence + 1 < nextSequence && points.get(sequence)!.timeMs > nowMs) sequence++
+  return nowMs - points.get(sequence)!.timeMs
 }
 
 async function inBatches(tasks: readonly (() => Work<unknown>)[]): Work {

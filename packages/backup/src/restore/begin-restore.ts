@@ -12,7 +12,7 @@ import type {
 import { sizeOf } from '@kavka/tiering'
 import { askController, DONE, problem } from '../backup-context.ts'
 import type { BackupContext, Work } from '../backup-context.ts'
-import { placeHold, releaseHold } from '../stored/holds.ts'
+import { holderOf, placeHold, releaseHold } from '../stored/holds.ts'
 import type { PointContent } from '../stored/point-content.ts'
 import { StoredBackup } from '../stored/stored-backup.ts'
 import { choosePoint, listBackups, readSummary, timeOf } from './point-choice.ts'
@@ -133,7 +133,7 @@ async function create(
   const stateOf = (): string | undefined => context.image().restores.byId.get(restoreId)?.state
   if ((stateOf() ?? 'creating') !== 'creating') return DONE
   if (isReadOnly) return sendAll(context, requests)
-  const held = await placeHold(stored, sequence, { restoreId, clusterId: context.clusterId })
+  const held = await placeHold(stored, sequence, holderOf(context, restoreId))
   if (!held.ok && held.error.errorCode === undefined)
     return problem(
       `Cannot protect the restore point from expiry: ${held.error.message}. A restore with --read-only needs no write`,

@@ -9,7 +9,7 @@ import { askController, DONE } from '../backup-context.ts'
 import type { BackupContext, Work } from '../backup-context.ts'
 import { RecurringTask } from '../recurring-task.ts'
 import type { TaskProblem } from '../recurring-task.ts'
-import { placeHold, releaseHold } from '../stored/holds.ts'
+import { holderOf, placeHold, releaseHold } from '../stored/holds.ts'
 import { StoredBackup } from '../stored/stored-backup.ts'
 import { PartitionLoad } from './partition-load.ts'
 import { timeOf } from './point-choice.ts'
@@ -132,11 +132,11 @@ export class RestoreWork {
 
   /** The runner confirms the hold once, because a simultaneous restore may have overwritten it. It also releases it. */
   async #upkeep(restore: RestoreRecord, stored: StoredBackup): Work {
-    const { image, clusterId, logger } = this.#context
+    const { image, logger } = this.#context
     const { restoreId, sequence, isReadOnly, url } = restore
     if (phaseOf(image(), restore) !== 'complete') {
       if (isReadOnly || this.#confirmedHolds.has(restoreId)) return DONE
-      const held = await placeHold(stored, sequence, { restoreId, clusterId })
+      const held = await placeHold(stored, sequence, holderOf(this.#context, restoreId))
       if (held.ok) this.#confirmedHolds.add(restoreId)
       return held
     }

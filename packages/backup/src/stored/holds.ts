@@ -9,7 +9,7 @@ import type { Uuid } from '@kavka/protocol'
 import { isLost } from '@kavka/tiering'
 import type { Outcome } from '@kavka/tiering'
 import { DONE, problem } from '../backup-context.ts'
-import type { Work } from '../backup-context.ts'
+import type { BackupContext, Work } from '../backup-context.ts'
 import type { StoredBackup } from './stored-backup.ts'
 
 const SLOTS = 8
@@ -17,12 +17,18 @@ const SLOTS = 8
 export interface Holder {
   readonly restoreId: Uuid
   readonly clusterId: string
+  /** The backup of the restoring cluster. Its metadata knows whether the restore runs. */
+  readonly ownBackupId: Uuid | null
 }
 
 interface Slot {
   readonly key: string
   /** Empty if the object is corrupt, and null if the slot is free. */
   readonly holder: Partial<Holder> | null
+}
+
+export function holderOf({ clusterId, image }: BackupContext, restoreId: Uuid): Holder {
+  return { restoreId, clusterId, ownBackupId: image().backup.current?.backupId ?? null }
 }
 
 export async function findHold(stored: StoredBackup, sequence: number): Outcome<Slot | null> {

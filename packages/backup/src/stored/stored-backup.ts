@@ -48,8 +48,12 @@ export class StoredBackup {
     return `${this.prefix}backup.json`
   }
 
+  get summariesPrefix(): string {
+    return `${POINTS_PREFIX}${this.backupId}/`
+  }
+
   summaryKey({ sequence, timeMs }: Omit<ListedPoint, 'backupId'>): string {
-    return `${POINTS_PREFIX}${this.backupId}/${versionPrefix(sequence)}${timeMs}.json`
+    return `${this.summariesPrefix}${versionPrefix(sequence)}${timeMs}.json`
   }
 
   pointKey(point: PointName): string {
@@ -123,6 +127,16 @@ export function publishPoint(stored: StoredBackup, clusterId: string, point: Bac
   const owner = { layout: LAYOUT_VERSION, clusterId, backupId: stored.backupId }
   const summary: PointSummary = { ...owner, sequence, attempt, timeMs, isComplete, topics, sizeBytes }
   return stored.putJson(stored.summaryKey(point), summary)
+}
+
+/** Also deletes older summaries, because a delayed request can publish a point again after its expiry. */
+export async function unpublishPoint(stored: StoredBackup, point: BackupPoint): Outcome<void> {
+  const { bucket, summariesPrefix } = stored
+  const own = stored.summaryKey(point)
+  const page = await bucket.list(summariesPrefix)
+  if (!page.ok) return page
+  const older = page.value.objects.map(({ key }) => key).filter((key) => key.startsWith(summariesPrefix) && key < own)
+  return bucket.delete([...older, own])
 }
 
 /** For the runner: whether the bucket has points that the metadata lacks, as after the restore of a cold backup. */

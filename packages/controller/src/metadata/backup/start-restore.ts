@@ -34,6 +34,9 @@ export function decideStartRestore(context: DecisionContext, request: StartResto
   const error =
     checkAllNodesCanRead(image, 'restores') ?? (isWholeCluster && known === undefined ? checkEmpty(image) : null)
   if (error !== null) return rejected(error.errorCode, error.errorMessage)
+  const own = image.backup.current
+  if (own?.backupId === backupId && sequence < own.firstSequence)
+    return rejected(ErrorCode.INVALID_REQUEST, 'The restore point has expired. Repeat the command.')
   const state = request.isLast ? 'running' : 'creating'
   const nextProducerId = request.nextProducerId + PRODUCER_ID_GAP
   const parts: MetadataRecord[][] = [
