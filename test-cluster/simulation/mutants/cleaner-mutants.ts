@@ -81,8 +81,8 @@ export const cleanerMutants: readonly Mutant[] = [
     seed: 4,
     world,
     file: `${cleaner}/cleaned-log.ts`,
-    find: 'Math.min(log.lastStableOffset, log.recovery.recorded)',
-    replace: 'Math.min(log.logEndOffset, log.recovery.recorded)',
+    find: 'Math.min(log.lastStableOffset, log.recovery.recorded,',
+    replace: 'Math.min(log.logEndOffset, log.recovery.recorded,',
   },
   {
     name: 'a batch that loses its last record gets a lower last offset',
@@ -154,8 +154,8 @@ export const cleanerMutants: readonly Mutant[] = [
     seed: 31,
     world,
     file: `${cleaner}/cleaned-log.ts`,
-    find: 'Math.min(log.lastStableOffset, log.recovery.recorded)',
-    replace: 'log.lastStableOffset',
+    find: 'Math.min(log.lastStableOffset, log.recovery.recorded,',
+    replace: 'Math.min(log.lastStableOffset,',
     also: [
       {
         file: `${cleaner}/cleaned-segment.ts`,

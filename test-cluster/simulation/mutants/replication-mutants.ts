@@ -68,9 +68,9 @@ export const replicationMutants: readonly Mutant[] = [
     name: 'the partition leader counts unsynced records',
     seed: 2,
     file: `${replication}/partition/partition.ts`,
-    find: '    state.appended(this.log.logEndOffset, this.#nowMs())\n',
+    find: '    return outcome\n  }\n\n  appendCopied(',
     replace:
-      '    state.appended(this.log.logEndOffset, this.#nowMs())\n    this.#take(state.madeDurable(this.log.logEndOffset, this.#nowMs()))\n',
+      '    this.#take(state.madeDurable(this.log.logEndOffset, this.#nowMs()))\n    return outcome\n  }\n\n  appendCopied(',
   },
   {
     name: 'truncate to the high watermark',
