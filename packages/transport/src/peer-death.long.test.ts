@@ -7,6 +7,7 @@ import type { LivenessProbe, RaftMessage } from '@kavka/controller'
 import { silentLogger, systemScheduler } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset } from '@kavka/protocol'
+import { freePorts } from '@kavka/testkit'
 import { SILENCE_MS_MAX } from './connection-watch.ts'
 import { plaintext } from './grpc-client.ts'
 import { TcpLivenessProbe } from './liveness-probe.ts'
@@ -69,7 +70,8 @@ const voteRequest: RaftMessage = {
 }
 
 test.concurrent('a voter killed with SIGKILL is reported immediately, and reconnected soon after its restart', async () => {
-  const first = await startVoter()
+  const [port] = await freePorts(1)
+  const first = await startVoter(port)
   const time = new StandingTime()
   const probe = new CountedProbe(tcpProbe)
   const { peers, events, received } = watch(first.port, time.scheduler, probe)

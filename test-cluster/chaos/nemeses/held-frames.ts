@@ -10,7 +10,8 @@ import type { Nemesis } from './nemesis.ts'
 const SHARES = [0.001, 0.004, 0.016]
 /** The maximum exceeds the request timeouts of clients and nodes. */
 const HOLD_MS = [500, 9_000] as const
-const PROXY_PORT_FIRST = 40_001
+/** Above the range of `freePorts` and below the ephemeral range, where any connection can hold the port. */
+const PROXY_PORT_FIRST = 32_001
 
 /**
  * Delays a frame until its sender has timed out and continued on another connection. A slow router can cause such a

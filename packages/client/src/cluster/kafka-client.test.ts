@@ -1,4 +1,5 @@
 import { ErrorCode } from '@kavka/protocol'
+import { freePorts } from '@kavka/testkit'
 import { BrokerError, ClientClosedError, DeadlineError } from '../errors.ts'
 import { metadataOf, MockBroker } from '../testing/mock-broker.ts'
 import { skippingClock } from '../testing/skipping-clock.ts'
@@ -113,7 +114,8 @@ test('throws non-retriable errors immediately and retriable ones at the deadline
 })
 
 test('rebootstraps when all known brokers are unreachable', async () => {
-  const entrance = await broker()
+  const [port] = await freePorts(1)
+  const entrance = await broker({}, port)
   const old = await broker({ ListGroups: () => ({ groups: [] }) })
   entrance.handlers = {
     Metadata: () => metadataOf([{ nodeId: 5, port: old.port }]),
@@ -122,7 +124,6 @@ test('rebootstraps when all known brokers are unreachable', async () => {
   const client = clientOf({ 'bootstrap.servers': entrance.address })
   await client.toBroker(5, 'ListGroups', {})
   await old.stop()
-  const { port } = entrance
   await entrance.stop()
   const successor = await broker({ ListGroups: () => ({ groups: [] }) }, port)
   await client.toAnyBroker('ListGroups', {})

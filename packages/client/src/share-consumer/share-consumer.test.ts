@@ -217,13 +217,12 @@ test('close does not wait for unreachable brokers', async () => {
   const mock = await broker
   consumer = newConsumer(mock, 'implicit')
   await consumer.poll(5_000)
-  const { port } = mock
   await mock.stop()
   await consumer.poll(100)
   const beganMs = performance.now()
   await expect(consumer.close()).rejects.toThrow()
   expect(performance.now() - beganMs).toBeLessThan(3_000)
-  broker = MockBroker.start({}, port)
+  broker = MockBroker.start()
 })
 
 test('receives its assignment even if the first response with it was lost', async () => {

@@ -8,6 +8,7 @@ import { silentLogger, systemScheduler } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId } from '@kavka/protocol'
 import { ApiKey, apis } from '@kavka/protocol'
+import { freePorts } from '@kavka/testkit'
 import { headersFor } from '../call-headers.ts'
 import { encodeControllerRequest as encodeWireRequest } from '../gen/controller.ts'
 import { SILENCE_MS_MAX } from '../connection-watch.ts'
@@ -180,9 +181,8 @@ test('a response that cannot be encoded fails the call but does not crash the co
 })
 
 test('a request after a failure reconnects immediately', async () => {
-  const first = await startController()
-  await first.stop()
-  const channel = makeChannel([[controllerId, first.port]])
+  const [port] = (await freePorts(1)) as [number]
+  const channel = makeChannel([[controllerId, port]])
   channel.setLeader(controllerId, EPOCH)
   expect(await channel.request(heartbeat, 1_000)).toEqual({ kind: 'unreachable' })
   const service = new FakeController()
@@ -193,7 +193,7 @@ test('a request after a failure reconnects immediately', async () => {
   )
   running.push(
     await listenOnLoopback(
-      { allowed: 'controller', port: first.port },
+      { allowed: 'controller', port },
       new GrpcEndpoint({ providers: [adapter] }, { scheduler: systemScheduler }),
     ),
   )

@@ -134,7 +134,8 @@ test('a voter is reached at its new address', async () => {
 
 test('a voter is unreachable while another node has its address', async () => {
   const other = makeNode(3, new Map())
-  const wrong = await listen(other)
+  const [port] = await freePorts(1)
+  const wrong = await listen(other, port)
   const node = makeNode(2, voterMap([1, wrong.port]))
   node.peers.start()
   await quiet(200)
