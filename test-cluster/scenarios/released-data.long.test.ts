@@ -2,11 +2,11 @@
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { mkdtempSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Consumer, KafkaClient } from '@kavka/client'
 import type { ConsumerRecord } from '@kavka/client'
+import { freePorts } from '@kavka/testkit'
 import { ClusterClient } from '../client/cluster-client.ts'
 import { eventually } from '../process/eventually.ts'
 import { kavkaCommand } from '../process/node-process.ts'
@@ -73,6 +73,8 @@ let folder: string
 let expected: Expected
 let cluster: ProcessCluster
 let client: KafkaClient
+/** Releases what `open` has created so far, even if it failed. */
+const cleanups: (() => Promise<void> | void)[] = []
 
 async function open(
   commit: string,
@@ -80,6 +82,7 @@ async function open(
   options: ProcessClusterOptions = {},
 ): Promise<void> {
   folder = mkdtempSync(join(tmpdir(), 'kavka-released-'))
+  cleanups.push(() => rmSync(folder, { recursive: true, force: true }))
   execFileSync('tar', ['-xzf', join(__dirname, `../testdata/released/${commit}.tar.gz`), '-C', folder])
   expected = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Expected
   for (const nodeId of NODE_IDS) renameSync(join(folder, `data${nodeId}`), join(folder, `data-${nodeId}`))
@@ -88,28 +91,26 @@ async function open(
     directory: folder,
     properties: { ...WITHOUT_EXPIRY, ...properties, 'kavka.cluster.id': expected.cluster },
   })
+  cleanups.push(() => cluster.dispose())
   client = new KafkaClient({ 'bootstrap.servers': cluster.bootstrap })
+  cleanups.push(() => client.close())
 }
 
-/** Runs a node at the time at which the archive was made, because a topic expires from the trash after a day. */
-function atArchiveTime(): { readonly environment: Record<string, string> } {
-  const shiftMs = Math.round(statSync(join(folder, 'expected.json')).mtimeMs + 60_000 - Date.now())
-  const preload = join(__dirname, '../process/shifted-clock.cjs')
-  return { environment: { NODE_OPTIONS: `--require ${JSON.stringify(preload)}`, CLOCK_SHIFT_MS: String(shiftMs) } }
-}
-
-/** An outgoing connection of another test may hold the port for a moment. */
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false))
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
-  })
+/**
+ * Runs a node at the time at which the archive was made, because a topic expires from the trash after a day. The stored
+ * controller ports are mapped to `realPorts`, because they are ephemeral ports that any connection can hold.
+ */
+function archiveEnvironment(realPorts: readonly number[]): Record<string, string> {
+  const preloads = ['shifted-clock.cjs', 'mapped-ports.cjs'].map((name) => join(__dirname, '../process', name))
+  return {
+    NODE_OPTIONS: preloads.map((path) => `--require ${JSON.stringify(path)}`).join(' '),
+    CLOCK_SHIFT_MS: String(Math.round(statSync(join(folder, 'expected.json')).mtimeMs + 60_000 - Date.now())),
+    PORT_MAP: JSON.stringify(Object.fromEntries(CONTROLLER_PORTS.map((port, index) => [port, realPorts[index]]))),
+  }
 }
 
 async function close(): Promise<void> {
-  client?.close()
-  await cluster?.dispose()
-  rmSync(folder, { recursive: true, force: true })
+  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup()
 }
 
 async function setAtRunTime(
@@ -291,8 +292,11 @@ describe('format 2 (549924f9)', () => {
 
 describe('format 3 (ea825fa4)', () => {
   beforeAll(async () => {
-    for (const port of CONTROLLER_PORTS) await eventually(() => isFree(port), { what: `port ${port} is free` })
-    const options = { controllerPorts: CONTROLLER_PORTS, launching: atArchiveTime }
+    const realPorts = await freePorts(CONTROLLER_PORTS.length)
+    const options = {
+      controllerPorts: CONTROLLER_PORTS,
+      launching: () => ({ environment: archiveEnvironment(realPorts) }),
+    }
     await open('ea825fa4', { ...WITH_ACLS, ...WITH_REGISTRY }, options)
   }, 60_000)
   afterAll(close, 30_000)
