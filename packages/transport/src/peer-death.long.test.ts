@@ -73,7 +73,10 @@ test.concurrent('a voter killed with SIGKILL is reported immediately, and reconn
   const [port] = await freePorts(1)
   const first = await startVoter(port)
   const time = new StandingTime()
-  const probe = new CountedProbe(tcpProbe)
+  // The kernel can close a killed process's connections before its listener. A probe in between is answered, and the
+  // backoff that follows would never end on the stopped clock.
+  const exited = once(first.child, 'exit')
+  const probe = new CountedProbe({ probe: (target) => exited.then(() => tcpProbe.probe(target)) })
   const { peers, events, received } = watch(first.port, time.scheduler, probe)
   await time.until(() => events.length === 1)
   peers.send(voterId, voteRequest)
