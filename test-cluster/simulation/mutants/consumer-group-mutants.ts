@@ -208,7 +208,7 @@ export const consumerGroupMutants: readonly Mutant[] = [
   // Detectable only in a whole cluster
   {
     name: 'a replaced coordinator keeps serving consumer members',
-    seed: 202,
+    seed: 3295,
     proves: 'G6 OneOwnerBelievesIt',
     takes: 'consumer-group',
     file: 'packages/coordinator/src/group/core/operations/consumer-group-heartbeat.ts',

@@ -131,7 +131,7 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'a new leader reports the latest offset before its high watermark has caught up',
-    seed: 42,
+    seed: 3037,
     file: `${replication}/core/leader-state.ts`,
     find: 'return this.#highWatermark >= this.epochStart',
     replace: 'return this.#highWatermark >= 0',
