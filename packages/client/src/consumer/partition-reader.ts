@@ -1,6 +1,7 @@
 /**
  * Reads one partition at given offsets, without a group or a fetch session. Code that runs in a node reads through this
- * file, either from the partition's leader (`leaderSource`) or from the node's own replica.
+ * file, either from the partition's leader (`leaderSource`) or from the node's own replica. The REST Proxy's
+ * routes that wait for new records use `Consumer` instead.
  */
 import { exponentialBackoffMs } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
