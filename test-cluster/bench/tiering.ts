@@ -1,6 +1,6 @@
 // `npm run bench -- tiering [--only tiering|backup] [--megabytes N] [--rounds N] [--profile DIRECTORY]`: the cost of
-// uploads and the speed of reads and restores, with one node and a real S3 server on loopback. It ends with the metadata
-// of a simulated petabyte.
+// uploads and the speed of reads and restores, with one node and a real S3 server on loopback. It ends with the
+// metadata of a simulated petabyte.
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'

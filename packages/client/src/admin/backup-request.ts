@@ -8,7 +8,7 @@ import { throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
 /** For requests that make the broker read a bucket, with its own retries. */
 export const BUCKET_TIMEOUTS = { requestTimeoutMs: 180_000, timeoutMs: 400_000 } as const
 
-/** Retries only lost responses and REQUEST_TIMED_OUT. Other retriable codes, such as a bucket's error, are final here. */
+/** Retries lost responses and REQUEST_TIMED_OUT. Other retriable codes, such as a bucket's error, are final here. */
 export async function backupRequest<Name extends 'DescribeBackup' | 'CreateRestorePoint' | 'RestoreBackup'>(
   client: KafkaClient,
   name: Name,

@@ -1,4 +1,4 @@
-/** Metrics of the continuous backup. They are not exposed while the cluster has neither a backup nor a running restore. */
+/** Metrics of the backup. They are not exposed while the cluster has neither a backup nor a running restore. */
 import type { Backup } from '@kavka/backup'
 import type { GaugeSample, Metrics } from '@kavka/kernel'
 import type { BackupReport } from '@kavka/protocol'
