@@ -203,12 +203,11 @@ export interface LogTiering {
 }
 
 /**
- * The committed records of a log at one moment. Until the release, DeleteRecords does not hide them, later records do
+ * The records of a log from its current start. Until the release, DeleteRecords does not hide them, later records do
  * not replace them, and retention waits for up to ten minutes. A pin does not protect them from a truncation.
  */
 export interface PinnedLog {
   readonly startOffset: number
-  readonly endOffset: number
   /** Tombstones and markers below this offset may be missing. */
   readonly cleanedByAllOffset: number
   /** Lets retention delete the records below `offset`. */

@@ -1,12 +1,14 @@
 /**
  * Pins every partition of the cluster at offsets that belong together.
  *
- * 1. `hold`: each transaction coordinator delays new commit markers and completes those in flight. Until the release,
+ * 1. `begin`: the leaders pin the starts of their logs. A client deletes records after it has processed them, so the
+ *    point has the results and the committed offsets of every record that it lacks.
+ * 2. `hold`: each transaction coordinator delays new commit markers and completes those in flight. Until the release,
  *    a transaction has its commit marker below the high watermark of all its partitions, or of none.
- * 2. `pin`: the leaders note their high watermarks. A record is pinned before the records that it refers to, so those
+ * 3. `pin`: the leaders note their high watermarks. A record is pinned before the records that it refers to, so those
  *    are included: committed offsets first, then the share group state, then the topics, and the schemas last.
- * 3. `release`: each coordinator confirms that its hold has lasted.
- * 4. The controller confirms that no leader has changed, so no other broker has committed records or sent markers.
+ * 4. `release`: each coordinator confirms that its hold has lasted.
+ * 5. The controller confirms that no leader has changed, so no other broker has committed records or sent markers.
  */
 import { success } from '@kavka/kernel'
 import type { MetadataImage } from '@kavka/controller'
@@ -40,6 +42,7 @@ export async function pinAll(
   const schemas = context.config().kavkaSchemaRegistryTopic
   const pin = (topic: string) => (before.topics.byName.has(topic) ? [{ step: 'pin', topic }] : [])
   const steps = [
+    { step: 'begin' },
     { step: 'hold', holdMs },
     ...pin(GROUP_METADATA_TOPIC),
     ...pin(SHARE_GROUP_STATE_TOPIC),

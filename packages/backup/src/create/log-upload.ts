@@ -36,8 +36,9 @@ export class LogUpload {
   readonly #pin: PinnedLog
   /** The entry of a backup without records, which starts where the tier ends. */
   readonly #empty: BackedUpLog
+  #endOffset = Infinity
 
-  /** Pins the log. The tier is read in the same tick, so it has no record whose transaction is open in the pin. */
+  /** Pins the start of the log. The tier is read now too, so all of its transactions end before `pinEnd`. */
   constructor(view: PartitionView, session: UploadSession, context: BackupContext) {
     const {
       topicId,
@@ -77,6 +78,10 @@ export class LogUpload {
     }
   }
 
+  pinEnd(): void {
+    this.#endOffset = this.view.highWatermark
+  }
+
   release(): void {
     this.#pin.release()
   }
@@ -99,7 +104,8 @@ export class LogUpload {
     const { log } = this.view
     const { calendar, config } = this.#context
     const local = {
-      ...this.#pin,
+      cleanedByAllOffset: this.#pin.cleanedByAllOffset,
+      endOffset: this.#endOffset,
       startOffset: this.#empty.startOffset,
       epochAtPreviousEnd: this.#epochBefore(previous.endOffset),
       isCompacted: log.cleaner.isCompacted,
@@ -116,7 +122,7 @@ export class LogUpload {
   async #upload(continued: BackedUpLog | null): Work {
     const { startOffset, tier } = this.#empty
     const base = { ...(continued ?? this.#empty), startOffset, tier }
-    if (base.endOffset >= this.#pin.endOffset && startOffset === (continued?.startOffset ?? startOffset))
+    if (base.endOffset >= this.#endOffset && startOffset === (continued?.startOffset ?? startOffset))
       return this.#reached(base)
     const opened = await this.#queued(() => this.#openDraft(base))
     if (!opened.ok) return opened
@@ -124,7 +130,7 @@ export class LogUpload {
     if (draft === null) return this.#upload(null)
     let end: ChunkEnd = { endOffset: base.endOffset, lastEpoch: base.lastEpoch }
     let outcome: Awaited<Work> = DONE
-    while (outcome.ok && end.endOffset < this.#pin.endOffset) {
+    while (outcome.ok && end.endOffset < this.#endOffset) {
       const { endOffset } = end
       if (endOffset > base.endOffset && this.#session.isOverdue()) break
       this.#pin.skipTo(endOffset)
@@ -144,7 +150,7 @@ export class LogUpload {
 
   #reached(log: BackedUpLog): typeof DONE {
     this.result = log
-    this.isComplete = log.endOffset >= this.#pin.endOffset
+    this.isComplete = log.endOffset >= this.#endOffset
     return DONE
   }
 
@@ -173,7 +179,7 @@ export class LogUpload {
   async #addChunk(draft: ManifestDraft, startOffset: number): Work<ChunkEnd | 'overlaps'> {
     const { stored, attempt } = this.#session
     const { uploads, calendar } = this.#context
-    const range = { startOffset, endOffset: this.#pin.endOffset }
+    const range = { startOffset, endOffset: this.#endOffset }
     const read = await readRecords(this.view.log, range, { attempt, nowMs: calendar.wallMs(), source: 'pinned' })
     if (!this.#isLeading) return problem('its leader changed during the upload')
     if (!read.ok) return problem(read.error)

@@ -51,6 +51,8 @@ export class Participant {
     if (session?.attempt.manifestAttempt !== request.attempt || !session.renew())
       return responseOf(problem(`Broker ${this.#context.nodeId} has restarted or abandoned the attempt`))
     switch (request.step) {
+      case 'begin':
+        return responseOf(session.begin())
       case 'hold':
         return responseOf(await session.hold(request.holdMs))
       case 'pin':
@@ -162,6 +164,15 @@ class Session implements UploadSession {
     )
   }
 
+  begin(): Awaited<Work> {
+    const ready = this.checkReady()
+    if (!ready.ok || this.#uploads.length > 0) return ready
+    this.#uploads = this.#unpinned.map(
+      (one) => new LogUpload(this.#context.replicas.partition(one)!, this, this.#context),
+    )
+    return DONE
+  }
+
   async hold(holdMs: number): Work {
     const ready = this.checkReady([])
     if (!ready.ok) return ready
@@ -174,8 +185,8 @@ class Session implements UploadSession {
     const wanted = this.#unpinned.filter(isWanted)
     const ready = this.checkReady(wanted)
     if (!ready.ok) return ready
-    for (const one of wanted)
-      this.#uploads.push(new LogUpload(this.#context.replicas.partition(one)!, this, this.#context))
+    const topics = new Set(wanted.map((one) => one.topic))
+    for (const upload of this.#uploads) if (topics.has(upload.view.topicPartition.topic)) upload.pinEnd()
     this.#unpinned = this.#unpinned.filter((one) => !isWanted(one))
     return DONE
   }

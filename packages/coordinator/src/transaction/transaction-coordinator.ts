@@ -157,7 +157,7 @@ export class LogBackedTransactionCoordinator implements TransactionCoordinator {
     if (input.transactionalId === '') return Promise.resolve(refusedProducer(ErrorCode.INVALID_REQUEST))
     return this.#withProducerId(input.transactionalId, (core, correlation, newProducerId, now) =>
       core.endTransaction(correlation, input, newProducerId, now),
-    )
+    ).then((result) => this.#dependencies.markers.commits.afterHold(result))
   }
 
   describe(transactionalId: string): Transaction | { readonly errorCode: number } {

@@ -14,17 +14,18 @@ function setUp() {
   return { scheduler, gate, started, commit }
 }
 
-test('a hold completes the commits in flight and delays the later ones', async () => {
+test('a hold completes the commits in flight and delays the later ones and their responses', async () => {
   const { scheduler, gate, started, commit } = setUp()
   commit('before')
   const release = gate.hold(1_000)
   const drained = [gate.drained(5), gate.drained(50)]
   commit('during')
+  void Promise.resolve(gate.afterHold('response')).then((response) => started.push(response))
   await scheduler.advance(100)
   expect([await Promise.all(drained), started]).toEqual([[false, true], ['before']])
   expect(release()).toBe(true)
   await scheduler.advance(1)
-  expect(started).toEqual(['before', 'during'])
+  expect(started).toEqual(['before', 'during', 'response'])
 })
 
 test('a hold ends by itself, and its late release fails without ending the next hold', async () => {

@@ -25,6 +25,14 @@ export class CommitGate {
     return delivery
   }
 
+  /**
+   * Delays the response to a commit until the current hold ends. Otherwise a restore point could have what the client
+   * does next, but not the transaction.
+   */
+  afterHold<Response>(response: Response): Response | Promise<Response> {
+    return this.#hold?.ended.then(() => response) ?? response
+  }
+
   /** Waits for the deliveries that have been requested so far. Resolves with false after the timeout. */
   drained(timeoutMs: number): Promise<boolean> {
     const earlier = [...this.#deliveries]

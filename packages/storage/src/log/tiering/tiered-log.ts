@@ -58,13 +58,12 @@ export class TieredLog implements LogTiering {
   }
 
   pin(): PinnedLog {
-    const { pins, logStartOffset: startOffset, highWatermark, lastStableOffset, compaction } = this.#log
+    const { pins, logStartOffset: startOffset, lastStableOffset, compaction } = this.#log
     const { cleanedByAllOffset } = compaction
     const pin = { neededOffset: startOffset, stableOffset: lastStableOffset, cleanedByAllOffset }
     pins.add(pin)
     return {
       startOffset,
-      endOffset: highWatermark,
       cleanedByAllOffset,
       skipTo: (offset) => void (pin.neededOffset = offset),
       release: () => pins.remove(pin),
