@@ -189,6 +189,8 @@ export interface PartitionView {
   readonly isAtMinIsr: boolean
   /** True while a restore fills the topic from a bucket. Clients and coordinators must not use it. */
   readonly isLoading: boolean
+  /** Null unless a restore from a bucket has created the topic. The offsets between these two have no records. */
+  readonly backupOrigin: { readonly endOffset: number; readonly nextOffset: number } | null
   /** True on a leader whose high watermark covers everything that earlier leaders have committed. */
   readonly knowsCommitted: boolean
   /** On a leader: appends batches that already have their offsets and this leader's epoch. */

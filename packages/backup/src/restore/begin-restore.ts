@@ -15,6 +15,7 @@ import type { BackupContext, Work } from '../backup-context.ts'
 import { holderOf, placeHold, releaseHold } from '../stored/holds.ts'
 import type { PointContent } from '../stored/point-content.ts'
 import { StoredBackup } from '../stored/stored-backup.ts'
+import { gapsAfter, schemaIdGap } from './gaps.ts'
 import { choosePoint, listBackups, readSummary, timeOf } from './point-choice.ts'
 import { inRequests, planTopics } from './restore-plan.ts'
 
@@ -41,9 +42,21 @@ export async function beginRestore(context: BackupContext, request: RestoreBacku
       ErrorCode.SECURITY_DISABLED,
     )
   const replicasMax = Math.max(1, grownReplicas(context.image(), [], context.image().brokers.size, {}).length)
-  const topics = planTopics(point, request, { url: restore.url, replicasMax })
+  const gaps = gapsAfter(context.calendar.wallMs() - restore.timeMs)
+  const topics = planTopics(point, request, { url: restore.url, replicasMax, gaps })
   if (!topics.ok) return topics
-  const requests = requestsOf(context, restore, request.skipAcls ? { ...point, acls: [] } : point, topics.value)
+  const config = context.config()
+  const { others, reservation } = schemaIdGap(point.settings, config.kavkaSchemaRegistryReservedIds, gaps.schemaIds)
+  const hasSchemas =
+    (restore.isWholeCluster && config.kavkaSchemaRegistryEnable) ||
+    topics.value.some(({ name }) => name === config.kavkaSchemaRegistryTopic)
+  const settings = [...(restore.isWholeCluster ? others : []), ...(hasSchemas ? [reservation] : [])]
+  const requests = requestsOf(
+    context,
+    restore,
+    { ...point, settings, acls: request.skipAcls ? [] : point.acls },
+    topics.value,
+  )
   const valid = await sendAll(
     context,
     requests.map((one) => ({ ...one, validateOnly: true })),
@@ -113,7 +126,7 @@ function requestsOf(
     settings: [],
     topics: [],
   }
-  if (!restore.isWholeCluster) return [{ ...empty, topics, isLast: true }]
+  if (!restore.isWholeCluster) return [{ ...empty, settings: point.settings, topics, isLast: true }]
   const records = [...point.acls, ...point.users, ...point.quotas].map((text) => ({
     bytes: Buffer.from(text, 'base64'),
   }))

@@ -20,6 +20,8 @@ import type { BackupContext, Work } from '../backup-context.ts'
 import type { StoredBackup } from '../stored/stored-backup.ts'
 
 const READ_AHEAD_BLOCKS = 8
+/** Two steps fill the offset range of a segment. */
+const GAP_STEP = 2 ** 30
 const REPLICATION_TIMEOUT_MS = 30_000
 
 export class PartitionLoad {
@@ -120,11 +122,13 @@ export class PartitionLoad {
     let offset = Math.max(log.logEndOffset, endOffset)
     for (const { producerId, producerEpoch, currentTransactionStartOffset } of log.activeProducers)
       if (currentTransactionStartOffset >= 0) batches.push(abort(offset++, producerId, producerEpoch))
-    const lastOffset = endOffset + this.#offsetGap - 1
-    if (offset > lastOffset) return batches
-    // Some clients do not advance past a batch without records. All of them advance past a marker, which aborts nothing
-    // here.
-    return [...batches, ...emptyBatches(offset, lastOffset, stamp), abort(lastOffset, 0, 0)]
+    // Some clients do not advance past a response without records or markers, and a large gap spans several segments.
+    // Each empty batch is therefore followed by a marker, which aborts nothing.
+    for (const nextOffset = endOffset + this.#offsetGap; offset < nextOffset; offset += GAP_STEP) {
+      const lastOffset = Math.min(nextOffset, offset + GAP_STEP) - 1
+      batches.push(...emptyBatches(offset, lastOffset, stamp), abort(lastOffset, 0, 0))
+    }
+    return batches
   }
 
   async #committed(offset: number): Work {

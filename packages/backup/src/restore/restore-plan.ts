@@ -7,12 +7,9 @@ import { problem } from '../backup-context.ts'
 import type { Work } from '../backup-context.ts'
 import { logKey, logsByKey } from '../stored/point-content.ts'
 import type { BackedUpLog, BackedUpTopic, PointContent } from '../stored/point-content.ts'
+import type { Gaps } from './gaps.ts'
 
-/**
- * Consumers may have read records that were written after the point. If new records reused those offsets, a consumer
- * that kept running would skip them.
- */
-const DEFAULT_OFFSET_GAP = 1_000_000_000
+const CHANGELOG = /.-.+-changelog$/
 const OFFSET_GAP_MAX = 1_000_000_000_000
 /** The records of this many partitions fit into one entry of the metadata log. */
 const PARTITIONS_PER_REQUEST = 1_000
@@ -21,6 +18,7 @@ interface Target {
   readonly url: string
   /** The highest replication factor that the cluster can provide. */
   readonly replicasMax: number
+  readonly gaps: Gaps
 }
 
 export function planTopics(
@@ -95,7 +93,7 @@ function planTopic(
     logs,
   }: { readonly topic: BackedUpTopic; readonly name: string; readonly logs: readonly BackedUpLog[] },
   request: RestoreBackupRequest,
-  { url, replicasMax }: Target,
+  { url, replicasMax, gaps }: Target,
 ): StartRestoreRequestTopic {
   const partitions = logs.map(({ startOffset, endOffset, sizeBytes, manifestVersion, manifestAttempt, tier }) => ({
     startOffset,
@@ -107,12 +105,14 @@ function planTopic(
   }))
   const tierId = partitions.find(({ tier }) => tier !== null)?.tier!.tierId
   const overrides = topic.isInternal ? [] : request.configs.map((config) => ({ ...config, isDefault: false }))
-  const defaultGap = name === topic.name ? DEFAULT_OFFSET_GAP : 0
+  // Kafka Streams discards local state from after the point only if its checkpoint is beyond the changelog's end.
+  const isChangelog = CHANGELOG.test(name)
+  const defaultGap = name === topic.name && !isChangelog ? gaps.offsets : 0
   return {
     name,
     sourceTopicId: topic.topicId,
     formerIds: topic.formerIds,
-    leaderEpoch: topic.leaderEpoch,
+    leaderEpoch: topic.leaderEpoch + gaps.leaderEpochs,
     replicationFactor:
       request.replicationFactor > 0 ? request.replicationFactor : Math.min(topic.replicationFactor, replicasMax),
     offsetGap: topic.isInternal ? 0 : request.offsetGap < 0 ? defaultGap : request.offsetGap,

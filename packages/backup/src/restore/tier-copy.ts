@@ -36,7 +36,7 @@ export class TierCopy {
     )
   }
 
-  /** Records below the log start offset are skipped, so DeleteRecords is the way past a lost object. */
+  /** Restore points can use records that are deleted by now. DeleteRecords is still the way past a lost object. */
   async run(): Work {
     const { tier, startOffset: endOffset } = this.#topic.partitions[this.#partition]!
     const state = this.#context.image().tiers.byId.get(this.#topic.tierId)?.partitions.get(this.#partition)
@@ -48,7 +48,11 @@ export class TierCopy {
     // A page is copied after its content, so a repetition skips the content of the pages that exist.
     const readPage = async (name: string) =>
       (await this.#probe(name)).ok ? success({ nodes: [] }) : this.#stored.readPage(name)
-    return visitNodes(manifest.value.nodes, readPage, startOffset, (node) => this.#copyNode(node))
+    const copyFrom = (offset: number) =>
+      visitNodes(manifest.value.nodes, readPage, offset, (node) => this.#copyNode(node))
+    const all = await copyFrom(tier!.startOffset)
+    const hasLostObject = !all.ok && 'kind' in all.error && isLost(all.error)
+    return hasLostObject && startOffset > tier!.startOffset ? copyFrom(startOffset) : all
   }
 
   async #copyNode(node: ManifestNode): Work {

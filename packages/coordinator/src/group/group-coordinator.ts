@@ -3,7 +3,7 @@ import type { Logger, Random, Scheduler } from '@kavka/kernel'
 import { coordinatorPartitionFor, ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import { isLiveOrRestorable, lostTopicIds, replacedTopicIds } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, MetadataPublisher } from '@kavka/controller'
-import type { ReplicaManager } from '@kavka/replication'
+import type { PartitionView, ReplicaManager } from '@kavka/replication'
 import { isCurrentCoordinator } from '../runtime/current-coordinator.ts'
 import { LogBackedCoordinator } from '../runtime/log-backed-coordinator.ts'
 import type { PartitionState } from '../runtime/log-backed-coordinator.ts'
@@ -80,7 +80,7 @@ export class LogBackedGroupCoordinator implements GroupCoordinator, MetadataPubl
         scheduler,
         calendar,
         logger,
-        createCore: () =>
+        createCore: (partition) =>
           new GroupPartitionCore(options, {
             newUuid: () => newUuidText(random),
             image: () => dependencies.image(),
@@ -88,6 +88,7 @@ export class LogBackedGroupCoordinator implements GroupCoordinator, MetadataPubl
               const view = replicas.partition({ topic, partition })
               return view === null ? null : view.log.logEndOffset === view.records.startOffset
             },
+            isRestored: isAsRestored(replicas.partition({ topic: GROUP_METADATA_TOPIC, partition })),
             groupDefaults: () => dependencies.groupDefaults(),
             rebalances: this.#rebalances,
             shareGroupRebalanced: () => dependencies.onShareGroupRebalanced?.(),
@@ -317,4 +318,8 @@ export interface GroupCoordinator {
   groups(): Iterable<GroupView>
   /** The group's latest rebalances, newest first. Empty unless this broker is the group's coordinator. */
   rebalancesOf(groupId: string): readonly Rebalance[]
+}
+
+function isAsRestored(view: PartitionView | null): boolean {
+  return view?.role === 'leader' && view.backupOrigin?.nextOffset === view.log.logEndOffset
 }

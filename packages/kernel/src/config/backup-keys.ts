@@ -19,4 +19,8 @@ export const backupKeys = {
     scope: 'cluster-wide',
     doc: 'How long a restore point is kept. The newest one is kept while the backup is enabled.',
   }),
+  kavkaRestoreRequired: boolean('kavka.restore.required', {
+    default: false,
+    doc: 'A cluster without topics creates none until `kavka restore` has restored the whole cluster, so that running clients cannot get in its way. Set it on every controller.',
+  }),
 }

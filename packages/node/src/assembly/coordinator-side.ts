@@ -14,7 +14,7 @@ import { groupBytesMaxOf, LogBackedGroupCoordinator, ProducerIdManager, ShareCoo
 import type { LogBackedTransactionCoordinator } from '@kavka/coordinator'
 import type { Metrics, Signal } from '@kavka/kernel'
 import type { NodeTrust } from '@kavka/network'
-import { nodeId as brandedNodeId } from '@kavka/protocol'
+import { nodeId as brandedNodeId, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
 import type { LogManager } from '@kavka/storage'
 import { createCoordinatorMeters } from '../metrics/coordinator-meters.ts'
@@ -93,7 +93,14 @@ export function createCoordinatorSide(
   )
   const shared = { ...parts, scheduler, calendar, loggers, groups }
   const storeOutcomes = trashNoteSender(brandedNodeId(settings.config.nodeId), metadata.channel)
-  const transactions = createTransactionSide(settings, { ...shared, process, producerIds, storeOutcomes })
+  const createTransactionLog = (): void => void topicCreation.create([TRANSACTION_STATE_TOPIC])
+  const transactions = createTransactionSide(settings, {
+    ...shared,
+    process,
+    producerIds,
+    storeOutcomes,
+    createTransactionLog,
+  })
   const coordinators = {
     group: groups,
     transaction: transactions.coordinator,

@@ -28,6 +28,7 @@ export interface TransactionSide {
 interface TransactionSideDependencies extends PartDependencies, Pick<World, 'calendar' | 'process'> {
   readonly channels: Pick<BrokerChannels, 'channel'>
   readonly catchUp: MetadataCatchUp
+  readonly createTransactionLog: () => void
   readonly storeOutcomes: SendTrashNotes
   readonly meters: Pick<CoordinatorMeters, 'partitionLoaded' | 'partitionVerified'>
   readonly replicas: ReplicaManager
@@ -86,6 +87,7 @@ export function createTransactionSide({ config }: NodeSettings, deps: Transactio
     coordinator,
     image,
     scheduler,
+    createTransactionLog: deps.createTransactionLog,
     onAnswered: deps.meters.partitionVerified,
   })
   const admission: TransactionAdmission = new TransactionAdmission(

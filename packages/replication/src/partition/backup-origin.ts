@@ -11,6 +11,7 @@ import type { PartitionLog } from '@kavka/storage'
 export interface BackupOrigin {
   readonly isLoading: boolean
   readonly startOffset: number
+  readonly endOffset: number
   readonly firstEpoch: number
   readonly nextOffset: number
 }
@@ -22,6 +23,7 @@ export function backupOriginOf(image: MetadataImage, topicId: Uuid, partition: n
   return {
     isLoading: isLoadingFromBackup(image, topicId),
     startOffset: source?.startOffset ?? 0,
+    endOffset: source?.endOffset ?? 0,
     // A partition that was added later starts with epoch 0.
     firstEpoch: source === undefined ? 0 : topic.firstEpoch,
     nextOffset: topic.progress.get(partition)?.nextOffset ?? 0,

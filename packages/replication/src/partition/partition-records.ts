@@ -47,7 +47,16 @@ export class PartitionRecords implements RecordSource {
     return true
   }
 
+  /** A reader at such an offset is below the log start offset, but has missed no record, so it must not be reset. */
+  isInDeletedGap(offset: number): boolean {
+    const origin = this.#partition.backupOrigin
+    return (
+      origin != null && origin.endOffset <= offset && offset < this.startOffset && this.startOffset <= origin.nextOffset
+    )
+  }
+
   read(request: LogReadRequest): Reading {
+    if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
     const { tier } = this
     const { log } = this.#partition
     if (tier === null) return log.read(request)

@@ -213,7 +213,8 @@ export class FetchRead {
     if (preferred !== null) {
       return settled({ ...this.#result(partition, NO_RECORD_BYTES), preferredReadReplica: preferred })
     }
-    if (wanted.fetchOffset < partition.records.startOffset) return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
+    if (wanted.fetchOffset < partition.records.startOffset && !partition.records.isInDeletedGap(wanted.fetchOffset))
+      return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
     // Uploaded records are never truncated, so a position among them cannot diverge.
     const isRemote = wanted.fetchOffset < partition.log.logStartOffset
     const isRestored = wanted.fetchOffset <= (sourceEpochEnd(partition.backupOrigin, wanted.lastFetchedEpoch) ?? -1)

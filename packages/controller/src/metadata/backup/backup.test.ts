@@ -8,6 +8,7 @@ import { decodePartRecord, encodePartRecord, isEmptyPart, isPartRecord } from '.
 import { isLoadingFromBackup } from '../restores-part.ts'
 import { imageOf, recordsOf } from '../snapshot.ts'
 import { BUCKET_FEATURE } from '../tiers/tier-settings.ts'
+import { decideCreateTopics } from '../topics/create-topics.ts'
 
 const ID = 'AAAAAAAAAAAAAAAAAAAAZA' as Uuid
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAZQ' as Uuid
@@ -16,7 +17,7 @@ const ORDERS: StartRestoreRequestTopic = {
   name: 'orders',
   sourceTopicId: TOPIC_ID,
   formerIds: [],
-  leaderEpoch: 7,
+  leaderEpoch: 1_000_007,
   replicationFactor: 2,
   offsetGap: 0,
   configs: [],
@@ -95,11 +96,11 @@ describe('the backup', () => {
 })
 
 describe('a restore', () => {
-  test('keeps the topic IDs, skips leader epochs and producer IDs, and can be repeated', () => {
+  test('keeps the topic IDs, skips producer IDs, and can be repeated', () => {
     const cluster = new BackupCluster()
     expect([cluster.restore({ isLast: false }), cluster.restore(), cluster.restore()]).toEqual(['NONE', 'NONE', 'NONE'])
     expect([cluster.topic('orders').id, cluster.partition('orders').leaderEpoch]).toEqual([TOPIC_ID, 1_000_007])
-    expect(cluster.image.nextProducerId).toBe(100_005_000)
+    expect(cluster.image.nextProducerId).toBeGreaterThanOrEqual(100_005_000)
   })
 
   test('needs an empty cluster, or a free name for a single topic', () => {
@@ -112,6 +113,32 @@ describe('a restore', () => {
     expect(isEmptyPart(cluster.image, 'restores')).toBe(true)
     expect(cluster.restore({ isWholeCluster: false })).toBe('NONE')
     expect(cluster.topic('orders').id).not.toBe(TOPIC_ID)
+  })
+
+  test.each([
+    [[BUCKET_FEATURE], 'NONE'],
+    [[], 'INVALID_REQUEST'],
+  ])('follows earlier producers only if their IDs did not start at 0 (%#)', (features, result) => {
+    const cluster = new BackupCluster([...registeredFeatures, ...features])
+    const [broker] = cluster.image.brokers.values()
+    cluster.send(ApiKey.AllocateProducerIds, { brokerId: broker!.id, brokerEpoch: broker!.epoch })
+    expect(cluster.restore()).toBe(result)
+  })
+
+  test('keeps clients from creating topics until it has created its own', () => {
+    const cluster = new BackupCluster()
+    const create = (kavkaRestoreRequired: boolean): string => {
+      const { context } = cluster
+      const settings = { ...context.settings, config: { ...context.settings.config, kavkaRestoreRequired } }
+      const topics = [{ name: 'new', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
+      const decision = decideCreateTopics({ ...context, settings }, { topics, timeoutMs: 0, validateOnly: false })
+      return errorName(decision.respond(0).topics![0]!.errorCode!)
+    }
+    expect([create(false), create(true)]).toEqual(['NONE', 'LEADER_NOT_AVAILABLE'])
+    cluster.restore({ isLast: false })
+    expect(create(false)).toBe('LEADER_NOT_AVAILABLE')
+    cluster.restore()
+    expect(create(true)).toBe('NONE')
   })
 
   test('gives a topic the defaults of the source that differ', () => {

@@ -1,4 +1,5 @@
 /** The metadata besides topics that a restore point stores: settings, ACLs, users and quotas. */
+import { brokerConfigKeys } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
 import type { StartRestoreRequest, StartRestoreRequestSetting } from '@kavka/protocol'
 import { hasEntry } from '../acls/same-entry.ts'
@@ -19,6 +20,9 @@ export interface ClusterSettings {
 
 /** These broker settings describe one deployment, or can hold its secrets. */
 const OF_DEPLOYMENT = /^(listener|ssl\.|sasl\.|kavka\.backup\.|kavka\.trace\.|kavka\.default\.replication\.factor$)/
+
+/** A value of these in the new cluster does not show a choice of the operator. */
+const SET_BY_KAVKA = [MIN_INSYNC_REPLICAS, brokerConfigKeys.kavkaSchemaRegistryReservedIds.name]
 
 export function clusterSettingsOf(image: MetadataImage): ClusterSettings {
   const { acls, aclAddressRanges, scram, clientQuotas } = imageParts
@@ -50,8 +54,7 @@ export function restoredSettings(image: MetadataImage, { records, settings }: St
   const configs = settings.filter(isPortable).flatMap((setting) => {
     const resourceType = setting.resourceType as ConfigResourceType
     const isSet = image.configs.get(resourceKey(resourceType, setting.resourceName))?.has(setting.name) === true
-    // Every new cluster stores its min ISR, so that value does not show a choice of the operator.
-    return isSet && setting.name !== MIN_INSYNC_REPLICAS ? [] : [{ ...setting, kind: 'config', resourceType } as const]
+    return isSet && !SET_BY_KAVKA.includes(setting.name) ? [] : [{ ...setting, kind: 'config', resourceType } as const]
   })
   return [...parts, ...configs]
 }

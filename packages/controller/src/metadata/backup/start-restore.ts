@@ -10,7 +10,7 @@ import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { newPartition, placed } from '../partitions/replica-assignment.ts'
-import { PRODUCER_ID_GAP, producerIdsFrom } from '../producer-ids/allocate-producer-ids.ts'
+import { PRODUCER_ID_GAP, producerIdBaseOf, producerIdsFrom } from '../producer-ids/allocate-producer-ids.ts'
 import type { MetadataRecord } from '../records.ts'
 import { wholeClusterRestore } from '../restores-part.ts'
 import { tierRecord } from '../tiers-part.ts'
@@ -20,10 +20,6 @@ import { restoredSettings } from './cluster-settings.ts'
 import { rejected, updated } from './update-backup.ts'
 import type { Update } from './update-backup.ts'
 
-/**
- * Clients ignore metadata with a lower leader epoch than they know, and the source has had elections since the point.
- */
-const LEADER_EPOCH_GAP = 1_000_000
 const NAMES_MAX = 5
 
 export function decideStartRestore(context: DecisionContext, request: StartRestoreRequest): Update {
@@ -38,7 +34,7 @@ export function decideStartRestore(context: DecisionContext, request: StartResto
   if (own?.backupId === backupId && sequence < own.firstSequence)
     return rejected(ErrorCode.INVALID_REQUEST, 'The restore point has expired. Repeat the command.')
   const state = request.isLast ? 'running' : 'creating'
-  const nextProducerId = request.nextProducerId + PRODUCER_ID_GAP
+  const nextProducerId = request.nextProducerId + producerIdBaseOf(image)
   const parts: MetadataRecord[][] = [
     [{ kind: 'restore', restoreId, url, backupId, sequence, timeMs, isWholeCluster, isReadOnly, state }],
     request.nextProducerId >= 0 && nextProducerId > image.nextProducerId ? [producerIdsFrom(nextProducerId)] : [],
@@ -68,11 +64,18 @@ function checkEmpty(image: MetadataImage): ApiError | null {
   if (wholeClusterRestore(image) !== null)
     return apiError(ErrorCode.INVALID_REQUEST, 'This cluster was restored from another point. Start with empty nodes.')
   const names = [...image.topics.byName.keys()].toSorted()
-  if (names.length === 0) return null
+  const hasLowProducerIds = image.nextProducerId > 0 && image.nextProducerId < PRODUCER_ID_GAP
+  if (names.length === 0)
+    return hasLowProducerIds
+      ? apiError(
+          ErrorCode.INVALID_REQUEST,
+          'Producers have used this cluster, and their producer IDs can collide with those of the old one. Start with empty nodes that have kavka.bucket.url set.',
+        )
+      : null
   const shown = names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ', …' : '')
   return apiError(
     ErrorCode.TOPIC_ALREADY_EXISTS,
-    `A whole cluster is restored only into a cluster without topics, but this one has ${names.length}: ${shown}. If clients have created them on the new cluster, stop the clients and delete the topics. Use --topic to restore single topics.`,
+    `A whole cluster is restored only into a cluster without topics, but this one has ${names.length}: ${shown}. If clients have created them on the new cluster, start again with empty nodes and kavka.restore.required=true. Use --topic to restore single topics.`,
   )
 }
 
@@ -91,7 +94,7 @@ function topicRecords(
   const topicId = request.isWholeCluster ? sourceTopicId : newTopicId(context)
   if (context.image.trash.has(topicId))
     return failure(apiError(ErrorCode.INVALID_REQUEST, 'this cluster has deleted it. Use --topic, or empty nodes.'))
-  const firstEpoch = (topic.leaderEpoch + LEADER_EPOCH_GAP) as LeaderEpoch
+  const firstEpoch = topic.leaderEpoch as LeaderEpoch
   const hasTier = partitions.some(({ tier }) => tier !== null)
   const tierId = hasTier ? uuidFromBytes(Buffer.from(context.random.bytes(16))) : ZERO_UUID
   const origin = { restoreId: request.restoreId, sourceTopicId, firstEpoch, offsetGap, tierId, tierOrigins, partitions }

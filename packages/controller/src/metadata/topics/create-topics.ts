@@ -24,6 +24,7 @@ import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { apiError, decided, distinct, repeatedAmong, withoutRecords } from '../decision.ts'
 import type { MetadataRecord } from '../records.ts'
+import { wholeClusterRestore } from '../restores-part.ts'
 import { checkTiering } from '../tiers/tier-settings.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { PARTITIONS_PER_REQUEST_MAX } from './limits.ts'
@@ -82,7 +83,7 @@ function createTopic(
   topic: CreateTopicsRequestCreatableTopic,
   taken: Map<string, string>,
 ): Result<CreatedTopic, ApiError> {
-  const nameError = checkTopicName(context, topic.name, taken)
+  const nameError = checkTopicName(context, topic.name, taken) ?? checkNoRestoreIsDue(context)
   if (nameError !== null) return failure(nameError)
   const configs = topicConfigs(context, topic)
   if (!configs.ok) return configs
@@ -91,6 +92,21 @@ function createTopic(
   if (!assignment.ok) return assignment
   taken.set(unifiedTopicName(topic.name), topic.name)
   return success(createdTopic(context, topic.name, configs.value, assignment.value))
+}
+
+/** The error is retriable, so that clients of the old cluster wait for their topics. */
+function checkNoRestoreIsDue({ image, settings }: DecisionContext): ApiError | null {
+  const restore = wholeClusterRestore(image)
+  if (restore?.state === 'creating')
+    return apiError(
+      ErrorCode.LEADER_NOT_AVAILABLE,
+      'A restore is creating the topics of this cluster. If `kavka restore` has stopped, repeat it.',
+    )
+  if (restore !== null || !settings.config.kavkaRestoreRequired || image.topics.byId.size > 0) return null
+  return apiError(
+    ErrorCode.LEADER_NOT_AVAILABLE,
+    'This cluster creates no topics before `kavka restore` has run (kavka.restore.required).',
+  )
 }
 
 function createdTopic(

@@ -46,6 +46,8 @@ export interface GroupPartitionDependencies {
   groupDefaults(): GroupDefaults
   shareGroupRebalanced(): void
   readonly rebalances: RebalanceHistory
+  /** The log comes from a backup, and no coordinator has written to it since. */
+  readonly isRestored?: boolean
 }
 
 /**
@@ -60,6 +62,7 @@ export class GroupPartitionCore implements CoordinatorCore {
   readonly #replay = new GroupReplay(this.#table)
   readonly #context: GroupContext
   readonly #offsetMover: OffsetMover
+  readonly #isRestored: boolean
 
   constructor(options: GroupOptions, dependencies: GroupPartitionDependencies) {
     const parts = {
@@ -70,6 +73,7 @@ export class GroupPartitionCore implements CoordinatorCore {
       newGroups: new NewGroups(),
       events: new GroupEvents(this.#outbox, dependencies.rebalances),
     }
+    this.#isRestored = dependencies.isRestored ?? false
     this.#offsetMover = new OffsetMover(parts, () => dependencies.image())
     this.#context = {
       options,
@@ -245,6 +249,22 @@ export class GroupPartitionCore implements CoordinatorCore {
     }
     this.#context.removals.start(now)
     this.#offsetMover.moveAll(now)
+    if (this.#isRestored) this.#expireMembers(now)
+  }
+
+  /**
+   * A member that has kept running must return to the restored offsets, because its results from after the restore
+   * point are lost. The other members would delay their group until their sessions expire.
+   */
+  #expireMembers(now: Now): void {
+    for (const group of this.#table.all()) {
+      if (group.type === 'classic')
+        for (const { session } of group.members.values()) this.#timers.schedule(session, now.monotonicMs)
+      else
+        for (const memberId of group.members.keys())
+          group.clocks.set(this.#timers, memberId, 'session', now.monotonicMs)
+    }
+    this.expire(now)
   }
 
   nextDeadlineMs(): number | null {

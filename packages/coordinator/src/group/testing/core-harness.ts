@@ -45,6 +45,8 @@ export class CoreHarness {
   /** For each partition with a local replica, whether its log is empty. */
   readonly emptyLogs = new Map<string, boolean>()
   log: LogEntry[] = []
+  /** The next core loads the log as one from a backup. */
+  isRestored = false
   /** Appends that the test has not completed yet. */
   pending: InLog[] = []
   readonly events: LogEvent[] = []
@@ -191,6 +193,7 @@ export class CoreHarness {
       isEmptyLog: (topic, partition) => this.emptyLogs.get(`${topic}-${partition}`) ?? null,
       groupDefaults: () => this.defaults,
       rebalances: this.rebalances,
+      isRestored: this.isRestored,
       shareGroupRebalanced: () => {},
     })
   }

@@ -55,6 +55,7 @@ export abstract class CoreScript {
       return ''
     },
     failover: ({ positional }) => {
+      this.harness.isRestored = positional[0] === 'restored'
       this.harness.failover(positional[0] === 'kept' ? 'kept' : 'lost')
       return ''
     },

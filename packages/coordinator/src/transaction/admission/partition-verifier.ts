@@ -3,6 +3,7 @@
  * older clients, the leader verifies that the partition is in the transaction. For newer clients, the leader adds the
  * partition to the transaction.
  */
+import { wholeClusterRestore } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { Scheduler } from '@kavka/kernel'
 import { ErrorCode, TRANSACTION_STATE_TOPIC, ZERO_UUID } from '@kavka/protocol'
@@ -31,6 +32,7 @@ export interface PartitionVerifierDependencies {
   readonly image: () => MetadataImage
   readonly scheduler: Pick<Scheduler, 'monotonicMs'>
   readonly onAnswered?: AnswerListener
+  readonly createTransactionLog?: () => void
 }
 
 /** Called with the result and latency of each verification. */
@@ -60,6 +62,9 @@ export class PartitionVerifier {
 
   async #ask({ producer, topic, partition, intent }: PartitionVerification): Promise<number> {
     const { nodeId, coordinator, image } = this.#deps
+    // A restored cluster has no transaction log, and a producer that keeps running may never look for its coordinator.
+    if (!image().topics.byName.has(TRANSACTION_STATE_TOPIC) && wholeClusterRestore(image()) !== null)
+      this.#deps.createTransactionLog?.()
     const leader =
       image().topics.byName.get(TRANSACTION_STATE_TOPIC)?.partitions[coordinator.partitionOf(producer.transactionalId)]
         ?.leader ?? null

@@ -21,6 +21,7 @@ export function adviceAfterRestore(request: RestoreBackupRequest, progress: Rest
   else if (isWholeCluster)
     advice.push(
       'Stop the old cluster if it still runs, and point the clients to this one. Transactional producers must initialize again.',
+      'Restart the applications that keep state or have registered schemas since the point, and delete the state.dir of Kafka Streams.',
       `Enable the backup with ${ENABLE_COMMAND}, unless the configuration files do. Keep the old backup until \`kavka backup now\` succeeds.`,
     )
   return advice
@@ -33,7 +34,7 @@ function gapAdvice({ restoreId, offsetGap, topics }: RestoreBackupRequest, progr
   if (offsetGap <= 0 && topics.some(({ name, newName }) => name !== newName)) return []
   if (offsetGap === 0)
     return ['New records reuse the offsets of the lost ones. Restart all consumers, or they can skip records.']
-  const gap = offsetGap < 0 ? '1,000,000,000' : offsetGap.toLocaleString('en-US')
+  const gap = offsetGap < 0 ? 'at least 1,000,000,000' : offsetGap.toLocaleString('en-US')
   return [
     `New records start ${gap} offsets after the restored ones, so that running consumers do not skip them. ${lag}`,
   ]

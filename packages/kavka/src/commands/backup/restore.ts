@@ -48,7 +48,7 @@ export function addRestoreCommand(program: Command): void {
     )
     .option(
       '--offset-gap <count>',
-      'offsets to skip after the restored records (default: 1000000000, or 0 with --as)',
+      'offsets to skip after the restored records (default: at least 1000000000, or 0 with --as)',
       wholeNumber('--offset-gap'),
     )
     .option('--skip-acls', 'do not restore the ACLs')
