@@ -24,7 +24,13 @@ import { ReplicationChecks } from './invariants/replication/replication-checks.t
 import type { ClusterView } from './invariants/cluster-view.ts'
 import { createMachine } from './node/machine.ts'
 import type { Machine } from './node/machine.ts'
-import { fileDeleteDelayMsOf, indexIntervalBytesOf, isCleanedTopic, minIsrOf } from './node/node-configuration.ts'
+import {
+  CLUSTER_ID,
+  fileDeleteDelayMsOf,
+  indexIntervalBytesOf,
+  isCleanedTopic,
+  minIsrOf,
+} from './node/node-configuration.ts'
 import { Processes } from './node/processes.ts'
 import type { SimulatedNode } from './node/simulated-node.ts'
 import type { SwarmOptions } from './swarm.ts'
@@ -42,10 +48,13 @@ import type { World } from './world/world.ts'
 export interface ClusterOptions {
   readonly swarm: SwarmOptions
   readonly logger?: Logger
+  /** Clusters that share a bucket need different numbers, up to 9. The default is 0. */
+  readonly generation?: number
 }
 
 export class Cluster implements ClusterView {
   readonly world: World
+  readonly clusterId: string
   readonly network: Network
   readonly switchboard: Switchboard
   readonly sockets: Sockets
@@ -92,9 +101,10 @@ export class Cluster implements ClusterView {
   /** True once fault injection has ended. */
   isHealing = false
 
-  constructor({ swarm, ...options }: ClusterOptions, world: World) {
+  constructor({ swarm, generation = 0, ...options }: ClusterOptions, world: World) {
     this.world = world
     this.swarm = swarm
+    this.clusterId = generation === 0 ? CLUSTER_ID : `g${generation}${CLUSTER_ID.slice(2)}`
     this.network = new Network(swarm.network, world)
     this.switchboard = new Switchboard({
       wires: this.network,
@@ -142,6 +152,8 @@ export class Cluster implements ClusterView {
       },
     })
     for (const id of this.nodeIds) this.#machines.set(id, createMachine(id, swarm.disk, world))
+    // The incarnation selects a node's random stream, and two clusters must not draw the same IDs.
+    for (const machine of this.#machines.values()) machine.incarnations = 1_000 * generation
     this.processes = new Processes(this, options)
   }
 

@@ -10,7 +10,13 @@ export interface OpenFinding {
   readonly what: string
 }
 
-const openFindings: readonly OpenFinding[] = []
+const openFindings: readonly OpenFinding[] = [
+  {
+    predicate: 'D1 LastCopySurvives',
+    seeds: [663],
+    what: "After an unclean election in a tiered topic, a follower sets aside only the diverged records from the leader's local log start offset on",
+  },
+]
 
 export function isOpen({ name }: Violation): boolean {
   return openFindings.some(({ predicate }) => predicate === name)

@@ -18,6 +18,8 @@ export interface RegressionSeed {
   readonly hasOperator?: true
   /** Set if the run has tiered storage. Other regression seeds have no bucket. */
   readonly hasTiering?: true
+  /** Set if the run has a continuous backup. It chooses all options like a new seed. */
+  readonly hasBackup?: true
 }
 
 export const regressionSeeds: readonly RegressionSeed[] = [
@@ -456,6 +458,8 @@ export const regressionSeeds: readonly RegressionSeed[] = [
     bug: 'a broker with stale metadata deletes a topic by name',
     found: 'R17: a deletion by name was retried while no controller was available, and deleted the recreated topic',
   },
+  { seed: 353, hasBackup: true, found: 'B14: two restore points with times in the future stopped the expiry' },
+  { seed: 422, hasBackup: true, found: 'B14: a hold without a running restore stopped the expiry' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   {
     seed: 549,

@@ -2,6 +2,8 @@
 import type { Logger } from '@kavka/kernel'
 import { GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
+import { BackupRun } from './backup/backup-run.ts'
+import { byCommittedLogs } from './backup/point-history.ts'
 import { Admin } from './clients/admin.ts'
 import { Consumer } from './clients/consumer.ts'
 import { GROUP_TOPIC, GroupMember } from './clients/group-member.ts'
@@ -91,6 +93,7 @@ class Run {
   #readers: GroupConsumers | null = null
   #sharers: ShareConsumers | null = null
   #tiers: TierRun | null = null
+  #backup: BackupRun | null = null
 
   constructor(options: RunOptions) {
     this.#options = options
@@ -141,9 +144,11 @@ class Run {
     await this.#endTransactions()
     await this.#awaitRebalance()
     await this.#settle()
-    await this.#finishTiering()
+    await this.#finish(this.#backup)
+    await this.#finish(this.#tiers)
     await this.#untilQuiescent()
     if (this.#world.violation === null) this.#judgeAtQuiescence()
+    await this.#backup?.restoreCluster()
   }
 
   #judgeAtQuiescence(): void {
@@ -195,6 +200,7 @@ class Run {
     }
     if (swarm.changesVoters) startVoterAdmin('voter-admin', address++, this.#cluster)
     this.#tiers = swarm.tiering && new TierRun(swarm.tiering, TIERED_TOPICS, this.#cluster)
+    this.#backup = swarm.backup && new BackupRun(swarm.backup, this.#cluster, byCommittedLogs(this.#cluster))
     this.#cluster.clientAddresses = Array.from({ length: address - 100 }, (_, index) => 100 + index)
   }
 
@@ -308,10 +314,10 @@ class Run {
       this.#world.judge('G11 EverythingIsSettled', isSettled, { problem: sharers.unsettled() })
   }
 
-  async #finishTiering(): Promise<void> {
-    if (this.#tiers === null || this.#world.violation !== null) return
+  async #finish(part: TierRun | BackupRun | null): Promise<void> {
+    if (part === null || this.#world.violation !== null) return
     let isOver = false
-    void this.#tiers.judgeAtTheEnd().then(() => (isOver = true))
+    void part.judgeAtTheEnd().then(() => (isOver = true))
     await this.#world.run(() => isOver, Infinity)
   }
 

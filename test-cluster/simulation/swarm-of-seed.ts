@@ -1,3 +1,4 @@
+import { withBackup } from './backup/backup-load.ts'
 import { mutants as allMutants } from './mutants/mutants.ts'
 import { isOperatorTrouble, withOperator } from './operator/operator-load.ts'
 import { regressionSeeds as allRegressionSeeds } from './regression-seeds.ts'
@@ -9,9 +10,13 @@ import { World } from './world/world.ts'
 /** Mutants without a recorded seed are detected by one of the seeds up to this one. */
 const FIRST_SEEDS = 20
 
-// The seeds that are pinned for tiered storage choose their options like any new seed.
-const mutants = allMutants.filter(({ takes }) => takes !== 'tiering')
-const regressionSeeds = allRegressionSeeds.filter(({ hasTiering }) => hasTiering !== true)
+const withoutBackup = [
+  ...allMutants.filter(({ takes }) => takes !== 'backup'),
+  ...allRegressionSeeds.filter(({ hasBackup }) => hasBackup !== true),
+]
+// The seeds that are pinned for tiered storage or the backup choose their options like any new seed.
+const mutants = allMutants.filter(({ takes }) => takes !== 'tiering' && takes !== 'backup')
+const regressionSeeds = allRegressionSeeds.filter(({ hasTiering, hasBackup }) => (hasTiering ?? hasBackup) !== true)
 
 /** Returns the options that a seed chooses. */
 export function swarmOf(seed: number): SwarmOptions {
@@ -43,5 +48,7 @@ export function swarmOf(seed: number): SwarmOptions {
   // Probes and a bucket would change the course of the pinned seeds too.
   const isNew = mayLimitMemory && seed > FIRST_SEEDS
   const tiering = isNew ? chooseTiering(world.random('tiering')) : null
-  return { ...swarm, changesAddresses: isNew && seed % 2 === 1, tiering }
+  const tiered = { ...swarm, changesAddresses: isNew && seed % 2 === 1, tiering }
+  const mayBackUp = isNew && withoutBackup.every((known) => known.seed !== seed)
+  return mayBackUp ? withBackup(tiered, world.random('backup')) : tiered
 }

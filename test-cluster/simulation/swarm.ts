@@ -3,6 +3,7 @@
  * everything.
  */
 import type { Random } from '@kavka/kernel'
+import type { BackupLoad } from './backup/backup-load.ts'
 import { chooseConsumerGroup, chooseStreamsGroup, isOfStreams } from './consumer-groups/consumer-group-load.ts'
 import type { ConsumerGroupLoad } from './consumer-groups/consumer-group-load.ts'
 import type { OperatorLoad, OperatorStep } from './operator/operator-load.ts'
@@ -83,6 +84,8 @@ export interface SwarmOptions {
   readonly operator: OperatorLoad | null
   /** Null if the nodes have no bucket. */
   readonly tiering: TierLoad | null
+  /** Null if the cluster has no continuous backup. Its broker settings are in `tiering`. */
+  readonly backup: BackupLoad | null
 }
 
 /** A workload that deletes and re-creates topics while clients produce to them and consume from them. */
@@ -174,6 +177,7 @@ export type Trouble =
   | OperatorStep
   | 'operator'
   | 'tiering'
+  | 'backup'
   | 'passing-topics'
   | 'transactions'
   | 'consumer-group'
@@ -195,10 +199,12 @@ export function hasChosen(
     memoryPoolBytes,
     operator,
     tiering,
+    backup,
   }: SwarmOptions,
   trouble: Trouble,
 ): boolean {
-  if (trouble === 'tiering') return tiering !== null
+  if (trouble === 'tiering') return tiering !== null && backup?.hasTiers !== false
+  if (trouble === 'backup') return backup !== null
   if (operator !== null) return trouble === 'operator' || operator.steps.some((step) => step === trouble)
   if (trouble === 'compression') return compresses
   if (trouble === 'voter-changes') return changesVoters
@@ -298,6 +304,7 @@ export function chooseSwarm(
     trashRetentionMs: mayKeepTrash ? [null, null, 3_000, 0][stream('trash').below(4)]! : 0,
     operator: null,
     tiering: null,
+    backup: null,
     denseIndexes: handOvers.below(3) === 0,
     faultKinds: [
       ...chosenFaults(random, disks, durability === 'page-cache'),
@@ -381,7 +388,7 @@ function aboutGroup(chosen: SwarmOptions): SwarmOptions {
   }
 }
 
-const damages: ReadonlySet<FaultKind> = new Set<FaultKind>([
+export const damages: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'wipe',
   'bit-flip',
   'lost-writes',

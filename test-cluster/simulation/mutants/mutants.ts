@@ -1,4 +1,5 @@
 /** All mutants. The simulation's invariants must detect each one. */
+import { backupMutants } from './backup-mutants.ts'
 import { cleanerMutants } from './cleaner-mutants.ts'
 import { consumerGroupMutants } from './consumer-group-mutants.ts'
 import { durabilityMutants } from './durability-mutants.ts'
@@ -36,4 +37,5 @@ export const mutants: readonly Mutant[] = [
   ...trashMutants,
   ...placementMutants,
   ...tieringMutants,
+  ...backupMutants,
 ]

@@ -5,6 +5,7 @@ import { canarySecrets } from '@kavka/testkit'
 import type { MetadataImage } from '@kavka/controller'
 import { GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
+import { COPY_PREFIX, KEYED_TOPIC } from '../backup/backup-load.ts'
 import type { SwarmOptions } from '../swarm.ts'
 import { BALANCES_TOPIC } from '../transactions/transactional-load.ts'
 
@@ -72,11 +73,16 @@ export function fileDeleteDelayMsOf({ passing }: SwarmOptions): number {
   return passing?.fileDeleteDelayMs ?? 60_000
 }
 
-const compactedTopics: ReadonlySet<string> = new Set([GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC, BALANCES_TOPIC])
+const compactedTopics: ReadonlySet<string> = new Set([
+  GROUP_METADATA_TOPIC,
+  TRANSACTION_STATE_TOPIC,
+  BALANCES_TOPIC,
+  KEYED_TOPIC,
+])
 
-/** Returns true if the topic's replicas compact independently. */
+/** Returns true if the topic's replicas compact independently, or if a restore may have filled it with such a log. */
 export function isCleanedTopic(topic: string, { cleansCoordinators }: SwarmOptions): boolean {
-  return cleansCoordinators && compactedTopics.has(topic)
+  return cleansCoordinators && (compactedTopics.has(topic) || topic.startsWith(COPY_PREFIX))
 }
 
 function propertiesOf(id: NodeId, voterIds: readonly NodeId[], swarm: SwarmOptions): ReadonlyMap<string, string> {

@@ -92,6 +92,10 @@ export class SimulatedNode {
     return this.#parts?.broker?.tiering ?? null
   }
 
+  get backup(): Broker['backup'] | null {
+    return this.#parts?.broker?.backup ?? null
+  }
+
   get brokerEpoch(): number {
     return this.#parts?.broker?.membership.brokerEpoch ?? -1
   }

@@ -141,7 +141,7 @@ export class CopyChecks {
     const cluster = this.#cluster
     const copies = cluster.nodeIds.flatMap((id) => [...copiesOn(id, cluster.machine(id).disk, this.#ledger.batches)])
     const { bucket } = cluster.world
-    for (const key of bucket.keys())
+    for (const key of bucket.keys(`v1/${cluster.clusterId}/`).filter((one) => !cluster.bucket.isRestored(one)))
       if (key.endsWith('.log') && (cluster.bucket.counts(key) || cluster.bucket.isRewound))
         copies.push(...copiesIn(BUCKET, key, bucket.peek(key)!, this.#ledger.batches))
     return Map.groupBy(

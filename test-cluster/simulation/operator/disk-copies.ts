@@ -1,6 +1,7 @@
 /** Finds the intact copies of the clients' batches by their bytes, in any file of any host. */
 import type { NodeId } from '@kavka/protocol'
 import type { MemoryFileSystem } from '@kavka/testkit'
+import { COPY_PREFIX } from '../backup/backup-load.ts'
 import { BATCH_MARK } from './ledger.ts'
 import type { Batch } from './ledger.ts'
 
@@ -47,6 +48,8 @@ export function isOfReplica({ path }: Copy): boolean {
 
 export function* copiesOn(node: NodeId, disk: MemoryFileSystem, batches: readonly Batch[]): Iterable<Copy> {
   for (const path of filesIn(disk)) {
+    // A topic from a restore point is not part of its source's lineage.
+    if (path.includes(COPY_PREFIX)) continue
     if (!isDiscarded(path) && !path.endsWith('index')) yield* copiesIn(node, path, disk.peek(path), batches)
   }
 }

@@ -6,7 +6,6 @@ import { uuidFromBytes } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import type { Cluster } from '../cluster.ts'
 import { createStore } from '../node/machine.ts'
-import { CLUSTER_ID } from '../node/node-configuration.ts'
 import { filesIn, isDiscarded } from './disk-copies.ts'
 import { SMALL_DISK_BYTES } from './operator-load.ts'
 import type { OperatorLoad } from './operator-load.ts'
@@ -73,7 +72,8 @@ export class Hosts {
   }
 
   configure(id: NodeId, quorum: QuorumSetting): void {
-    this.#cluster.machine(id).settings = operatorSettingsOf(id, quorum, this.#load, this.#cluster.swarm.tiering)
+    const { swarm, clusterId } = this.#cluster
+    this.#cluster.machine(id).settings = { ...operatorSettingsOf(id, quorum, this.#load, swarm.tiering), clusterId }
   }
 
   /** Writes the files that `kafka-storage format` writes. The tool itself works only on a real file system. */
@@ -82,7 +82,7 @@ export class Hosts {
     const directoryId = uuidFromBytes(Buffer.from(random.bytes(16)))
     const own = { nodeId: id, directoryId, host: `node-${id}`, port: 9093 }
     const quorum = formatQuorumFile({ kind: 'formatted', initialControllers: mode === 'standalone' ? [own] : [] })
-    const meta = `version=1\ncluster.id=${CLUSTER_ID}\nnode.id=${id}\ndirectory.id=${directoryId}\n`
+    const meta = `version=1\ncluster.id=${this.#cluster.clusterId}\nnode.id=${id}\ndirectory.id=${directoryId}\n`
     makeDirectoryDurably(disk, this.metadataDirectory)
     replaceFileDurably(disk, `${this.metadataDirectory}/${QUORUM_FILE}`, quorum)
     replaceFileDurably(disk, `${this.metadataDirectory}/meta.properties`, meta)

@@ -3,6 +3,8 @@
  * operator takes the planned steps. The run is judged only from outside: by the clients' histories and the disks.
  */
 import { seededRandom } from '@kavka/kernel'
+import { BackupRun } from '../backup/backup-run.ts'
+import { byLedger } from '../backup/point-history.ts'
 import type { Cluster } from '../cluster.ts'
 import type { PlannedFault } from '../faults/fault-plan.ts'
 import { TierRun } from '../tiering/tier-run.ts'
@@ -71,6 +73,7 @@ const RUN_MS_MAX = 1_800_000
 
 export class OperatorRun {
   readonly #scene: Scene
+  #backup: BackupRun | null = null
   stepsTaken = 0
 
   constructor(load: OperatorLoad, cluster: Cluster) {
@@ -90,6 +93,7 @@ export class OperatorRun {
       void this.#operate(plan).then(() => (isOver = true))
       const isInTime = await world.run(() => isOver, RUN_MS_MAX)
       world.judge('L1 ClusterHeals', isInTime, { problem: 'the operator never finished' })
+      await this.#backup?.restoreCluster()
     } finally {
       release()
     }
@@ -99,6 +103,7 @@ export class OperatorRun {
     const scene = this.#scene
     const { world, ledger, copies, hosts, cluster } = scene
     world.judge('L1 ClusterComesUp', await scene.heal(), () => ({ problem: hosts.problem() }))
+    this.#backup = cluster.swarm.backup && new BackupRun(cluster.swarm.backup, cluster, byLedger(scene))
     for (const name of TOPIC_NAMES.slice(0, 2)) await create(scene, name)
     const reader = new Reader(scene, 101)
     const pipeline = new TransactionalWriter(scene, 'pipeline', 102, true)
@@ -123,6 +128,7 @@ export class OperatorRun {
     cluster.isHealing = tiers !== null
     tiers?.heal()
     await judgeAtTheEnd(scene, reader, pipeline)
+    await this.#backup?.judgeAtTheEnd()
     await tiers?.judgeAtTheEnd()
   }
 }

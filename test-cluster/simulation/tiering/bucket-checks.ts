@@ -1,9 +1,10 @@
 /** B1 to B4 and B8: the bucket, compared with the newest metadata that any node has applied. */
-import { emptyImage, tierOf } from '@kavka/controller'
+import { emptyImage, inheritsObjects, tierOf, topicFromBackup } from '@kavka/controller'
 import type { MetadataImage, Tier, TierPartition } from '@kavka/controller'
-import type { ClusterView } from '../invariants/cluster-view.ts'
+import { BACKUPS, SUMMARIES } from '../backup/stored-point.ts'
+import type { Cluster } from '../cluster.ts'
 import type { World } from '../world/world.ts'
-import { attemptPrefixOf, partitionPrefixOf, readTier, tierPrefixOf } from './stored-tier.ts'
+import { attemptNameOf, readManifest, tierPrefixOf } from './stored-tier.ts'
 import type { StoredTier } from './stored-tier.ts'
 
 export interface CommittedTier extends StoredTier {
@@ -21,7 +22,7 @@ const ATTEMPT_PREFIX = /^(?:[^/]+\/){5}/
 
 export class BucketChecks {
   readonly #world: World
-  readonly #cluster: Pick<ClusterView, 'node'>
+  readonly #cluster: Pick<Cluster, 'node' | 'clusterId'>
   /** The partitions of the active tiers, by prefix. */
   readonly #committed = new Map<string, CommittedTier>()
   /** By the prefix of each committed attempt: the objects of the partition that existed at its commit. */
@@ -32,10 +33,14 @@ export class BucketChecks {
   /** Set when an older metadata log replaces the current one. Its manifests may have been deleted since. */
   isRewound = false
 
-  constructor(world: World, cluster: Pick<ClusterView, 'node'>) {
+  constructor(world: World, cluster: Pick<Cluster, 'node' | 'clusterId'>) {
     this.#world = world
     this.#cluster = cluster
-    world.bucket.onWrite = (operation, key) => (operation === 'put' ? this.#putting(key) : this.#deleting(key))
+    world.bucketWatchers.push((operation, key) => {
+      if (!key.startsWith(`v1/${cluster.clusterId}/`) && !key.startsWith(BACKUPS)) return
+      if (operation === 'put') this.#putting(key)
+      else this.#deleting(key)
+    })
   }
 
   /** True if a committed manifest leads to the object. */
@@ -43,11 +48,19 @@ export class BucketChecks {
     return this.#committed.get(PARTITION_PREFIX.exec(key)?.[0] ?? '')?.keys.has(key) === true
   }
 
+  /** True for an object of a topic that was restored from a backup. */
+  isRestored(key: string): boolean {
+    return [...this.image.tiers.byId.values()].some(
+      ({ id, topicId }) => key.includes(id) && topicFromBackup(this.image, topicId) !== null,
+    )
+  }
+
   published(image: MetadataImage): void {
     if (image.offset <= this.image.offset || this.isRewound) return
     const before = this.image.tiers.byId
+    const { restores } = this.image
     this.image = image
-    if (image.tiers.byId === before) return
+    if (image.tiers.byId === before && image.restores === restores) return
     for (const tier of before.values())
       if (!tier.isDeleting && image.tiers.byId.get(tier.id)?.isDeleting !== false) this.#ended(tier)
     for (const tier of image.tiers.byId.values())
@@ -58,7 +71,7 @@ export class BucketChecks {
   unfinished(hasStaleListings: boolean): string | null {
     const { bucket } = this.#world
     const active = [...this.image.tiers.byId.values()].filter(({ isDeleting }) => !isDeleting)
-    const prefixes = active.map(({ id }) => tierPrefixOf(id))
+    const prefixes = [BACKUPS, ...active.map(({ id }) => tierPrefixOf(this.#cluster.clusterId, id))]
     const ofEnded = bucket.keys().find((key) => prefixes.every((prefix) => !key.startsWith(prefix)))
     if (ofEnded !== undefined) return `${ofEnded} belongs to a tier that has ended`
     for (const topic of this.image.topics.byId.values()) {
@@ -66,7 +79,7 @@ export class BucketChecks {
       for (const { partition, leader } of tier === null ? [] : topic.partitions) {
         const view = leader && this.#cluster.node(leader)?.replicas?.partition({ topic: topic.name, partition })
         if (typeof view !== 'object' || view === null) return `${topic.name}-${partition} has no leader`
-        const committed = this.#committed.get(partitionPrefixOf({ tierId: tier!.id, partition }))
+        const committed = this.#committed.get(this.#prefixOf({ tierId: tier!.id, partition }))
         const closed = view.log.tiering!.segments().slice(0, -1)
         const stableEnd = closed.findLast(({ endOffset }) => endOffset <= view.log.lastStableOffset)?.endOffset ?? 0
         const isCopied = this.image.configs.get(`2:${topic.name}`)?.get('remote.log.copy.disable') !== 'true'
@@ -84,18 +97,21 @@ export class BucketChecks {
    * earlier version, whose leader was replaced before it could delete them.
    */
   #garbageOf({ state, keys, chunks }: CommittedTier, hasStaleListings: boolean): string | undefined {
-    const winner = attemptPrefixOf(state)
+    const winner = this.#prefixOf(state) + attemptNameOf(state)
     const version = winner.slice(0, winner.lastIndexOf('-'))
     const expired = chunks.find(({ endOffset }) => endOffset <= state.startOffset)
     const isGarbage = (key: string): boolean =>
       this.#keysAtCommit.has(ATTEMPT_PREFIX.exec(key)![0]) ||
       (!hasStaleListings && key.startsWith(version) && this.#keysAtCommit.get(winner)?.has(key) === true)
-    return expired?.key ?? [...this.#keysOf(partitionPrefixOf(state))].find((key) => !keys.has(key) && isGarbage(key))
+    return expired?.key ?? [...this.#keysOf(this.#prefixOf(state))].find((key) => !keys.has(key) && isGarbage(key))
   }
 
   #observe(tier: Tier, state: TierPartition): void {
     const world = this.#world
-    const prefix = partitionPrefixOf(state)
+    const origin = topicFromBackup(this.image, tier.topicId)
+    // A restored tier has its objects once they are copied.
+    if (origin !== null && inheritsObjects(this.image, origin, state.partition)) return
+    const prefix = this.#prefixOf(state)
     const before = this.#committed.get(prefix)
     const changes = (['startOffset', 'endOffset', 'manifestVersion'] as const).map(
       (field) => state[field] - (before?.state[field] ?? 0),
@@ -104,17 +120,17 @@ export class BucketChecks {
     const isForward = changes.every((change) => change >= 0) && state.startOffset <= state.endOffset
     world.judge('B4 TierOffsetsNeverDecrease', isForward, () => ({ state, before: before?.state }))
     const isSameManifest = before?.state.manifestAttempt === state.manifestAttempt
-    const now = { ...(isSameManifest ? before : readTier(world.bucket, state)), state }
+    const now = { ...(isSameManifest ? before : readManifest(world.bucket, state, (name) => prefix + name)), state }
     this.#committed.set(prefix, now)
     world.note(`tier ${state.tierId}/${state.partition}: ${state.startOffset} to ${state.endOffset}`)
     if (!isSameManifest) this.#judgeManifest(now)
-    this.listener?.changed(this.image, tier, now, before)
+    if (origin === null) this.listener?.changed(this.image, tier, now, before)
   }
 
   #judgeManifest({ state, keys, chunks }: CommittedTier): void {
     const world = this.#world
-    const present = this.#keysOf(partitionPrefixOf(state))
-    const own = attemptPrefixOf(state)
+    const present = this.#keysOf(this.#prefixOf(state))
+    const own = this.#prefixOf(state) + attemptNameOf(state)
     const version = own.slice(0, own.lastIndexOf('-'))
     const rivals = [...present].filter((key) => key.startsWith(version) && !key.startsWith(own))
     this.#keysAtCommit.set(own, new Set(rivals))
@@ -128,13 +144,22 @@ export class BucketChecks {
   }
 
   #ended(tier: Tier): void {
-    for (const state of tier.partitions.values()) this.#committed.delete(partitionPrefixOf(state))
+    for (const state of tier.partitions.values()) this.#committed.delete(this.#prefixOf(state))
     this.#world.probes.hit('tier ended')
     this.listener?.ended(tier)
   }
 
+  #prefixOf({ tierId, partition }: Pick<TierPartition, 'tierId' | 'partition'>): string {
+    return `${tierPrefixOf(this.#cluster.clusterId, tierId)}${partition}/`
+  }
+
+  /** The backup and the copy of a restored tier repeat some writes with the same bytes. Holds reuse their names. */
   #putting(key: string): void {
-    this.#world.judge('B1 ObjectIsImmutable', this.#world.bucket.peek(key) === undefined, { key })
+    const world = this.#world
+    const before = key.includes('/holds/') ? undefined : world.bucket.peek(key)
+    if (before !== undefined && (this.isRestored(key) || key.startsWith(SUMMARIES) || key.endsWith('/backup.json')))
+      queueMicrotask(() => world.judge('B1 ObjectIsImmutable', before.equals(world.bucket.peek(key)!), { key }))
+    else world.judge('B1 ObjectIsImmutable', before === undefined, { key })
     this.#keysOf(key).add(key)
   }
 

@@ -1,7 +1,6 @@
 /** Reads a partition's objects by the documented layout. It shares no code with the product, which it checks. */
 import type { TierPartition } from '@kavka/controller'
 import type { MemoryObjectStore } from '@kavka/testkit'
-import { CLUSTER_ID } from '../node/node-configuration.ts'
 
 export interface StoredChunk {
   /** The key of the `.log` object, which is absent if the chunk has no records. */
@@ -24,37 +23,43 @@ interface Node extends Omit<StoredChunk, 'key'> {
   readonly producersCrc32c?: number | null
 }
 
-export function tierPrefixOf(tierId: string): string {
-  return `v1/${CLUSTER_ID}/${tierId}/`
+export type ManifestName = Pick<TierPartition, 'manifestVersion' | 'manifestAttempt'>
+
+export function tierPrefixOf(clusterId: string, tierId: string): string {
+  return `v1/${clusterId}/${tierId}/`
 }
 
-export function partitionPrefixOf({ tierId, partition }: Pick<TierPartition, 'tierId' | 'partition'>): string {
-  return `${tierPrefixOf(tierId)}${partition}/`
+export function attemptNameOf({ manifestVersion, manifestAttempt }: ManifestName): string {
+  return `${String(manifestVersion).padStart(12, '0')}-${manifestAttempt}/`
 }
 
-export function attemptPrefixOf(state: TierPartition): string {
-  return `${partitionPrefixOf(state)}${String(state.manifestVersion).padStart(12, '0')}-${state.manifestAttempt}/`
+export function contentOf<Content>(bucket: MemoryObjectStore, key: string): Content | undefined {
+  const text = bucket.peek(key)?.toString()
+  return text === undefined ? undefined : (JSON.parse(text) as { content: Content }).content
 }
 
-export function readTier(bucket: MemoryObjectStore, state: TierPartition): StoredTier {
-  const prefix = partitionPrefixOf(state)
+/** `keyOf` locates an object by its name in the manifest. */
+export function readManifest(
+  bucket: MemoryObjectStore,
+  state: ManifestName,
+  keyOf: (name: string) => string,
+): StoredTier {
   const chunks: StoredChunk[] = []
   const keys = new Set<string>()
   const visit = (key: string): void => {
     keys.add(key)
-    const text = bucket.peek(key)?.toString()
-    const nodes = text === undefined ? [] : (JSON.parse(text) as { content: { nodes: Node[] } }).content.nodes
+    const nodes = contentOf<{ nodes: Node[] }>(bucket, key)?.nodes ?? []
     for (const { name, height, startOffset, endOffset, sizeBytes, hasAborted, producersCrc32c } of nodes) {
       if (height > 0) {
-        visit(prefix + name)
+        visit(keyOf(name))
         continue
       }
-      chunks.push({ key: `${prefix}${name}.log`, startOffset, endOffset, sizeBytes })
-      if (sizeBytes > 0) keys.add(`${prefix}${name}.log`)
-      if (hasAborted === true) keys.add(`${prefix}${name}.aborted.json`)
-      if (producersCrc32c !== null) keys.add(`${prefix}${name}.snapshot`)
+      chunks.push({ key: keyOf(`${name}.log`), startOffset, endOffset, sizeBytes })
+      if (sizeBytes > 0) keys.add(keyOf(`${name}.log`))
+      if (hasAborted === true) keys.add(keyOf(`${name}.aborted.json`))
+      if (producersCrc32c !== null) keys.add(keyOf(`${name}.snapshot`))
     }
   }
-  if (state.manifestVersion > 0) visit(`${attemptPrefixOf(state)}manifest.json`)
+  if (state.manifestVersion > 0) visit(keyOf(`${attemptNameOf(state)}manifest.json`))
   return { chunks, keys }
 }

@@ -30,7 +30,10 @@ const STORE_FAULTS: readonly Partial<ObjectStoreFaults>[] = [
 ]
 
 export function chooseTiering(random: Random): TierLoad | null {
-  if (random.below(SHARE_OF_SEEDS) > 0) return null
+  return random.below(SHARE_OF_SEEDS) > 0 ? null : chooseTierLoad(random)
+}
+
+export function chooseTierLoad(random: Random): TierLoad {
   const pick = <T>(...values: readonly T[]): T => values[random.below(values.length)]!
   return {
     properties: {

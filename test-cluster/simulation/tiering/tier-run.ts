@@ -27,6 +27,7 @@ export class TierRun {
     const { tierHistory } = cluster
     this.#reader = tierHistory && new HistoryReader(new Client('history', READER_ADDRESS, cluster), tierHistory)
     this.heal = startStoreFaults(load, cluster.world)
+    if (cluster.swarm.backup?.hasTiers === false) return
     void runTierAdmin(this.#admin, load, topics)
     void this.#reader?.sample()
   }

@@ -31,16 +31,27 @@ const POLL_MS = 100
 
 export interface TieredClusterOptions {
   readonly nodeCount?: number
+  /** With more than one, any node can be the active controller. */
+  readonly voterCount?: number
   readonly segmentBytes?: number
   readonly properties?: Settings
+  /** Clusters in one world share its bucket. See `ClusterOptions` for the generation. */
+  readonly world?: World
+  readonly generation?: number
 }
 
 /** Runs `scenario` on the virtual clock. It also fails if an invariant of the bucket is violated. */
-export async function withTieredCluster(
+export function withTieredCluster(
   options: TieredClusterOptions,
   scenario: (cluster: TieredCluster) => Promise<void>,
 ): Promise<void> {
-  const cluster = new TieredCluster(options)
+  return playScenario(new TieredCluster(options), scenario)
+}
+
+export async function playScenario<C extends TieredCluster>(
+  cluster: C,
+  scenario: (cluster: C) => Promise<void>,
+): Promise<void> {
   const { world } = cluster
   let isOver = false
   const played = cluster.heal().then(() => scenario(cluster))
@@ -52,19 +63,28 @@ export async function withTieredCluster(
 }
 
 export class TieredCluster {
-  readonly world = new World({ seed: 1 })
-  readonly bucket = this.world.bucket
+  readonly world: World
+  readonly bucket: World['bucket']
   readonly cluster: Cluster
   readonly hosts: Hosts
   readonly client: Client
 
-  constructor({ nodeCount = 1, segmentBytes, properties }: TieredClusterOptions) {
+  constructor({
+    nodeCount = 1,
+    voterCount = 1,
+    segmentBytes,
+    properties,
+    world = new World({ seed: 1 }),
+    generation = 0,
+  }: TieredClusterOptions) {
+    this.world = world
+    this.bucket = world.bucket
     const operator: OperatorLoad = {
       theme: 'trash',
       steps: [],
       stepCount: 0,
       nodeCount,
-      voterCount: 1,
+      voterCount,
       quorum: 'static',
       replicationFactor: 1,
       dataDirectories: ['/data', '/data2'],
@@ -92,11 +112,11 @@ export class TieredCluster {
       latencyMs: 0,
       storeFaults: [],
     }
-    const swarm = { ...chosen, nodeCount, voterCount: 1, network, disk, operator, tiering }
+    const swarm = { ...chosen, nodeCount, voterCount, network, disk, operator, tiering }
     this.world.applies = (predicate) => /^[BD]\d/.test(predicate)
-    this.cluster = new Cluster({ swarm: { ...swarm, congestionProbability: 0, passing: null } }, this.world)
+    this.cluster = new Cluster({ swarm: { ...swarm, congestionProbability: 0, passing: null }, generation }, this.world)
     this.hosts = new Hosts(operator, this.cluster)
-    this.client = new Client('client', 100, this.cluster)
+    this.client = new Client(generation === 0 ? 'client' : `client-${generation}`, 100, this.cluster)
   }
 
   sleep(delayMs: number): Promise<void> {

@@ -78,6 +78,16 @@ export class TransactionChecks {
     this.#attemptOf.set(crc, attempt)
   }
 
+  /** A coordinator builds the batches with offsets, so only the epochs of the newer protocol identify those. */
+  attemptOf({ crc, producerId, producerEpoch }: ShadowBatch): Attempt | undefined {
+    const isOwn = (one: Attempt): boolean =>
+      one.flow === 'newer' && one.producerId === producerId && one.producerEpoch === producerEpoch
+    return (
+      this.#attemptOf.get(crc) ??
+      [...this.#pipelines.values()].map(({ attempts }) => attempts.findLast(isOwn)).find(Boolean)
+    )
+  }
+
   /** Records an InitProducerId response, which fences all older epochs. */
   given(pipeline: string, producerEpoch: number): void {
     const known = this.#pipelineOf(pipeline)

@@ -169,6 +169,13 @@ export const probeNames = [
   'manifest version contested',
   'manifest has pages',
   'tier ended',
+  'restore point published',
+  'restore point expired',
+  'incomplete point continued',
+  'point has an open transaction',
+  'point lacks an expired tombstone',
+  'topic restored from a point',
+  'cluster restored from a point',
 ] as const
 
 export type ProbeName = (typeof probeNames)[number]

@@ -29,6 +29,8 @@ export class World implements Universe {
   readonly probes = new Probes()
   /** The bucket that all nodes share. It survives the loss of every node and disk. */
   readonly bucket: MemoryObjectStore
+  /** Called just before a write to the bucket takes effect. */
+  readonly bucketWatchers: NonNullable<MemoryObjectStore['onWrite']>[] = []
   readonly #seed: number
   readonly #only: string | null
   /** True after an ignored illegal state, which makes the rest of the run meaningless. */
@@ -47,6 +49,7 @@ export class World implements Universe {
     this.#seed = options.seed
     this.#only = options.only ?? null
     this.bucket = new MemoryObjectStore({}, { scheduler: this.scheduler, random: this.random('bucket') })
+    this.bucket.onWrite = (operation, key) => this.bucketWatchers.forEach((watch) => watch(operation, key))
   }
 
   get nowMs(): number {
@@ -81,6 +84,16 @@ export class World implements Universe {
     if (known === undefined) this.#judged.set(predicate, { count: 1 })
     else known.count++
     if (!holds) this.#violate(predicate, JSON.stringify(typeof details === 'function' ? details() : details))
+  }
+
+  /** Adds the results of a world that has continued this run. */
+  absorb(other: World, title: string): void {
+    for (const line of other.log) this.note(`${title}: ${line}`)
+    this.hash.word(other.hash.value)
+    this.events += other.events
+    for (const [predicate, count] of other.judged)
+      this.#judged.set(predicate, { count: count + (this.#judged.get(predicate)?.count ?? 0) })
+    if (other.violation !== null) this.#violate(other.violation.name, `${title}: ${other.violation.message}`)
   }
 
   /** Reports an uncaught exception, which would crash the process in production. */

@@ -142,7 +142,8 @@ export class KeptOnDisk {
    * information about those batches.
    */
   before(id: NodeId, { topic, partition }: TopicPartition): readonly ShadowBatch[] {
-    return this.#held.get(id)?.find((one) => one.topic === topic && one.partition === partition)?.batches ?? []
+    // An earlier log with this name belongs to a topic in the trash.
+    return this.#held.get(id)?.findLast((one) => one.topic === topic && one.partition === partition)?.batches ?? []
   }
 
   /** Records the data that a node had made durable before it stopped. */

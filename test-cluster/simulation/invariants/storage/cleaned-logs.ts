@@ -4,6 +4,7 @@
  */
 import type { PartitionRegistration } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
+import { COPY_PREFIX } from '../../backup/backup-load.ts'
 import type { Cluster } from '../../cluster.ts'
 import { BALANCES_TOPIC } from '../../transactions/transactional-load.ts'
 import { judgeCachedReads } from './cached-reads.ts'
@@ -17,6 +18,8 @@ interface CleanedLog {
 /** Called at quiescence. */
 export function judgeCleanedLogs(cluster: Cluster): void {
   for (const { name, partitions } of cluster.image.topics.byId.values()) {
+    // The replicas of a tiered topic delete their segments at different times.
+    if (name.startsWith(COPY_PREFIX) && cluster.swarm.backup!.hasTiers) continue
     if (cluster.isCleaned(name)) for (const partition of partitions) judgeReplicas(cluster, name, partition)
   }
 }

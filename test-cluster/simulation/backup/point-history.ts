@@ -1,0 +1,140 @@
+/** B10 to B12: a restore point, compared with the history that each profile keeps. */
+import { TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
+import type { Cluster } from '../cluster.ts'
+import { isSameBatch } from '../node/shadow-log.ts'
+import type { ShadowBatch } from '../node/shadow-log.ts'
+import { describeAck } from '../operator/ledger.ts'
+import type { Scene } from '../operator/scene.ts'
+import type { World } from '../world/world.ts'
+import { COPY_PREFIX } from './backup-load.ts'
+import { withOutcomes } from './record-history.ts'
+import type { Outcome } from './record-history.ts'
+import { groupOffsetsOf } from './stored-point.ts'
+import type { GroupOffset, PointLog, StoredPoint } from './stored-point.ts'
+
+/** The point was pinned after the time `beganMs` of the simulation. */
+export type JudgePoint = (point: StoredPoint, beganMs: number) => void
+
+/** The checksum and everything that it covers start at this position of a batch. */
+const CHECKSUM_AT = 17
+
+const nameOf = ({ topic, partition }: Pick<PointLog, 'topic' | 'partition'>): string => `${topic}-${partition}`
+
+/** For the protocol profile. */
+export function byCommittedLogs(cluster: Cluster): JudgePoint {
+  const { world, replication, transactions, tierHistory } = cluster
+  const committedMs = new Map<ShadowBatch, number>()
+  const { onCommitted } = replication
+  replication.onCommitted = (truth, batch) => {
+    committedMs.set(batch, world.nowMs)
+    onCommitted(truth, batch)
+  }
+  return (point, beganMs) => {
+    for (const truth of replication.truth.all()) {
+      if (cluster.isCleaned(truth.topic) || truth.topic === TRANSACTION_STATE_TOPIC) continue
+      const log = point.logs.find((one) => one.topicId === truth.topicId && one.partition === truth.partition)
+      if (log === undefined && truth.isDeleted) continue
+      const { startOffset = 0, endOffset = 0, batches = [] } = log ?? {}
+      const details = { point: point.sequence, partition: nameOf(truth), startOffset, endOffset }
+      const deletedBelow = truth.isDeleted ? Infinity : tierHistory!.startOf(truth)
+      const bases = new Set(batches.map(({ base }) => base))
+      const wrong = batches.find(
+        (one, at) =>
+          !isSameBatch(one, truth.byBase.get(one.base)) ||
+          one.last >= endOffset ||
+          one.base <= (batches[at - 1]?.last ?? -1),
+      )
+      // A tier can have a gap of deleted records, but no gap follows its first local record.
+      const owedFrom = cluster.swarm.backup!.hasTiers ? deletedBelow : Math.min(startOffset, deletedBelow)
+      const missing = truth.committed.find(({ base, last }) => last >= owedFrom && last < endOffset && !bases.has(base))
+      world.judge('B10 PointIsCommittedLog', (wrong ?? missing) === undefined, {
+        ...details,
+        wrong: wrong?.base,
+        missing,
+      })
+      const next = truth.committed.find(({ last }) => last >= endOffset)
+      world.judge('B10 PointHasAcknowledged', next === undefined || committedMs.get(next)! >= beganMs, details)
+    }
+    const whole = point.logs
+      .filter(({ topic, startOffset }) => startOffset === 0 && !cluster.isCleaned(topic))
+      .map(nameOf)
+    for (const [attempt, outcomes] of transactionsIn(point.logs, (batch) => transactions.attemptOf(batch))) {
+      for (const name of whole)
+        if (attempt.acknowledged.has(name) && !name.startsWith('__') && !outcomes.has(name)) outcomes.set(name, 'open')
+      judgeWhole(world, point, attempt.name, outcomes)
+    }
+  }
+}
+
+/** For the operator profile, in which each transaction has its own producer epoch. */
+export function byLedger(scene: Scene): JudgePoint {
+  const { world, ledger, history } = scene
+  return (point, beganMs) => {
+    if (ledger.isMetadataRewound) return
+    const lineageOf = ({ topicId }: PointLog) => ledger.lineageOf(topicId, scene.image)
+    for (const log of point.logs) {
+      // After a restore from the trash with data loss, an empty batch can cover the offsets of tiered records.
+      const byBase = new Map(log.batches.filter(({ count }) => count > 0).map((batch) => [batch.base, batch.bytes]))
+      for (const ack of lineageOf(log)?.acks ?? []) {
+        const { batch, base, atMs, claim, isTrimmed } = ack
+        if (batch.partition !== log.partition || claim !== 'served' || isTrimmed || atMs >= beganMs) continue
+        const isThere = byBase.get(base)?.subarray(CHECKSUM_AT).equals(batch.bytes.subarray(CHECKSUM_AT)) === true
+        world.judge('B10 PointHasAcknowledged', isThere, () => ({
+          point: point.sequence,
+          missing: describeAck(ack),
+          copies: scene.copies.placesOf(ack),
+          bounds: [log.startOffset, log.endOffset],
+        }))
+      }
+    }
+    if (!ledger.areCoordinatorsIntact) return
+    const intact = point.logs.filter((log) => {
+      const lineage = lineageOf(log)
+      return lineage === null || (lineage.isExact && !lineage.mayReuseOffsets && history.areOutcomesKept(lineage))
+    })
+    for (const [name, outcomes] of transactionsIn(intact, (batch) => `${batch.producerId}/${batch.producerEpoch}`))
+      judgeWhole(world, point, name, outcomes)
+    judgeOffsets(world, point, ({ log }) => intact.includes(log))
+  }
+}
+
+/** B12. `isReal` excludes the groups that commit offsets which they have not read. */
+export function judgeOffsets(world: World, point: StoredPoint, isReal: (offset: GroupOffset) => boolean): void {
+  for (const { group, log, offset } of groupOffsetsOf(point).filter(isReal))
+    world.judge('B12 OffsetIsWithinPoint', offset <= log.endOffset, {
+      point: point.sequence,
+      group,
+      partition: nameOf(log),
+      offset,
+      endOffset: log.endOffset,
+    })
+}
+
+/** Returns each transaction's outcome by partition. A restored topic has the outcomes of an earlier point. */
+function transactionsIn<T>(
+  logs: readonly PointLog[],
+  identify: (batch: ShadowBatch) => T | undefined,
+): Map<T, Map<string, Outcome>> {
+  const found = new Map<T, Map<string, Outcome>>()
+  for (const log of logs.filter(({ topic }) => !topic.startsWith(COPY_PREFIX)))
+    for (const [batch, outcome] of withOutcomes(log.batches)) {
+      const transaction = batch.isTransactional ? identify(batch) : undefined
+      if (transaction !== undefined)
+        found.set(transaction, (found.get(transaction) ?? new Map<string, Outcome>()).set(nameOf(log), outcome))
+    }
+  return found
+}
+
+function judgeWhole(
+  world: World,
+  { sequence }: StoredPoint,
+  transaction: string,
+  outcomes: ReadonlyMap<string, Outcome>,
+): void {
+  const kinds = new Set(outcomes.values())
+  world.judge('B11 TransactionIsWholeOrAbsent', !kinds.has('commit') || kinds.size === 1, () => ({
+    point: sequence,
+    transaction,
+    outcomes: [...outcomes],
+  }))
+}
