@@ -5,6 +5,8 @@ import type { ShadowBatch } from '../node/shadow-log.ts'
 
 export interface StoredBatch extends ShadowBatch {
   readonly bytes: Buffer
+  /** A tier knows the outcome of a transaction even if its marker was lost with the local log. */
+  readonly tieredOutcome?: Outcome
 }
 
 /** The key and the value are in Latin-1, which keeps every byte. */
@@ -36,7 +38,10 @@ export function withOutcomes(batches: readonly StoredBatch[]): (readonly [Stored
   for (const batch of batches.toReversed()) {
     if (batch.marker !== undefined) markers.set(batch.producerId, batch.marker)
     else if (batch.count > 0)
-      found.push([batch, batch.isTransactional ? (markers.get(batch.producerId) ?? 'open') : 'commit'])
+      found.push([
+        batch,
+        batch.isTransactional ? (markers.get(batch.producerId) ?? batch.tieredOutcome ?? 'open') : 'commit',
+      ])
   }
   return found.toReversed()
 }

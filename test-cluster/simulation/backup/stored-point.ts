@@ -56,10 +56,11 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary): StoredPo
   const pointKey = `${prefix}${attemptNameOf({ manifestVersion: summary.sequence, manifestAttempt: summary.attempt })}point.json`
   const content = contentOf<Content>(bucket, pointKey) ?? { topics: [], logs: [] }
   const keys = new Set([pointKey])
-  const read = (manifest: ManifestName, keyOf: (name: string) => string): StoredBatch[] => {
+  const read = (manifest: ManifestName, keyOf: (name: string) => string, isTier = false): StoredBatch[] => {
     const stored = readManifest(bucket, manifest, keyOf)
     for (const key of stored.keys) keys.add(key)
-    return stored.chunks.flatMap(({ key }) => storedBatchesOf(bucket.peek(key) ?? Buffer.alloc(0)))
+    const batches = stored.chunks.flatMap(({ key }) => storedBatchesOf(bucket.peek(key) ?? Buffer.alloc(0)))
+    return isTier ? withTieredOutcomes(batches, bucket, stored.keys) : batches
   }
   const logs = content.logs.map(({ tier, ...log }): PointLog => {
     const { topicId, partition, endOffset } = log
@@ -70,7 +71,7 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary): StoredPo
       return places.find((key) => bucket.peek(key) !== undefined) ?? places[0]!
     }
     const startOffset = Math.min(log.startOffset, tier?.startOffset ?? Infinity)
-    const tiered = startOffset < log.startOffset ? read(tier!, tierKeyOf) : []
+    const tiered = startOffset < log.startOffset ? read(tier!, tierKeyOf, true) : []
     const own = read(log, (name) => prefix + name.replace('/', `/${topicId}-${partition}/`))
     const batches = [
       ...tiered.filter(({ last }) => last >= startOffset),
@@ -80,6 +81,17 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary): StoredPo
     return { topic, topicId, partition, startOffset, endOffset, isCompacted, batches }
   })
   return { ...summary, logs, keys }
+}
+
+function withTieredOutcomes(batches: StoredBatch[], bucket: MemoryObjectStore, keys: Iterable<string>): StoredBatch[] {
+  const aborted = [...keys]
+    .filter((key) => key.endsWith('.aborted.json'))
+    .flatMap((key) => contentOf<{ aborted: [number, number, number][] }>(bucket, key)?.aborted ?? [])
+  const isAborted = ({ producerId, base }: StoredBatch): boolean =>
+    aborted.some(([id, first, marker]) => id === producerId && first <= base && base <= marker)
+  return batches.map((one) =>
+    one.isTransactional ? { ...one, tieredOutcome: isAborted(one) ? 'abort' : 'commit' } : one,
+  )
 }
 
 export interface GroupOffset {

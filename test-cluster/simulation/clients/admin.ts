@@ -158,9 +158,11 @@ export class Admin {
     const answer = await ask<DeleteRecordsResponse>(this.client, leader, request, timeoutMs + EXTRA_WAIT_MS, {
       arriving: (node) => {
         const view = tierHistory && node.replicas?.partition({ topic: name, partition: partitionIndex })
-        if (view == null) return
-        const truth = replication.truth.of(view.topicId, name, partitionIndex)
-        tierHistory!.deletionRequested(truth, offset < 0 ? truth.committedEnd : Math.min(offset, truth.committedEnd))
+        // A node that is still starting serves the request once it has its partitions.
+        const topicId = view?.topicId ?? this.client.cluster.image.topics.byName.get(name)?.id
+        if (tierHistory === null || topicId === undefined) return
+        const truth = replication.truth.of(topicId, name, partitionIndex)
+        tierHistory.deletionRequested(truth, offset < 0 ? truth.committedEnd : Math.min(offset, truth.committedEnd))
       },
     })
     return answer?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE
