@@ -15,3 +15,12 @@ test.each([
     expect(read).toHaveBeenCalledWith({ startOffset: expected })
   },
 )
+
+test('a reader in the offset gap of a compacted log continues with the new records, once there are any', () => {
+  const read = jest.fn((request: LogReadRequest) => request.startOffset)
+  const log = { config: {}, logStartOffset: 0, cleaner: { isCompacted: true }, read }
+  const view = { backupOrigin: { endOffset: 5, nextOffset: 1_000 }, log } as unknown as PartitionView
+  const from = (startOffset: number, endOffsetMax: number) =>
+    new PartitionRecords(view, undefined).read({ startOffset, endOffsetMax } as LogReadRequest)
+  expect([from(4, 1_001), from(5, 1_000), from(5, 1_001)]).toEqual([4, 5, 1_000])
+})

@@ -56,7 +56,8 @@ export class PartitionRecords implements RecordSource {
   }
 
   read(request: LogReadRequest): Reading {
-    if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
+    const startOffset = this.#pastOffsetGap(request)
+    if (startOffset !== null) return this.read({ ...request, startOffset })
     const { tier } = this
     const { log } = this.#partition
     if (tier === null) return log.read(request)
@@ -97,6 +98,14 @@ export class PartitionRecords implements RecordSource {
       const remote = await this.#searchTier(remoteMs)
       return remote.ok && remote.value === null ? local : remote
     })
+  }
+
+  /** Compaction can leave only empty batches in the gap's segments, and kafkajs never advances past such a response. */
+  #pastOffsetGap({ startOffset, endOffsetMax }: LogReadRequest): Offset | null {
+    const { backupOrigin: origin, log } = this.#partition
+    if (origin == null || startOffset < origin.endOffset || startOffset >= origin.nextOffset) return null
+    if (this.isInDeletedGap(startOffset)) return this.startOffset
+    return endOffsetMax > origin.nextOffset && log.cleaner.isCompacted ? (origin.nextOffset as Offset) : null
   }
 
   #readTier(tier: PartitionTier, request: LogReadRequest): Reading {
