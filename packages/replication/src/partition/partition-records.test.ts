@@ -1,3 +1,4 @@
+import { buildBatch } from '@kavka/protocol'
 import type { LogReadRequest } from '@kavka/storage'
 import type { PartitionView } from '../api.ts'
 import { PartitionRecords } from './partition-records.ts'
@@ -10,17 +11,25 @@ test.each([
   'only a complete reader skips an offset gap that retention has deleted: it %s',
   (_, startOffset, logStartOffset, expected) => {
     const read = jest.fn()
-    const view = { backupOrigin: { endOffset: 5, nextOffset: 1_000 }, log: { config: {}, logStartOffset, read } }
+    const view = {
+      backupOrigin: { endOffset: 5, nextOffset: 1_000 },
+      log: { config: {}, cleaner: {}, logStartOffset, read },
+    }
     void new PartitionRecords(view as unknown as PartitionView, undefined).read({ startOffset } as LogReadRequest)
     expect(read).toHaveBeenCalledWith({ startOffset: expected })
   },
 )
 
-test('a reader in the offset gap of a compacted log continues with the new records, once there are any', () => {
-  const read = jest.fn((request: LogReadRequest) => request.startOffset)
+test('a read of a restored compacted log skips segments without records, except the last one', async () => {
+  const read = ({ startOffset }: LogReadRequest) => {
+    const batch = buildBatch(startOffset === 3 ? [{ timestamp: 0, key: null, value: null }] : [], {
+      lastOffsetDelta: 0,
+    })
+    return { kind: 'read', records: [batch], sizeBytes: batch.length, nextOffset: startOffset + 1 }
+  }
   const log = { config: {}, logStartOffset: 0, cleaner: { isCompacted: true }, read }
   const view = { backupOrigin: { endOffset: 5, nextOffset: 1_000 }, log } as unknown as PartitionView
-  const from = (startOffset: number, endOffsetMax: number) =>
-    new PartitionRecords(view, undefined).read({ startOffset, endOffsetMax } as LogReadRequest)
-  expect([from(4, 1_001), from(5, 1_000), from(5, 1_001)]).toEqual([4, 5, 1_000])
+  const upTo = (endOffsetMax: number) =>
+    new PartitionRecords(view, undefined).read({ startOffset: 0, endOffsetMax } as LogReadRequest)
+  expect([await upTo(2), await upTo(9)]).toMatchObject([{ nextOffset: 2 }, { nextOffset: 4 }])
 })

@@ -4,7 +4,7 @@
  */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import { ErrorCode } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, batchSizeBytes, ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { LogReadOutcome, LogReadRequest, TimestampedOffset } from '@kavka/storage'
 import type { PartitionView, RecordSource } from '../api.ts'
@@ -56,8 +56,10 @@ export class PartitionRecords implements RecordSource {
   }
 
   read(request: LogReadRequest): Reading {
-    const startOffset = this.#pastOffsetGap(request)
-    if (startOffset !== null) return this.read({ ...request, startOffset })
+    if (request.startOffset < (this.#partition.backupOrigin?.nextOffset ?? -Infinity)) {
+      if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
+      if (this.#partition.log.cleaner.isCompacted) return this.#readPastEmptyBatches(request)
+    }
     const { tier } = this
     const { log } = this.#partition
     if (tier === null) return log.read(request)
@@ -100,12 +102,16 @@ export class PartitionRecords implements RecordSource {
     })
   }
 
-  /** Compaction can leave only empty batches in the gap's segments, and kafkajs never advances past such a response. */
-  #pastOffsetGap({ startOffset, endOffsetMax }: LogReadRequest): Offset | null {
-    const { backupOrigin: origin, log } = this.#partition
-    if (origin == null || startOffset < origin.endOffset || startOffset >= origin.nextOffset) return null
-    if (this.isInDeletedGap(startOffset)) return this.startOffset
-    return endOffsetMax > origin.nextOffset && log.cleaner.isCompacted ? (origin.nextOffset as Offset) : null
+  /**
+   * The cleaner cannot merge segments across a large offset gap, so it can leave some with only empty batches. kafkajs
+   * never advances past such a response.
+   */
+  async #readPastEmptyBatches(request: LogReadRequest): Promise<LogReadOutcome> {
+    const read = await this.#partition.log.read(request)
+    if (read.kind !== 'read' || read.sizeBytes === 0 || read.nextOffset >= request.endOffsetMax) return read
+    if (read.records.some(hasRecords)) return read
+    read.memory?.giveBack()
+    return this.read({ ...request, startOffset: read.nextOffset })
   }
 
   #readTier(tier: PartitionTier, request: LogReadRequest): Reading {
@@ -137,6 +143,12 @@ export class PartitionRecords implements RecordSource {
     const isStable = this.tier === null || log.logStartOffset === logStartOffset
     return isStable || !found.ok ? found : this.#withStableLocalStart(search)
   }
+}
+
+function hasRecords(batches: Buffer): boolean {
+  for (let at = 0; at < batches.length; at += BATCH_HEADER_BYTES)
+    if (batchSizeBytes(batches, at) > BATCH_HEADER_BYTES) return true
+  return false
 }
 
 function localLookup(found: TimestampedOffset | 'corrupt' | null): TimestampLookup {
