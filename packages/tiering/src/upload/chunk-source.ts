@@ -112,8 +112,10 @@ async function readBatches(
   })
   if (read.kind === 'failed') return failure(read.message)
   if (read.kind !== 'read' || read.sizeBytes === 0) return failure(`the local log has no record at offset ${start}`)
-  const batches = Buffer.concat(read.records)
-  read.memory?.giveBack()
+  // A large read has memory of its own, which is kept instead of copied.
+  const isKept = read.memory !== undefined && read.records.length === 1 && read.sizeBytes > 0.9 * BLOCK_BYTES
+  const batches = isKept ? read.records[0]! : Buffer.concat(read.records)
+  if (!isKept) read.memory?.giveBack()
   let length = 0
   while (length < batches.length && batchBaseOffset(batches, length) < end) length += batchSizeBytes(batches, length)
   return success(length === 0 ? null : batches.subarray(0, length))
