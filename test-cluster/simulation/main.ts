@@ -86,7 +86,7 @@ async function runFresh(): Promise<number> {
         if (progress !== null) console.log(progress)
         if (result.violation === null) return
         failed.push(result.seed)
-        if (isOpen(result.violation)) console.log(`SEED=${result.seed} matches a known open bug`)
+        if (isOpen(result.seed, result.violation)) console.log(`SEED=${result.seed} matches a known open bug`)
         console.log(values.quiet === true ? `SEED=${result.seed} ${result.violation.name}` : describeFailure(result, 5))
       },
       lost: (seed, problem) => {

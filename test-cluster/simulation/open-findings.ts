@@ -16,13 +16,8 @@ const openFindings: readonly OpenFinding[] = [
     seeds: [663],
     what: "After an unclean election in a tiered topic, a follower sets aside only the diverged records from the leader's local log start offset on",
   },
-  {
-    predicate: 'D1 LastCopySurvives',
-    seeds: [1107],
-    what: 'With a backup and restored metadata that is one manifest version behind, a tier leader deletes the newer version as a failed upload',
-  },
 ]
 
-export function isOpen({ name }: Violation): boolean {
-  return openFindings.some(({ predicate }) => predicate === name)
+export function isOpen(seed: number, { name }: Violation): boolean {
+  return openFindings.some(({ predicate, seeds }) => predicate === name && seeds.includes(seed))
 }

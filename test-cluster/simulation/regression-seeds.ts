@@ -459,6 +459,12 @@ export const regressionSeeds: readonly RegressionSeed[] = [
     found: 'R17: a deletion by name was retried while no controller was available, and deleted the recreated topic',
   },
   { seed: 353, hasBackup: true, found: 'B14: two restore points with times in the future stopped the expiry' },
+  {
+    seed: 1107,
+    hasBackup: true,
+    bug: 'a tier leader with a backup deletes the manifest that its restored metadata lacks',
+    found: 'D1: a committed upload one version ahead was taken for a failed one',
+  },
   { seed: 422, hasBackup: true, found: 'B14: a hold without a running restore stopped the expiry' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   {

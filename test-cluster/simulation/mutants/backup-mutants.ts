@@ -69,4 +69,12 @@ export const backupMutants: readonly Mutant[] = [
     find: 'if (currentTransactionStartOffset >= 0)',
     replace: 'if (currentTransactionStartOffset < -1)',
   },
+  {
+    name: 'a tier leader with a backup deletes the manifest that its restored metadata lacks',
+    file: 'packages/tiering/src/upload/tier-leader.ts',
+    find: '(local?.endOffset ?? 0) < (nodes.at(-1)?.endOffset ?? 0)',
+    replace: 'false',
+    takes,
+    seed: 1107,
+  },
 ]

@@ -6,7 +6,7 @@ import { failure, success } from '@kavka/kernel'
 import type { Clock, Logger, Random, Result, TopicConfig } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
-import type { Offset } from '@kavka/protocol'
+import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import { epochBefore } from '@kavka/replication'
 import type { PartitionView } from '@kavka/replication'
 import { isLost } from '../bucket/bucket.ts'
@@ -156,13 +156,30 @@ export class TierLeader {
     return MORE
   }
 
-  /** With a backup, a replaced manifest stays in the bucket. A failed upload is only one version ahead. */
+  /**
+   * With a backup, a replaced manifest stays in the bucket. A later manifest counts as a failed upload only if it is
+   * one version ahead and this log has its records, so that its deletion loses nothing.
+   */
   async #adoptIfSuperseded(tier: TierPartition): Promise<Awaited<Step> | null> {
-    const { bucket, prefix } = this.#dependencies.stored
+    const {
+      view,
+      stored: { bucket, prefix },
+    } = this.#dependencies
     if (tier.manifestVersion === 0) return null
-    const later = await bucket.list(prefix + versionPrefix(tier.manifestVersion + 2))
+    const later = await listManifests(bucket, prefix + versionPrefix(tier.manifestVersion + 2))
     if (!later.ok) return later
-    return later.value.objects.length === 0 ? null : this.#adoptNewerManifest(tier)
+    if (later.value.length > 0) return this.#adoptNewerManifest(tier)
+    const next = await listManifests(bucket, prefix + versionPrefix(tier.manifestVersion + 1))
+    if (!next.ok) return next
+    for (const { key } of next.value) {
+      const read = await bucket.uncachedJson<ManifestContent & ManifestOrigin>(key)
+      if (!read.ok && !isLost(read.error)) return read
+      if (!read.ok) continue
+      const { nodes, leaderEpoch } = read.value
+      const local = leaderEpoch < view.leaderEpoch ? view.log.endOffsetForEpoch(leaderEpoch as LeaderEpoch) : null
+      if ((local?.endOffset ?? 0) < (nodes.at(-1)?.endOffset ?? 0)) return this.#adoptNewerManifest(tier)
+    }
+    return null
   }
 
   /** This replica has applied retention with older settings, or had a later start offset than the first leader. */
