@@ -130,6 +130,7 @@ describe('kavka doctor --bucket', () => {
     const [id, secret] = Object.values(TEST_KEYS) as [string, string]
     const keys = { KAFKA_KAVKA_BUCKET_ACCESS_KEY_ID: id, KAFKA_KAVKA_BUCKET_SECRET_ACCESS_KEY: secret }
     expect(await doctor(keys)).toMatch(HEALTHY)
+    expect(await doctor({ ...keys, KAFKA_KAVKA_BUCKET_REGOIN: 'x' })).toMatch(/^exit 1\n✗ .*kavka\.bucket\.region/)
     expect(await doctor({})).toMatch(/^exit 1\n✗ .*credential chain returned no credentials/)
   })
 

@@ -35,6 +35,10 @@ export function addDoctorCommand(program: Command): void {
         'The exit code is 1 if a problem is found.',
     )
     .action(async (file: string | undefined, options: DoctorOptions) => {
+      if (/^s3:\/\//i.test(file ?? ''))
+        throw new UsageError(
+          'kavka: expected a node properties file. To test a location, use --override kavka.bucket.url=URL',
+        )
       const node = await nodeSettingsOf(file, options)
       const bucket = node === null ? null : bucketSettingsOf(node.config)
       if (options.bucket === true && bucket === null)
@@ -43,13 +47,16 @@ export function addDoctorCommand(program: Command): void {
         )
       const findings = [
         ...(options.bucket === true ? [] : await examineListeners(file === undefined ? null : node, options)),
-        ...(bucket === null ? [] : await (await import('../doctor/examine-bucket.ts')).examineBucket(bucket)),
+        ...(bucket === null
+          ? []
+          : await (await import('../doctor/examine-bucket.ts')).examineBucket(bucket, node!.givenKeys)),
       ]
       const problems = findings.filter(({ kind }) => kind === 'problem').length
       if (problems > 0) process.exitCode = 1
+      const isProbed = findings.some(({ kind, address }) => kind === 'fine' && address === bucket?.location.url)
       const allClear = [
         ...(options.bucket === true ? [] : ['Clients can reach every node from these bootstrap addresses.']),
-        ...(bucket === null ? [] : ['No problem was found with the bucket.']),
+        ...(bucket === null ? [] : [isProbed ? 'No problem was found with the bucket.' : 'The bucket was not tested.']),
       ]
       const verdict =
         problems === 0 ? allClear.join(' ') : `${problems} ${problems === 1 ? 'problem' : 'problems'} found.`
