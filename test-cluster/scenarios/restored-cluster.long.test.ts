@@ -42,7 +42,7 @@ afterAll(async () => {
 type Site = Awaited<ReturnType<typeof startSite>>
 
 async function startSite(nodes: number, prefix: string) {
-  const properties = { ...store.properties(prefix), ...NODE, 'transaction.state.log.replication.factor': String(nodes) }
+  const properties = { ...store.properties(prefix), ...NODE }
   const cluster = await ProcessCluster.start({ nodes, properties })
   const { bootstrap } = cluster
   const [client, admin] = [new ClusterClient(bootstrap), new KafkaClient({ 'bootstrap.servers': bootstrap })]

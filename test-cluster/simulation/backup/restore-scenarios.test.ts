@@ -151,6 +151,10 @@ describe('a whole cluster', () => {
     withBackedUpCluster({}, async (old) => {
       await old.fill('orders', 4, TIERED)
       await old.createPoint()
+      const single = { readOnly: true, topics: [{ name: 'orders', newName: 'copy' }] }
+      expect(await old.ask(1, ApiKey.RestoreBackup, 0, single)).toMatchObject({
+        errorMessage: expect.stringContaining('only with the whole cluster') as string,
+      })
       old.hosts.crashAll('power')
       const { put, delete: deletes } = old.bucket.requests
       const cluster = await old.successor()

@@ -4,7 +4,7 @@
 import { success } from '@kavka/kernel'
 import { clusterSettingsOf } from '@kavka/controller'
 import type { BackupPoint, MetadataImage } from '@kavka/controller'
-import { ErrorCode, errorName } from '@kavka/protocol'
+import { ErrorCode, errorName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { BackupStepResponse, NodeId } from '@kavka/protocol'
 import { LAYOUT_VERSION, newAttempt } from '@kavka/tiering'
 import { allDone, DONE, problem, updateBackup } from '../backup-context.ts'
@@ -74,7 +74,8 @@ export class PointAttempt {
       backupId,
       nextProducerId: image.nextProducerId,
       ...clusterSettingsOf(image),
-      topics,
+      topics: topics.filter(({ name }) => name !== TRANSACTION_STATE_TOPIC),
+      transactionLog: topics.find(({ name }) => name === TRANSACTION_STATE_TOPIC) ?? null,
       logs,
     }
     const written = await stored.putJson(stored.pointKey(point), content)

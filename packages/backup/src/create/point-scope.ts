@@ -8,7 +8,7 @@ import {
   topicOverrides,
 } from '@kavka/controller'
 import type { MetadataImage, TopicImage } from '@kavka/controller'
-import { isInternalTopic, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
+import { isInternalTopic } from '@kavka/protocol'
 import type { BackupContext } from '../backup-context.ts'
 import type { BackedUpTopic } from '../stored/point-content.ts'
 
@@ -29,8 +29,7 @@ export function hasSameLeaders(before: MetadataImage, after: MetadataImage): boo
 }
 
 export function backedUpTopics({ image, config, topicConfig }: BackupContext): BackedUpTopic[] {
-  const topics = topicsInScope(image()).filter(({ name }) => name !== TRANSACTION_STATE_TOPIC)
-  return topics.map(({ id: topicId, name, partitions }) => {
+  return topicsInScope(image()).map(({ id: topicId, name, partitions }) => {
     const overrides = topicOverrides(image(), name)
     const own = [...overrides].filter(([key]) => !key.endsWith('.replication.throttled.replicas'))
     // A cluster with other defaults for these settings would delete restored records.

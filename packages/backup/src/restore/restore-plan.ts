@@ -14,6 +14,15 @@ const OFFSET_GAP_MAX = 1_000_000_000_000
 /** The records of this many partitions fit into one entry of the metadata log. */
 const PARTITIONS_PER_REQUEST = 1_000
 
+const EMPTY_PARTITION = {
+  startOffset: 0,
+  endOffset: 0,
+  sizeBytes: 0,
+  manifestVersion: 0,
+  manifestAttempt: '',
+  tier: null,
+}
+
 interface Target {
   readonly url: string
   /** The highest replication factor that the cluster can provide. */
@@ -38,14 +47,25 @@ export function planTopics(
     const logs = Array.from({ length: topic.partitions }, (_, partition) => byKey.get(logKey({ ...topic, partition }))!)
     const planned = planTopic(point, { topic, name, logs }, request, target)
     const setting = planned.configs.findLast((config) => config.name === 'remote.storage.enable')
-    if (planned.tierOrigins.length > 0 && setting?.value.trim().toLowerCase() !== 'true')
+    const isTiered = setting?.value.trim().toLowerCase() === 'true'
+    // The points of a running cluster would depend on objects that nothing protects.
+    if (isTiered && request.readOnly && request.topics.length > 0)
+      return problem(`Topic ${topic.name} is tiered, so --read-only restores it only with the whole cluster`)
+    if (planned.tierOrigins.length > 0 && !isTiered)
       return problem(
         `Topic ${topic.name} has tiered records, so it needs remote.storage.enable=true`,
         ErrorCode.INVALID_CONFIG,
       )
     topics.push(planned)
   }
-  return success(topics)
+  const { transactionLog: topic } = point
+  if (topic === null || request.topics.length > 0) return success(topics)
+  // A smaller cluster could not create this topic with its default replication factor.
+  const partitions = Array.from({ length: topic.partitions }, () => EMPTY_PARTITION)
+  return success([
+    ...topics,
+    { ...planTopic(point, { topic, name: topic.name, logs: [] }, request, target), partitions },
+  ])
 }
 
 /** The coordinators' topics come last, because a coordinator drops the offsets of topics that do not exist. */
@@ -75,7 +95,7 @@ function chooseTopics(
     const topic = topics.find((one) => one.name === name)
     if (topic === undefined)
       return problem(
-        `The restore point has no topic ${name}. If the topic was deleted, select a point before its deletion with --at`,
+        `The restore point has no topic ${name}. If the topic was deleted, select a point before its deletion with --at; \`kavka backup list\` shows the number of topics in each`,
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
       )
     if (isInternalTopic(newName))

@@ -4,8 +4,9 @@ import type { TopicFromBackup } from '@kavka/controller'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { RestoreRecord, UpdateRestoreRequest } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
-import { isInheriting } from '@kavka/tiering'
-import { askController, DONE } from '../backup-context.ts'
+import { isInheriting, isLost } from '@kavka/tiering'
+import type { TierError } from '@kavka/tiering'
+import { askController, DONE, problem } from '../backup-context.ts'
 import type { BackupContext, Work } from '../backup-context.ts'
 import { RecurringTask } from '../recurring-task.ts'
 import type { TaskProblem } from '../recurring-task.ts'
@@ -117,6 +118,10 @@ export class RestoreWork {
     } = view
     if (!view.isLoading || view.role !== 'leader') return DONE
     const loaded = await new PartitionLoad(this.#context, view, topic, stored).run()
+    if (!loaded.ok && 'kind' in loaded.error && isLost(loaded.error as TierError))
+      return problem(
+        `${loaded.error.message}. Put the object back, or delete the topic and restore it from another point with --topic and --at`,
+      )
     if (!loaded.ok) return loaded
     return this.#update({ action: 'loaded', topicId: topic.topicId, partition, leaderEpoch, nextOffset: loaded.value })
   }

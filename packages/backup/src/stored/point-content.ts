@@ -32,6 +32,8 @@ export interface PointSummary extends BackupOwner, BackupPoint {}
 export interface PointContent extends BackupOwner, ClusterSettings {
   readonly nextProducerId: number
   readonly topics: readonly BackedUpTopic[]
+  /** It has no logs, and is restored empty. */
+  readonly transactionLog: BackedUpTopic | null
   /** An incomplete point can lack partitions. */
   readonly logs: readonly BackedUpLog[]
 }

@@ -3,6 +3,7 @@
  * cluster, or to a newer state of this one.
  */
 import { success } from '@kavka/kernel'
+import type { MetadataImage } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import type { Outcome } from '../bucket/bucket.ts'
 import { BACKUPS_PREFIX, clusterPrefix, LAYOUT_PREFIX, offsetOfName } from '../bucket/layout.ts'
@@ -21,8 +22,9 @@ export async function findUnknownObjects(context: CheckContext, token: string | 
     ? await catchUp()
     : null
   if (caughtUp?.ok === false) return caughtUp
+  const sources = sourcesInUse(context.image())
   for (const { key, size } of objects) {
-    const unknown = unknownPartOf(context, key)
+    const unknown = key.split('/').some((part) => sources.has(part)) ? null : unknownPartOf(context, key)
     if (unknown !== null) countUnknown(found, unknown, size)
   }
   return success(next)
@@ -32,6 +34,16 @@ export function countUnknown(found: Findings, unknown: Unknown, sizeBytes: numbe
   const { objects = 0, sizeBytes: before = 0 } =
     found.unknown.at(-1)?.prefix === unknown.prefix ? found.unknown.pop()! : {}
   found.unknown.push({ ...unknown, objects: objects + 1, sizeBytes: before + sizeBytes })
+}
+
+/** The IDs of the backups and the tiers that restores still read. */
+function sourcesInUse({ restores }: MetadataImage): Set<string> {
+  const reading = [...restores.byId.values()].filter(({ state, isReadOnly }) => state !== 'complete' || isReadOnly)
+  const topics = [...restores.topics.values()].filter((topic) =>
+    reading.some((one) => one.restoreId === topic.restoreId),
+  )
+  const tierIds = topics.flatMap(({ tierOrigins }) => tierOrigins.map(({ prefix }) => prefix.split('/').at(-2)!))
+  return new Set([...reading.map(({ backupId }) => backupId), ...tierIds])
 }
 
 function unknownPartOf({ clusterId, image }: CheckContext, key: string): Unknown | null {

@@ -62,7 +62,7 @@ export class PartitionVerifier {
 
   async #ask({ producer, topic, partition, intent }: PartitionVerification): Promise<number> {
     const { nodeId, coordinator, image } = this.#deps
-    // A restored cluster has no transaction log, and a producer that keeps running may never look for its coordinator.
+    // A restore point can predate the transaction log, and a running producer may never look for its coordinator.
     if (!image().topics.byName.has(TRANSACTION_STATE_TOPIC) && wholeClusterRestore(image()) !== null)
       this.#deps.createTransactionLog?.()
     const leader =

@@ -17,6 +17,10 @@ export function addListBackupsCommand(backup: Command): void {
         const sections = backups.map(({ backupId, clusterId, points }) =>
           section(`Backup ${backupId} of cluster ${clusterId || '(unknown)'}`, pointTable(points)),
         )
+        if (from !== null && backups.some(({ points }) => points.length > 1))
+          sections.push(
+            'Only the newest point was read. `kavka restore --at TIME --dry-run` lists the topics of another one.\n',
+          )
         const empty =
           from === null
             ? 'This cluster has no restore points; see `kavka backup status`. Use --from URL for the backup of another cluster.\n'

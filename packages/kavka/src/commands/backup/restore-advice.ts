@@ -12,12 +12,8 @@ export function adviceAfterRestore(request: RestoreBackupRequest, progress: Rest
     )
   if (!isWholeCluster)
     advice.push('A restored topic has no committed offsets, so its groups start at their auto.offset.reset.')
-  if (isReadOnly)
-    advice.push(
-      isWholeCluster
-        ? 'This cluster never writes to a bucket. Discard it after the rehearsal.'
-        : 'Tiered records are not copied, and can become unreadable when the restore point expires.',
-    )
+  if (isReadOnly && isWholeCluster)
+    advice.push('This cluster never writes to a bucket. Discard it after the rehearsal.')
   else if (isWholeCluster)
     advice.push(
       'Stop the old cluster if it still runs, and point the clients to this one. Transactional producers must initialize again.',
@@ -28,7 +24,7 @@ export function adviceAfterRestore(request: RestoreBackupRequest, progress: Rest
 }
 
 function gapAdvice({ restoreId, offsetGap, topics }: RestoreBackupRequest, progress: RestoreProgress): string[] {
-  const lag = "A group's lag includes this gap until the group commits past it."
+  const lag = "Record counts include this gap, and so does a group's lag until the group commits past it."
   if (restoreId !== progress.restoreId)
     return [`New records start after the offset gap of the command that began this restore. ${lag}`]
   if (offsetGap <= 0 && topics.some(({ name, newName }) => name !== newName)) return []

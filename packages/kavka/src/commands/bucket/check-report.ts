@@ -85,8 +85,8 @@ export class CheckReport {
 
   progress(): string {
     const { objects, sizeBytes, partitions, backupPartitions } = this.#totals
-    const ofBackup = ` in tiered storage and ${backupPartitions} in the newest restore point,`
-    return `Checked ${counted(objects, 'object')} (${formatSize(sizeBytes)}) of ${counted(partitions, 'partition')}${backupPartitions > 0 ? ofBackup : ''}`
+    const ofBackup = ` (${partitions} tiered, ${backupPartitions} in the newest restore point)`
+    return `Checked ${counted(objects, 'object')} (${formatSize(sizeBytes)}) of ${counted(partitions + backupPartitions, 'partition')}${backupPartitions > 0 ? ofBackup : ''}`
   }
 
   text(): string {
@@ -119,6 +119,8 @@ export class CheckReport {
       orphans > 0 && section('ORPHANS', table(['KEY', 'SIZE'], orphanRows)),
       unknown.length > 0 &&
         section('UNKNOWN PREFIXES (never deleted)', table(['PREFIX', 'OBJECTS', 'SIZE', 'REASON'], unknownRows)),
+      unknown.some(({ kind }) => kind === 'backup') &&
+        'Another backup keeps its tiered records under the other unknown prefixes. Keep them as long as you keep that backup.\n',
       Math.max(faults, orphans, unknown.length) > SHOWN_MAX &&
         `Only the first ${SHOWN_MAX} findings of each kind are shown. --json lists up to ${KEPT_MAX}.\n`,
     ]
