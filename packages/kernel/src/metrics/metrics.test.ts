@@ -39,6 +39,7 @@ test('includes the process metrics, except names that promtool rejects', async (
   const text = await metrics.text()
   expect(text).toContain('process_cpu_seconds_total')
   expect(text).not.toContain('nodejs_active_handles_total')
+  expect(text).toContain('nodejs_gc_duration_seconds_count{kind="major"}')
 })
 
 test('an untyped metric is exposed with type untyped', async () => {

@@ -141,6 +141,10 @@ async function registryOf(declarations: Iterable<Declaration>, withProcess: bool
   const registry = new Registry()
   for (const { spec, kind, values } of declarations) register(registry, spec, kind, values)
   if (withProcess) collectDefaultMetrics({ register: registry })
+  // Without this, the series would be absent from the first scrapes, until a collection has happened.
+  const collections = registry.getSingleMetric('nodejs_gc_duration_seconds')
+  if (collections !== undefined && 'zero' in collections)
+    for (const kind of ['major', 'minor']) collections.zero({ kind })
   for (const name of MISNAMED) registry.removeSingleMetric(name)
   return registry
 }
