@@ -101,6 +101,8 @@ function takeOver(stored, state) {
     config: () => config,
     state: () => state,
     isLeading: () => true,
+    isInheriting: () => false,
+    hasBackup: () => false,
   }).step()
 }
 
