@@ -32,6 +32,8 @@ export function backupOriginOf(image: MetadataImage, topicId: Uuid, partition: n
 
 /** Call it when the log is opened, and when its topic has finished loading. */
 export function applyBackupOrigin(log: PartitionLog, { isLoading, startOffset, nextOffset }: BackupOrigin): void {
+  // A start offset inside a batch is lost in a crash before its checkpoint.
+  if (startOffset <= log.logEndOffset && log.advanceLogStartOffset(startOffset as Offset)) void log.syncLogStartOffset()
   if (isLoading) {
     if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset as Offset, 'out-of-range')
     return
