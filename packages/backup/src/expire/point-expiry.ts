@@ -133,7 +133,9 @@ export class PointExpiry {
     for (const read of [expired, kept]) if (!read.ok && !isLost(read.error)) return read
     if (expired.ok && kept.ok) {
       const [before, after] = [logsByKey(expired.value.logs), logsByKey(kept.value.logs)]
-      const isSwept = this.#sweptAttempt === oldest.attempt
+      // A restore can copy a manifest that has already become obsolete.
+      const wasCopying = expired.value.topics.some(({ tierOrigins }) => tierOrigins.length > 0)
+      const isSwept = this.#sweptAttempt === oldest.attempt && !wasCopying
       const tiers = kept.value.logs.flatMap(({ tier, ...log }) =>
         tier === null || (isSwept && tier.manifestAttempt === before.get(logKey(log))?.tier?.manifestAttempt)
           ? []

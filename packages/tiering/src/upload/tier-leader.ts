@@ -143,7 +143,8 @@ export class TierLeader {
     const written = await this.#putManifest(
       draft,
       attempt,
-      { nodes: draft.nodes, ancestors, obsolete: [] },
+      // The backup follows these lists to the objects whose deletion it has postponed.
+      { nodes: draft.nodes, ancestors, obsolete: this.#dependencies.hasBackup() ? found.value.obsolete : [] },
       startOffset,
     )
     if (!written.ok) return written
@@ -151,7 +152,7 @@ export class TierLeader {
     const partition = topicPartitionName(view.topicPartition)
     logger.warn(
       { event: 'tier-recovered', partition, startOffset, endOffset },
-      `The bucket has a newer manifest of partition ${partition} than the metadata, which was probably restored from a backup. The partition uses its records below offset ${endOffset}`,
+      `The bucket has a newer manifest of partition ${partition} than the metadata, as after the restore of a cold backup or an unclean election. The partition uses its records below offset ${endOffset}`,
     )
     return MORE
   }
