@@ -71,6 +71,7 @@ function flipByte(scene: Scene, random: Random): void {
   const corrupt = (): void => disk.corrupt(path, position, flipped.subarray(position, position + 1))
   if (isSegment) return loseDisks(scene, [id], corrupt)
   corrupt()
+  if (path.endsWith('/log-start-offset-checkpoint')) loseTrims(scene, id)
   // A node may refuse a file that it cannot rebuild. The operator then corrects the file.
   const earlier = hosts.repairs.get(id)
   hosts.repairs.set(id, () => {
@@ -79,6 +80,15 @@ function flipByte(scene: Scene, random: Random): void {
     world.note(`the operator corrects ${path} of node ${id}`)
     disk.corrupt(path, position, content.subarray(position, position + 1))
   })
+}
+
+/** Without tiered storage, a restarted replica has no other source for its log start offset than the checkpoint. */
+function loseTrims({ topics, cluster, image }: Scene, id: NodeId): void {
+  const node = cluster.node(id)
+  for (const { id: topicId, lineage, partitions } of topics)
+    for (const [partition, trim] of image.tiers.activeByTopicId.has(topicId) ? [] : lineage.trims)
+      if (partitions[partition]?.replicas.includes(id) === true)
+        lineage.trims.set(partition, { ...trim, isBinding: () => trim.isBinding() && node?.process.isAlive === true })
 }
 
 /** The partition number that a file belongs to, with or without the topic's name, which a restore can change. */
