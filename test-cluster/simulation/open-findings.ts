@@ -10,13 +10,7 @@ export interface OpenFinding {
   readonly what: string
 }
 
-const openFindings: readonly OpenFinding[] = [
-  {
-    predicate: 'D1 LastCopySurvives',
-    seeds: [663],
-    what: "After an unclean election in a tiered topic, a follower sets aside only the diverged records from the leader's local log start offset on",
-  },
-]
+const openFindings: readonly OpenFinding[] = []
 
 export function isOpen(seed: number, { name }: Violation): boolean {
   return openFindings.some(({ predicate, seeds }) => predicate === name && seeds.includes(seed))

@@ -459,6 +459,15 @@ export const regressionSeeds: readonly RegressionSeed[] = [
     found: 'R17: a deletion by name was retried while no controller was available, and deleted the recreated topic',
   },
   { seed: 353, hasBackup: true, found: 'B14: two restore points with times in the future stopped the expiry' },
+  { seed: 663, hasBackup: true, found: 'D1: a follower erased diverged records below the local log of its leader' },
+  { seed: 5655, hasBackup: true, found: 'D1: as before, with a log that ended below the local log of the leader' },
+  { seed: 6807, hasBackup: true, found: 'D1: as before, by advancing its log start offset after it read the manifest' },
+  { seed: 6813, hasBackup: true, found: 'D1: a new leader erased its diverged records below the end of the tier' },
+  {
+    seed: 6294,
+    hasBackup: true,
+    found: 'D5, a false alarm: a flipped byte destroyed the only stored log start offset',
+  },
   {
     seed: 1107,
     hasBackup: true,

@@ -13,7 +13,7 @@ export type {
   RecordSource,
   ReplicaManager,
 } from './api.ts'
-export type { PartitionTier } from './tier-port.ts'
+export type { PartitionTier, TierVerdict } from './tier-port.ts'
 export { epochBefore } from './core/followed-log.ts'
 export type {
   FollowerFrame,

@@ -6,6 +6,9 @@ import type { PartitionView } from './api.ts'
 /** Returns the tier of a replica whose topic has `remote.storage.enable`, or null while the topic has no tier. */
 export type TierOf = (partition: PartitionView) => PartitionTier | null
 
+/** `consistent`: the records are uploaded or deleted. `diverged`: the bucket lacks some. `pending`: retry later. */
+export type TierVerdict = 'consistent' | 'diverged' | 'pending'
+
 /** The records of one partition that are in the bucket. The tiering package implements it. */
 export interface PartitionTier {
   /** The state in the current metadata, or null if no leader has committed one. */
@@ -28,6 +31,8 @@ export interface PartitionTier {
    * this broker has found the leader's uploads in its own bucket.
    */
   mayDeleteLocallyBefore(offset: number): boolean
+  /** Compares the local log up to its record at `offset`, which has this leader epoch, with the bucket. Never waits. */
+  compare(offset: number, epoch: number): TierVerdict
   /** For the repair of a corrupt local segment. */
   batchesFor(missing: MissingBatches): Promise<ReplicaBatches>
   /** Starts to load the producer state of a log that lacks it (`LogTiering.lacksProducers`). */

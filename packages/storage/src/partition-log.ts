@@ -88,9 +88,9 @@ export interface PartitionLog {
   truncateTo(endOffset: Offset): void
   /**
    * Removes all records and restarts the log at `startOffset`, the leader's log start offset. Committed records at and
-   * above that offset are set aside, unless the reason is `repair`.
+   * above `keptOffset`, which defaults to that offset, are set aside, unless the reason is `repair`.
    */
-  truncateFullyAndStartAt(startOffset: Offset, reason: TruncationReason): void
+  truncateFullyAndStartAt(startOffset: Offset, reason: TruncationReason, keptOffset?: number): void
   /**
    * Used for DeleteRecords and by followers. Returns false if `startOffset` is not above the current log start offset.
    */
@@ -198,6 +198,8 @@ export interface LogTiering {
   readonly lacksProducers: boolean
   /** Durably gives such a log a result of `producersAt`. Null stands for no producers. */
   loadProducers(snapshot: Buffer | null): void
+  /** Advances the log start offset to `startOffset`, and sets aside committed records from `keptOffset` up to it. */
+  setAsideBefore(startOffset: number, keptOffset: number): void
   /** Keeps the committed records readable as they are now. */
   pin(): PinnedLog
 }

@@ -4,13 +4,14 @@ import type { Result } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import type { PartitionTier, PartitionView } from '@kavka/replication'
+import type { PartitionTier, PartitionView, TierVerdict } from '@kavka/replication'
 import type { LogReadOutcome, LogReadRequest, MissingBatches, ReplicaBatches, TimestampedOffset } from '@kavka/storage'
 import { isLost } from './bucket/bucket.ts'
 import type { TierError } from './bucket/bucket.ts'
 import { partitionPrefix } from './bucket/layout.ts'
 import { FollowerDeletion } from './follower-deletion.ts'
 import { inheritedLocations, isInheriting, isRehearsed } from './inherited-objects.ts'
+import { LogComparison } from './log-comparison.ts'
 import { findCheckpoint } from './manifest/manifest-search.ts'
 import { StoredPartition } from './manifest/stored-partition.ts'
 import { PartitionBlocks } from './read/partition-blocks.ts'
@@ -44,6 +45,11 @@ export class ReplicaTier implements PartitionTier {
   readonly #context: TieringContext
   readonly #stored: StoredPartition
   readonly #reader: TierReader
+  readonly #comparison = new LogComparison({
+    state: () => this.state,
+    batchesFrom: (offset) => this.#reader.batchesFrom(offset),
+    readManifest: () => this.follow(),
+  })
   readonly #downloads = new Signal()
   #leader: { readonly epoch: number; readonly work: TierLeader } | null = null
   #isLoadingProducers = false
@@ -116,6 +122,10 @@ export class ReplicaTier implements PartitionTier {
 
   mayDeleteLocallyBefore(offset: number): boolean {
     return this.followerDeletion.mayDeleteBefore(offset)
+  }
+
+  compare(offset: number, epoch: number): TierVerdict {
+    return this.#comparison.compare(offset, epoch)
   }
 
   async batchesFor({ firstOffset }: MissingBatches): Promise<ReplicaBatches> {

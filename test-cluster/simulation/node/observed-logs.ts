@@ -218,9 +218,10 @@ export class ObservedLogs {
         observer.truncated(replica)
         if (log.logEndOffset < logEndOffset) observer.shortened(replica)
       },
-      truncateFullyAndStartAt: (startOffset, reason) => {
+      truncateFullyAndStartAt: (startOffset, reason, keptOffset) => {
         observer.truncating(replica, startOffset, 'start-over')
-        if (this.#cut(shadow, 0, () => truncateFullyAndStartAt.call(log, startOffset, reason))) shadow.clear()
+        if (this.#cut(shadow, 0, () => truncateFullyAndStartAt.call(log, startOffset, reason, keptOffset)))
+          shadow.clear()
       },
     }
   }
@@ -259,6 +260,12 @@ export class ObservedLogs {
     const log = replica.log as ManagedLog
     const observer = this.#observer
     const { updateHighWatermark, advanceLogStartOffset, applyRetention } = log
+    const tiering = log.tiering!
+    const { setAsideBefore } = tiering
+    tiering.setAsideBefore = (startOffset, keptOffset) => {
+      setAsideBefore.call(tiering, startOffset, keptOffset)
+      observer.logStart(replica, log.logStartOffset)
+    }
     return {
       updateHighWatermark: (highWatermark) => {
         updateHighWatermark.call(log, highWatermark)

@@ -2,6 +2,7 @@ import type { Logger } from '@kavka/kernel'
 import { ErrorCode, errorName, topicPartitionName } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
+import { epochBefore } from '../core/followed-log.ts'
 import type { FollowerState } from '../core/follower-state.ts'
 import type { LeaderPartitionFrame } from '../ports.ts'
 import type { PartitionTier } from '../tier-port.ts'
@@ -54,10 +55,7 @@ export function applyLeaderFrame(
     case 'truncate':
       return truncate(action.endOffset, state, log, logger)
     case 'start-over':
-      if (isHeldByTier(action.startOffset, log, parts)) return 'back-off'
-      noteTruncation(action.startOffset, 'out-of-range', state, log, logger)
-      log.truncateFullyAndStartAt(action.startOffset, 'out-of-range')
-      return 'restarted'
+      return startOver(action.startOffset, state, log, parts)
     case 'restart':
       return 'restarted'
     case 'back-off':
@@ -67,9 +65,17 @@ export function applyLeaderFrame(
   }
 }
 
-function isHeldByTier(startOffset: number, log: PartitionLog, { records }: FollowerParts): boolean {
-  const hasRecordsBelow = log.logStartOffset < Math.min(startOffset, log.highWatermark)
-  return hasRecordsBelow && records.tier?.mayDeleteLocallyBefore(startOffset) === false
+/** The leader has not validated the records below `startOffset`. After an unclean election, the bucket can differ. */
+function startOver(startOffset: Offset, state: FollowerState, log: PartitionLog, parts: FollowerParts): FollowOutcome {
+  const committedEnd = Math.min(startOffset, log.highWatermark)
+  const tier = log.logStartOffset < committedEnd ? parts.records.tier : null
+  const verdict = tier?.compare(committedEnd - 1, epochBefore(log, committedEnd) ?? -1)
+  if (verdict === 'pending') return 'back-off'
+  if (verdict === 'consistent' && tier?.mayDeleteLocallyBefore(startOffset) === false) return 'back-off'
+  noteTruncation(startOffset, 'out-of-range', state, log, parts.logger)
+  if (verdict === 'diverged') log.truncateFullyAndStartAt(startOffset, 'tier-divergence', tier?.state?.startOffset)
+  else log.truncateFullyAndStartAt(startOffset, 'out-of-range')
+  return 'restarted'
 }
 
 function append(

@@ -1,5 +1,6 @@
 /** Prepares the log of a new leader. */
 import type { Logger } from '@kavka/kernel'
+import type { TierPartition } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
@@ -21,7 +22,7 @@ export function startLeading(log: PartitionLog, epoch: LeaderEpoch, tier: Partit
  */
 function continueTier(
   log: PartitionLog,
-  { endOffset, lastEpoch }: { readonly endOffset: number; readonly lastEpoch: number },
+  { startOffset, endOffset, lastEpoch }: TierPartition,
   logger: Logger,
 ): boolean {
   const { logStartOffset, logEndOffset } = log
@@ -33,8 +34,10 @@ function continueTier(
     { event: 'leader-behind-tier', partition, logEndOffset, tierEndOffset: endOffset },
     `The new leader of partition ${partition} lacks records that were uploaded to the bucket. It serves the offsets below ${endOffset} from the bucket`,
   )
-  if (isShort) log.truncateFullyAndStartAt(endOffset as Offset, 'out-of-range')
-  else log.advanceLogStartOffset(endOffset as Offset)
+  // An election does not wait for the bucket, so only the epoch of the last upload can show that it has these records.
+  const keptOffset = isShort && epochBefore(log, logEndOffset) === lastEpoch ? endOffset : startOffset
+  if (isShort) log.truncateFullyAndStartAt(endOffset as Offset, 'tier-divergence', keptOffset)
+  else log.tiering!.setAsideBefore(endOffset, keptOffset)
   void log.syncLogStartOffset()
   return true
 }

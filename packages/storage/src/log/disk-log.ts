@@ -229,9 +229,9 @@ export class DiskLog implements PartitionLog {
     if (this.#state.unavailable() === null) this.#truncation.truncateTo(endOffset)
   }
 
-  truncateFullyAndStartAt(startOffset: Offset, reason: TruncationReason): void {
+  truncateFullyAndStartAt(startOffset: Offset, reason: TruncationReason, keptOffset?: number): void {
     if (this.#state.ports.logDirectory.failure !== null || this.#state.isClosed) return
-    this.#truncation.startAt(startOffset, startOffset, reason)
+    this.#truncation.startAt(startOffset, startOffset, reason, keptOffset)
   }
 
   advanceLogStartOffset(startOffset: Offset): boolean {

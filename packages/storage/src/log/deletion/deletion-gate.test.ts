@@ -53,6 +53,9 @@ test.each<[string, number, (log: DiskLog) => unknown, number[]]>([
   ['a log that is out of range', 6, (log) => log.truncateFullyAndStartAt(at(0), 'out-of-range'), [0, 1, 2, 3, 4, 5]],
   ['records that the leader has deleted', 6, (log) => log.truncateFullyAndStartAt(at(9), 'out-of-range'), []],
   ['a compacted log', 6, (log) => log.truncateFullyAndStartAt(at(3), 'compacted-log-reset'), [3, 4, 5]],
+  ['a log that differs from the tier', 6, (log) => log.truncateFullyAndStartAt(at(9), 'tier-divergence', 3), [3, 4, 5]],
+  ['the first segments', 6, (log) => log.tiering.setAsideBefore(4, 1), [1, 2, 3]],
+  ['a part of the first segment', 6, (log) => log.tiering.setAsideBefore(1, 0), [0, 1]],
   ['a repaired log', 6, (log) => log.truncateFullyAndStartAt(at(0), 'repair'), []],
   [
     'a log after DeleteRecords',
@@ -88,6 +91,8 @@ test('records that replace truncated ones do not count as committed', async () =
 
 test.each<[string, (log: DiskLog) => void]>([
   ['truncation', (log) => log.truncateTo(at(1))],
+  ['restart after the tier', (log) => log.truncateFullyAndStartAt(at(9), 'tier-divergence', 1)],
+  ['removal of the first segments', (log) => log.tiering.setAsideBefore(5, 1)],
   ['reset', (log) => log.truncateFullyAndStartAt(at(1), 'compacted-log-reset')],
 ])('a power failure at any step of a %s loses no committed record', async (_, drop) => {
   for (let operations = 0, isInterrupted = true; isInterrupted; operations++) {

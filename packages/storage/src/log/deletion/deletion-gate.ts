@@ -33,6 +33,8 @@ export interface DroppedRecords {
 export interface Truncation {
   deleteSegment(segment: Segment): void
   truncateSegment(segment: Segment, position: number): void
+  /** For a segment that stays in the log, although its first records are dropped. */
+  copySegment(segment: Segment): void
 }
 
 /** The first batch to set aside. */
@@ -62,6 +64,7 @@ export class DeletionGate {
     const erasing: Truncation = {
       deleteSegment: (segment) => this.#deleteSegment(segment, reason),
       truncateSegment: (segment, position) => this.#truncateSegment(segment, position, reason),
+      copySegment: () => {},
     }
     const first = reason === 'repair' ? null : this.#firstKept(dropped)
     if (reason === 'repair' || first === null) return erasing
@@ -82,6 +85,7 @@ export class DeletionGate {
         keep(segment, false)
         erasing.truncateSegment(segment, position)
       },
+      copySegment: (segment) => keep(segment, false),
     }
   }
 

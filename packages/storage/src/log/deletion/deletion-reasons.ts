@@ -37,6 +37,8 @@ export type ConflictReason =
   | 'divergence'
   /** The log does not fit the offset range of the leader's log. */
   | 'out-of-range'
+  /** The bucket may have other records, or none, at these offsets. */
+  | 'tier-divergence'
   /** A compacted log is re-replicated because it may lack tombstones, markers or the latest record of a key. */
   | 'compacted-log-reset'
 

@@ -34,12 +34,12 @@ export class LogTruncation {
   /**
    * Deletes all records and starts an empty segment at `baseOffset`. This also resets a corrupt log for re-replication.
    */
-  startAt(baseOffset: number, logStartOffset: number, reason: TruncationReason): void {
+  startAt(baseOffset: number, logStartOffset: number, reason: TruncationReason, keptOffset = logStartOffset): void {
     const log = this.#log
     log.guarded(() => {
       if (!log.writer.write()) return
       log.access.finishSwap()
-      const files = this.#begin(reason, Math.max(log.logStartOffset, logStartOffset))
+      const files = this.#begin(reason, Math.max(log.logStartOffset, keptOffset))
       const advances = baseOffset >= log.logEndOffset && log.corruption === null
       // A restarted log briefly has no segment file. After a crash at that point, startup creates an empty log at
       // offset 0.
@@ -56,6 +56,31 @@ export class LogTruncation {
       else this.#restartAt(baseOffset, files)
       log.producers.load([], baseOffset)
       log.emptied(baseOffset, logStartOffset)
+    })
+  }
+
+  /** See `LogTiering.setAsideBefore`. Segments are moved, except for the one that stays in the log. */
+  setAsideBefore(startOffset: number, keptOffset: number): void {
+    const log = this.#log
+    const { segments, ports } = log
+    log.guarded(() => {
+      if (!log.writer.write()) return
+      log.access.finishSwap()
+      const files = this.#begin('tier-divergence', Math.max(log.logStartOffset, keptOffset), startOffset)
+      const index = segments.indexFor(startOffset)
+      if (segments.all[index]!.baseOffset < startOffset) files.copySegment(segments.all[index]!)
+      log.access.invalidateReads()
+      log.advanceLogStart(startOffset)
+      // After a crash, old epochs would be the sign of a missing segment.
+      log.epochs.write()
+      const gone = segments.takeFirst(index)
+      log.integrity.clearRemovedCorruption()
+      log.snapshots.removeBelow(segments.first.baseOffset)
+      log.tail.evictBelow(segments.first.baseOffset)
+      for (const segment of gone) {
+        this.#remove(segment, files)
+        ports.fs.syncDirectory(log.directory)
+      }
     })
   }
 
@@ -94,9 +119,9 @@ export class LogTruncation {
   }
 
   /** Committed records at and above `startOffset` are set aside, except in a repair. */
-  #begin(reason: TruncationReason, startOffset: number): Truncation {
+  #begin(reason: TruncationReason, startOffset: number, endOffset: number = this.#log.logEndOffset): Truncation {
     const log = this.#log
-    const { committedEndOffset, logEndOffset: endOffset } = log.bounds
+    const committedEndOffset = Math.min(log.bounds.committedEndOffset, endOffset)
     return log.ports.gate.truncation(log, reason, {
       segments: log.segments.all,
       startOffset,

@@ -6,6 +6,7 @@ import type { LogState } from '../log-state.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { abortedRanges } from '../read/aborted-lookup.ts'
+import { LogTruncation } from '../recovery/log-truncation.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
 import { retentionViews } from '../retention/log-retention.ts'
 import type { RetentionSegment } from '../retention/retention-plan.ts'
@@ -55,6 +56,10 @@ export class TieredLog implements LogTiering {
       if (replayProducers(log.segments, log.ports.files, producers, baseOffset) !== null) return null
       return encodeProducerSnapshot(Array.from(producers.entries, (one) => ({ ...one, transactionStartOffset: null })))
     })
+  }
+
+  setAsideBefore(startOffset: number, keptOffset: number): void {
+    if (this.#log.unavailable() === null) new LogTruncation(this.#log).setAsideBefore(startOffset, keptOffset)
   }
 
   pin(): PinnedLog {
