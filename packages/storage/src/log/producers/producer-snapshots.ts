@@ -55,10 +55,10 @@ export class ProducerSnapshots {
     return path
   }
 
-  /** Durably writes the first snapshot of an empty log. No replay could rebuild this state. */
+  /** Durably writes the snapshot at the start of a log. No replay could rebuild this state. */
   store(entries: readonly ProducerEntry[], offset: number): void {
     replaceFileDurably(this.#fs, this.path(offset), encodeProducerSnapshot(entries))
-    this.#offsets = [offset]
+    if (!this.has(offset)) this.#offsets = [...this.#offsets, offset].toSorted((a, b) => a - b)
   }
 
   /**

@@ -1,5 +1,7 @@
 /** Removes expired segments from a log. The log manager deletes their files later. */
 import type { LogState } from '../log-state.ts'
+import { ProducerState } from '../producers/producer-state.ts'
+import { replayProducers } from '../recovery/replay-producers.ts'
 import { warnOfFutureTimestamp } from './future-timestamps.ts'
 import { planRetention } from './retention-plan.ts'
 import type { RetentionLimits, RetentionReason, RetentionSegment } from './retention-plan.ts'
@@ -42,6 +44,7 @@ export function deleteOldSegments(log: LogState): readonly string[] {
     // offset.
     log.ports.fs.syncDirectory(log.directory)
   }
+  if (log.config.remoteStorageEnable === true) storeProducersAt(log, log.segments.all[count]!.baseOffset)
   const gone = log.segments.takeFirst(count)
   log.integrity.clearRemovedCorruption()
   const newStart = log.segments.first.baseOffset
@@ -71,6 +74,17 @@ export function deleteOldSegments(log: LogState): readonly string[] {
   const { gate, fs } = log.ports
   const why = reason === 'start-offset' ? 'log-start-offset' : 'retention'
   return gone.flatMap((segment) => gate.markSegmentDeleted(segment, why, () => fs.syncDirectory(log.directory)))
+}
+
+/**
+ * Local retention deletes recent batches of active producers, so the snapshot at the new first segment becomes their
+ * only local state. The snapshot from the segment roll may be unsynced, or a recovery may have removed it.
+ */
+function storeProducersAt({ name, segments, snapshots, ports }: LogState, baseOffset: number): void {
+  const producers = new ProducerState(name)
+  if (!snapshots.peek(producers, baseOffset)) producers.load([], segments.first.baseOffset)
+  if (replayProducers(segments, ports.files, producers, baseOffset) === null)
+    snapshots.store([...producers.entries], baseOffset)
 }
 
 function breachOf(reason: RetentionReason, { config, logStartOffset }: LogState): string {
