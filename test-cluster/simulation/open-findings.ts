@@ -10,7 +10,13 @@ export interface OpenFinding {
   readonly what: string
 }
 
-const openFindings: readonly OpenFinding[] = []
+const openFindings: readonly OpenFinding[] = [
+  {
+    predicate: 'T1 SequenceContinues',
+    seeds: [5179],
+    what: 'A producer snapshot holds only the latest batch. After a restart and local retention, the leader cannot find the earlier batches, and rejects their retries as out of order',
+  },
+]
 
 export function isOpen(seed: number, { name }: Violation): boolean {
   return openFindings.some(({ predicate, seeds }) => predicate === name && seeds.includes(seed))

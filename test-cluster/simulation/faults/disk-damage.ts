@@ -206,6 +206,8 @@ export class DiskDamage {
     const { disk, rottenFiles, stopLosing } = this.#cluster.machine(id)
     if (stopLosing !== null || !this.#othersHaveEverything(id)) return false
     const { log } = replica
+    // The log may have moved to the trash.
+    if (!disk.exists(log.directory)) return false
     const names = disk
       .list(log.directory)
       .filter((name) => name.endsWith('.log'))

@@ -79,9 +79,11 @@ export class ObservedLogs {
     return this.#replicas.values()
   }
 
-  /** True if all logs were closed cleanly. */
+  /** True if all logs were closed cleanly. A log that has moved to the trash is no longer a replica. */
   get areClosed(): boolean {
-    return [...this.#replicas.keys()].every((log) => this.#closed.has(log))
+    return [...this.#replicas.keys()].every(
+      (log) => this.#closed.has(log) || (!this.#hasFailed && this.get(log.topicPartition) !== log),
+    )
   }
 
   replica(topicPartition: TopicPartition): ObservedReplica | null {
