@@ -93,7 +93,7 @@ export function ownBucket({ bucket, bucketAt, config }: BackupContext): Bucket {
 }
 
 /**
- * Brokers with different buckets would create points that nobody can restore, and take kept objects for deleted ones.
+ * Brokers with different buckets would create unusable points, and take kept objects for deleted ones.
  */
 export async function checkBucketHas(stored: StoredBackup, nodeId: number): Work {
   const read = await stored.bucket.probe(stored.ownerKey, 0)
