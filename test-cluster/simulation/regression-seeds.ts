@@ -485,6 +485,11 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 422, hasBackup: true, found: 'B14: a hold without a running restore stopped the expiry' },
   { seed: 5849, hasBackup: true, found: 'B15: a crash lowered a restored log start offset to the start of its batch' },
   { seed: 5619, hasBackup: true, found: 'B8: after the adoption of a manifest, earlier obsolete objects stayed' },
+  {
+    seed: 8064,
+    hasBackup: true,
+    found: 'B11: a stale leader of a deleted topic merged two transactions, and both were aborted',
+  },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   {
     seed: 549,

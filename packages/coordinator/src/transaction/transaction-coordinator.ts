@@ -1,4 +1,5 @@
 import type { Logger, Scheduler, Signal } from '@kavka/kernel'
+import { restorableTopic } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { coordinatorPartitionFor, ErrorCode, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
@@ -128,6 +129,7 @@ export class LogBackedTransactionCoordinator implements TransactionCoordinator {
 
   addPartitions(input: AddPartitionsInput): Promise<number> {
     if (input.transactionalId === '') return Promise.resolve(ErrorCode.INVALID_REQUEST)
+    if (this.#namesDeletedTopic(input)) return Promise.resolve(ErrorCode.COORDINATOR_NOT_AVAILABLE)
     return this.#coordinator.request<number>(
       this.partitionOf(input.transactionalId),
       (core, correlation, now) => core.addPartitions(correlation, input, now),
@@ -167,6 +169,16 @@ export class LogBackedTransactionCoordinator implements TransactionCoordinator {
       (core) => core.transaction(transactionalId) ?? { errorCode: ErrorCode.TRANSACTIONAL_ID_NOT_FOUND },
       (errorCode) => ({ errorCode }),
     )
+  }
+
+  /**
+   * A leader with stale metadata still serves a deleted topic, but gets no more markers. Its records would join the
+   * producer's previous transaction, and a restore from the trash would give both one outcome.
+   */
+  #namesDeletedTopic({ topicIds }: AddPartitionsInput): boolean {
+    const image = this.#dependencies.image()
+    if (image.trash.size === 0) return false
+    return [...(topicIds?.values() ?? [])].some((ids) => [...ids].some((id) => restorableTopic(image, id) !== null))
   }
 
   #boundIds(): void {
