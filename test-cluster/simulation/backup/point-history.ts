@@ -45,7 +45,10 @@ export function byCommittedLogs(cluster: Cluster): JudgePoint {
           one.base <= (batches[at - 1]?.last ?? -1),
       )
       // A tier can have a gap of deleted records, but no gap follows its first local record.
-      const owedFrom = cluster.swarm.backup!.hasTiers ? deletedBelow : Math.min(startOffset, deletedBelow)
+      // `retainedFrom` also covers a retention pass that a crash has hidden from the observer.
+      const owedFrom = cluster.swarm.backup!.hasTiers
+        ? deletedBelow
+        : Math.min(startOffset, Math.max(deletedBelow, truth.retainedFrom))
       const missing = truth.committed.find(({ base, last }) => last >= owedFrom && last < endOffset && !bases.has(base))
       world.judge('B10 PointIsCommittedLog', (wrong ?? missing) === undefined, {
         ...details,
