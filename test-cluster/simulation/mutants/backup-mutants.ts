@@ -23,7 +23,7 @@ const JITTER: Partial<SwarmOptions> = {
 export const backupMutants: readonly Mutant[] = [
   {
     name: 'a restore point does not hold back commit markers',
-    seed: 402,
+    seed: 487,
     takes,
     file: 'packages/coordinator/src/transaction/markers/marker-sender.ts',
     find: 'this.commits.pass(deliver)',
@@ -55,7 +55,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: 'a tier deletes the objects of a restore point',
-    seed: 176,
+    seed: 181,
     takes,
     file: 'packages/tiering/src/upload/tier-leader.ts',
     find: 'if (hasBackup()) this.#obsolete.leaveToBackup()',
