@@ -16,6 +16,7 @@ export const layers = {
   'object-store': { packages: ['kernel'], outside: ['aws4', '@aws-sdk/credential-provider-node'] },
   tiering: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
   backup: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication', 'tiering'], outside: [] },
+  link: { packages: ['kernel', 'protocol', 'client', 'controller', 'replication'], outside: ['re2js'] },
   transport: {
     packages: ['kernel', 'protocol', 'security', 'controller', 'replication'],
     outside: ['@grpc/grpc-js', 'protobufjs'],
@@ -35,6 +36,7 @@ export const layers = {
       'controller',
       'coordinator',
       'kernel',
+      'link',
       'network',
       'placement',
       'protocol',
@@ -66,6 +68,7 @@ export const layers = {
       'controller',
       'coordinator',
       'kernel',
+      'link',
       'network',
       'object-store',
       'protocol',

@@ -171,3 +171,4 @@ export type {
   PlacementStall,
   PlacementStatusReport,
 } from './placement-reports.ts'
+export * from './link-reports.ts'

@@ -66,6 +66,8 @@ import {
   envelopeResponseCodec,
 } from './controllers.ts'
 import {
+  alterLinkRequestCodec,
+  alterLinkResponseCodec,
   alterPlacementRequestCodec,
   alterPlacementResponseCodec,
   backupStepRequestCodec,
@@ -82,8 +84,12 @@ import {
   delegateConnectionResponseCodec,
   describeBackupRequestCodec,
   describeBackupResponseCodec,
+  describeLinksRequestCodec,
+  describeLinksResponseCodec,
   describeReportRequestCodec,
   describeReportResponseCodec,
+  linkProgressRequestCodec,
+  linkProgressResponseCodec,
   listTrashRequestCodec,
   listTrashResponseCodec,
   purgeTopicRequestCodec,
@@ -100,6 +106,8 @@ import {
   startRestoreResponseCodec,
   updateBackupRequestCodec,
   updateBackupResponseCodec,
+  updateLinkRequestCodec,
+  updateLinkResponseCodec,
   updateRestoreRequestCodec,
   updateRestoreResponseCodec,
   updateTrashRequestCodec,
@@ -352,12 +360,16 @@ export const ApiKey = {
   DescribeBackup: 10010,
   CreateRestorePoint: 10011,
   RestoreBackup: 10012,
+  AlterLink: 10013,
+  DescribeLinks: 10014,
   CommitTier: 10020,
   RemoveTier: 10021,
   BackupStep: 10022,
   UpdateBackup: 10023,
   StartRestore: 10024,
   UpdateRestore: 10025,
+  LinkProgress: 10026,
+  UpdateLink: 10027,
 } as const
 
 /** Kavka's own APIs have the keys from this one on. */
@@ -377,12 +389,16 @@ export type ExtensionApiName =
   | 'DescribeBackup'
   | 'CreateRestorePoint'
   | 'RestoreBackup'
+  | 'AlterLink'
+  | 'DescribeLinks'
   | 'CommitTier'
   | 'RemoveTier'
   | 'BackupStep'
   | 'UpdateBackup'
   | 'StartRestore'
   | 'UpdateRestore'
+  | 'LinkProgress'
+  | 'UpdateLink'
 
 /** One row an API that still has versions: its facts and its two codecs. */
 export const apiRows = [
@@ -1427,6 +1443,26 @@ export const apiRows = [
     responseCodec: restoreBackupResponseCodec,
   },
   {
+    key: 10013,
+    name: 'AlterLink',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: alterLinkRequestCodec,
+    responseCodec: alterLinkResponseCodec,
+  },
+  {
+    key: 10014,
+    name: 'DescribeLinks',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: describeLinksRequestCodec,
+    responseCodec: describeLinksResponseCodec,
+  },
+  {
     key: 10020,
     name: 'CommitTier',
     listeners: ['controller'],
@@ -1485,5 +1521,25 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: updateRestoreRequestCodec,
     responseCodec: updateRestoreResponseCodec,
+  },
+  {
+    key: 10026,
+    name: 'LinkProgress',
+    listeners: ['broker'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: linkProgressRequestCodec,
+    responseCodec: linkProgressResponseCodec,
+  },
+  {
+    key: 10027,
+    name: 'UpdateLink',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: updateLinkRequestCodec,
+    responseCodec: updateLinkResponseCodec,
   },
 ] as const

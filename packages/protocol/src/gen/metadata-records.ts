@@ -13,6 +13,10 @@
 //   schema/metadata-records/end-transaction-record.kschema
 //   schema/metadata-records/feature-level-record.kschema
 //   schema/metadata-records/fence-broker-record.kschema
+//   schema/metadata-records/link-entry-record.kschema
+//   schema/metadata-records/link-record.kschema
+//   schema/metadata-records/linked-partition-record.kschema
+//   schema/metadata-records/linked-topic-record.kschema
 //   schema/metadata-records/no-op-record.kschema
 //   schema/metadata-records/partition-change-record.kschema
 //   schema/metadata-records/partition-record.kschema
@@ -954,6 +958,511 @@ export const fenceBrokerRecordCodec: MessageCodec<FenceBrokerRecord> = defineCod
     }
 
     return { read: readFenceBrokerRecord, write: writeFenceBrokerRecord, defaults: defaultFenceBrokerRecord }
+  },
+})
+
+export interface LinkEntryRecord {
+  readonly linkId: Uuid
+  readonly entry: string
+  readonly isRemoved: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const linkEntryRecordCodec: MessageCodec<LinkEntryRecord> = defineCodec({
+  name: 'LinkEntryRecord',
+  apiKey: 1053,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultLinkEntryRecord(): LinkEntryRecord {
+      return {
+        linkId: ZERO_UUID,
+        entry: '',
+        isRemoved: false,
+      }
+    }
+
+    function readLinkEntryRecord(r: Reader, _v: number): LinkEntryRecord {
+      const linkId: Uuid = r.uuid()
+      const entry: string = r.compactString()
+      const isRemoved: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { linkId, entry, isRemoved, unknownTags }
+      }
+      return { linkId, entry, isRemoved }
+    }
+
+    function writeLinkEntryRecord(w: Writer, x: Encodable<LinkEntryRecord>, _v: number): void {
+      const linkId = x.linkId ?? ZERO_UUID
+      w.uuid(linkId)
+      const entry = x.entry ?? ''
+      w.compactString(entry)
+      const isRemoved = x.isRemoved ?? false
+      w.bool(isRemoved)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readLinkEntryRecord, write: writeLinkEntryRecord, defaults: defaultLinkEntryRecord }
+  },
+})
+
+export interface LinkRecord {
+  readonly linkId: Uuid
+  readonly name: string
+  readonly version: number
+  readonly state: string
+  readonly sourceClusterId: string
+  readonly isReversed: boolean
+  readonly properties: readonly LinkRecordProperty[]
+  readonly topicPattern: string
+  readonly excludePattern: string
+  readonly groupPattern: string
+  readonly copiesAcls: boolean
+  readonly copiesQuotas: boolean
+  readonly throttle: number
+  readonly replicationFactor: number
+  readonly configs: readonly LinkRecordConfig[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkRecordProperty {
+  readonly name: string
+  readonly pieces: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkRecordConfig {
+  readonly name: string
+  readonly value: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const linkRecordCodec: MessageCodec<LinkRecord> = defineCodec({
+  name: 'LinkRecord',
+  apiKey: 1050,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultLinkRecord(): LinkRecord {
+      return {
+        linkId: ZERO_UUID,
+        name: '',
+        version: 0,
+        state: '',
+        sourceClusterId: '',
+        isReversed: false,
+        properties: [],
+        topicPattern: '',
+        excludePattern: '',
+        groupPattern: '',
+        copiesAcls: false,
+        copiesQuotas: false,
+        throttle: 0,
+        replicationFactor: 0,
+        configs: [],
+      }
+    }
+
+    function readLinkRecord(r: Reader, v: number): LinkRecord {
+      const linkId: Uuid = r.uuid()
+      const name: string = r.compactString()
+      const version: number = r.int32()
+      const state: string = r.compactString()
+      const sourceClusterId: string = r.compactString()
+      const isReversed: boolean = r.bool()
+      const properties: readonly LinkRecordProperty[] = readLinkRecordPropertyList(r, v, r.compactArrayCount(3))
+      const topicPattern: string = r.compactString()
+      const excludePattern: string = r.compactString()
+      const groupPattern: string = r.compactString()
+      const copiesAcls: boolean = r.bool()
+      const copiesQuotas: boolean = r.bool()
+      const throttle: number = r.int64()
+      const replicationFactor: number = r.int16()
+      const configs: readonly LinkRecordConfig[] = readLinkRecordConfigList(r, v, r.compactArrayCount(3))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          linkId,
+          name,
+          version,
+          state,
+          sourceClusterId,
+          isReversed,
+          properties,
+          topicPattern,
+          excludePattern,
+          groupPattern,
+          copiesAcls,
+          copiesQuotas,
+          throttle,
+          replicationFactor,
+          configs,
+          unknownTags,
+        }
+      }
+      return {
+        linkId,
+        name,
+        version,
+        state,
+        sourceClusterId,
+        isReversed,
+        properties,
+        topicPattern,
+        excludePattern,
+        groupPattern,
+        copiesAcls,
+        copiesQuotas,
+        throttle,
+        replicationFactor,
+        configs,
+      }
+    }
+
+    function writeLinkRecord(w: Writer, x: Encodable<LinkRecord>, v: number): void {
+      const linkId = x.linkId ?? ZERO_UUID
+      w.uuid(linkId)
+      const name = x.name ?? ''
+      w.compactString(name)
+      const version = x.version ?? 0
+      w.int32(version)
+      const state = x.state ?? ''
+      w.compactString(state)
+      const sourceClusterId = x.sourceClusterId ?? ''
+      w.compactString(sourceClusterId)
+      const isReversed = x.isReversed ?? false
+      w.bool(isReversed)
+      const properties = x.properties ?? []
+      w.unsignedVarint(properties.length + 1)
+      writeLinkRecordPropertyList(w, properties, v)
+      const topicPattern = x.topicPattern ?? ''
+      w.compactString(topicPattern)
+      const excludePattern = x.excludePattern ?? ''
+      w.compactString(excludePattern)
+      const groupPattern = x.groupPattern ?? ''
+      w.compactString(groupPattern)
+      const copiesAcls = x.copiesAcls ?? false
+      w.bool(copiesAcls)
+      const copiesQuotas = x.copiesQuotas ?? false
+      w.bool(copiesQuotas)
+      const throttle = x.throttle ?? 0
+      w.int64(throttle)
+      const replicationFactor = x.replicationFactor ?? 0
+      w.int16(replicationFactor)
+      const configs = x.configs ?? []
+      w.unsignedVarint(configs.length + 1)
+      writeLinkRecordConfigList(w, configs, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkRecordProperty(r: Reader, _v: number): LinkRecordProperty {
+      const name: string = r.compactString()
+      const pieces: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, pieces, unknownTags }
+      }
+      return { name, pieces }
+    }
+
+    function readLinkRecordPropertyList(r: Reader, v: number, count: number): LinkRecordProperty[] {
+      const list: LinkRecordProperty[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkRecordProperty(r, v))
+      return list
+    }
+
+    function writeLinkRecordProperty(w: Writer, x: Encodable<LinkRecordProperty>, _v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const pieces = x.pieces ?? []
+      w.unsignedVarint(pieces.length + 1)
+      w.compactStrings(pieces)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkRecordPropertyList(w: Writer, list: readonly Encodable<LinkRecordProperty>[], v: number): void {
+      for (const item of list) writeLinkRecordProperty(w, item, v)
+    }
+
+    function readLinkRecordConfig(r: Reader, _v: number): LinkRecordConfig {
+      const name: string = r.compactString()
+      const value: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, value, unknownTags }
+      }
+      return { name, value }
+    }
+
+    function readLinkRecordConfigList(r: Reader, v: number, count: number): LinkRecordConfig[] {
+      const list: LinkRecordConfig[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkRecordConfig(r, v))
+      return list
+    }
+
+    function writeLinkRecordConfig(w: Writer, x: Encodable<LinkRecordConfig>, _v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const value = x.value ?? ''
+      w.compactString(value)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkRecordConfigList(w: Writer, list: readonly Encodable<LinkRecordConfig>[], v: number): void {
+      for (const item of list) writeLinkRecordConfig(w, item, v)
+    }
+
+    return { read: readLinkRecord, write: writeLinkRecord, defaults: defaultLinkRecord }
+  },
+})
+
+export interface LinkedPartitionRecord {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly version: number
+  readonly firstEpoch: number
+  readonly formerEpoch: number
+  readonly formerEndOffset: number
+  readonly startOffset: number
+  readonly rewindEpoch: number
+  readonly rewindOffset: number
+  readonly sourceEpochs: readonly LinkedPartitionRecordSourceEpoch[]
+  readonly tombstonesMs: number
+  readonly acceptedOffset: number
+  readonly stopReason: string
+  readonly stopMessage: string
+  readonly stopOffset: number
+  readonly cutOffset: number
+  readonly nextOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkedPartitionRecordSourceEpoch {
+  readonly epoch: number
+  readonly startOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = defineCodec({
+  name: 'LinkedPartitionRecord',
+  apiKey: 1052,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultLinkedPartitionRecord(): LinkedPartitionRecord {
+      return {
+        topicId: ZERO_UUID,
+        partition: 0,
+        version: 0,
+        firstEpoch: 0,
+        formerEpoch: 0,
+        formerEndOffset: 0,
+        startOffset: 0,
+        rewindEpoch: 0,
+        rewindOffset: 0,
+        sourceEpochs: [],
+        tombstonesMs: 0,
+        acceptedOffset: 0,
+        stopReason: '',
+        stopMessage: '',
+        stopOffset: 0,
+        cutOffset: 0,
+        nextOffset: 0,
+      }
+    }
+
+    function readLinkedPartitionRecord(r: Reader, v: number): LinkedPartitionRecord {
+      const topicId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const version: number = r.int32()
+      const firstEpoch: number = r.int32()
+      const formerEpoch: number = r.int32()
+      const formerEndOffset: number = r.int64()
+      const startOffset: number = r.int64()
+      const rewindEpoch: number = r.int32()
+      const rewindOffset: number = r.int64()
+      const sourceEpochs: readonly LinkedPartitionRecordSourceEpoch[] = readLinkedPartitionRecordSourceEpochList(r, v, r.compactArrayCount(13))
+      const tombstonesMs: number = r.int64()
+      const acceptedOffset: number = r.int64()
+      const stopReason: string = r.compactString()
+      const stopMessage: string = r.compactString()
+      const stopOffset: number = r.int64()
+      const cutOffset: number = r.int64()
+      const nextOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          topicId,
+          partition,
+          version,
+          firstEpoch,
+          formerEpoch,
+          formerEndOffset,
+          startOffset,
+          rewindEpoch,
+          rewindOffset,
+          sourceEpochs,
+          tombstonesMs,
+          acceptedOffset,
+          stopReason,
+          stopMessage,
+          stopOffset,
+          cutOffset,
+          nextOffset,
+          unknownTags,
+        }
+      }
+      return {
+        topicId,
+        partition,
+        version,
+        firstEpoch,
+        formerEpoch,
+        formerEndOffset,
+        startOffset,
+        rewindEpoch,
+        rewindOffset,
+        sourceEpochs,
+        tombstonesMs,
+        acceptedOffset,
+        stopReason,
+        stopMessage,
+        stopOffset,
+        cutOffset,
+        nextOffset,
+      }
+    }
+
+    function writeLinkedPartitionRecord(w: Writer, x: Encodable<LinkedPartitionRecord>, v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const version = x.version ?? 0
+      w.int32(version)
+      const firstEpoch = x.firstEpoch ?? 0
+      w.int32(firstEpoch)
+      const formerEpoch = x.formerEpoch ?? 0
+      w.int32(formerEpoch)
+      const formerEndOffset = x.formerEndOffset ?? 0
+      w.int64(formerEndOffset)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      const rewindEpoch = x.rewindEpoch ?? 0
+      w.int32(rewindEpoch)
+      const rewindOffset = x.rewindOffset ?? 0
+      w.int64(rewindOffset)
+      const sourceEpochs = x.sourceEpochs ?? []
+      w.unsignedVarint(sourceEpochs.length + 1)
+      writeLinkedPartitionRecordSourceEpochList(w, sourceEpochs, v)
+      const tombstonesMs = x.tombstonesMs ?? 0
+      w.int64(tombstonesMs)
+      const acceptedOffset = x.acceptedOffset ?? 0
+      w.int64(acceptedOffset)
+      const stopReason = x.stopReason ?? ''
+      w.compactString(stopReason)
+      const stopMessage = x.stopMessage ?? ''
+      w.compactString(stopMessage)
+      const stopOffset = x.stopOffset ?? 0
+      w.int64(stopOffset)
+      const cutOffset = x.cutOffset ?? 0
+      w.int64(cutOffset)
+      const nextOffset = x.nextOffset ?? 0
+      w.int64(nextOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkedPartitionRecordSourceEpoch(r: Reader, _v: number): LinkedPartitionRecordSourceEpoch {
+      const epoch: number = r.int32()
+      const startOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { epoch, startOffset, unknownTags }
+      }
+      return { epoch, startOffset }
+    }
+
+    function readLinkedPartitionRecordSourceEpochList(r: Reader, v: number, count: number): LinkedPartitionRecordSourceEpoch[] {
+      const list: LinkedPartitionRecordSourceEpoch[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkedPartitionRecordSourceEpoch(r, v))
+      return list
+    }
+
+    function writeLinkedPartitionRecordSourceEpoch(w: Writer, x: Encodable<LinkedPartitionRecordSourceEpoch>, _v: number): void {
+      const epoch = x.epoch ?? 0
+      w.int32(epoch)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkedPartitionRecordSourceEpochList(w: Writer, list: readonly Encodable<LinkedPartitionRecordSourceEpoch>[], v: number): void {
+      for (const item of list) writeLinkedPartitionRecordSourceEpoch(w, item, v)
+    }
+
+    return { read: readLinkedPartitionRecord, write: writeLinkedPartitionRecord, defaults: defaultLinkedPartitionRecord }
+  },
+})
+
+export interface LinkedTopicRecord {
+  readonly topicId: Uuid
+  readonly name: string
+  readonly linkId: Uuid
+  readonly sourceClusterId: string
+  readonly sourceTopicId: Uuid
+  readonly state: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCodec({
+  name: 'LinkedTopicRecord',
+  apiKey: 1051,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultLinkedTopicRecord(): LinkedTopicRecord {
+      return {
+        topicId: ZERO_UUID,
+        name: '',
+        linkId: ZERO_UUID,
+        sourceClusterId: '',
+        sourceTopicId: ZERO_UUID,
+        state: '',
+      }
+    }
+
+    function readLinkedTopicRecord(r: Reader, _v: number): LinkedTopicRecord {
+      const topicId: Uuid = r.uuid()
+      const name: string = r.compactString()
+      const linkId: Uuid = r.uuid()
+      const sourceClusterId: string = r.compactString()
+      const sourceTopicId: Uuid = r.uuid()
+      const state: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, name, linkId, sourceClusterId, sourceTopicId, state, unknownTags }
+      }
+      return { topicId, name, linkId, sourceClusterId, sourceTopicId, state }
+    }
+
+    function writeLinkedTopicRecord(w: Writer, x: Encodable<LinkedTopicRecord>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const name = x.name ?? ''
+      w.compactString(name)
+      const linkId = x.linkId ?? ZERO_UUID
+      w.uuid(linkId)
+      const sourceClusterId = x.sourceClusterId ?? ''
+      w.compactString(sourceClusterId)
+      const sourceTopicId = x.sourceTopicId ?? ZERO_UUID
+      w.uuid(sourceTopicId)
+      const state = x.state ?? ''
+      w.compactString(state)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readLinkedTopicRecord, write: writeLinkedTopicRecord, defaults: defaultLinkedTopicRecord }
   },
 })
 

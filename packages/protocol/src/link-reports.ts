@@ -1,0 +1,219 @@
+/** The JSON documents in the responses to AlterLink, DescribeLinks and LinkProgress. Null stands for unknown. */
+import type { TopicPartition, Uuid } from './ids.ts'
+
+export const LINK_STOP_REASONS = ['truncated', 'recreated', 'deleted', 'expired', 'tombstones', 'unreadable'] as const
+export type LinkStopReason = (typeof LINK_STOP_REASONS)[number]
+
+/**
+ * - `rewind` sets aside the records that the source no longer has, and continues.
+ * - `skip` continues without the records or tombstones that the source has removed.
+ * - `recopy` deletes the whole topic, which moves it to the trash, and copies it again.
+ * - `retry` checks the source again.
+ */
+export const LINK_CHOICES = ['rewind', 'skip', 'recopy', 'retry'] as const
+export type LinkChoice = (typeof LINK_CHOICES)[number]
+
+export interface LinkStop {
+  readonly reason: LinkStopReason
+  readonly message: string
+  readonly choices: readonly LinkChoice[]
+}
+
+/** A leader's view of one linked partition. */
+export interface LinkPartitionProgress extends TopicPartition {
+  readonly topicId: Uuid
+  readonly leaderEpoch: number
+  /** The local high watermark. */
+  readonly endOffset: number
+  /** The source's high watermark at the last successful fetch. */
+  readonly sourceEndOffset: number | null
+  readonly lagRecords: number | null
+  /** The partition has all records that the source had this long ago. It grows while the source is unreachable. */
+  readonly lagMs: number | null
+  /** The time since the last successful fetch was sent. */
+  readonly lastFetchAgeMs: number | null
+  /** How fast the lag in records shrinks. Negative if it grows. */
+  readonly catchUpPerSecond: number
+  readonly openTransactions: number
+  /** The error that is being retried. */
+  readonly problem: string | null
+}
+
+export interface LinkPartitionStatus {
+  readonly partition: number
+  /** A partition is `releasing` from a promotion or failover until it is writable. */
+  readonly state: 'copying' | 'stopped' | 'releasing' | 'writable'
+  /** Null if the partition is writable, has no leader, or its leader did not respond. */
+  readonly progress: LinkPartitionProgress | null
+  readonly stop: LinkStop | null
+  /** The end of the copied records, after a promotion or failover. */
+  readonly cutOffset: number | null
+}
+
+export interface LinkTopicStatus {
+  readonly name: string
+  readonly state: 'linked' | 'promoted' | 'failed-over'
+  readonly lagRecords: number | null
+  readonly lagMs: number | null
+  readonly partitions: readonly LinkPartitionStatus[]
+}
+
+export interface LinkGroupStatus {
+  readonly groupId: string
+  /**
+   * - `behind`: the group has committed records that have not arrived, or its offsets could not be copied.
+   * - `active`: the offsets are copied, and the group still has members in the source.
+   * - `ready`: the offsets are copied, and the group has no members in the source.
+   * - `moved`: the group has members or its own commits in this cluster.
+   */
+  readonly state: 'behind' | 'active' | 'ready' | 'moved'
+  readonly hasSourceMembers: boolean
+  readonly topics: readonly string[]
+  /** The source topics with offsets of this group that the link does not have. */
+  readonly unlinkedTopics: readonly string[]
+}
+
+export interface LinkProblem {
+  readonly subject: 'source' | 'topics' | 'groups' | 'acls' | 'quotas'
+  /** The topic or group, if the problem concerns only one. */
+  readonly name: string | null
+  readonly message: string
+}
+
+/** The results of the runner's periodic work. */
+export interface LinkSync {
+  readonly groups: readonly LinkGroupStatus[]
+  /** The time since the offsets of `groups` were read. */
+  readonly groupsAgeMs: number | null
+  /** The source's SCRAM users that this cluster lacks. */
+  readonly missingUsers: readonly string[] | null
+  readonly problems: readonly LinkProblem[]
+}
+
+/** One broker's part of a status. */
+export interface LinkProgress {
+  readonly partitions: readonly LinkPartitionProgress[]
+  readonly bytesPerSecond: number
+  /** Since this broker started. */
+  readonly copiedBytes: number
+  /** Null except on the runner. */
+  readonly sync: LinkSync | null
+}
+
+export interface LinkStatus {
+  readonly name: string
+  /** A link has `ended` after a promotion or failover of all its topics. It then copies nothing. */
+  readonly state: 'active' | 'paused' | 'ended'
+  readonly bootstrapServers: string
+  readonly securityProtocol: string
+  readonly sourceClusterId: string
+  readonly topicPattern: string
+  readonly excludePattern: string
+  readonly groupPattern: string
+  readonly copiesAcls: boolean
+  readonly copiesQuotas: boolean
+  /** Bytes per second and broker. 0 is unlimited. */
+  readonly throttle: number
+  readonly lagRecords: number | null
+  readonly lagMs: number | null
+  /** Null if the lag is unknown or does not shrink. */
+  readonly remainingMs: number | null
+  readonly bytesPerSecond: number
+  readonly topics: readonly LinkTopicStatus[]
+  /** Null if the runner did not respond. */
+  readonly sync: LinkSync | null
+}
+
+/** Where the records of a promoted or failed-over topic came from. */
+export interface LinkOrigin {
+  readonly name: string
+  readonly topicId: Uuid
+  readonly sourceClusterId: string
+  readonly sourceTopicId: Uuid
+  readonly partitions: readonly {
+    readonly cutOffset: number
+    readonly sourceEpochs: readonly { readonly epoch: number; readonly startOffset: number }[]
+  }[]
+}
+
+export interface LinkFinding {
+  /** An `error` keeps something from being copied. */
+  readonly level: 'error' | 'warning' | 'note'
+  readonly subject: LinkProblem['subject'] | 'settings' | 'formats' | 'replicas' | 'disk' | 'users' | 'schemas'
+  readonly message: string
+}
+
+export interface LinkCheck {
+  readonly sourceClusterId: string
+  readonly sourceBrokers: number
+  readonly topics: readonly {
+    readonly name: string
+    readonly partitions: number
+    /** The size of one replica of each partition. */
+    readonly sizeBytes: number | null
+    /** Null if the topic will be copied. */
+    readonly obstacle: string | null
+  }[]
+  readonly groups: number | null
+  readonly acls: number | null
+  readonly quotas: number | null
+  readonly missingUsers: readonly string[] | null
+  /** What the link's principal needs in the source, such as `Read` on `topics`. */
+  readonly permissions: readonly {
+    readonly operation: string
+    readonly resource: string
+    readonly purpose: string
+    readonly isGranted: boolean | null
+  }[]
+  readonly findings: readonly LinkFinding[]
+}
+
+export interface LinkCutover {
+  /** The reasons why a promotion was refused. Nothing has changed if there is one. */
+  readonly obstacles: readonly string[]
+  readonly warnings: readonly string[]
+  readonly partitions: readonly (TopicPartition & {
+    /** False after a dry run, and for a partition that becomes writable later because it has no leader or ISR. */
+    readonly isWritable: boolean
+    readonly cutOffset: number | null
+    /** The source's records that are known to be missing. After a failover, the source may have had more. */
+    readonly missingRecords: number | null
+    /** Records that the source received in this time before the command may be missing. */
+    readonly lagMs: number | null
+    readonly abortedTransactions: number | null
+  })[]
+}
+
+export interface LinkVerification {
+  readonly partitions: readonly (TopicPartition & {
+    readonly verdict: 'equal' | 'different' | 'unknown'
+    /** The offsets that were compared. */
+    readonly startOffset: number
+    readonly endOffset: number
+    readonly records: number
+    /** The first difference, the reason for `unknown`, or the offsets that only one side has. */
+    readonly message: string | null
+  })[]
+}
+
+export interface LinkRewinds {
+  /** `records` counts the offsets from `offset` on that are set aside. */
+  readonly partitions: readonly (TopicPartition & { readonly offset: number; readonly records: number })[]
+  readonly warnings: readonly string[]
+}
+
+/** The result of each action of AlterLink. */
+export interface LinkResults {
+  readonly check: LinkCheck
+  readonly create: { readonly topics: readonly string[]; readonly problems: readonly LinkProblem[] }
+  /** Like `create`, but it also links the local topics of which the source has promoted or failed-over copies. */
+  readonly reverse: LinkRewinds
+  readonly set: object
+  readonly pause: object
+  readonly resume: object
+  readonly delete: object
+  readonly promote: LinkCutover
+  readonly failover: LinkCutover
+  readonly resolve: { readonly partitions: readonly (TopicPartition & LinkStop)[] }
+  readonly verify: LinkVerification
+}
