@@ -50,11 +50,14 @@ export interface ClusterOptions {
   readonly logger?: Logger
   /** Clusters that share a bucket need different numbers, up to 9. The default is 0. */
   readonly generation?: number
+  readonly clientPort?: number | undefined
 }
 
 export class Cluster implements ClusterView {
   readonly world: World
   readonly clusterId: string
+  /** All clusters have the same host names, so the port tells them apart. */
+  readonly clientPort: number
   readonly network: Network
   readonly switchboard: Switchboard
   readonly sockets: Sockets
@@ -101,9 +104,10 @@ export class Cluster implements ClusterView {
   /** True once fault injection has ended. */
   isHealing = false
 
-  constructor({ swarm, generation = 0, ...options }: ClusterOptions, world: World) {
+  constructor({ swarm, generation = 0, clientPort = 9092, ...options }: ClusterOptions, world: World) {
     this.world = world
     this.swarm = swarm
+    this.clientPort = clientPort
     this.clusterId = generation === 0 ? CLUSTER_ID : `g${generation}${CLUSTER_ID.slice(2)}`
     this.network = new Network(swarm.network, world)
     this.switchboard = new Switchboard({
@@ -160,6 +164,10 @@ export class Cluster implements ClusterView {
   /** The committed voter set. */
   get voterIds(): readonly NodeId[] {
     return this.voters.voterIds
+  }
+
+  get bootstrapServers(): string {
+    return this.nodeIds.map((id) => `node-${id}:${this.clientPort}`).join(',')
   }
 
   get image(): MetadataImage {

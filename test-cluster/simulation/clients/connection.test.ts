@@ -52,6 +52,7 @@ async function scene({ isAnswering }: { readonly isAnswering: boolean }) {
     world,
     network,
     sockets,
+    clientPort: 9092,
     node: () => ({ id: NODE }) as SimulatedNode,
   } as unknown as Cluster)
   return { world, connection: new ClientConnection(client, NODE) }

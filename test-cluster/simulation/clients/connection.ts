@@ -8,7 +8,6 @@ import type { SimulatedNode } from '../node/simulated-node.ts'
 import type { SimulatedSocket } from '../world/sockets.ts'
 import type { Client } from './client.ts'
 
-const CLIENT_PORT = 9092
 const ANSWER_BYTES_MAX = 2 ** 24
 
 export interface Request {
@@ -63,7 +62,7 @@ export class ClientConnection {
   constructor(client: Client, to: NodeId) {
     this.#client = client
     this.#to = to
-    this.#socket = client.cluster.sockets.connect(client.address, client.process, to, CLIENT_PORT, {
+    this.#socket = client.cluster.sockets.connect(client.address, client.process, to, client.cluster.clientPort, {
       arriving: () => this.#arrives(),
       leaving: (bytes) => this.#answered(bytes),
     })

@@ -29,15 +29,8 @@ export class Commands {
 
   /** For the requests that Kafka's tools send. Resolves to null on failure. */
   async withClient<Output>(title: string, work: (client: KafkaClient) => Promise<Output>): Promise<Output | null> {
-    const { world, nodeIds } = this.#cluster
-    const client = new KafkaClient(
-      { 'bootstrap.servers': nodeIds.map((id) => `node-${id}:9092`).join(',') },
-      {
-        scheduler: this.#process,
-        random: this.#random,
-        connect: (address, options) => BrokerConnection.open(address, options, this.#process, this.#dial),
-      },
-    )
+    const { world } = this.#cluster
+    const client = this.connect()
     const timer = this.#process.after(PATIENCE_MS, () => client.close())
     world.note(`$ ${title}`)
     try {
@@ -54,6 +47,17 @@ export class Commands {
     }
   }
 
+  connect(): KafkaClient {
+    return new KafkaClient(
+      { 'bootstrap.servers': this.#cluster.bootstrapServers },
+      {
+        scheduler: this.#process,
+        random: this.#random,
+        connect: (address, options) => BrokerConnection.open(address, options, this.#process, this.#dial),
+      },
+    )
+  }
+
   /** Moves the notes that commands print into the event log, until the returned function is called. */
   captureNotes(): () => void {
     const { stderr } = process
@@ -65,11 +69,5 @@ export class Commands {
     return () => void (stderr.write = write)
   }
 
-  readonly #dial: Dial = ({ host, port }) => {
-    const socket = this.#cluster.sockets.connect(this.#address, this.#process, Number(host.slice('node-'.length)), port)
-    const refused = (): void => void socket.emit('error', Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }))
-    socket.once('close', refused)
-    socket.once('connect', () => socket.off('close', refused))
-    return socket
-  }
+  readonly #dial: Dial = (address) => this.#cluster.sockets.dial(this.#address, this.#process, address)
 }

@@ -72,8 +72,7 @@ export class Hosts {
   }
 
   configure(id: NodeId, quorum: QuorumSetting): void {
-    const { swarm, clusterId } = this.#cluster
-    this.#cluster.machine(id).settings = { ...operatorSettingsOf(id, quorum, this.#load, swarm.tiering), clusterId }
+    this.#cluster.machine(id).settings = operatorSettingsOf(id, quorum, this.#load, this.#cluster)
   }
 
   /** Writes the files that `kafka-storage format` writes. The tool itself works only on a real file system. */

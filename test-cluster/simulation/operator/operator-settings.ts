@@ -1,8 +1,8 @@
 /** The properties files of the operator profile: addresses, sizes that fit the cluster, and otherwise the defaults. */
 import type { NodeSettings } from '@kavka/node'
 import type { NodeId } from '@kavka/protocol'
+import type { Cluster } from '../cluster.ts'
 import { settingsOf } from '../node/node-configuration.ts'
-import type { TierLoad } from '../tiering/tier-load.ts'
 import type { OperatorLoad } from './operator-load.ts'
 
 /** How a node finds the quorum. */
@@ -14,8 +14,8 @@ export interface QuorumSetting {
 export function operatorSettingsOf(
   id: NodeId,
   { key, ids }: QuorumSetting,
-  load: OperatorLoad,
-  tiering: TierLoad | null,
+  load: Omit<OperatorLoad, 'theme' | 'steps' | 'stepCount' | 'quorum' | 'replicationFactor'>,
+  { swarm: { tiering }, clientPort, clusterId }: Cluster,
 ): NodeSettings {
   const isStatic = key === 'controller.quorum.voters'
   const isController = isStatic ? ids.includes(id) : id <= load.voterCount
@@ -25,7 +25,7 @@ export function operatorSettingsOf(
     'node.id': String(id),
     [key]: ids.map((one) => `${isStatic ? `${one}@` : ''}node-${one}:9093`).join(','),
     ...(!isStatic && isController ? { 'controller.quorum.auto.join.enable': 'true' } : {}),
-    listeners: `PLAINTEXT://node-${id}:9092${isController ? `,CONTROLLER://node-${id}:9093` : ''}`,
+    listeners: `PLAINTEXT://node-${id}:${clientPort}${isController ? `,CONTROLLER://node-${id}:9093` : ''}`,
     'controller.listener.names': 'CONTROLLER',
     'log.dirs': load.dataDirectories.join(','),
     ...(load.metadataDirectory === null ? {} : { 'metadata.log.dir': load.metadataDirectory }),
@@ -39,5 +39,5 @@ export function operatorSettingsOf(
   }
   const settings = settingsOf(id, new Map(Object.entries(properties)))
   const { config } = settings
-  return { ...settings, config: { ...config, logSegmentBytes: load.segmentBytes ?? config.logSegmentBytes } }
+  return { ...settings, clusterId, config: { ...config, logSegmentBytes: load.segmentBytes ?? config.logSegmentBytes } }
 }

@@ -38,6 +38,7 @@ export interface TieredClusterOptions {
   /** Clusters in one world share its bucket. See `ClusterOptions` for the generation. */
   readonly world?: World
   readonly generation?: number
+  readonly clientPort?: number
 }
 
 /** Runs `scenario` on the virtual clock. It also fails if an invariant of the bucket is violated. */
@@ -76,6 +77,7 @@ export class TieredCluster {
     properties,
     world = new World({ seed: 1 }),
     generation = 0,
+    clientPort,
   }: TieredClusterOptions) {
     this.world = world
     this.bucket = world.bucket
@@ -114,7 +116,10 @@ export class TieredCluster {
     }
     const swarm = { ...chosen, nodeCount, voterCount, network, disk, operator, tiering }
     this.world.applies = (predicate) => /^[BD]\d/.test(predicate)
-    this.cluster = new Cluster({ swarm: { ...swarm, congestionProbability: 0, passing: null }, generation }, this.world)
+    this.cluster = new Cluster(
+      { swarm: { ...swarm, congestionProbability: 0, passing: null }, generation, clientPort },
+      this.world,
+    )
     this.hosts = new Hosts(operator, this.cluster)
     this.client = new Client(generation === 0 ? 'client' : `client-${generation}`, 100, this.cluster)
   }

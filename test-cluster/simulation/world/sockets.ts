@@ -21,10 +21,22 @@ const API_KEY_AT = 4
 
 const HTTP_PORT = 9_999
 
+/** The address of a node in the network of another cluster. */
+export function remoteAddressOf(nodeId: number): number {
+  return 200 + nodeId
+}
+
+interface Endpoint {
+  readonly host: string
+  readonly port: number
+}
+
 export class Sockets {
   readonly #network: Network
   /** By node and port. */
   readonly #servers = new Map<string, Accept>()
+  /** The other clusters that the nodes can reach, by their client port. */
+  readonly routes = new Map<number, Sockets>()
   /** Decides what happens to each WriteTxnMarkers request between nodes. */
   fateOfMarkers: () => Fate = () => 'delivered'
   lateMs: (most: number) => number = (most) => most
@@ -47,11 +59,33 @@ export class Sockets {
         listen: () => Promise.resolve(),
         close: () => Promise.resolve(),
       }),
-      connect: ({ host, port }) => this.connect(nodeId, process, Number(host.slice('node-'.length)), port),
+      connect: ({ host, port }) => {
+        const remote = this.routes.get(port)
+        if (remote !== undefined) return remote.#admit(remoteAddressOf(nodeId), process, { host, port })
+        return this.connect(nodeId, process, Number(host.slice('node-'.length)), port)
+      },
       lookUp: (host) => Promise.resolve([{ address: host, family: 4 }]),
       offerPort: () => null,
       askForPort: () => Promise.resolve(false),
     }
+  }
+
+  /** Like `connect`, but a failed attempt emits an error, as the product's client expects. */
+  dial(from: number, process: SimulatedProcess, { host, port }: Endpoint): SimulatedSocket {
+    const socket = this.connect(from, process, Number(host.slice('node-'.length)), port)
+    const refused = (): void => void socket.emit('error', Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }))
+    socket.once('close', refused)
+    socket.once('connect', () => socket.off('close', refused))
+    return socket
+  }
+
+  /** The connections of a remote node's previous process stay half open until this moment. */
+  #admit(from: number, process: SimulatedProcess, endpoint: Endpoint): SimulatedSocket {
+    if (process.isAlive && this.#network.processAt(from) !== process) {
+      this.#network.unbind(from, 'up')
+      this.#network.bind(from, process)
+    }
+    return this.dial(from, process, endpoint)
   }
 
   connect(from: number, process: SimulatedProcess, to: number, port: number, tap: Tap = NO_TAP): SimulatedSocket {
