@@ -25,6 +25,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
     txn: async () => (await import('./commands/txn/index.ts')).addTxnCommands,
     broker: async () => (await import('./commands/broker/index.ts')).addBrokerCommands,
     quorum: async () => (await import('./commands/quorum/index.ts')).addQuorumCommands,
+    link: async () => (await import('./commands/link/index.ts')).addLinkCommands,
     bucket: async () => (await import('./commands/bucket/index.ts')).addBucketCommands,
     backup: async () => (await import('./commands/backup/index.ts')).addBackupCommands,
     restore: async () => (await import('./commands/backup/restore.ts')).addRestoreCommand,

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { listGroups, listTransactions, listUsers } from '@kavka/client'
+import { describeLinks, listGroups, listTransactions, listUsers } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { withClient } from '../session/session.ts'
 
@@ -9,6 +9,7 @@ const NAME_SOURCES: Readonly<Record<string, (client: KafkaClient) => Promise<rea
   topics: topicNames,
   group: groupNames,
   groups: groupNames,
+  link: async (client) => (await describeLinks(client)).map(({ name }) => name),
   user: userNames,
   users: userNames,
   principals: userNames,
@@ -65,6 +66,7 @@ async function namesFor(command: Command, operands: readonly string[]): Promise<
   const argument = command.registeredArguments[Math.min(operands.length, command.registeredArguments.length - 1)]
   const due = argument?.name() === 'name' && command.parent?.name() === 'config' ? operands[0] : argument?.name()
   if (argument === undefined || command.name() === 'create') return []
+  if (argument.argChoices !== undefined) return argument.argChoices
   const ask = NAME_SOURCES[due ?? '']
   if (due === 'topic|broker|group') return ['topic', 'broker', 'group']
   if (ask === undefined) return []

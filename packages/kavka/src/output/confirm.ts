@@ -6,9 +6,13 @@ export interface ConfirmOptions {
   readonly yes?: true
 }
 
+export function willPrompt({ yes }: ConfirmOptions): boolean {
+  return yes !== true && process.stdin.isTTY
+}
+
 /** Prompts before a destructive operation if standard input is a terminal. Throws if the user declines. */
-export async function confirm(question: string, { yes }: ConfirmOptions): Promise<void> {
-  if (yes === true || !process.stdin.isTTY) return
+export async function confirm(question: string, options: ConfirmOptions): Promise<void> {
+  if (!willPrompt(options)) return
   const terminal = createInterface({ input: process.stdin, output: process.stderr })
   try {
     const hungUp = new Promise<string>((resolve) => terminal.once('close', () => resolve('')))

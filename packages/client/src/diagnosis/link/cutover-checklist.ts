@@ -1,0 +1,129 @@
+/** The steps before the promotion of a cluster link, for `kavka link status` and the console. */
+import type { LinkGroupStatus, LinkPartitionStatus, LinkStatus } from '@kavka/protocol'
+import { counted, durationText, listed } from '../wording.ts'
+import { linkProblemsOf } from './link-problems.ts'
+
+export interface CutoverStep {
+  readonly id: 'copying' | 'lag' | 'access' | 'users' | 'offsets' | 'consumers' | 'producers' | 'writable'
+  /** `unknown` if the status has no evidence either way. */
+  readonly state: 'done' | 'todo' | 'unknown'
+  readonly text: string
+  readonly command: string | null
+}
+
+type Finding = Omit<CutoverStep, 'id'>
+
+/** A promotion waits for the rest of the lag, so a link under load need not reach zero. */
+const CAUGHT_UP_MS = 5_000
+/** The runner has then missed several syncs. */
+const STALE_GROUPS_MS = 30_000
+
+const done = (text: string): Finding => ({ state: 'done', text, command: null })
+const todo = (text: string, command: string | null = null): Finding => ({ state: 'todo', text, command })
+const unknown = (text: string, command: string | null = null): Finding => ({ state: 'unknown', text, command })
+
+export function cutoverChecklist(link: LinkStatus): CutoverStep[] {
+  const linked = link.topics.filter(({ state }) => state === 'linked').flatMap(({ partitions }) => partitions)
+  if (link.topics.length === 0)
+    return [{ id: 'copying', ...unknown('The link has no topics, or none that you may describe.') }]
+  if (linked.length === 0) return [{ id: 'writable', ...writable(link) }]
+  return [
+    { id: 'copying', ...copying(link, linked) },
+    { id: 'lag', ...lag(link) },
+    { id: 'access', ...access(link) },
+    { id: 'users', ...users(link) },
+    ...groupSteps(link),
+    { id: 'producers', ...producers(link, linked) },
+    { id: 'writable', ...writable(link) },
+  ]
+}
+
+function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Finding {
+  if (link.state === 'paused') return todo('Resume the link.', `kavka link resume ${link.name}`)
+  const stopped = linked.filter(({ state }) => state === 'stopped').length
+  if (stopped > 0) return todo(`Resolve ${counted(stopped, 'stopped partition')}.`)
+  const problems = linkProblemsOf(link).length
+  if (problems > 0) return todo(`Fix ${counted(problems, 'problem')} of the link.`)
+  const unreported = linked.filter(({ progress }) => progress === null || progress.lastFetchAgeMs === null).length
+  return unreported > 0
+    ? unknown(`No leader has reported a fetch for ${counted(unreported, 'partition')}.`, 'kavka cluster health')
+    : done(`The link is copying ${counted(linked.length, 'partition')}.`)
+}
+
+function lag({ lagRecords, lagMs, remainingMs }: LinkStatus): Finding {
+  if (lagRecords === null) return unknown('The lag is unknown.')
+  if (lagMs !== null && lagMs < CAUGHT_UP_MS && (remainingMs ?? 0) < CAUGHT_UP_MS)
+    return done(`The lag is under ${durationText(CAUGHT_UP_MS)}.`)
+  if (lagRecords === 0) return unknown('The source may have received records since the last fetch.')
+  const left = remainingMs === null ? 'is not shrinking' : `needs about ${durationText(Math.max(remainingMs, 1_000))}`
+  return todo(`Let the link catch up. The lag of ${counted(lagRecords, 'record')} ${left}.`)
+}
+
+function access({ state, sync, copiesAcls, copiesQuotas }: LinkStatus): Finding {
+  if (sync?.problems.some(({ subject }) => subject === 'acls' || subject === 'quotas'))
+    return todo('Fix the problems with copying ACLs or quotas.')
+  const omitted = [...(copiesAcls ? [] : ['ACLs']), ...(copiesQuotas ? [] : ['quotas'])]
+  if (omitted.length > 0)
+    return unknown(`The link does not copy ${omitted.join(' or ')}. Create those that your clients need.`)
+  return state !== 'active' || sync === null || sync.problems.some(({ subject }) => subject === 'source')
+    ? unknown('ACLs and quotas may be out of date.')
+    : done('The link copies ACLs and quotas, and reports no problem with them.')
+}
+
+function users({ sync }: LinkStatus): Finding {
+  const missing = sync?.missingUsers ?? null
+  if (missing === null) return unknown("The source's users are unknown. Check that your clients can authenticate here.")
+  return missing.length === 0
+    ? done('No SCRAM user of the source is missing.')
+    : todo(`Create ${counted(missing.length, 'SCRAM user')}: ${listed(missing)}.`, 'kavka user create USER')
+}
+
+function groupSteps({ sync, groupPattern }: LinkStatus): CutoverStep[] {
+  const only = (finding: Finding): CutoverStep[] => [{ id: 'offsets', ...finding }]
+  if (groupPattern === '') return only(unknown('The link does not copy committed offsets.'))
+  if (sync?.problems.some(({ subject }) => subject === 'groups'))
+    return only(todo('Fix the problems with copying committed offsets.'))
+  if (sync === null || sync.groupsAgeMs === null) return only(unknown("The state of the source's groups is unknown."))
+  if (sync.groupsAgeMs > STALE_GROUPS_MS)
+    return only(unknown(`The source's groups were last read ${durationText(sync.groupsAgeMs)} ago.`))
+  if (sync.groups.length === 0)
+    return only(unknown('No group with committed offsets for these topics is visible in the source.'))
+  const active = sync.groups.filter(({ hasSourceMembers }) => hasSourceMembers)
+  const consumers =
+    active.length === 0
+      ? done('No group of the link has members in the source.')
+      : todo(`Stop the consumers of ${groupsText(active)} in the source, and start them here when they are ready.`)
+  return [...only(offsets(sync.groups)), { id: 'consumers', ...consumers }]
+}
+
+function offsets(groups: readonly LinkGroupStatus[]): Finding {
+  const behind = groups.filter(({ state }) => state === 'behind')
+  if (behind.length > 0) return todo(`Wait for the committed offsets of ${groupsText(behind)}.`)
+  const partial = groups.filter(({ state, unlinkedTopics }) => state !== 'moved' && unlinkedTopics.length > 0)
+  if (partial.length === 0) return done(`This cluster has the committed offsets of ${counted(groups.length, 'group')}.`)
+  const topics = [...new Set(partial.flatMap(({ unlinkedTopics }) => unlinkedTopics))]
+  return unknown(`Some offsets of ${groupsText(partial)} belong to topics outside the link: ${listed(topics)}.`)
+}
+
+function groupsText(groups: readonly LinkGroupStatus[]): string {
+  return `${counted(groups.length, 'group')} (${listed(groups.map(({ groupId }) => groupId))})`
+}
+
+/** One status cannot show that the producers have stopped. Only a promotion watches the source for a quiet period. */
+function producers({ name }: LinkStatus, linked: readonly LinkPartitionStatus[]): Finding {
+  const command = `kavka link promote ${name} --dry-run`
+  const open = linked.filter(({ progress }) => progress !== null && progress.openTransactions > 0).length
+  return open > 0
+    ? todo(`Stop the producers in the source. Transactions are open in ${counted(open, 'partition')}.`, command)
+    : unknown('Stop the producers in the source. A dry run checks whether they have stopped.', command)
+}
+
+function writable({ name, topics }: LinkStatus): Finding {
+  const linked = topics.filter(({ state }) => state === 'linked').length
+  if (linked > 0)
+    return todo(`Promote ${counted(linked, 'topic')}, then start the producers here.`, `kavka link promote ${name}`)
+  const pending = topics.flatMap(({ partitions }) => partitions).filter(({ state }) => state !== 'writable').length
+  return pending > 0
+    ? todo(`Wait for ${counted(pending, 'partition')} to become writable.`, 'kavka cluster health')
+    : done('All topics of the link are writable.')
+}

@@ -1,0 +1,29 @@
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkProblem, LinkStatus } from '@kavka/protocol'
+import { groupBy } from '../../cluster/group-by.ts'
+import { listed } from '../wording.ts'
+
+type Problem = Omit<LinkProblem, 'subject'> & { readonly subject: LinkProblem['subject'] | 'partitions' }
+
+/** The errors that the runner and the partition leaders are retrying. */
+export function linkProblemsOf({ sync, topics }: LinkStatus): string[] {
+  const ofLeaders = topics
+    .flatMap(({ partitions }) => partitions)
+    .flatMap(({ state, progress }): Problem[] =>
+      state === 'stopped' || progress === null || progress.problem === null
+        ? []
+        : [{ subject: 'partitions', name: topicPartitionName(progress), message: progress.problem }],
+    )
+  return linkProblemTexts([...(sync?.problems ?? []), ...ofLeaders])
+}
+
+/** Returns one text per message, because an unreachable source fails every partition in the same way. */
+export function linkProblemTexts(problems: readonly Problem[]): string[] {
+  return [...groupBy(problems, ({ subject, message }) => `${subject} ${message}`).values()].map((same) => {
+    const { subject, message } = same[0]!
+    const names = same.flatMap(({ name }) => name ?? [])
+    if (names.length === 0) return message
+    if (names.length === 1) return message.includes(names[0]!) ? message : `${names[0]}: ${message}`
+    return `${names.length} ${subject} (${listed(names)}): ${message}`
+  })
+}

@@ -1,0 +1,144 @@
+import type { Command } from 'commander'
+import { alterLink, counted, groupBy } from '@kavka/client'
+import type { LinkCutover } from '@kavka/protocol'
+import { clientCommand } from '../../session/client-options.ts'
+import { runAndPrint } from '../../session/session.ts'
+import { parseDuration } from '../../units.ts'
+import { UsageError } from '../../usage-error.ts'
+import { selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
+import type { PreviewOptions, SelectionOptions } from './link-options.ts'
+import { runPreviewed } from './previewed.ts'
+import { DRY_RUN, lagText, paragraphs, shortList, shortTable, statusHint, total } from './texts.ts'
+
+interface CutoverOptions extends SelectionOptions, PreviewOptions {
+  readonly wait: string
+}
+
+type Action = 'promote' | 'failover'
+
+const DURATION_MAX_MS = 86_400_000
+
+export function addPromoteCommand(link: Command): void {
+  withTopicOption(
+    clientCommand(
+      link,
+      'promote <link>',
+      "make linked topics writable once the source's producers have stopped and all records are copied; exit code 1 otherwise",
+    ),
+  )
+    .option('--quiet-period <duration>', 'how long the source must receive no records', '2s')
+    .option('--wait <duration>', 'how long to wait for the partitions', '30s')
+    .option('--dry-run', 'run the checks without changing anything')
+    .action((name: string, options: CutoverOptions & { readonly quietPeriod: string }) =>
+      runAndPrint(options, async (client) => {
+        const cutover = await alterLink(client, 'promote', {
+          name,
+          topics: selectedTopics(options),
+          quietMs: durationOf(options.quietPeriod, '--quiet-period'),
+          timeoutMs: durationOf(options.wait, '--wait'),
+          validateOnly: options.dryRun === true,
+        })
+        if (isIncomplete(cutover, options) || knownMissing(cutover) > 0) process.exitCode = 1
+        return { json: cutover, text: cutoverText('promote', name, cutover, options) }
+      }),
+    )
+}
+
+export function addFailoverCommand(link: Command): void {
+  const command = clientCommand(
+    link,
+    'failover <link>',
+    'make linked topics writable without the source, and report what may be missing; exit code 1 if a partition is not writable yet',
+  )
+  withPreviewOptions(withTopicOption(command))
+    .option('--wait <duration>', 'how long to wait for the partitions', '30s')
+    .action((name: string, options: CutoverOptions) =>
+      runAndPrint(options, async (client) => {
+        const fields = { name, topics: selectedTopics(options), timeoutMs: durationOf(options.wait, '--wait') }
+        const cutover = await runPreviewed(
+          options,
+          (validateOnly) => alterLink(client, 'failover', { ...fields, validateOnly }),
+          (preview) =>
+            paragraphs(
+              details('failover', preview),
+              `Fail over ${scopeText(preview)}? Copying ends, and open transactions are aborted.`,
+            ),
+        )
+        if (isIncomplete(cutover, options)) process.exitCode = 1
+        return { json: cutover, text: cutoverText('failover', name, cutover, options) }
+      }),
+    )
+}
+
+function durationOf(text: string, what: string): number {
+  const ms = text === '0' ? 0 : parseDuration(text, what)
+  if (ms > DURATION_MAX_MS) throw new UsageError(`kavka: ${what} must be at most 1d, not '${text}'`)
+  return ms
+}
+
+function isIncomplete({ obstacles, partitions }: LinkCutover, { dryRun }: PreviewOptions): boolean {
+  return obstacles.length > 0 || (dryRun !== true && partitions.some(({ isWritable }) => !isWritable))
+}
+
+function knownMissing({ partitions }: Pick<LinkCutover, 'partitions'>): number {
+  return partitions.reduce((sum, { missingRecords }) => sum + (missingRecords ?? 0), 0)
+}
+
+function longestLag({ partitions }: Pick<LinkCutover, 'partitions'>): string | null {
+  if (partitions.some(({ lagMs }) => lagMs === null)) return null
+  return lagText(partitions.reduce((longest, { lagMs }) => Math.max(longest, lagMs!), 0))
+}
+
+function scopeText({ partitions }: LinkCutover): string {
+  const topics = new Set(partitions.map(({ topic }) => topic))
+  return `${counted(topics.size, 'topic')} with ${counted(partitions.length, 'partition')}`
+}
+
+function cutoverText(action: Action, name: string, cutover: LinkCutover, options: CutoverOptions): string {
+  const [verb, past] = action === 'promote' ? ['promote', 'Promoted'] : ['fail over', 'Failed over']
+  if (cutover.obstacles.length > 0) {
+    return paragraphs(
+      `Cannot ${verb} link ${name}:\n${shortList(cutover.obstacles)}`,
+      shortList(cutover.warnings, 'Warning: '),
+      'Nothing was changed.\n',
+    )
+  }
+  if (options.dryRun === true)
+    return paragraphs(details(action, cutover), `The command would ${verb} ${scopeText(cutover)}. ${DRY_RUN}`)
+  const pending = cutover.partitions.filter(({ isWritable }) => !isWritable).length
+  const outcome =
+    pending === 0
+      ? 'All of them are writable.\n'
+      : `Not writable yet: ${counted(pending, 'partition')}. The brokers continue in the background.\n${statusHint(name, options)}`
+  return paragraphs(details(action, cutover), `${past} ${scopeText(cutover)}. ${outcome}`)
+}
+
+function details(action: Action, cutover: LinkCutover): string {
+  const isFailover = action === 'failover'
+  const rows = [...groupBy(cutover.partitions, ({ topic }) => topic)]
+    .map(([topic, partitions]) => ({ topic, partitions, pending: partitions.filter((one) => !one.isWritable).length }))
+    .toSorted((a, b) => knownMissing(b) - knownMissing(a) || b.pending - a.pending)
+    .map(({ topic, partitions, pending }) => [
+      topic,
+      partitions.length,
+      partitions.length - pending,
+      total(partitions.map(({ missingRecords }) => missingRecords)) ?? 'unknown',
+      ...(isFailover ? [longestLag({ partitions }), total(partitions.map((one) => one.abortedTransactions))] : []),
+    ])
+  const heads = ['TOPIC', 'PARTITIONS', 'WRITABLE', 'KNOWN-MISSING']
+  const missing = knownMissing(cutover)
+  const lag = longestLag(cutover)
+  const risk =
+    lag === null
+      ? 'The lag of some partitions is unknown, so any number of their records may be missing.'
+      : `Records that the source received in the last ${lag}, or receives later, may be missing.`
+  const warnings = [
+    ...(missing > 0 ? [`This cluster lacks at least ${counted(missing, 'record')} of the source.`] : []),
+    ...(isFailover && rows.length > 0 ? [risk] : []),
+    ...cutover.warnings,
+  ]
+  return paragraphs(
+    shortTable(isFailover ? [...heads, 'TIME-LAG', 'ABORTED-TRANSACTIONS'] : heads, rows),
+    shortList(warnings, 'Warning: '),
+  )
+}

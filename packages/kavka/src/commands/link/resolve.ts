@@ -1,0 +1,40 @@
+import type { Command } from 'commander'
+import { alterLink, counted, LINK_CHOICE_EFFECTS } from '@kavka/client'
+import { LINK_CHOICES } from '@kavka/protocol'
+import type { LinkChoice, LinkResults } from '@kavka/protocol'
+import { clientCommand } from '../../session/client-options.ts'
+import { runAndPrint } from '../../session/session.ts'
+import { selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
+import type { PreviewOptions, SelectionOptions } from './link-options.ts'
+import { runPreviewed } from './previewed.ts'
+import { DRY_RUN, paragraphs, shortTable, statusHint } from './texts.ts'
+
+export function addResolveCommand(link: Command): void {
+  const command = clientCommand(link, 'resolve <link>', 'continue copying stopped partitions').addArgument(
+    link.createArgument('<choice>', '`kavka link status` explains those that apply').choices(LINK_CHOICES),
+  )
+  withPreviewOptions(withTopicOption(command)).action(
+    (name: string, choice: LinkChoice, options: SelectionOptions & PreviewOptions) =>
+      runAndPrint(options, async (client) => {
+        const resolved = await runPreviewed(
+          choice === 'retry' ? { ...options, yes: true } : options,
+          (validateOnly) =>
+            alterLink(client, 'resolve', { name, choice, topics: selectedTopics(options), validateOnly }),
+          (preview) => paragraphs(details(preview), `${LINK_CHOICE_EFFECTS[choice]}?`),
+        )
+        const effect = `${choice} to ${counted(resolved.partitions.length, 'stopped partition')}`
+        const outcome =
+          options.dryRun === true
+            ? `The command would apply ${effect}. ${DRY_RUN}`
+            : `Applied ${effect}.\n${statusHint(name, options)}`
+        return { json: resolved, text: paragraphs(details(resolved), outcome) }
+      }),
+  )
+}
+
+function details({ partitions }: LinkResults['resolve']): string {
+  return shortTable(
+    ['TOPIC', 'PARTITION', 'REASON', 'MESSAGE'],
+    partitions.map(({ topic, partition, reason, message }) => [topic, partition, reason, message]),
+  )
+}

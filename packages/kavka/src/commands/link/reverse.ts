@@ -1,0 +1,50 @@
+import type { Command } from 'commander'
+import { alterLink, counted } from '@kavka/client'
+import type { LinkRewinds } from '@kavka/protocol'
+import { clientCommand } from '../../session/client-options.ts'
+import { runAndPrint } from '../../session/session.ts'
+import { definitionFields, withDefinitionOptions, withPreviewOptions } from './link-options.ts'
+import type { DefinitionOptions, PreviewOptions } from './link-options.ts'
+import { runPreviewed } from './previewed.ts'
+import { DRY_RUN, paragraphs, shortList, shortTable, statusHint, total } from './texts.ts'
+
+export function addReverseCommand(link: Command): void {
+  const command = clientCommand(
+    link,
+    'reverse <name>',
+    'on the original cluster: follow the promoted or failed-over cluster of --from, and set diverged records aside',
+  )
+  withPreviewOptions(withDefinitionOptions(command)).action(
+    (name: string, options: DefinitionOptions & PreviewOptions) =>
+      runAndPrint(options, async (client) => {
+        const fields = { name, ...(await definitionFields(options)) }
+        const rewinds = await runPreviewed(
+          options,
+          (validateOnly) => alterLink(client, 'reverse', { ...fields, validateOnly }),
+          (preview) => paragraphs(details(preview), `Make ${effect(preview)}?`),
+        )
+        const outcome =
+          options.dryRun === true
+            ? `The command would make ${effect(rewinds)}. ${DRY_RUN}`
+            : `Created link ${name}, made ${effect(rewinds)}.\n${statusHint(name, options)}`
+        return { json: rewinds, text: paragraphs(details(rewinds), outcome) }
+      }),
+  )
+}
+
+function effect({ partitions }: LinkRewinds): string {
+  const topics = new Set(partitions.map(({ topic }) => topic)).size
+  const diverged = total(partitions.map(({ records }) => records))!
+  return `${counted(topics, 'topic')} of this cluster read-only and set ${counted(diverged, 'diverged record')} aside`
+}
+
+function details({ partitions, warnings }: LinkRewinds): string {
+  const rows = partitions
+    .filter(({ records }) => records > 0)
+    .toSorted((a, b) => b.records - a.records)
+    .map(({ topic, partition, offset, records }) => [topic, partition, offset, records])
+  return paragraphs(
+    shortTable(['TOPIC', 'PARTITION', 'DIVERGES-AT', 'RECORDS'], rows),
+    shortList(warnings, 'Warning: '),
+  )
+}

@@ -1,0 +1,58 @@
+/** Builds the client properties with which the brokers connect to a link's source. */
+import { readFileSync } from 'node:fs'
+import { clientKeys, loadClientConfig, readPropertiesFile } from '@kavka/client'
+import type { ClientConfig } from '@kavka/client'
+import { rowsOf } from '@kavka/kernel'
+import { loadTlsMaterial } from '@kavka/security'
+import { withDefaultPort } from '../../session/default-brokers.ts'
+import { UsageError } from '../../usage-error.ts'
+
+export interface SourceOptions {
+  readonly from?: string
+  readonly sourceConfig?: string
+}
+
+export interface SourceProperties {
+  readonly properties: Readonly<Record<string, string>>
+  /** The names of the file's TLS and SASL settings that have no effect. */
+  readonly ignored: readonly string[]
+}
+
+const STORE_KEY = /^ssl\.(keystore|truststore|key)\./
+const SECURITY_KEY = /^(ssl|sasl)\.[a-z.]+$/
+
+/** Keeps only the connection settings, because an application's file can hold other secrets. */
+export async function sourcePropertiesOf(
+  { from, sourceConfig }: SourceOptions,
+  currentServers = '',
+): Promise<SourceProperties> {
+  const file = sourceConfig === undefined ? {} : readPropertiesFile(sourceConfig)
+  const servers = (from ?? String(file['bootstrap.servers'] ?? currentServers)).trim()
+  if (servers === '')
+    throw new UsageError(
+      'kavka: the source cluster has no address: use --from HOST:PORT, or set bootstrap.servers in the file of --source-config',
+    )
+  const given = { ...file, 'bootstrap.servers': withDefaultPort(servers) }
+  const config = loadClientConfig(given)
+  const usesTls = config.securityProtocol.endsWith('SSL')
+  const usesSasl = config.securityProtocol.startsWith('SASL')
+  const known = new Set(rowsOf(clientKeys).map(([, { name }]) => name))
+  const isUsed = (name: string): boolean =>
+    known.has(name) && (usesTls || !name.startsWith('ssl.')) && (usesSasl || !name.startsWith('sasl.'))
+  const kept = Object.entries(given).filter(([name]) => isUsed(name) && !STORE_KEY.test(name))
+  return {
+    properties: { ...Object.fromEntries(kept), ...(usesTls ? await inlineStores(config) : {}) },
+    ignored: Object.keys(file).filter((name) => SECURITY_KEY.test(name) && !isUsed(name)),
+  }
+}
+
+/** Brokers read no files for a link, so the stores are sent as PEM. */
+async function inlineStores(config: ClientConfig): Promise<Record<string, string>> {
+  const material = await loadTlsMaterial(config, { readFile: (path) => readFileSync(path), nameOf: (key) => key })
+  if (!material.ok) throw new UsageError(`kavka: --source-config: ${material.error}`)
+  const { identity, trusted, revocations } = material.value
+  return {
+    ...(trusted && { 'ssl.truststore.certificates': [...trusted, ...revocations].join('\n') }),
+    ...(identity && { 'ssl.keystore.key': identity.key, 'ssl.keystore.certificate.chain': identity.chain.join('\n') }),
+  }
+}

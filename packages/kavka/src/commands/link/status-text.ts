@@ -1,0 +1,121 @@
+import { counted, cutoverChecklist, durationText, linkProblemsOf, listed, stoppedPartitionsOf } from '@kavka/client'
+import type { CutoverStep } from '@kavka/client'
+import { visibleLine } from '@kavka/kernel'
+import type { LinkGroupStatus, LinkStatus, LinkTopicStatus } from '@kavka/protocol'
+import { section, table } from '../../output/table.ts'
+import type { ClientOptions } from '../../session/client-options.ts'
+import { formatSize } from '../../units.ts'
+import { forSameCluster, lagText, omitted, optionalSection, paragraphs, shortList, shortTable } from './texts.ts'
+
+export interface StatusOptions extends ClientOptions {
+  readonly partitions?: true
+}
+
+const STOPS_MAX = 5
+const MARKS: Readonly<Record<CutoverStep['state'], string>> = { done: '[x]', todo: '[ ]', unknown: '[?]' }
+const GROUP_ORDER: readonly LinkGroupStatus['state'][] = ['ready', 'behind', 'active', 'moved']
+
+export function statusText(link: LinkStatus, options: StatusOptions): string {
+  const checklist = cutoverChecklist(link).map(
+    ({ state, text, command }) =>
+      `${MARKS[state]} ${visibleLine(text)}\n${command === null ? '' : `      ${forSameCluster(command, options)}\n`}`,
+  )
+  return paragraphs(
+    summary(link),
+    options.partitions === true ? partitionTable(link) : topicTable(link),
+    optionalSection('GROUPS', groupsText(link)),
+    optionalSection('STOPPED PARTITIONS', stopsText(link, options)),
+    optionalSection('PROBLEMS', shortList(linkProblemsOf(link))),
+    section('CUTOVER CHECKLIST', checklist.join('')),
+  )
+}
+
+export function stoppedCount({ partitions }: LinkTopicStatus): number {
+  return partitions.filter(({ state }) => state === 'stopped').length
+}
+
+function summary(link: LinkStatus): string {
+  const { lagRecords, remainingMs, throttle, excludePattern } = link
+  const facts = {
+    Link: `${link.name} (${link.state})`,
+    Source: `${link.bootstrapServers} (${link.securityProtocol}, cluster ${link.sourceClusterId})`,
+    Topics: `${link.topics.length}, pattern '${link.topicPattern}'${excludePattern === '' ? '' : ` except '${excludePattern}'`}`,
+    ...(link.state !== 'ended' && {
+      Lag: `${lagRecords === null ? 'records unknown' : counted(lagRecords, 'record')}, ${lagText(link.lagMs) ?? 'time unknown'}`,
+      ...(lagRecords !== 0 && { 'Time left': remainingMs === null ? 'unknown' : `about ${lagText(remainingMs)}` }),
+      Rate: `${formatSize(link.bytesPerSecond)}/s${throttle === 0 ? '' : ` (throttle: ${formatSize(throttle)}/s per broker)`}`,
+    }),
+  }
+  return Object.entries(facts)
+    .map(([label, value]) => `${`${label}:`.padEnd(11)}${visibleLine(value)}\n`)
+    .join('')
+}
+
+function topicTable({ topics }: LinkStatus): string {
+  const backlog = ({ state, lagRecords }: LinkTopicStatus): number =>
+    state === 'linked' ? (lagRecords ?? Number.MAX_SAFE_INTEGER) : -1
+  return shortTable(
+    ['TOPIC', 'STATE', 'PARTITIONS', 'STOPPED', 'LAG', 'TIME-LAG'],
+    topics
+      .toSorted((a, b) => stoppedCount(b) - stoppedCount(a) || backlog(b) - backlog(a))
+      .map((one) => [
+        one.name,
+        one.state,
+        one.partitions.length,
+        stoppedCount(one),
+        one.lagRecords,
+        lagText(one.lagMs),
+      ]),
+  )
+}
+
+function partitionTable({ topics }: LinkStatus): string {
+  return table(
+    ['TOPIC', 'PARTITION', 'STATE', 'COPIED-TO', 'SOURCE-END', 'LAG', 'TIME-LAG', 'PROBLEM'],
+    topics.flatMap(({ name, partitions }) =>
+      partitions.map(({ partition, state, progress, stop, cutOffset }) => [
+        name,
+        partition,
+        state,
+        cutOffset ?? progress?.endOffset ?? null,
+        progress?.sourceEndOffset ?? null,
+        progress?.lagRecords ?? null,
+        lagText(progress?.lagMs ?? null),
+        stop?.message ?? progress?.problem ?? null,
+      ]),
+    ),
+  )
+}
+
+function groupsText({ sync }: LinkStatus): string {
+  if (sync === null || sync.groups.length === 0) return ''
+  const ready = sync.groups.filter(({ state }) => state === 'ready').length
+  const age = sync.groupsAgeMs === null ? '' : ` (as of ${durationText(sync.groupsAgeMs)} ago)`
+  const rows = sync.groups
+    .toSorted((a, b) => GROUP_ORDER.indexOf(a.state) - GROUP_ORDER.indexOf(b.state))
+    .map((one) => [
+      one.groupId,
+      one.state,
+      one.hasSourceMembers ? 'yes' : 'no',
+      listed(one.topics),
+      listed(one.unlinkedTopics),
+    ])
+  const heads = ['GROUP', 'STATE', 'MEMBERS-IN-SOURCE', 'TOPICS', 'NOT-LINKED']
+  return `${shortTable(heads, rows)}Ready to move: ${ready} of ${counted(rows.length, 'group')}${age}.\n`
+}
+
+function stopsText(link: LinkStatus, options: ClientOptions): string {
+  const stops = stoppedPartitionsOf(link)
+  const shown = stops.slice(0, STOPS_MAX).map(({ topic, partitions, reason, message, choices }) => {
+    const others = partitions.slice(1).map(String)
+    return [
+      `${topic}-${partitions[0]} (${reason}): ${visibleLine(message)}\n`,
+      others.length === 0
+        ? ''
+        : `  The same reason stopped ${counted(others.length, 'more partition')}: ${listed(others)}\n`,
+      ...choices.map(({ effect, command }) => `  ${effect}:\n      ${forSameCluster(command, options)}\n`),
+    ].join('')
+  })
+  const rest = omitted(stops.length - STOPS_MAX)
+  return paragraphs(...shown, rest && `${rest}Without --topic, a command applies to all topics of the link.\n`)
+}

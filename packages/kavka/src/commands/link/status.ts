@@ -1,0 +1,46 @@
+import type { Command } from 'commander'
+import { cutoverChecklist, describeLinks, linkProblemsOf } from '@kavka/client'
+import { objectTable } from '../../output/table.ts'
+import { watchableCommand } from '../../session/client-options.ts'
+import type { ClientOptions } from '../../session/client-options.ts'
+import { runAndPrint } from '../../session/session.ts'
+import { statusText, stoppedCount } from './status-text.ts'
+import type { StatusOptions } from './status-text.ts'
+import { lagText, paragraphs, total } from './texts.ts'
+
+const NO_LINKS = 'There are no cluster links yet: kavka link create NAME --from HOST:PORT creates one.\n'
+
+export function addListLinksCommand(link: Command): void {
+  watchableCommand(link, 'list', 'list the cluster links').action((options: ClientOptions) =>
+    runAndPrint(options, async (client) => {
+      const rows = (await describeLinks(client)).map((status) => ({
+        link: status.name,
+        state: status.state,
+        source: status.bootstrapServers,
+        topics: status.topics.length,
+        lagRecords: status.lagRecords,
+        lagMs: status.lagMs,
+        stoppedPartitions: total(status.topics.map((topic) => stoppedCount(topic))),
+        problems: linkProblemsOf(status).length,
+      }))
+      const heads = ['LINK', 'STATE', 'SOURCE', 'TOPICS', 'LAG', 'TIME-LAG', 'STOPPED', 'PROBLEMS']
+      const shown = rows.map((row) => ({ ...row, lagMs: lagText(row.lagMs) }))
+      return { json: rows, text: rows.length === 0 ? NO_LINKS : objectTable(heads, shown) }
+    }),
+  )
+}
+
+export function addLinkStatusCommand(link: Command): void {
+  watchableCommand(link, 'status [link]', 'show the lag, groups, stopped partitions and cutover checklist of links')
+    .option('--partitions', 'list every partition')
+    .action((name: string | undefined, options: StatusOptions) =>
+      runAndPrint(options, async (client) => {
+        const links = await describeLinks(client, name)
+        const json = links.map((status) => ({ ...status, checklist: cutoverChecklist(status) }))
+        return {
+          json: name === undefined ? json : json[0],
+          text: paragraphs(...links.map((status) => statusText(status, options))) || NO_LINKS,
+        }
+      }),
+    )
+}

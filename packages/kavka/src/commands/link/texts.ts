@@ -1,0 +1,58 @@
+/** Output that stays short for a link with thousands of partitions. */
+import { durationText } from '@kavka/client'
+import { visibleLine } from '@kavka/kernel'
+import { section, table } from '../../output/table.ts'
+import type { Cell } from '../../output/table.ts'
+import type { ClientOptions } from '../../session/client-options.ts'
+
+const ROWS_MAX = 20
+
+export const DRY_RUN = 'This was a dry run; nothing was changed.\n'
+
+/** Callers put the rows that need attention first. */
+export function shortTable(heads: readonly string[], rows: readonly (readonly Cell[])[]): string {
+  return rows.length === 0 ? '' : table(heads, rows.slice(0, ROWS_MAX)) + omitted(rows.length - ROWS_MAX)
+}
+
+export function shortList(lines: readonly string[], prefix = '- '): string {
+  const shown = lines.slice(0, ROWS_MAX).map((line) => `${prefix}${visibleLine(line)}\n`)
+  return shown.join('') + omitted(lines.length - ROWS_MAX)
+}
+
+export function omitted(count: number): string {
+  return count > 0 ? `… and ${count} more; --json lists all.\n` : ''
+}
+
+export function optionalSection(title: string, body: string): string {
+  return body === '' ? '' : section(title, body)
+}
+
+export function paragraphs(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== '').join('\n')
+}
+
+export function lagText(ms: number | null): string | null {
+  if (ms === null) return null
+  return ms < 10_000 ? `${(ms / 1_000).toFixed(1)} s` : durationText(ms)
+}
+
+/** Null if a part is unknown. */
+export function total(parts: readonly (number | null)[]): number | null {
+  return parts.reduce((sum, part) => (sum === null || part === null ? null : sum + part), 0)
+}
+
+/** A link's user works with two clusters, so a suggested command selects the same one. `-X` can hold secrets. */
+export function forSameCluster(command: string, { brokers, profile, commandConfig }: ClientOptions): string {
+  const flags = Object.entries({ '--brokers': brokers, '--profile': profile, '--command-config': commandConfig })
+  return [command, ...flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, shellQuote(value)]))].join(
+    ' ',
+  )
+}
+
+export function statusHint(name: string, options: ClientOptions): string {
+  return `Follow the link with: ${forSameCluster(`kavka link status ${name}`, options)}\n`
+}
+
+function shellQuote(word: string): string {
+  return /^[\w@%+:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`
+}
