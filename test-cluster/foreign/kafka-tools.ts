@@ -83,6 +83,11 @@ export function connectClasspath(): string {
   return classpathOf('connect-pom.xml', 'connect-classpath.txt')
 }
 
+/** The broker, clients and Streams library of Kafka 2.1, with ZooKeeper. */
+export function oldKafkaClasspath(): string {
+  return classpathOf('old-kafka-pom.xml', 'old-classpath.txt')
+}
+
 /** Apache Avro's Java library. */
 export function avroClasspath(): string {
   return classpathOf('avro-pom.xml', 'avro-classpath.txt')

@@ -95,6 +95,7 @@ export {
   readControlRecord,
 } from './records/control-records.ts'
 export type { ControlRecord } from './records/control-records.ts'
+export { readLegacyMessage } from './records/legacy-records.ts'
 export { checkProduceRecords } from './records/produce-records.ts'
 export { openDecompressedRecords, openRecords, recordsOf } from './records/read-records.ts'
 export { RecordCursor } from './records/record-cursor.ts'

@@ -30,7 +30,7 @@ export interface LegacyMessage {
 }
 
 /** Reads the complete message at `at`. */
-function readLegacyMessage(buffer: Buffer, at: number): Result<LegacyMessage, RecordFault> {
+export function readLegacyMessage(buffer: Buffer, at: number): Result<LegacyMessage, RecordFault> {
   const end = at + batchSizeBytes(buffer, at)
   const magic = batchMagic(buffer, at) === 0 ? 0 : 1
   const keyAt = at + (magic === 0 ? TIMESTAMP_AT : TIMESTAMP_AT + 8)
