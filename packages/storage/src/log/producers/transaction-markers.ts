@@ -12,7 +12,8 @@ export function producerBatchOf(batch: BatchView, firstOffset: number = batch.ba
     firstOffset,
     lastOffset: firstOffset + batch.lastOffsetDelta,
     timestampMs: batch.maxTimestampMs,
-    isTransactional: batch.isTransactional,
+    // A marker whose record compaction has removed must not open a transaction.
+    isTransactional: batch.isTransactional && !batch.isControl,
   }
 }
 
