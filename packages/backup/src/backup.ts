@@ -1,7 +1,7 @@
 /** The backup and the restores on one broker. It has no timer while the cluster has neither. */
 import { every, success } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
-import { backupRunnerOf, pointsOf } from '@kavka/controller'
+import { runnerOf, pointsOf } from '@kavka/controller'
 import { ErrorCode, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type {
   BackupStepRequest,
@@ -54,7 +54,7 @@ export class Backup {
   }
 
   get runnerId(): number {
-    return backupRunnerOf(this.context.image())
+    return runnerOf(this.context.image())
   }
 
   /** Call it after tiered storage and the replicas have received a new image. */

@@ -132,6 +132,7 @@ export interface LinkOrigin {
   readonly sourceTopicId: Uuid
   readonly partitions: readonly {
     readonly cutOffset: number
+    readonly tombstonesMs: number
     readonly sourceEpochs: readonly { readonly epoch: number; readonly startOffset: number }[]
   }[]
 }

@@ -1,7 +1,7 @@
 /** A broker's part in the runner's attempt to create a point. `consistent-cut.ts` explains the steps. */
 import { Signal } from '@kavka/kernel'
 import type { TimerHandle } from '@kavka/kernel'
-import { backupRunnerOf } from '@kavka/controller'
+import { runnerOf } from '@kavka/controller'
 import { ErrorCode, topicPartitionName, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { BackupStepRequest, BackupStepResponse, TopicPartition } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
@@ -76,7 +76,7 @@ export class Participant {
     const replayed = await replayedTo(context, request.metadataOffset)
     if (!replayed.ok) return replayed
     const backup = context.image().backup.current
-    const isCurrent = backupRunnerOf(context.image()) === request.runnerId && context.stopped.count === 0
+    const isCurrent = runnerOf(context.image()) === request.runnerId && context.stopped.count === 0
     if (backup?.nextSequence !== request.sequence || !isCurrent) return problem('Another broker creates the points now')
     this.#session?.end()
     const session = new Session(context, new StoredBackup(ownBucket(context), backup.backupId), attemptOf(request))

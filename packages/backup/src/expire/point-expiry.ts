@@ -1,5 +1,5 @@
 /** The runner expires the points from the oldest on. Nothing else deletes an object that a point uses. */
-import { backupRunnerOf } from '@kavka/controller'
+import { runnerOf } from '@kavka/controller'
 import type { BackupPoint, BackupState } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import { isLost, partitionPrefix } from '@kavka/tiering'
@@ -50,7 +50,7 @@ export class PointExpiry {
   #due(): BackupState | null {
     const { image, config, calendar, nodeId } = this.#context
     const backup = image().backup.current
-    if (backup === null || backupRunnerOf(image()) !== nodeId) return null
+    if (backup === null || runnerOf(image()) !== nodeId) return null
     if (backup.state === 'deleting') return backup
     const { points, firstSequence, backupId } = backup
     const [oldest, next] = [points.get(firstSequence), points.get(firstSequence + 1)]

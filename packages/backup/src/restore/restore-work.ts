@@ -1,5 +1,5 @@
 /** A broker's share of the running restores: it loads and copies the partitions that it leads. */
-import { backupRunnerOf, currentTopicId, inheritsObjects } from '@kavka/controller'
+import { runnerOf, currentTopicId, inheritsObjects } from '@kavka/controller'
 import type { TopicFromBackup } from '@kavka/controller'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { RestoreRecord, UpdateRestoreRequest } from '@kavka/protocol'
@@ -103,7 +103,7 @@ export class RestoreWork {
           work: () => this.#copy(view, topic),
         }
     }
-    if (backupRunnerOf(image()) === nodeId)
+    if (runnerOf(image()) === nodeId)
       yield {
         kind: 'upkeep',
         purpose: `update the hold of restore ${restore.restoreId}`,

@@ -3,6 +3,7 @@ import { aclAddressRangesPart } from './acls/acl-address-ranges-part.ts'
 import { aclsPart } from './acls/acls-part.ts'
 import { backupPart } from './backup-part.ts'
 import { delegationTokensPart } from './delegation-tokens/delegation-tokens-part.ts'
+import { linksPart } from './links-part.ts'
 import { placementPart } from './placement-part.ts'
 import { quotasPart } from './quotas/quotas-part.ts'
 import { restoresPart } from './restores-part.ts'
@@ -17,6 +18,7 @@ export const imageParts = {
   backup: backupPart,
   clientQuotas: quotasPart,
   delegationTokens: delegationTokensPart,
+  links: linksPart,
   placement: placementPart,
   restoredTopics: restoredTopicsPart,
   restores: restoresPart,

@@ -85,7 +85,10 @@ export interface TopicRecord {
   readonly name: string
 }
 
-/** Creates a partition. A topic's partitions are created in order, starting at 0. */
+/**
+ * Creates a partition. A topic's partitions are created in order, starting at 0. A cluster link also uses the record to
+ * replace a partition, because a change record can raise the leader epoch only by one.
+ */
 export interface PartitionRecord extends PartitionRegistration {
   readonly kind: 'partition'
   readonly topicId: Uuid

@@ -2,6 +2,7 @@
 import type { NodeId } from '@kavka/protocol'
 import type { SilenceEvidence } from '../liveness/evidence.ts'
 import { VOTER_LEASE_MS } from '../liveness/timing.ts'
+import { linkUpkeep } from '../metadata/links/update-link.ts'
 import { restoreUpkeep } from '../metadata/backup/update-restore.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
@@ -98,13 +99,14 @@ export function uncleanRecoveryDuty(recovery: UncleanRecovery, again: () => void
   return duty(cause, (context) => passOf(recovery.elections(context), again))
 }
 
-/** Returns the duties for the trash, the tiers and the restores that may be due. */
+/** Returns the duties for the trash, the tiers, the restores and the links that may be due. */
 export function topicDuties(image: MetadataImage, nowMs: number): Operation[] {
   const hasTrash = image.trash.size + image.restoredTopics.byId.size > 0
   return [
     ...(hasTrash ? [trashDuty(nowMs)] : []),
     ...(isTierUpkeepDue(image) ? [tierDuty()] : []),
     ...(restoreUpkeep(image).length > 0 ? [restoreDuty()] : []),
+    ...(linkUpkeep(image).length > 0 ? [linkDuty()] : []),
   ]
 }
 
@@ -123,6 +125,12 @@ function tierDuty(): Operation {
 function restoreDuty(): Operation {
   return duty({ reason: 'restores', description: 'a topic from a backup was erased' }, ({ image }) =>
     decided(restoreUpkeep(image), null),
+  )
+}
+
+function linkDuty(): Operation {
+  return duty({ reason: 'links', description: 'a topic of a cluster link was erased' }, ({ image }) =>
+    decided(linkUpkeep(image), null),
   )
 }
 

@@ -52,6 +52,7 @@ import { decideAlterPartition } from '../metadata/partitions/alter-partition.ts'
 import { decideAlterReassignments } from '../metadata/partitions/alter-reassignments.ts'
 import { decideAssignReplicasToDirs } from '../metadata/partitions/assign-replicas-to-dirs.ts'
 import { decideElectLeaders } from '../metadata/partitions/elect-leaders.ts'
+import { decideUpdateLink } from '../metadata/links/update-link.ts'
 import { listReassignments } from '../metadata/partitions/list-reassignments.ts'
 import { decideAlterPlacement, placementAccess } from '../metadata/placement-operations/placement-command.ts'
 import { decideAllocateProducerIds } from '../metadata/producer-ids/allocate-producer-ids.ts'
@@ -149,6 +150,7 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.UpdateBackup, ofNodes(decideUpdateBackup)],
   [ApiKey.StartRestore, ofNodes(decideStartRestore)],
   [ApiKey.UpdateRestore, ofNodes(decideUpdateRestore)],
+  [ApiKey.UpdateLink, ofNodes(decideUpdateLink)],
 ])
 
 /** The supported APIs. `QuorumController.handle` returns UNSUPPORTED_VERSION for all others. */

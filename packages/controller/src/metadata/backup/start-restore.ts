@@ -17,8 +17,8 @@ import { tierRecord } from '../tiers-part.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import { restoredSettings } from './cluster-settings.ts'
-import { rejected, updated } from './update-backup.ts'
-import type { Update } from './update-backup.ts'
+import { rejected, updated } from '../runner-updates.ts'
+import type { Update } from '../runner-updates.ts'
 
 const NAMES_MAX = 5
 

@@ -4,22 +4,14 @@ import type { UpdateBackupRequest } from '@kavka/protocol'
 import { backupRecord } from '../backup-part.ts'
 import type { BackupState } from '../backup-part.ts'
 import { obstacleToBackup } from '../configs/backup-settings.ts'
-import { apiError } from '../decision.ts'
-import type { ApiError, Decision, DecisionContext } from '../decision.ts'
-import type { MetadataImage } from '../image.ts'
+import type { DecisionContext } from '../decision.ts'
 import type { MetadataRecord } from '../records.ts'
-
-export type Update = Decision<ApiError & { readonly metadataOffset: number }>
-
-/** The active broker with the lowest ID creates and expires the points. Returns -1 without an active broker. */
-export function backupRunnerOf({ brokers }: MetadataImage): number {
-  const active = [...brokers.values()].filter(({ fenced, inControlledShutdown }) => !fenced && !inControlledShutdown)
-  return active.length === 0 ? -1 : Math.min(...active.map(({ id }) => id))
-}
+import { rejected, runnerOf, updated } from '../runner-updates.ts'
+import type { Update } from '../runner-updates.ts'
 
 /** Each request names the state that it expects, so a late or repeated request changes nothing. */
 export function decideUpdateBackup({ image }: DecisionContext, request: UpdateBackupRequest): Update {
-  if (request.brokerId !== backupRunnerOf(image))
+  if (request.brokerId !== runnerOf(image))
     return rejected(ErrorCode.NOT_COORDINATOR, `Broker ${request.brokerId} is not the backup runner`)
   if (request.action === 'sync') return updated([])
   const obstacle = request.action === 'start' ? obstacleToBackup(image) : null
@@ -43,12 +35,4 @@ function recordOf(backup: BackupState | null, request: UpdateBackupRequest): Met
   if (action === 'end' && isNext) return backupRecord({ ...backup, state: 'deleting' })
   const isRemovable = sequence === backup.firstSequence && backup.points.has(sequence + 1)
   return action === 'remove-point' && isRemovable ? backupRecord({ ...backup, firstSequence: sequence + 1 }) : null
-}
-
-export function updated(records: readonly MetadataRecord[]): Update {
-  return { records, respond: (metadataOffset) => ({ ...apiError(ErrorCode.NONE), metadataOffset }) }
-}
-
-export function rejected(errorCode: number, message: string | null): Update {
-  return { records: [], respond: (metadataOffset) => ({ ...apiError(errorCode, message), metadataOffset }) }
 }

@@ -7,8 +7,8 @@ import { partitionChange } from '../records.ts'
 import type { MetadataRecord } from '../records.ts'
 import { isLoadingFromBackup } from '../restores-part.ts'
 import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
-import { rejected, updated } from './update-backup.ts'
-import type { Update } from './update-backup.ts'
+import { rejected, updated } from '../runner-updates.ts'
+import type { Update } from '../runner-updates.ts'
 
 const RECORDS_PER_PASS_MAX = 1_000
 

@@ -27,6 +27,7 @@ import type { MetadataImage } from '../image.ts'
 import { resourceKey } from '../image.ts'
 import { elrEnabled } from '../partitions/partition-changes.ts'
 import type { ConfigRecord } from '../records.ts'
+import { checkLinkedSettings } from './linked-settings.ts'
 import { checkBackupSettings } from './backup-settings.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
@@ -218,6 +219,7 @@ function checkOverrides(
   }
   if (type === ConfigResourceType.TOPIC) {
     return (
+      checkLinkedSettings(context.image, resource, before, after) ??
       checkTopic(context, before, after) ??
       checkSchemaValidation(context, resource, before, after) ??
       checkTiering(context, resource, before, after)

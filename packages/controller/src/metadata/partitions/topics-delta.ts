@@ -38,10 +38,16 @@ export class TopicsDelta {
     const { topicId } = record
     const registration = createdPartition(record)
     const topic = this.#openTopic(topicId)
-    assert(registration.partition === topic.partitions.length, 'partitions come in order', { topicId })
+    const before = topic.partitions[registration.partition]
+    const isNext =
+      before === undefined
+        ? registration.partition === topic.partitions.length
+        : registration.leaderEpoch > before.leaderEpoch
+    assert(isNext, 'partitions come in order', { topicId })
     checkPartition(registration)
-    topic.partitions.push(registration)
-    this.#index.added(topicId, registration)
+    topic.partitions[registration.partition] = registration
+    if (before === undefined) this.#index.added(topicId, registration)
+    else this.#index.changed(topicId, before, registration)
   }
 
   replayPartitionChange(record: PartitionChangeRecord): void {

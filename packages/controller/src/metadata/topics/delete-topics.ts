@@ -10,6 +10,7 @@ import type {
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { apiError, decided, decidedInParts, distinct, repeatedAmong } from '../decision.ts'
 import type { TopicImage } from '../image.ts'
+import { readOnlyReason } from '../links-part.ts'
 import { trashRecords } from '../trash/trashed-topics.ts'
 
 const VERSION_WITH_STATES = 6
@@ -36,6 +37,8 @@ export function decideDeleteTopics(
     if (repeated.has(subjectOf(one, topic)))
       return { ...one, ...apiError(ErrorCode.INVALID_REQUEST, 'The same topic was supplied more than once.') }
     if (!isTopic(topic)) return { ...one, ...topic }
+    const readOnly = readOnlyReason(context.image.links, topic.id)
+    if (readOnly !== null) return { ...one, ...apiError(ErrorCode.POLICY_VIOLATION, readOnly) }
     deleted.add(topic)
     return { name: topic.name, topicId: topic.id, ...apiError(ErrorCode.NONE) }
   })

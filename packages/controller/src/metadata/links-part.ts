@@ -1,0 +1,103 @@
+/**
+ * The cluster links and their topics. A topic's entry outlives its link, because it separates the source's leader
+ * epochs and producers from the later ones. It also outlives the topic, so that the link does not copy it again.
+ */
+import {
+  linkedPartitionRecordCodec,
+  linkedTopicRecordCodec,
+  linkEntryRecordCodec,
+  linkRecordCodec,
+} from '@kavka/protocol'
+import type { LinkedPartitionRecord, LinkedTopicRecord, LinkEntryRecord, LinkRecord, Uuid } from '@kavka/protocol'
+import type { ImagePart } from './image-part.ts'
+import { PersistentMap } from './persistent-map.ts'
+
+export interface LinkedTopic extends LinkedTopicRecord {
+  readonly partitions: PersistentMap<number, LinkedPartitionRecord>
+}
+
+export interface Links {
+  readonly byId: PersistentMap<Uuid, LinkRecord>
+  readonly topics: PersistentMap<Uuid, LinkedTopic>
+  /** The copied ACLs and quotas, by link. */
+  readonly entries: PersistentMap<Uuid, PersistentMap<string, true>>
+}
+
+export const linksPart: ImagePart<
+  Links,
+  {
+    link: LinkRecord
+    'linked-topic': LinkedTopicRecord
+    'linked-partition': LinkedPartitionRecord
+    'link-entry': LinkEntryRecord
+  }
+> = {
+  empty: { byId: PersistentMap.empty(), topics: PersistentMap.empty(), entries: PersistentMap.empty() },
+  records: {
+    link: {
+      codec: linkRecordCodec,
+      replay: ({ byId, topics, entries }, record) =>
+        record.state === 'removed'
+          ? { byId: byId.delete(record.linkId), topics, entries: entries.delete(record.linkId) }
+          : { byId: byId.set(record.linkId, record), topics, entries },
+    },
+    'linked-topic': {
+      codec: linkedTopicRecordCodec,
+      replay(links, record) {
+        if (record.state === 'removed') return { ...links, topics: links.topics.delete(record.topicId) }
+        const partitions = links.topics.get(record.topicId)?.partitions ?? PersistentMap.empty()
+        return { ...links, topics: links.topics.set(record.topicId, { ...record, partitions }) }
+      },
+    },
+    'linked-partition': {
+      codec: linkedPartitionRecordCodec,
+      replay(links, record) {
+        const topic = links.topics.get(record.topicId)
+        if (topic === undefined) return links
+        const partitions = topic.partitions.set(record.partition, record)
+        return { ...links, topics: links.topics.set(record.topicId, { ...topic, partitions }) }
+      },
+    },
+    'link-entry': {
+      codec: linkEntryRecordCodec,
+      replay(links, { linkId, entry, isRemoved }) {
+        const before = links.entries.get(linkId) ?? PersistentMap.empty<string, true>()
+        const after = isRemoved ? before.delete(entry) : before.set(entry, true)
+        return { ...links, entries: after.size === 0 ? links.entries.delete(linkId) : links.entries.set(linkId, after) }
+      },
+    },
+  },
+  *snapshot({ byId, topics, entries }) {
+    for (const link of byId.values()) yield { ...link, kind: 'link' }
+    for (const topic of topics.values()) {
+      yield linkedTopicRecord(topic, topic.state)
+      for (const record of topic.partitions.values()) yield { ...record, kind: 'linked-partition' }
+    }
+    for (const [linkId, ofLink] of entries)
+      for (const entry of ofLink.keys()) yield { kind: 'link-entry', linkId, entry, isRemoved: false }
+  },
+}
+
+export function linkedTopicRecord(
+  { topicId, name, linkId, sourceClusterId, sourceTopicId }: Omit<LinkedTopicRecord, 'state'>,
+  state: string,
+) {
+  return { kind: 'linked-topic', topicId, name, linkId, sourceClusterId, sourceTopicId, state } as const
+}
+
+/** True until every partition is writable. */
+export function isReadOnlyCopy({ state, partitions }: LinkedTopic): boolean {
+  return (
+    state === 'linked' || (state !== 'discarded' && [...partitions.values()].some(({ nextOffset }) => nextOffset < 0))
+  )
+}
+
+/** The error message for a write or a change, or null if the topic is not read-only. */
+export function readOnlyReason({ byId, topics }: Links, topicId: Uuid): string | null {
+  const topic = topics.get(topicId)
+  if (topic === undefined || !isReadOnlyCopy(topic)) return null
+  const link = byId.get(topic.linkId)?.name
+  return topic.state === 'linked'
+    ? `Topic ${topic.name} is read-only, because cluster link ${link} copies it. Use the source cluster, or run \`kavka link promote ${link}\` or \`kavka link failover ${link}\`.`
+    : `Topic ${topic.name} is read-only until cluster link ${link} has completed the cutover. See \`kavka link status ${link}\`.`
+}

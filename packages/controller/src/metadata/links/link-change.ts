@@ -1,0 +1,59 @@
+/** The content of UpdateLink. Each change names the state that it expects, so a late or repeated one has no effect. */
+import type { LinkChoice, LinkedPartitionRecord, LinkRecord, Uuid } from '@kavka/protocol'
+
+export type LinkChange =
+  | { readonly kind: 'put'; readonly link: LinkRecord }
+  | FollowedTopic
+  | ReversedTopic
+  | ResolvedStops
+  | {
+      readonly kind: 'release'
+      readonly topicIds: readonly Uuid[]
+      readonly state: 'promoted' | 'failed-over'
+      readonly endsLink: boolean
+    }
+  | { readonly kind: 'entries'; readonly entries: readonly string[]; readonly isRemoved: boolean }
+  | { readonly kind: 'partitions'; readonly updates: readonly PartitionUpdate[] }
+  /** Changes nothing. The sender's metadata is fresh afterwards. */
+  | { readonly kind: 'barrier' }
+
+/** Creates a linked topic, or gives it the source's partitions and settings. */
+export interface FollowedTopic {
+  readonly kind: 'topic'
+  readonly name: string
+  /** Null for a new topic. */
+  readonly topicId: Uuid | null
+  readonly sourceTopicId: Uuid
+  readonly replicationFactor: number
+  readonly configs: Readonly<Record<string, string>>
+  readonly partitions: readonly { readonly sourceEpoch: number; readonly startOffset: number }[]
+  readonly nowMs: number
+}
+
+/** Links a local topic to its former copy. */
+export interface ReversedTopic {
+  readonly kind: 'reverse'
+  readonly topicId: Uuid
+  readonly sourceTopicId: Uuid
+  readonly partitions: readonly {
+    /** In this local epoch, both clusters had the same records below `offset`. */
+    readonly leaderEpoch: number
+    readonly offset: number
+    readonly sourceEpoch: number
+    readonly tombstonesMs: number
+  }[]
+}
+
+export interface ResolvedStops {
+  readonly kind: 'resolve'
+  readonly topicId: Uuid
+  readonly choice: LinkChoice
+  readonly partitions: readonly { readonly partition: number; readonly version: number }[]
+  readonly nowMs: number
+}
+
+/** A leader's change to the record of its partition. */
+export interface PartitionUpdate extends Pick<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'> {
+  readonly leaderEpoch: number
+  readonly fields: Partial<Omit<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'>>
+}

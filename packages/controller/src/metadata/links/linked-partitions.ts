@@ -1,0 +1,129 @@
+/** Changes to the records of linked partitions, by their leaders and by the operator. */
+import { ErrorCode } from '@kavka/protocol'
+import type {
+  LeaderEpoch,
+  LinkChoice,
+  LinkedPartitionRecord,
+  LinkStopReason,
+  PartitionEpoch,
+  Uuid,
+} from '@kavka/protocol'
+import type { DecisionContext } from '../decision.ts'
+import type { MetadataImage } from '../image.ts'
+import { linkedTopicRecord } from '../links-part.ts'
+import type { MetadataRecord } from '../records.ts'
+import { topicFromBackup } from '../restores-part.ts'
+import { rejected, updated } from '../runner-updates.ts'
+import type { Update } from '../runner-updates.ts'
+import { tierOf } from '../tiers-part.ts'
+import { trashRecords } from '../trash/trashed-topics.ts'
+import type { PartitionUpdate, ResolvedStops } from './link-change.ts'
+
+export const NOT_STOPPED = { stopReason: '', stopMessage: '', stopOffset: -1 } as const
+
+/** Skips the updates of former leaders. A leader learns the result from the metadata. */
+export function partitionUpdates(
+  image: MetadataImage,
+  brokerId: number,
+  updates: readonly PartitionUpdate[],
+): MetadataRecord[] {
+  return updates.flatMap(({ topicId, partition, leaderEpoch, version, fields }) => {
+    const registration = image.topics.byId.get(topicId)?.partitions[partition]
+    const record = image.links.topics.get(topicId)?.partitions.get(partition)
+    if (registration?.leader !== brokerId || registration.leaderEpoch !== leaderEpoch || record?.version !== version)
+      return []
+    return fields.startOffset === undefined
+      ? [changed(record, fields)]
+      : changedInEpoch(image, record, fields, leaderEpoch + 1)
+  })
+}
+
+export function decideResolve(context: DecisionContext, { topicId, choice, partitions, nowMs }: ResolvedStops): Update {
+  const { image } = context
+  const linked = image.links.topics.get(topicId)
+  const stopped = partitions.flatMap(({ partition, version }) => {
+    const record = linked?.partitions.get(partition)
+    return record?.version === version && choicesOf(image, record).includes(choice) ? [record] : []
+  })
+  if (linked?.state !== 'linked' || stopped.length < partitions.length)
+    return rejected(ErrorCode.INVALID_UPDATE_VERSION, 'The topic has changed meanwhile. See `kavka link status`')
+  if (choice !== 'recopy') return updated(stopped.flatMap((record) => resolved(image, record, choice)))
+  if (!context.settings.config.deleteTopicEnable)
+    return rejected(
+      ErrorCode.TOPIC_DELETION_DISABLED,
+      `Cannot copy topic ${linked.name} again, because delete.topic.enable is false`,
+    )
+  return updated([
+    linkedTopicRecord(linked, 'discarded'),
+    ...trashRecords(context, image.topics.byId.get(topicId)!, nowMs),
+    { kind: 'remove-topic', topicId },
+  ])
+}
+
+/** The first choice is the usual one. */
+export function choicesOf(image: MetadataImage, record: LinkedPartitionRecord): readonly LinkChoice[] {
+  const { topicId, partition, stopOffset } = record
+  switch (record.stopReason as LinkStopReason | '') {
+    case '':
+      return []
+    case 'truncated':
+      return stopOffset >= rewindFloorOf(image, topicId, partition)
+        ? ['rewind', 'recopy', 'retry']
+        : ['recopy', 'retry']
+    case 'expired':
+      return ['skip', 'recopy', 'retry']
+    case 'tombstones':
+      return ['recopy', 'skip']
+    case 'recreated':
+    case 'deleted':
+      return ['recopy', 'retry']
+    case 'unreadable':
+      return ['retry', 'recopy']
+  }
+}
+
+/** Uploaded records and the result of a restore are never truncated. */
+export function rewindFloorOf(image: MetadataImage, topicId: Uuid, partition: number): number {
+  return Math.max(
+    tierOf(image, topicId)?.partitions.get(partition)?.endOffset ?? 0,
+    topicFromBackup(image, topicId)?.progress.get(partition)?.nextOffset ?? 0,
+    image.restoredTopics.byId.get(topicId)?.partitions[partition]?.nextOffset ?? 0,
+  )
+}
+
+function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: LinkChoice): MetadataRecord[] {
+  const { stopOffset: offset, stopReason } = record
+  if (choice === 'retry') return [changed(record, NOT_STOPPED)]
+  if (stopReason === 'tombstones') return [changed(record, { ...NOT_STOPPED, acceptedOffset: offset })]
+  const epoch = image.topics.byId.get(record.topicId)!.partitions[record.partition]!.leaderEpoch + 1
+  if (choice === 'skip')
+    return changedInEpoch(image, record, { ...NOT_STOPPED, startOffset: offset, sourceEpochs: [] }, epoch)
+  const rewound = {
+    rewindEpoch: epoch,
+    rewindOffset: offset,
+    startOffset: Math.min(record.startOffset, offset),
+    formerEndOffset: Math.min(record.formerEndOffset, offset),
+    sourceEpochs: record.sourceEpochs.filter(({ startOffset }) => startOffset < offset),
+  }
+  return changedInEpoch(image, record, { ...NOT_STOPPED, ...rewound }, epoch)
+}
+
+function changed(record: LinkedPartitionRecord, fields: PartitionUpdate['fields']): MetadataRecord {
+  return { ...record, ...fields, kind: 'linked-partition', version: record.version + 1 }
+}
+
+/** Also gives the partition a higher leader epoch, in which the replicas apply the change. */
+export function changedInEpoch(
+  image: MetadataImage,
+  record: LinkedPartitionRecord,
+  fields: PartitionUpdate['fields'],
+  leaderEpoch: number,
+): MetadataRecord[] {
+  const { topicId, partition } = record
+  const registration = image.topics.byId.get(topicId)!.partitions[partition]!
+  const partitionEpoch = (registration.partitionEpoch + 1) as PartitionEpoch
+  return [
+    changed(record, fields),
+    { ...registration, kind: 'partition', topicId, leaderEpoch: leaderEpoch as LeaderEpoch, partitionEpoch },
+  ]
+}

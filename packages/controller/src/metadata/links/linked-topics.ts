@@ -1,0 +1,145 @@
+/** Creates linked topics, keeps them like the source's, and links existing topics in a reversal. */
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import type { LeaderEpoch, LinkedPartitionRecord, LinkRecord, Uuid } from '@kavka/protocol'
+import { isFollowedSetting } from '../configs/linked-settings.ts'
+import type { DecisionContext } from '../decision.ts'
+import { topicOverrides } from '../effective-configs.ts'
+import type { MetadataImage } from '../image.ts'
+import { linkedTopicRecord, readOnlyReason } from '../links-part.ts'
+import { newTopicId } from '../new-topic-id.ts'
+import { newPartition, placed } from '../partitions/replica-assignment.ts'
+import type { MetadataRecord } from '../records.ts'
+import { rejected, updated } from '../runner-updates.ts'
+import type { Update } from '../runner-updates.ts'
+import { checkTopicName } from '../topic-name-check.ts'
+import { topicConfigs } from '../topics/create-topics.ts'
+import type { FollowedTopic, ReversedTopic } from './link-change.ts'
+import { changedInEpoch, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
+
+/** A client ignores metadata with a lower leader epoch than it has seen in the source. */
+const EPOCH_GAP = 1_000_000
+/** Leaves room for the gap and for elections in a 32-bit integer. */
+const EPOCH_MAX = 2 ** 31 - 10 * EPOCH_GAP
+const EPOCH_TOO_HIGH = `The source has a leader epoch above ${EPOCH_MAX}`
+const CHANGED = 'The topic has changed meanwhile'
+
+export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, wanted: FollowedTopic): Update {
+  const { image } = context
+  const { name, sourceTopicId, partitions, replicationFactor } = wanted
+  const linked = wanted.topicId === null ? null : image.links.topics.get(wanted.topicId)
+  if (linked !== null && (linked?.state !== 'linked' || linked.linkId !== link.linkId))
+    return rejected(ErrorCode.INVALID_UPDATE_VERSION, CHANGED)
+  const nameError = linked === null ? checkTopicName(context, name) : null
+  if (nameError !== null) return rejected(nameError.errorCode, nameError.errorMessage)
+  if (partitions.some(({ sourceEpoch }) => sourceEpoch > EPOCH_MAX))
+    return rejected(ErrorCode.INVALID_REQUEST, EPOCH_TOO_HIGH)
+  const before = topicOverrides(image, name)
+  const settings = [
+    ...[...before].filter(([key]) => !isFollowedSetting(key)),
+    ...Object.entries(wanted.configs).filter(([key]) => linked === null || isFollowedSetting(key)),
+  ]
+  const after = topicConfigs(context, { name, configs: settings.map(([key, value]) => ({ name: key, value })) })
+  if (!after.ok) return rejected(after.error.errorCode, after.error.errorMessage)
+  const existing = linked?.partitions.size ?? 0
+  const partitionCount = partitions.length - existing
+  const assignment = partitionCount > 0 ? placed(context, { partitionCount, replicationFactor }) : null
+  if (assignment?.ok === false) return rejected(assignment.error.errorCode, assignment.error.errorMessage)
+  const topicId = linked?.topicId ?? newTopicId(context)
+  const created = [
+    { kind: 'topic', topicId, name } as const,
+    linkedTopicRecord({ ...link, topicId, name, sourceTopicId }, 'linked'),
+  ]
+  return updated([
+    ...(linked === null ? created : []),
+    ...partitions.flatMap(({ sourceEpoch, startOffset }, partition): MetadataRecord[] => {
+      if (partition < existing) return raisedAbove(image, linked!.partitions.get(partition)!, sourceEpoch)
+      const firstEpoch = (sourceEpoch + EPOCH_GAP) as LeaderEpoch
+      return [
+        {
+          ...newPartition(context, topicId, partition, assignment!.value[partition - existing]!),
+          leaderEpoch: firstEpoch,
+        },
+        {
+          ...newRecord(topicId, partition),
+          kind: 'linked-partition',
+          firstEpoch,
+          startOffset,
+          tombstonesMs: wanted.nowMs,
+        },
+      ]
+    }),
+    ...[...new Set([...before.keys(), ...after.value.keys()])]
+      .filter((key) => before.get(key) !== after.value.get(key))
+      .map(
+        (key) =>
+          ({
+            kind: 'config',
+            resourceType: ConfigResourceType.TOPIC,
+            resourceName: name,
+            name: key,
+            value: after.value.get(key) ?? null,
+          }) as const,
+      ),
+  ])
+}
+
+function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, sourceEpoch: number): MetadataRecord[] {
+  if (sourceEpoch < record.firstEpoch) return []
+  const { leaderEpoch } = image.topics.byId.get(record.topicId)!.partitions[record.partition]!
+  const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
+  return changedInEpoch(image, record, { firstEpoch }, firstEpoch)
+}
+
+export function decideReversedTopic(
+  image: MetadataImage,
+  link: LinkRecord,
+  { topicId, sourceTopicId, partitions }: ReversedTopic,
+): Update {
+  const topic = image.topics.byId.get(topicId)
+  const isAsExpected =
+    topic?.partitions.length === partitions.length &&
+    readOnlyReason(image.links, topicId) === null &&
+    partitions.every(
+      ({ leaderEpoch, offset }, index) =>
+        topic.partitions[index]!.leaderEpoch === leaderEpoch && offset >= rewindFloorOf(image, topicId, index),
+    )
+  if (!isAsExpected) return rejected(ErrorCode.INVALID_UPDATE_VERSION, `${CHANGED}. Repeat the command`)
+  if (partitions.some(({ sourceEpoch }) => sourceEpoch > EPOCH_MAX))
+    return rejected(ErrorCode.INVALID_REQUEST, EPOCH_TOO_HIGH)
+  return updated([
+    linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId }, 'linked'),
+    ...partitions.flatMap(({ leaderEpoch, offset, sourceEpoch, tombstonesMs }, partition) => {
+      const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
+      const version = image.links.topics.get(topicId)?.partitions.get(partition)?.version ?? 0
+      const fields = {
+        firstEpoch,
+        formerEpoch: leaderEpoch,
+        formerEndOffset: offset,
+        rewindEpoch: firstEpoch,
+        rewindOffset: offset,
+        tombstonesMs,
+      }
+      return changedInEpoch(image, { ...newRecord(topicId, partition), version }, fields, firstEpoch)
+    }),
+  ])
+}
+
+function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
+  return {
+    topicId,
+    partition,
+    version: 0,
+    firstEpoch: 0,
+    formerEpoch: -1,
+    formerEndOffset: -1,
+    startOffset: 0,
+    rewindEpoch: -1,
+    rewindOffset: -1,
+    sourceEpochs: [],
+    tombstonesMs: -1,
+    acceptedOffset: -1,
+    ...NOT_STOPPED,
+    cutOffset: -1,
+    nextOffset: -1,
+  }
+}

@@ -1,0 +1,103 @@
+/** Decides UpdateLink, and removes the entries that nothing needs any more. */
+import { ErrorCode } from '@kavka/protocol'
+import type { LinkRecord, UpdateLinkRequest } from '@kavka/protocol'
+import type { DecisionContext } from '../decision.ts'
+import { checkAllNodesCanRead } from '../features/readable-parts.ts'
+import type { MetadataImage } from '../image.ts'
+import { isReadOnlyCopy, linkedTopicRecord } from '../links-part.ts'
+import { PRODUCER_ID_GAP, producerIdBaseOf, producerIdsFrom } from '../producer-ids/allocate-producer-ids.ts'
+import type { MetadataRecord } from '../records.ts'
+import { rejected, runnerOf, updated } from '../runner-updates.ts'
+import type { Update } from '../runner-updates.ts'
+import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
+import type { LinkChange } from './link-change.ts'
+import { decideResolve, partitionUpdates } from './linked-partitions.ts'
+import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
+
+const LINKS_MAX = 32
+const RECORDS_PER_PASS_MAX = 1_000
+
+export function decideUpdateLink(context: DecisionContext, request: UpdateLinkRequest): Update {
+  const tooLarge = 'The change exceeds the size of one metadata batch, which is about 10,000 partitions or topics'
+  return {
+    ...decideChange(context, request),
+    tooLarge: () => rejected(ErrorCode.POLICY_VIOLATION, tooLarge).respond(0),
+  }
+}
+
+function decideChange(context: DecisionContext, { brokerId, linkId, change: text }: UpdateLinkRequest): Update {
+  const { image } = context
+  const change = JSON.parse(text.toString()) as LinkChange
+  if (change.kind === 'partitions') return updated(partitionUpdates(image, brokerId, change.updates))
+  if (brokerId !== runnerOf(image))
+    return rejected(ErrorCode.NOT_COORDINATOR, `Broker ${brokerId} is not the link runner`)
+  if (change.kind === 'barrier') return updated([])
+  if (change.kind === 'put') return decidePut(image, change.link)
+  const link = image.links.byId.get(linkId)
+  if (link === undefined) return rejected(ErrorCode.RESOURCE_NOT_FOUND, 'The link has been deleted')
+  if (change.kind === 'release') return decideRelease(image, link, change)
+  if (link.state === 'ended') return rejected(ErrorCode.INVALID_REQUEST, `Link ${link.name} has ended`)
+  switch (change.kind) {
+    case 'topic':
+      return decideFollowedTopic(context, link, change)
+    case 'reverse':
+      return decideReversedTopic(image, link, change)
+    case 'resolve':
+      return decideResolve(context, change)
+    case 'entries': {
+      const { entries, isRemoved } = change
+      return updated(entries.map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved })))
+    }
+    default:
+      return rejected(
+        ErrorCode.UNSUPPORTED_VERSION,
+        'The active controller does not know this change. Upgrade all nodes',
+      )
+  }
+}
+
+function decidePut(image: MetadataImage, link: LinkRecord): Update {
+  const { linkId, name, version, state } = link
+  const { byId, topics } = image.links
+  const unreadable = checkAllNodesCanRead(image, 'links')
+  if (unreadable !== null) return rejected(unreadable.errorCode, unreadable.errorMessage)
+  if (version !== (byId.get(linkId)?.version ?? -1) + 1)
+    return rejected(ErrorCode.INVALID_UPDATE_VERSION, `Link ${name} has changed meanwhile. Repeat the command`)
+  if ([...byId.values()].some((other) => other.name === name && other.linkId !== linkId))
+    return rejected(ErrorCode.DUPLICATE_RESOURCE, `Link ${name} already exists`)
+  if (version === 0 && byId.size >= LINKS_MAX)
+    return rejected(ErrorCode.POLICY_VIOLATION, `A cluster can have at most ${LINKS_MAX} links`)
+  if (state === 'removed' && [...topics.values()].some((topic) => topic.linkId === linkId && isReadOnlyCopy(topic)))
+    return rejected(
+      ErrorCode.POLICY_VIOLATION,
+      `Link ${name} still has read-only topics. Run \`kavka link promote ${name}\` or \`kavka link failover ${name}\` first. Neither changes the source`,
+    )
+  // A running producer keeps the ID from the source when it moves here.
+  const producerIds = image.nextProducerId < PRODUCER_ID_GAP ? [producerIdsFrom(producerIdBaseOf(image))] : []
+  return updated([{ ...link, kind: 'link' }, ...producerIds])
+}
+
+function decideRelease({ links }: MetadataImage, link: LinkRecord, change: LinkChange & { kind: 'release' }): Update {
+  const named = new Set(change.topicIds)
+  const linked = [...links.topics.values()].filter(({ linkId, state }) => linkId === link.linkId && state === 'linked')
+  const released = linked.filter(({ topicId }) => named.has(topicId))
+  if (change.endsLink && released.length < linked.length)
+    return rejected(
+      ErrorCode.INVALID_UPDATE_VERSION,
+      `Link ${link.name} has got a new topic meanwhile. Repeat the command`,
+    )
+  return updated([
+    ...released.map((topic) => linkedTopicRecord(topic, change.state)),
+    ...(change.endsLink ? [{ ...link, kind: 'link', version: link.version + 1, state: 'ended' } as const] : []),
+  ])
+}
+
+export function linkUpkeep(image: MetadataImage): MetadataRecord[] {
+  return [...image.links.topics.values()]
+    .filter(
+      ({ linkId, state, topicId }) =>
+        (state === 'discarded' || !image.links.byId.has(linkId)) && !isLiveOrRestorable(image, topicId),
+    )
+    .slice(0, RECORDS_PER_PASS_MAX)
+    .map((topic) => linkedTopicRecord(topic, 'removed'))
+}
