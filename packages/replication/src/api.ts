@@ -191,6 +191,8 @@ export interface PartitionView {
   readonly isLoading: boolean
   /** Null unless a restore from a bucket has created the topic. The offsets between these two have no records. */
   readonly backupOrigin: { readonly endOffset: number; readonly nextOffset: number } | null
+  /** The error message for writers while a cluster link copies the partition, or else null. */
+  readonly readOnlyReason: string | null
   /** True on a leader whose high watermark covers everything that earlier leaders have committed. */
   readonly knowsCommitted: boolean
   /** On a leader: appends batches that already have their offsets and this leader's epoch. */

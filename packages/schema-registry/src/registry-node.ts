@@ -18,6 +18,8 @@ export interface RegistryOptions {
 export interface SchemasTopic {
   readonly id: string
   readonly partitionCount: number
+  /** Set while a cluster link copies the topic. */
+  readonly readOnlyReason?: string | null
   /** `cleanup.policy` is `compact` and nothing else. */
   readonly isCompacted: boolean
   readonly minIsr: number

@@ -54,9 +54,10 @@ export interface PartitionLog {
   ): LeaderAppendOutcome
   /**
    * Appends replicated batches unchanged and skips those below the log end offset. `leaderEpochMax` is the epoch of the
-   * fetch; batches with a larger epoch come from a stale response and are not appended.
+   * fetch; batches with a larger epoch come from a stale response and are not appended. A leader that copies
+   * batches passes `cached`, because its followers read them next.
    */
-  appendAsFollower(records: Buffer, leaderEpochMax: LeaderEpoch): FollowerAppendOutcome
+  appendAsFollower(records: Buffer, leaderEpochMax: LeaderEpoch, caching?: 'cached'): FollowerAppendOutcome
 
   /**
    * Reads synchronously from the tail cache or the read cache, or else from the file. The data starts with the batch
@@ -128,7 +129,7 @@ export interface PartitionLog {
   hasOpenTransaction(producerId: number, producerEpoch: number): boolean
   /** The log accepts any sequence number from an unknown producer. */
   knowsProducer(producerId: number): boolean
-  /** For a restored topic: the batches below `offset` leave no producer state. Call it whenever the log is opened. */
+  /** The batches below `offset` are copies and leave no producer state. Call it whenever the log is opened. */
   forgetProducersBelow(offset: Offset): void
   /** The oldest last-write timestamp among the open transactions, or null if none is open. */
   readonly quietestTransactionMs: number | null

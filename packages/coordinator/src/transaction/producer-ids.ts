@@ -23,6 +23,8 @@ export interface ProducerIdManagerDependencies {
   brokerEpoch(): BrokerEpoch
   /** The producer IDs that the logs of this broker have state for. */
   idsInLogs(): Iterable<number>
+  /** Blocks below this ID are dropped, because the source of a cluster link uses such IDs too. */
+  idMin?(): number
 }
 
 /** The next block is prefetched when this fraction of the current one is used. */
@@ -72,6 +74,9 @@ export class ProducerIdManager implements ProducerIds {
   }
 
   #take(): number | null {
+    const idMin = this.#dependencies.idMin?.() ?? 0
+    if (this.#current.next < idMin) this.#current.next = this.#current.end
+    if (this.#prefetched !== null && this.#prefetched.next < idMin) this.#prefetched = null
     if (this.#current.next === this.#current.end && this.#prefetched !== null) {
       this.#current = this.#prefetched
       this.#prefetched = null

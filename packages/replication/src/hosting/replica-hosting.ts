@@ -19,9 +19,11 @@ import type { LeaderStreams } from '../streams/leader-streams.ts'
 import type { LeadershipListeners } from './leadership-listeners.ts'
 import type { LogStore } from '../log-store.ts'
 import { applyBackupOrigin, backupOriginOf } from '../partition/backup-origin.ts'
+import { applyLinkBounds } from '../partition/link-origin.ts'
 import { Partition } from '../partition/partition.ts'
 import type { PartitionDependencies } from '../partition/partition-dependencies.ts'
 import type { PartitionKey } from '../ports.ts'
+import { followLink, followLinks } from './linked-replicas.ts'
 import { missingDirectories } from './missing-directories.ts'
 import { ReplicaCreations } from './replica-creations.ts'
 import { isReassigned, isRebuildRequested } from './replica-departures.ts'
@@ -101,6 +103,7 @@ export class ReplicaHosting {
       Array.from(changes.topicsDeleted.values(), (topic) => ({ ...this.#dropTopic(topic), isUnconfirmed })),
     )
     this.#reconfigure(image, changes)
+    followLinks(this.#hosted, image, previous)
     for (const topicId of changes.topicsCreatedOrChanged) {
       const topic = image.topics.byId.get(topicId)
       if (topic !== undefined) this.#applyTopic(topic, previous.topics.byId.get(topicId), image)
@@ -269,6 +272,8 @@ export class ReplicaHosting {
 
   #applyPartition(partition: Partition, registration: PartitionRegistration): void {
     if (partition.isLoading) this.#followOrigin(partition, partition.hasLog ? partition.log : null)
+    if (partition.linkOrigin !== null && partition.hasLog && registration.leaderEpoch > partition.leaderEpoch)
+      applyLinkBounds(partition.log, partition.linkOrigin)
     const stateBefore = partition.current.kind === 'offline' ? null : partition.current.state
     const change = partition.follow(registration)
     const { current } = partition
@@ -305,6 +310,8 @@ export class ReplicaHosting {
         logs.checkpointedHighWatermark(topicPartition),
         logs.directoryIdOf(topicPartition),
       )
+      followLink(partition, image)
+      if (partition.linkOrigin !== null) applyLinkBounds(partition.log, partition.linkOrigin)
     } else {
       const { errorCode, message, movedTo } = opened.error
       if (movedTo !== undefined) partition.movedTo(movedTo)

@@ -4,7 +4,10 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CurrentLeader } from '../api.ts'
 import type { LeaderState } from '../core/leader-state.ts'
+import { sourceEpochEnd } from './backup-origin.ts'
 import type { BackupOrigin } from './backup-origin.ts'
+import { linkEpochEnd } from './link-origin.ts'
+import type { LinkOrigin } from './link-origin.ts'
 import type { PartitionOptions } from './partition-dependencies.ts'
 import type { PartitionRole } from './partition-role.ts'
 
@@ -13,6 +16,7 @@ export class PartitionStatus {
   readonly name: string
   readonly topicId: Uuid
   backupOrigin: BackupOrigin | null = null
+  linkOrigin: LinkOrigin | null = null
   #registration: PartitionRegistration
   #current: PartitionRole = { kind: 'follower', state: null }
 
@@ -61,6 +65,16 @@ export class PartitionStatus {
 
   get isr(): readonly NodeId[] {
     return this.#registration.isr
+  }
+
+  /** The error message for writers while a cluster link copies the partition, or else null. */
+  get readOnlyReason(): string | null {
+    return this.linkOrigin?.readOnlyReason ?? null
+  }
+
+  /** Returns the end offset of a leader epoch that clients know from another cluster, or null for any other epoch. */
+  foreignEpochEnd(epoch: number): number | null {
+    return sourceEpochEnd(this.backupOrigin, epoch) ?? linkEpochEnd(this.linkOrigin, epoch)
   }
 
   get isLoading(): boolean {

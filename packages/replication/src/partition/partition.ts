@@ -201,7 +201,7 @@ export class Partition extends PartitionStatus implements PartitionView {
   appendCopied(batches: Buffer): FollowerAppendOutcome {
     const state = this.leaderState
     assert(state !== null, 'append at a replica that does not lead', { partition: this.name })
-    const outcome = this.log.appendAsFollower(batches, state.leaderEpoch)
+    const outcome = this.log.appendAsFollower(batches, state.leaderEpoch, 'cached')
     if (outcome.kind !== 'appended') return outcome
     state.appended(this.log.logEndOffset, this.#nowMs())
     this.waiters.notifyData()

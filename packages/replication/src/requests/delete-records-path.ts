@@ -128,6 +128,7 @@ export class DeleteRecordsPath {
 }
 
 function problemWith(partition: Partition, state: LeaderState, wanted: number): number | null {
+  if (partition.readOnlyReason !== null) return ErrorCode.POLICY_VIOLATION
   const { cleanupPolicy } = partition.log.config
   // An empty cleanup policy retains everything, so DeleteRecords must be allowed to free space.
   if (cleanupPolicy.includes('compact') && !cleanupPolicy.includes('delete')) return ErrorCode.POLICY_VIOLATION

@@ -7,7 +7,6 @@ import { validatePosition } from '../core/divergence.ts'
 import { FetchReadAhead, giveBack, READS_AHEAD_MAX } from './fetch-read-ahead.ts'
 import { checkLeaderEpoch, findHosted, hasOtherTopicId } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
-import { sourceEpochEnd } from '../partition/backup-origin.ts'
 import type { Partition } from '../partition/partition.ts'
 
 export interface FetchReadDependencies {
@@ -217,9 +216,13 @@ export class FetchRead {
       return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
     // Uploaded records are never truncated, so a position among them cannot diverge.
     const isRemote = wanted.fetchOffset < partition.log.logStartOffset
-    const isRestored = wanted.fetchOffset <= (sourceEpochEnd(partition.backupOrigin, wanted.lastFetchedEpoch) ?? -1)
+    const isForeign = wanted.fetchOffset <= (partition.foreignEpochEnd(wanted.lastFetchedEpoch) ?? -1)
+    // A consumer that comes from the source of a link waits until its records arrive.
+    const isAheadOfLink = partition.readOnlyReason !== null && wanted.lastFetchedEpoch < 0
     const verdict =
-      isRemote || isRestored ? null : validatePosition(partition.log, wanted.fetchOffset, wanted.lastFetchedEpoch)
+      isRemote || isForeign || isAheadOfLink
+        ? null
+        : validatePosition(partition.log, wanted.fetchOffset, wanted.lastFetchedEpoch)
     if (verdict?.kind === 'out-of-range') return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
     if (verdict?.kind === 'diverging') {
       const { epoch, endOffset } = verdict

@@ -4,7 +4,6 @@ import type { LeaderEpoch } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import type { LeaderEpochAnswer, LeaderEpochQuery, OffsetAnswer, OffsetQuery } from '../api.ts'
 import { epochBefore } from '../core/followed-log.ts'
-import { sourceEpochEnd } from '../partition/backup-origin.ts'
 import { checkLeaderEpoch, findLed } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
 import type { Partition } from '../partition/partition.ts'
@@ -55,7 +54,7 @@ export function offsetForLeaderEpoch(directory: PartitionDirectory, query: Leade
   if (found.kind === 'error') return { errorCode: found.errorCode, leaderEpoch: -1, endOffset: -1 }
   const fenced = checkLeaderEpoch(found.partition, query.currentLeaderEpoch)
   if (fenced !== null) return { errorCode: fenced.errorCode, leaderEpoch: -1, endOffset: -1 }
-  const sourceEnd = sourceEpochEnd(found.partition.backupOrigin, query.leaderEpoch)
+  const sourceEnd = found.partition.foreignEpochEnd(query.leaderEpoch)
   if (sourceEnd !== null) return { errorCode: ErrorCode.NONE, leaderEpoch: query.leaderEpoch, endOffset: sourceEnd }
   const end = query.leaderEpoch < 0 ? null : found.partition.log.endOffsetForEpoch(query.leaderEpoch as LeaderEpoch)
   return { errorCode: ErrorCode.NONE, leaderEpoch: end?.epoch ?? -1, endOffset: end?.endOffset ?? -1 }

@@ -106,6 +106,7 @@ export class ProducePath {
     if (found.kind === 'error') return refusal(found.errorCode, null, found.currentLeader)
     const { partition, state } = found
     if (hasOtherTopicId(partition, entry.topicId)) return refusal(ErrorCode.UNKNOWN_TOPIC_ID, null, null)
+    if (partition.readOnlyReason !== null) return refusal(ErrorCode.POLICY_VIOLATION, partition.readOnlyReason, null)
     if (request.origin === 'client' && partition.isHandingOver) {
       return refusal(
         ErrorCode.NOT_LEADER_OR_FOLLOWER,

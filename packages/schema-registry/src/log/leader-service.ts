@@ -84,6 +84,7 @@ export class LeaderService {
     const { changes, result } = decision.value
     if (changes.length === 0) return success(success({ result, hasChanged: false }))
     const records = replay.state.recordsOf(changes)
+    if (topic.readOnlyReason != null) return success(rejected('NOT_PERMITTED', topic.readOnlyReason))
     const sole = await checkSoleWriter(this.#options, this.#node, replay)
     if (!sole.ok) return sole
     const allowed = sole.value.ok ? this.#checkTopic(topic) : sole.value

@@ -178,9 +178,9 @@ export class DiskLog implements PartitionLog {
     return this.#appender.asLeader(records, leaderEpoch, origin, transactionVersion, checked)
   }
 
-  appendAsFollower(records: Buffer, leaderEpochMax: LeaderEpoch): FollowerAppendOutcome {
+  appendAsFollower(records: Buffer, leaderEpochMax: LeaderEpoch, caching?: 'cached'): FollowerAppendOutcome {
     if (this.hasMissingTail) this.repair.forgetMissingTail()
-    return this.#appender.asFollower(records, leaderEpochMax)
+    return this.#appender.asFollower(records, leaderEpochMax, caching)
   }
 
   read(request: LogReadRequest): LogReadOutcome | Promise<LogReadOutcome> {

@@ -266,10 +266,13 @@ function markerOf(
 
 /**
  * These errors count as success. A partition with a later producer epoch already got its marker, and a message format
- * without transactions needs none.
+ * without transactions needs none. Neither does one that a reversed cluster link has made read-only.
  */
 function isWritten(errorCode: number): boolean {
-  return [ErrorCode.NONE, ErrorCode.INVALID_PRODUCER_EPOCH, ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT].some(
-    (code) => code === errorCode,
-  )
+  return [
+    ErrorCode.NONE,
+    ErrorCode.INVALID_PRODUCER_EPOCH,
+    ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
+    ErrorCode.POLICY_VIOLATION,
+  ].some((code) => code === errorCode)
 }

@@ -69,7 +69,7 @@ export class LogAppender {
     }
   }
 
-  asFollower(records: Buffer, leaderEpochMax: LeaderEpoch): FollowerAppendOutcome {
+  asFollower(records: Buffer, leaderEpochMax: LeaderEpoch, caching: TailCaching = 'uncached'): FollowerAppendOutcome {
     const log = this.#log
     if (log.unavailable() !== null) return refusedByDisk(log)
     const selected = selectForFollower(records, leaderEpochMax, log)
@@ -82,7 +82,7 @@ export class LogAppender {
       this.#truncation.startAt(first.baseOffset, log.logStartOffset, 'out-of-range')
       if (log.unavailable() !== null) return refusedByDisk(log)
     }
-    if (batches.length > 0) this.#append(batches, 'uncached')
+    if (batches.length > 0) this.#append(batches, caching)
     return { kind: 'appended', logEndOffset: log.logEndOffset as Offset }
   }
 

@@ -16,5 +16,7 @@ export interface ProducerEntry {
   isIncomplete: boolean
   lastTimestampMs: number
   coordinatorEpoch: number
+  /** The offset of the latest marker. Snapshots do not store it. */
+  markerOffset?: number
   transactionStartOffset: number | null
 }

@@ -67,7 +67,8 @@ export class ProducerState {
   /** The log end offset at the last check for expired producers. */
   #lookedAtOffset = 0
   #hasGap = false
-  /** The batches below this offset belong to a deleted topic, from which this topic was restored. */
+  #snapshotOffset = 0
+  /** The batches below this offset come from a deleted topic, a backup or the source of a link. */
   #firstOffset = 0
   /** The state has not reached `#firstOffset` yet. Until then it is needed to index aborted transactions. */
   #isBeforeFirstOffset = false
@@ -93,7 +94,9 @@ export class ProducerState {
     if (this.#endOffset === offset) this.#forgetAll()
     if (this.#endOffset <= offset) return
     for (const entry of this.#producers.values()) {
-      if (entry.batches.length === 0) continue
+      const hasLaterMarker = (entry.markerOffset ?? this.#snapshotOffset - 1) >= offset
+      if (!hasLaterMarker) entry.coordinatorEpoch = -1
+      if (entry.batches.length === 0 && hasLaterMarker) continue
       entry.batches = entry.batches.filter(({ lastOffset }) => lastOffset >= offset)
       if (entry.batches.length === 0 && entry.transactionStartOffset === null) this.#producers.delete(entry.producerId)
     }
@@ -247,6 +250,7 @@ export class ProducerState {
     this.#endedUnreplicated = []
     this.#endOffset = endOffset
     this.#lookedAtOffset = 0
+    this.#snapshotOffset = endOffset
     this.#hasGap = false
     for (const entry of entries) this.#producers.set(entry.producerId, entry)
     const open = entries.filter((entry) => entry.transactionStartOffset !== null)
@@ -349,6 +353,7 @@ export class ProducerState {
   #applyMarker(entry: ProducerEntry, batch: ProducerBatch, marker: TransactionMarker): CompletedTransaction | null {
     this.#adoptEpoch(entry, batch.producerEpoch)
     entry.coordinatorEpoch = marker.coordinatorEpoch
+    entry.markerOffset = batch.lastOffset
     entry.lastTimestampMs = batch.timestampMs
     const firstOffset = entry.transactionStartOffset
     if (firstOffset === null) return null

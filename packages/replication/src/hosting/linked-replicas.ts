@@ -1,0 +1,21 @@
+/** Gives the replicas their part of the metadata of cluster links. */
+import type { MetadataImage } from '@kavka/controller'
+import type { Offset } from '@kavka/protocol'
+import { linkOriginOf } from '../partition/link-origin.ts'
+import type { Partition } from '../partition/partition.ts'
+import type { HostedPartitions } from './hosted-partitions.ts'
+
+export function followLinks(hosted: HostedPartitions, image: MetadataImage, previous: MetadataImage): void {
+  if (image.links.topics === previous.links.topics) return
+  for (const [topicId, topic] of image.links.topics)
+    if (topic !== previous.links.topics.get(topicId))
+      for (const partition of hosted.ofTopic(topicId)) followLink(partition, image)
+}
+
+export function followLink(partition: Partition, image: MetadataImage): void {
+  const before = partition.linkOrigin?.nextOffset ?? -1
+  partition.linkOrigin = linkOriginOf(image, partition.topicId, partition.partition)
+  const nextOffset = partition.linkOrigin?.nextOffset ?? -1
+  // This cluster's producers may have the same IDs as the source's.
+  if (nextOffset !== before && partition.hasLog) partition.log.forgetProducersBelow(Math.max(0, nextOffset) as Offset)
+}

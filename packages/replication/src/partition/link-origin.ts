@@ -1,0 +1,43 @@
+/** What a replica must know if a cluster link copies its topic, or has done so. */
+import { formerTopicIds, readOnlyReason } from '@kavka/controller'
+import type { MetadataImage } from '@kavka/controller'
+import type { LinkedPartitionRecord, Offset, Uuid } from '@kavka/protocol'
+import type { PartitionLog } from '@kavka/storage'
+
+export interface LinkOrigin extends LinkedPartitionRecord {
+  /** The error message for writers, or null once the partition is writable. */
+  readonly readOnlyReason: string | null
+}
+
+export function linkOriginOf(image: MetadataImage, topicId: Uuid, partition: number): LinkOrigin | null {
+  const { links } = image
+  if (links.topics.size === 0) return null
+  const recordOf = (id: Uuid): LinkedPartitionRecord | undefined => links.topics.get(id)?.partitions.get(partition)
+  const own = recordOf(topicId)
+  if (own !== undefined) return { ...own, readOnlyReason: own.nextOffset < 0 ? readOnlyReason(links, topicId) : null }
+  const former = formerTopicIds(image, topicId).map(recordOf).findLast(Boolean)
+  if (former === undefined) return null
+  // A topic from the trash is an ordinary one, but its committed offsets can still have the source's epochs.
+  const restoredEnd = image.restoredTopics.byId.get(topicId)?.partitions[partition]?.nextOffset ?? 0
+  const cutOffset = former.cutOffset < 0 ? restoredEnd : former.cutOffset
+  return { ...former, startOffset: 0, rewindEpoch: -1, cutOffset, nextOffset: -1, readOnlyReason: null }
+}
+
+/** Call it before the replica takes its role in a leader epoch. */
+export function applyLinkBounds(
+  log: PartitionLog,
+  { rewindEpoch, rewindOffset, startOffset, cutOffset }: LinkOrigin,
+): void {
+  // An empty log has no epoch. Moving it back is harmless as long as the link fills it again.
+  const isEarlier = log.latestEpoch === null ? cutOffset < 0 && rewindEpoch >= 0 : log.latestEpoch < rewindEpoch
+  if (isEarlier && rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, 'divergence')
+  else if (isEarlier && rewindOffset < log.logEndOffset) log.truncateTo(rewindOffset as Offset)
+  if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset as Offset, 'out-of-range')
+}
+
+/** Returns the end offset of an epoch from before the link or from its source, or null for any other epoch. */
+export function linkEpochEnd(origin: LinkOrigin | null, epoch: number): number | null {
+  if (origin === null || epoch < 0 || epoch >= origin.firstEpoch) return null
+  if (epoch <= origin.formerEpoch) return origin.formerEndOffset
+  return origin.cutOffset < 0 ? Number.MAX_SAFE_INTEGER : origin.cutOffset
+}
