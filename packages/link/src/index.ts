@@ -1,1 +1,2 @@
-export {}
+export type { LinkPorts } from './link-ports.ts'
+export { Links } from './links.ts'

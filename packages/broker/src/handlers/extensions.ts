@@ -9,6 +9,7 @@ import { backupHandlers } from './backup.ts'
 import { checkBucketHandler } from './check-bucket.ts'
 import { FORWARD_TIMEOUT_MS, forwardedHandler } from './forwarded/forwarded.ts'
 import type { ApiHandler } from './handler.ts'
+import { linkHandlers } from './links.ts'
 import type { BrokerServices, NodeServices, ReportPermission } from './services.ts'
 
 type Handler<Name extends ExtensionApiName> = ApiHandler<
@@ -74,4 +75,5 @@ export const brokerExtensionHandlers: readonly AnyApiHandler<BrokerServices>[] =
   readReplicaBatches,
   checkBucketHandler,
   ...backupHandlers,
+  ...linkHandlers,
 ]

@@ -40,6 +40,7 @@ export type Traffic =
   | 'placement'
   | 'repair'
   | 'backup'
+  | 'links'
 
 interface PooledConnection {
   readonly key: string

@@ -76,6 +76,11 @@ export class ClusterView {
     return this.#errors.get(topic) ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   }
 
+  /** Without topic IDs, a recreated topic looks like stale metadata of the old one. */
+  forgetTopic(name: string): void {
+    this.#topics.delete(name)
+  }
+
   forgetBrokers(): void {
     this.#brokers.clear()
     this.#controllerId = -1

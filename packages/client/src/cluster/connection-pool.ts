@@ -17,7 +17,7 @@ import { backoffMs } from './backoff.ts'
  * Responses on a connection arrive in order. Requests that must not wait behind a long poll therefore use a separate
  * connection, called a lane.
  */
-export type Lane = 'main' | 'coordinator' | 'rebalance'
+export type Lane = 'main' | 'coordinator' | 'rebalance' | 'fetch'
 
 interface Entry {
   readonly address: BrokerAddress

@@ -23,7 +23,7 @@ export async function fetchCommitted(
   client: KafkaClient,
   groupId: string,
   partitions: readonly TopicPartition[] | null,
-  options: { readonly timeoutMs?: number } = {},
+  { requireStable = true, ...options }: { readonly timeoutMs?: number; readonly requireStable?: boolean } = {},
 ): Promise<readonly CommittedOffset[]> {
   const topics =
     partitions === null
@@ -35,7 +35,7 @@ export async function fetchCommitted(
   const response = await client.toCoordinator(
     { type: 'group', key: groupId },
     'OffsetFetch',
-    (version) => ({ groupId, topics, ...(version >= 7 ? { requireStable: true } : {}) }),
+    (version) => ({ groupId, topics, ...(version >= 7 ? { requireStable } : {}) }),
     {
       ...options,
       versionMax: FETCH_VERSION_MAX,

@@ -15,6 +15,7 @@ import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import { createBackup } from './backup-side.ts'
 import { withFullDiskPause } from './full-disk-pause.ts'
+import { LinkSide } from './link-side.ts'
 import { directoryMoveBytesPerSecond, withMoveThrottles } from './move-throttle.ts'
 import { createPlacement } from './placement.ts'
 import { watchReplication } from './replication-check.ts'
@@ -45,6 +46,7 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
   readonly throttles: NodeThrottles
   readonly tiering: Tiering
   readonly backup: Backup
+  readonly links: LinkSide
   readonly trash: TrashKeeper
   readonly placement: PlacementService
   readonly fetchSessions: FetchSessionCache
@@ -179,12 +181,13 @@ export function createBrokerSide(
   const trash = createTrashKeeper(settings, metadata, { ...opened, replicas }, deps)
   const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
   const backup: Backup = createBackup(tiering, replicas, coordinators, deps)
+  const links = new LinkSide(settings, { ...opened, ...coordinators, channel, replicas, tiering }, deps)
   const stop = async (): Promise<void> => {
-    for (const part of [tiering, placement, trash, coordinators, replicationCheck]) part?.stop()
+    for (const part of [links, tiering, placement, trash, coordinators, replicationCheck]) part?.stop()
     await replicas.stop()
   }
   const parts = { logs, membership, replicas, replicationCheck, throttles, tiering, trash, placement, fetchSessions }
-  return { ...coordinators, ...parts, backup, stop }
+  return { ...coordinators, ...parts, backup, links, stop }
 }
 
 function handleFailedDirectories(logs: LogManager, membership: BrokerMembership, deps: BrokerSideDependencies): void {

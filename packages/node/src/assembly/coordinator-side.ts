@@ -9,6 +9,7 @@ import {
   trashNoteSender,
 } from '@kavka/broker'
 import type { ClientGate, ControllerGateway, DynamicConfig, Incarnation, TopicCreation } from '@kavka/broker'
+import { PRODUCER_ID_GAP } from '@kavka/controller'
 import type { AuditTrail, MetadataImage, VoterDirectory } from '@kavka/controller'
 import { groupBytesMaxOf, LogBackedGroupCoordinator, ProducerIdManager, ShareCoordinator } from '@kavka/coordinator'
 import type { LogBackedTransactionCoordinator } from '@kavka/coordinator'
@@ -88,6 +89,7 @@ export function createCoordinatorSide(
       scheduler,
       logger: loggers.get('org.apache.kafka.coordinator.transaction.RPCProducerIdManager'),
       brokerEpoch: () => incarnation.brokerEpoch,
+      idMin: () => (parts.image().nextProducerId >= PRODUCER_ID_GAP ? PRODUCER_ID_GAP : 0),
       idsInLogs: () => [...broker.logs.logs()].flatMap((log) => log.activeProducers.map((one) => one.producerId)),
     },
   )

@@ -37,6 +37,7 @@ export function followMetadata(
       broker.tiering.publish(image)
       broker.replicas.publish(image, changes, previous)
       broker.backup.publish()
+      broker.links.publish(image)
       broker.trash.publish(image, changes, previous)
       broker.groups.publish(image, changes, previous)
       broker.share.coordinator.publish(image, changes, previous)

@@ -6,6 +6,7 @@ import {
   CLUSTER_RESOURCE,
   grownReplicas,
   minInsyncReplicas,
+  readOnlyReason,
   restorableTopic,
   runningOperation,
   topicOverrides,
@@ -76,6 +77,7 @@ function topicOf(name: string, { image, dynamicConfig }: ServiceDependencies): S
   return {
     id: topic.id,
     partitionCount: topic.partitions.length,
+    readOnlyReason: readOnlyReason(image().links, topic.id),
     get isCompacted() {
       return dynamicConfig.topicConfig(name).cleanupPolicy.join() === 'compact'
     },

@@ -195,6 +195,7 @@ function brokerServices(
     reports: reporter!,
     tiering: broker.tiering,
     backup: broker.backup,
+    links: broker.links,
     peerServices,
     readReplicaBatches: replicas.readBatches.bind(replicas),
   }

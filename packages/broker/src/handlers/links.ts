@@ -1,0 +1,65 @@
+/** Serves the requests of `kavka link`, and those between brokers for the status of a link. */
+import { ApiKey, ErrorCode } from '@kavka/protocol'
+import type { ApiMessages, ExtensionApiName } from '@kavka/protocol'
+import { auditedRequest, CLUSTER } from '../security/authorizer.ts'
+import type { AnyApiHandler } from './api-table.ts'
+import type { ApiHandler } from './handler.ts'
+import type { BrokerServices } from './services.ts'
+
+type Handler<Name extends ExtensionApiName> = ApiHandler<
+  ApiMessages[Name]['request'],
+  ApiMessages[Name]['response'],
+  BrokerServices,
+  'Describe Topic' | 'Describe Group'
+>
+
+const refused = (errorCode: number): { readonly errorCode: number } => ({ errorCode })
+const resultOf = (value: unknown) =>
+  ({ kind: 'response', body: { result: Buffer.from(JSON.stringify(value)) } }) as const
+
+/** A link makes the brokers connect to an address, and it creates ACLs. */
+const alterLink: Handler<'AlterLink'> = {
+  apiKey: ApiKey.AlterLink,
+  versions: [0, 0],
+  access: { needs: () => [['Alter Cluster', CLUSTER]], refused },
+  async handle(request, context, { links, audit }) {
+    const audited = auditedRequest(context)
+    return {
+      kind: 'response',
+      body: await (await links.load()).commands.serve(request, (change) => audit.changed(audited, [change])),
+    }
+  },
+}
+
+const describeLinks: Handler<'DescribeLinks'> = {
+  apiKey: ApiKey.DescribeLinks,
+  versions: [0, 0],
+  access: { needs: () => [['Describe Cluster', CLUSTER]], refused },
+  async handle({ name, origins }, _context, services, may) {
+    const { byId, topics } = services.image().links
+    const named = [...byId.values()].filter((link) => name === null || link.name === name)
+    if (name !== null && named.length === 0)
+      return {
+        kind: 'response',
+        body: { errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage: 'No link has this name. See `kavka link list`' },
+      }
+    if (byId.size + topics.size === 0) return resultOf([])
+    const links = await services.links.load()
+    const visible = {
+      topic: (topic: string) => may('Describe Topic', topic),
+      group: (group: string) => may('Describe Group', group),
+    }
+    return resultOf(
+      origins ? links.origins(visible) : await Promise.all(named.map((link) => links.status(link, visible))),
+    )
+  },
+}
+
+const linkProgress: Handler<'LinkProgress'> = {
+  apiKey: ApiKey.LinkProgress,
+  versions: [0, 0],
+  handle: async ({ linkId, promoting }, _context, { links }) =>
+    resultOf((await links.load()).progress(linkId, promoting)),
+}
+
+export const linkHandlers: readonly AnyApiHandler<BrokerServices>[] = [alterLink, describeLinks, linkProgress]

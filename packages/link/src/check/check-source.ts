@@ -1,0 +1,205 @@
+/** `kavka link check`: tries each request that a link sends, from a broker and with the link's credentials. */
+import { BrokerError, leaderSource, listed, offsetsAt, OffsetTime } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import type { Result } from '@kavka/kernel'
+import { BATCH_HEADER_BYTES, batchMagic, topicPartitionName } from '@kavka/protocol'
+import type { LinkCheck, LinkFinding, LinkRecord } from '@kavka/protocol'
+import { attempt, attemptEach } from '../attempts.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { aclsOf, missingUsersOf, NO_AUTHORIZER, quotasOf } from '../source/access-entries.ts'
+import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
+import { scopeOf } from '../source/link-scope.ts'
+import { withSource } from '../source/source.ts'
+import type { Source } from '../source/source.ts'
+import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
+import { diskFinding, partitionSizes } from './disk-usage.ts'
+import { schemaFinding, topicFindings } from './topic-findings.ts'
+import type { CheckedTopic } from './topic-findings.ts'
+
+type Outcome = Result<unknown, Error>
+
+/** The magic byte is the last of these in all message formats. */
+const PREFIX_BYTES = 17
+
+export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkCheck> {
+  return withSource(ports, link, async (source) => {
+    const { client } = source
+    await source.reach()
+    for (const [{ nodeId }, result] of await attemptEach(client.cluster.brokers, (broker) =>
+      client.connectTo(broker.nodeId),
+    ))
+      if (!result.ok)
+        throw new Error(
+          `Broker ${ports.nodeId} failed to reach the advertised address of source broker ${nodeId}: ${result.error.message}`,
+        )
+    const [{ topics, reads }, groups, access] = await Promise.all([
+      checkTopics(ports, link, source),
+      checkGroups(link, client),
+      checkAccess(ports, link, client),
+    ])
+    const copied = topics.filter(({ obstacle }) => obstacle === null)
+    const isTiered = link.configs.some(({ name }) => name === 'remote.storage.enable')
+    const none: LinkFinding = {
+      level: 'warning',
+      subject: 'topics',
+      message: "No topic matches. The source hides the topics that the link's principal may not describe",
+    }
+    return {
+      sourceClusterId: client.cluster.clusterId ?? '',
+      sourceBrokers: client.cluster.brokers.length,
+      topics: topics.map(({ name, partitions, sizeBytes, obstacle }) => ({
+        name,
+        partitions: partitions.length,
+        sizeBytes,
+        obstacle,
+      })),
+      groups: groups.count,
+      ...access.counts,
+      permissions: [
+        { operation: 'Read', resource: 'topics', purpose: 'records and producers', isGranted: isGranted(reads) },
+        {
+          operation: 'DescribeConfigs',
+          resource: 'topics',
+          purpose: 'topic settings',
+          isGranted: topics.length === 0 ? null : topics.every(({ obstacle }) => obstacle !== CONFIGS_DENIED),
+        },
+        { operation: 'Describe', resource: 'groups', purpose: 'committed offsets', isGranted: groups.isGranted },
+        ...access.permissions,
+      ],
+      findings: [
+        ...(topics.length === 0 ? [none] : topicFindings(topics, ports.image().brokers.size)),
+        ...groups.findings,
+        ...access.findings,
+        await diskFinding(ports.local, copied, isTiered),
+        schemaFinding(topics, ports.config()),
+      ],
+    }
+  })
+}
+
+async function checkTopics(
+  ports: LinkPorts,
+  link: LinkRecord,
+  source: Source,
+): Promise<{ topics: CheckedTopic[]; reads: Outcome[] }> {
+  const sizes = await attempt(() => partitionSizes(source.client))
+  const reads = await attemptEach(await surveyTopics(ports, link, source), ({ name }) =>
+    startsInOldFormat(source.client, name),
+  )
+  const topics = reads.map(([topic, read]) => {
+    const sizeBytes = topic.partitions.reduce(
+      (sum, _, partition) =>
+        sum + ((sizes.ok ? sizes.value.get(topicPartitionName({ topic: topic.name, partition })) : null) ?? NaN),
+      0,
+    )
+    const obstacle = topic.obstacle ?? (read.ok ? null : `Failed to read the records: ${read.error.message}`)
+    return {
+      ...topic,
+      obstacle,
+      hasOldFormat: read.ok && read.value,
+      sizeBytes: Number.isNaN(sizeBytes) ? null : sizeBytes,
+    }
+  })
+  return { topics, reads: reads.map(([, read]) => read) }
+}
+
+async function startsInOldFormat(client: KafkaClient, topic: string): Promise<boolean> {
+  const first = { topic, partition: 0 }
+  const [offset = 0] = await offsetsAt(client, [first], OffsetTime.EARLIEST)
+  const data = await leaderSource(client, first).fetch(offset, {
+    isolation: 'read_uncommitted',
+    bytesMax: BATCH_HEADER_BYTES,
+  })
+  return (
+    'records' in data && data.records !== null && data.records.length >= PREFIX_BYTES && batchMagic(data.records, 0) < 2
+  )
+}
+
+async function checkGroups(link: LinkRecord, client: KafkaClient) {
+  const scope = scopeOf(link)
+  const all = await attempt(async () => (link.groupPattern === '' ? [] : groupsOf(client)))
+  const reads = await attemptEach(all.ok ? all.value.filter(({ groupId }) => scope.group(groupId)) : [], (group) =>
+    offsetsOf(client, group, false),
+  )
+  const failed = reads.filter(([, { ok }]) => !ok)
+  return {
+    count: all.ok
+      ? reads.filter(([, read]) => read.ok && read.value.some(({ topic }) => scope.topic(topic))).length
+      : null,
+    isGranted: isGranted(reads.map(([, read]) => read)),
+    findings: [
+      ...errorOf('groups', 'the list of groups', all),
+      ...failed
+        .slice(0, 1)
+        .flatMap(([, read]) =>
+          errorOf('groups', `the offsets of ${listed(failed.map(([{ groupId }]) => groupId))}`, read),
+        ),
+    ],
+  }
+}
+
+async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkRecord, client: KafkaClient) {
+  const [acls, quotas, users] = await Promise.all([
+    attempt(() => aclsOf(client)),
+    attempt(() => quotasOf(client)),
+    attempt(() => missingUsersOf(ports, client)),
+  ])
+  const counts = {
+    acls: copiesAcls ? (acls.ok ? (acls.value?.length ?? 0) : null) : 0,
+    quotas: copiesQuotas ? (quotas.ok ? (quotas.value?.length ?? null) : null) : 0,
+    missingUsers: users.ok ? users.value : null,
+  }
+  const findings = [
+    ...(copiesAcls ? errorOf('acls', 'the ACLs', acls) : []),
+    ...(copiesQuotas ? errorOf('quotas', 'the quotas', quotas) : []),
+  ]
+  const add = (level: LinkFinding['level'], subject: LinkFinding['subject'], message: string): void =>
+    void findings.push({ level, subject, message })
+  if (counts.acls !== 0 && (await aclsOf(ports.local)) === null) add('error', 'acls', NO_AUTHORIZER)
+  else if (counts.acls !== 0)
+    add(
+      'note',
+      'acls',
+      'Broker settings are not copied. Compare super.users, allow.everyone.if.no.acl.found and ssl.principal.mapping.rules yourself',
+    )
+  if (quotas.ok && counts.quotas === null)
+    add('warning', 'quotas', 'The source cannot list quotas (Kafka before 2.6). Create them with `kavka quota set`')
+  if (counts.missingUsers === null)
+    add(
+      'warning',
+      'users',
+      'The source does not list its SCRAM users. That needs Kafka 2.7 and Describe on the cluster',
+    )
+  else if (counts.missingUsers.length > 0)
+    add(
+      'warning',
+      'users',
+      `SCRAM passwords cannot be read. Create these users with \`kavka user create\`: ${listed(counts.missingUsers)}`,
+    )
+  const permissions = [
+    {
+      operation: 'Describe',
+      resource: 'cluster',
+      purpose: 'the list of groups, ACLs, users and sizes',
+      isGranted: isGranted([acls]),
+    },
+    ...(copiesQuotas
+      ? [{ operation: 'DescribeConfigs', resource: 'cluster', purpose: 'quotas', isGranted: isGranted([quotas]) }]
+      : []),
+  ]
+  return { counts, findings, permissions }
+}
+
+function isGranted(outcomes: readonly Outcome[]): boolean | null {
+  if (
+    outcomes.some(
+      (one) => !one.ok && one.error instanceof BrokerError && one.error.errorName.endsWith('AUTHORIZATION_FAILED'),
+    )
+  )
+    return false
+  return outcomes.length > 0 && outcomes.every(({ ok }) => ok) ? true : null
+}
+
+function errorOf(subject: LinkFinding['subject'], what: string, outcome: Outcome): LinkFinding[] {
+  return outcome.ok ? [] : [{ level: 'error', subject, message: `Failed to read ${what}: ${outcome.error.message}` }]
+}

@@ -1,0 +1,44 @@
+/** Compares the size of the source's topics with the free disk space of this cluster. */
+import { bytesText, describeLogDirs } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkFinding } from '@kavka/protocol'
+import type { CheckedTopic } from './topic-findings.ts'
+
+/** The size of the largest replica, by partition name. Old versions of Kafka return nothing instead of a denial. */
+export async function partitionSizes(client: KafkaClient): Promise<Map<string, number>> {
+  const sizes = new Map<string, number>()
+  for (const { replicas } of await directoriesOf(client, null))
+    for (const replica of replicas) {
+      const name = topicPartitionName(replica)
+      sizes.set(name, Math.max(sizes.get(name) ?? 0, replica.partitionSize))
+    }
+  return sizes
+}
+
+export async function diskFinding(
+  local: KafkaClient,
+  topics: readonly CheckedTopic[],
+  isTiered: boolean,
+): Promise<LinkFinding> {
+  if (topics.some(({ sizeBytes }) => sizeBytes === null))
+    return {
+      level: 'warning',
+      subject: 'disk',
+      message: 'The source does not report the size of all topics, so the disk space was not checked',
+    }
+  await local.refresh([])
+  const freeBytes = (await directoriesOf(local, [])).reduce((sum, { usableBytes }) => sum + Math.max(0, usableBytes), 0)
+  const neededBytes = topics.reduce((sum, { sizeBytes, replicationFactor }) => sum + sizeBytes! * replicationFactor, 0)
+  return {
+    level: neededBytes > freeBytes && !isTiered ? 'error' : neededBytes > 0.8 * freeBytes ? 'warning' : 'note',
+    subject: 'disk',
+    message: `All replicas need ${bytesText(neededBytes)}, plus any records in the source's tiered storage. The log directories report ${bytesText(freeBytes)} free in total`,
+  }
+}
+
+async function directoriesOf(client: KafkaClient, partitions: [] | null) {
+  return (
+    await Promise.all(client.cluster.brokers.map(({ nodeId }) => describeLogDirs(client, nodeId, partitions)))
+  ).flat()
+}

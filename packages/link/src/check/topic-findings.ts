@@ -1,0 +1,93 @@
+/** What this cluster would treat differently in the source's topics. Pure. */
+import { groupBy, listed } from '@kavka/client'
+import type { BrokerConfig } from '@kavka/kernel'
+import type { LinkFinding } from '@kavka/protocol'
+import type { SurveyedTopic } from '../source/topic-survey.ts'
+
+export interface CheckedTopic extends SurveyedTopic {
+  readonly hasOldFormat: boolean
+  readonly sizeBytes: number | null
+}
+
+const SHORT_RETENTION_MS = 3_600_000
+const SCHEMAS_TOPIC = '_schemas'
+
+/** Topics with the same finding share one line. */
+export function topicFindings(topics: readonly CheckedTopic[], brokers: number): LinkFinding[] {
+  const all = topics.flatMap((topic) =>
+    Array.from(findingsOf(topic, brokers), (finding) => ({ finding, name: topic.name })),
+  )
+  return Array.from(
+    groupBy(all, ({ finding }) => finding.message),
+    ([message, same]) => ({
+      ...same[0]!.finding,
+      message: `${same.length === 1 ? 'Topic' : 'Topics'} ${listed(same.map(({ name }) => name))}: ${message}`,
+    }),
+  )
+}
+
+function* findingsOf(topic: CheckedTopic, brokers: number): Generator<LinkFinding> {
+  const { obstacle, configs, replicationFactor, sourceReplicas } = topic
+  if (obstacle !== null) return yield { level: 'error', subject: 'topics', message: obstacle }
+  for (const message of topic.omitted) yield { level: 'warning', subject: 'settings', message }
+  if (topic.hasOldFormat)
+    yield {
+      level: 'note',
+      subject: 'formats',
+      message:
+        'Records in the message formats before Kafka 0.11 are converted, with the same offsets. Clients before 0.11 cannot read them here',
+    }
+  if (replicationFactor > brokers)
+    yield {
+      level: 'error',
+      subject: 'replicas',
+      message: `The replication factor ${replicationFactor} exceeds the number of brokers (${brokers})`,
+    }
+  else if (replicationFactor !== sourceReplicas)
+    yield {
+      level: replicationFactor < sourceReplicas ? 'warning' : 'note',
+      subject: 'replicas',
+      message: `The replication factor will be ${replicationFactor} instead of ${sourceReplicas}`,
+    }
+  else if (replicationFactor === 1 && brokers > 1)
+    yield {
+      level: 'warning',
+      subject: 'replicas',
+      message: 'The replication factor will be 1, as in the source. Use --replication-factor for more',
+    }
+  const policy = configs['cleanup.policy'] ?? ''
+  for (const key of [
+    ...(policy.includes('compact') ? ['delete.retention.ms'] : []),
+    ...(policy.includes('delete') ? ['retention.ms'] : []),
+  ]) {
+    const retentionMs = Number(configs[key] ?? -1)
+    if (retentionMs >= 0 && retentionMs < SHORT_RETENTION_MS)
+      yield {
+        level: 'warning',
+        subject: 'settings',
+        message: `${key} is only ${retentionMs}. A partition can stop if the copy is behind for longer`,
+      }
+  }
+}
+
+export function schemaFinding(topics: readonly CheckedTopic[], config: BrokerConfig): LinkFinding {
+  const copied = (name: string): boolean => topics.some((topic) => topic.name === name && topic.obstacle === null)
+  const own = config.kavkaSchemaRegistryTopic
+  if (config.kavkaSchemaRegistryEnable && copied(own))
+    return {
+      level: 'note',
+      subject: 'schemas',
+      message: `Schemas keep their IDs. The built-in registry serves them from topic ${own}, and accepts changes after its promotion`,
+    }
+  if (copied(SCHEMAS_TOPIC))
+    return {
+      level: 'warning',
+      subject: 'schemas',
+      message: `Topic ${SCHEMAS_TOPIC} is copied, but no built-in registry serves it. See kavka.schema.registry.enable and kavka.schema.registry.topic`,
+    }
+  return {
+    level: 'note',
+    subject: 'schemas',
+    message: `No topic ${own} is copied. If you use a schema registry, run \`kavka schema import\``,
+  }
+}

@@ -1,0 +1,238 @@
+/** Promotion and failover. Both can be repeated: topics that are no longer linked are only reported. */
+import { counted, listed, offsetsAt, OffsetTime } from '@kavka/client'
+import { isReadOnlyCopy } from '@kavka/controller'
+import type { LinkedTopic } from '@kavka/controller'
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+import { changeLink, partitionsOf } from '../link-metadata.ts'
+import type { NamedPartition } from '../link-metadata.ts'
+import { withSource } from '../source/source.ts'
+import type { Source } from '../source/source.ts'
+import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
+import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { linkOf, selectedTopics } from './command.ts'
+import type { Command } from './command.ts'
+import { sourceEnds, writersSince } from './source-writers.ts'
+import type { SourceEnds } from './source-writers.ts'
+
+const SENTENCES_MAX = 20
+
+export function promote(command: Command): Promise<LinkCutover> {
+  const link = linkOf(command)
+  return withSource(command.ports, link, async (source) => {
+    const runner = command.runnerOf(link.linkId)
+    if (link.state === 'paused') return refused([`Link ${link.name} is paused. Run \`kavka link resume ${link.name}\``])
+    const problems =
+      link.state === 'ended'
+        ? []
+        : await Promise.all([runner.sync('topics'), runner.sync('acls'), runner.sync('quotas')])
+    const unsynced = problems
+      .flat()
+      .filter(
+        ({ name }) => name === null || command.request.topics.length === 0 || command.request.topics.includes(name),
+      )
+    if (unsynced.length > 0) return refused(unsynced.map(textOf))
+    const topics = cutoverTopics(command, link)
+    const linked = topics.filter(({ state }) => state === 'linked')
+    const obstacles = linked.length === 0 ? [] : await obstaclesToPromotion(command, link, source, linked)
+    if (obstacles.length > 0) return refused(obstacles)
+    const names = new Set(linked.map(({ name }) => name))
+    const active = runner.groups.groups.filter(
+      (group) => group.hasSourceMembers && group.topics.some((name) => names.has(name)),
+    )
+    const warnings = active.map(
+      ({ groupId }) =>
+        `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again`,
+    )
+    const partitions = await release(command, link, topics, 'promoted')
+    if (command.request.validateOnly) return { obstacles, warnings: shortened(warnings), partitions }
+    const late = await withLateWrites(source, partitions)
+    return { obstacles, warnings: shortened([...late.warnings, ...warnings]), partitions: late.partitions }
+  })
+}
+
+export async function failOver(command: Command): Promise<LinkCutover> {
+  const link = linkOf(command)
+  const topics = cutoverTopics(command, link)
+  const { groupsAgeMs, problems } = command.runnerOf(link.linkId).report
+  const warnings = [
+    groupsAgeMs === null
+      ? 'The age of the copied committed offsets is unknown'
+      : `Committed offsets were last copied ${Math.ceil(groupsAgeMs / 1_000)} s ago. Groups read the records after them again`,
+    ...problems.filter(({ name }) => name !== null).map(textOf),
+    ...topics
+      .flatMap(partitionsOf)
+      .filter(({ stopReason }) => stopReason !== '')
+      .map(stopText),
+  ]
+  return {
+    obstacles: [],
+    warnings: shortened(warnings),
+    partitions: await release(command, link, topics, 'failed-over'),
+  }
+}
+
+function cutoverTopics(command: Command, link: LinkRecord): LinkedTopic[] {
+  const topics = selectedTopics(command, link)
+  return topics.some(isReadOnlyCopy) ? topics.filter(isReadOnlyCopy) : topics
+}
+
+async function obstaclesToPromotion(
+  command: Command,
+  link: LinkRecord,
+  source: Source,
+  topics: readonly LinkedTopic[],
+): Promise<string[]> {
+  const { ports, request } = command
+  const { client } = source
+  const partitions = topics.flatMap(partitionsOf)
+  const names = new Set(topics.map(({ name }) => name))
+  const stopped = partitions.filter(({ stopReason }) => stopReason !== '')
+  if (stopped.length > 0) return stopped.map(stopText)
+  await source.topics([...names])
+  const ends = await sourceEnds(client, partitions)
+  const sinceMs = ports.scheduler.monotonicMs()
+  await client.pause(Math.max(0, request.quietMs))
+  const checks = [
+    () => writersSince(client, ends),
+    async () => {
+      const wait = { linkId: link.linkId, timeoutMs: request.timeoutMs, promoting: [...names] }
+      return incomplete(
+        await awaitProgress(ports, wait, (progress) => incomplete(progress, ends, sinceMs).length === 0),
+        ends,
+        sinceMs,
+      )
+    },
+    async () => {
+      const runner = command.runnerOf(link.linkId)
+      const problems = await runner.sync('groups', names)
+      const behind = runner.groups.groups.filter((group) => group.behind.some((name) => names.has(name)))
+      return problems.length > 0
+        ? problems.map(textOf)
+        : behind.map(({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`)
+    },
+    async () => {
+      const now = await source.topics([...names])
+      const grown = topics.filter(({ name, partitions: { size } }) => now.get(name)?.partitions.length !== size)
+      return grown.map(
+        ({ name }) => `Topic ${name} has a different number of partitions in the source. Repeat the command`,
+      )
+    },
+    () => writersSince(client, ends),
+  ]
+  for (const check of checks) {
+    const obstacles = await check()
+    if (obstacles.length > 0) return obstacles
+  }
+  return []
+}
+
+function incomplete(progress: ClusterProgress, { partitions, endOffsets }: SourceEnds, sinceMs: number): string[] {
+  return partitions.flatMap((partition, index) => {
+    const subject = `Partition ${topicPartitionName(partition)}`
+    const copied = progress.of(partition)
+    if (copied === null) return `${subject} has no leader that responds. Run \`kavka cluster health\``
+    if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
+    if (copied.endOffset !== endOffsets[index])
+      return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source`
+    if (copied.openTransactions > 0)
+      return `${subject} lacks the marker of a transaction that has ended in the source. A failover would abort it`
+    return progress.isConfirmedSince(partition, sinceMs)
+      ? []
+      : `${subject} has not been compared with the source during this command`
+  })
+}
+
+async function release(
+  command: Command,
+  { linkId, name }: LinkRecord,
+  topics: readonly LinkedTopic[],
+  state: 'promoted' | 'failed-over',
+): Promise<LinkCutover['partitions']> {
+  const { ports, request } = command
+  const current = (): NamedPartition[] =>
+    topics.flatMap((topic) => partitionsOf(ports.image().links.topics.get(topic.topicId) ?? topic))
+  const before = await clusterProgress(ports, linkId)
+  // A leader reports its partition until it accepts writes.
+  const isWritable = (progress: ClusterProgress, record: NamedPartition): boolean =>
+    record.nextOffset >= 0 && progress.of(record) === null
+  let after = before
+  if (!request.validateOnly) {
+    command.checkAwaited()
+    await changeLink(ports, linkId, {
+      kind: 'release',
+      topicIds: topics.map(({ topicId }) => topicId),
+      state,
+      endsLink: request.topics.length === 0,
+    })
+    for (const topic of topics)
+      if (topic.state === 'linked')
+        command.changed(`topic ${topic.name} of cluster link ${name} ${state.replace('-', ' ')}`)
+    after = await awaitProgress(ports, { linkId, timeoutMs: request.timeoutMs }, (progress) =>
+      current().every((record) => isWritable(progress, record)),
+    )
+  }
+  return current().map((record) => {
+    const known = before.of(record)
+    const cutOffset = record.cutOffset < 0 ? (known?.endOffset ?? null) : record.cutOffset
+    return {
+      topic: record.topic,
+      partition: record.partition,
+      isWritable: isWritable(after, record),
+      cutOffset,
+      missingRecords: known?.sourceEndOffset == null ? null : Math.max(0, known.sourceEndOffset - cutOffset!),
+      lagMs: state === 'promoted' ? 0 : known?.lagMs == null ? null : Math.max(known.lagMs, known.lastFetchAgeMs ?? 0),
+      abortedTransactions:
+        record.nextOffset < 0 ? (known?.openTransactions ?? null) : record.nextOffset - record.cutOffset,
+    }
+  })
+}
+
+/** A link only reads the source, so it cannot keep a producer from writing after the last check. */
+async function withLateWrites(
+  source: Source,
+  partitions: LinkCutover['partitions'],
+): Promise<Omit<LinkCutover, 'obstacles'>> {
+  const ends = await attempt(() => source.reach().then(() => offsetsAt(source.client, partitions, OffsetTime.LATEST)))
+  const checked = partitions.map((one, index) => ({
+    ...one,
+    missingRecords: ends.ok && one.cutOffset !== null ? Math.max(0, ends.value[index]! - one.cutOffset) : null,
+  }))
+  if (!ends.ok)
+    return {
+      partitions: checked,
+      warnings: [
+        `Failed to check the source for late writes: ${ends.error.message}. Repeat the command to check again`,
+      ],
+    }
+  const late = checked
+    .filter(({ missingRecords }) => (missingRecords ?? 0) > 0)
+    .map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`)
+  return {
+    partitions: checked,
+    warnings:
+      late.length === 0
+        ? []
+        : [`The source has records that were not copied: ${listed(late)}. Stop their producer, and send them again`],
+  }
+}
+
+function refused(obstacles: readonly string[]): LinkCutover {
+  return { obstacles: shortened([...new Set(obstacles)]), warnings: [], partitions: [] }
+}
+
+function shortened(sentences: readonly string[]): readonly string[] {
+  const omitted = sentences.length - SENTENCES_MAX
+  return omitted <= 0
+    ? sentences
+    : [...sentences.slice(0, SENTENCES_MAX), `This list omits ${counted(omitted, 'line')}`]
+}
+
+function stopText(record: NamedPartition): string {
+  return `Partition ${topicPartitionName(record)} has stopped. ${record.stopMessage}`
+}
+
+function textOf({ subject, name, message }: LinkProblem): string {
+  return name === null ? message : `${subject === 'groups' ? 'Group' : 'Topic'} ${name}: ${message}`
+}

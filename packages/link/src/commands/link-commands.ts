@@ -1,0 +1,130 @@
+/** Serves AlterLink. A command runs in the background, and its client repeats the request until the result is there. */
+import { BrokerError, ClientClosedError } from '@kavka/client'
+import { runnerOf } from '@kavka/controller'
+import { Signal } from '@kavka/kernel'
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import type { AlterLinkRequest, AlterLinkResponse, Encodable, LinkResults, Uuid } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+import { checkSource } from '../check/check-source.ts'
+import { changeLink } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import type { LinkRunner } from '../sync/link-runner.ts'
+import { verifyTopics } from '../verify/verify-topics.ts'
+import { invalid, linkOf, selectedTopics } from './command.ts'
+import type { Command } from './command.ts'
+import { failOver, promote } from './cutover.ts'
+import { newLink } from './link-settings.ts'
+import { createLink, setLink, setState } from './manage.ts'
+import { resolveStops } from './resolve.ts'
+import { reverse } from './reverse.ts'
+
+type Response = Encodable<AlterLinkResponse>
+
+interface Job {
+  response: Response | null
+  askedMs: number
+}
+
+const ACTIONS: { readonly [Action in keyof LinkResults]: (command: Command) => Promise<LinkResults[Action]> } = {
+  check: ({ ports, request }) => checkSource(ports, newLink(request)),
+  create: createLink,
+  reverse,
+  set: setLink,
+  pause: (command) => setState(command, 'paused'),
+  resume: (command) => setState(command, 'active'),
+  delete: (command) => setState(command, 'removed'),
+  promote,
+  failover: failOver,
+  resolve: resolveStops,
+  verify: (command) =>
+    verifyTopics(command.ports, linkOf(command), selectedTopics(command, linkOf(command)), command.checkAwaited),
+}
+
+const RESPONSE_WAIT_MS = 1_000
+const ABANDONED_MS = 5_000
+const KEPT_MS = 120_000
+const RUNNING_MAX = 64
+const MESSAGE_LENGTH_MAX = 2_000
+
+export class LinkCommands {
+  readonly #ports: LinkPorts
+  readonly #runnerOf: (linkId: Uuid) => LinkRunner | null
+  readonly #jobs = new Map<Uuid, Job>()
+  readonly #completed = new Signal()
+
+  constructor(ports: LinkPorts, findRunner: (linkId: Uuid) => LinkRunner | null) {
+    this.#ports = ports
+    this.#runnerOf = findRunner
+  }
+
+  async serve(request: AlterLinkRequest, audit: (change: string) => void): Promise<Response> {
+    const { scheduler, image, nodeId } = this.#ports
+    const { commandId } = request
+    const nowMs = scheduler.monotonicMs()
+    for (const [id, { response, askedMs }] of this.#jobs)
+      if (response !== null && nowMs - askedMs > KEPT_MS) this.#jobs.delete(id)
+    const job = this.#jobs.get(commandId) ?? { response: null, askedMs: nowMs }
+    job.askedMs = nowMs
+    if (!this.#jobs.has(commandId)) {
+      if (runnerOf(image()) !== nodeId) return { errorCode: ErrorCode.NOT_COORDINATOR, runnerId: runnerOf(image()) }
+      if (commandId === ZERO_UUID || !Object.hasOwn(ACTIONS, request.action))
+        return {
+          errorCode: ErrorCode.INVALID_REQUEST,
+          errorMessage: 'The request needs a command ID and a known action',
+        }
+      if ([...this.#jobs.values()].filter(({ response }) => response === null).length >= RUNNING_MAX)
+        return {
+          errorCode: ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+          errorMessage: `${RUNNING_MAX} link commands are running. Retry later`,
+        }
+      this.#jobs.set(commandId, job)
+      // The values are views of the request frame, whose memory is reused after the first response.
+      const properties = request.properties?.map(({ name, value }) => ({ name, value: Buffer.from(value) })) ?? null
+      void this.#run(job, { ...request, properties }, audit)
+    }
+    await this.#completed.until(() => job.response !== null, scheduler, RESPONSE_WAIT_MS)
+    if (job.response?.errorCode !== ErrorCode.NOT_COORDINATOR) return { ...job.response, runnerId: nodeId }
+    this.#jobs.delete(commandId)
+    return job.response
+  }
+
+  async #run(job: Job, request: AlterLinkRequest, audit: (change: string) => void): Promise<void> {
+    const ports = this.#ports
+    const command: Command = {
+      ports,
+      request,
+      runnerOf: (linkId) => {
+        const runner = this.#runnerOf(linkId)
+        if (runner === null) throw new BrokerError(ErrorCode.NOT_COORDINATOR)
+        return runner
+      },
+      changed: (change) => {
+        audit(change)
+        ports.logger.info(
+          { event: 'link-changed', link: request.name, action: request.action },
+          change.replace(/^./, (first) => first.toUpperCase()),
+        )
+      },
+      checkAwaited: () => {
+        if (ports.scheduler.monotonicMs() - job.askedMs > ABANDONED_MS)
+          throw invalid('The command was cancelled, because its client stopped waiting. Repeat it')
+      },
+    }
+    const result = await attempt<object>(async () => {
+      await changeLink(ports, ZERO_UUID, { kind: 'barrier' })
+      return ACTIONS[request.action as keyof LinkResults](command)
+    })
+    job.response = result.ok ? { result: Buffer.from(JSON.stringify(result.value)) } : responseTo(result.error)
+    this.#completed.notify()
+  }
+}
+
+function responseTo(error: Error): Response {
+  const errorCode =
+    error instanceof ClientClosedError
+      ? ErrorCode.NOT_COORDINATOR
+      : error instanceof BrokerError
+        ? error.code
+        : ErrorCode.INVALID_REQUEST
+  return { errorCode, errorMessage: error.message.slice(0, MESSAGE_LENGTH_MAX) }
+}

@@ -1,0 +1,76 @@
+/** Creates, changes and deletes links. */
+import { BrokerError } from '@kavka/client'
+import { ErrorCode } from '@kavka/protocol'
+import type { LinkRecord, LinkResults } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+import { changeLink, topicsOf } from '../link-metadata.ts'
+import { aclsOf, NO_AUTHORIZER } from '../source/access-entries.ts'
+import { propertiesOf, withSource } from '../source/source.ts'
+import { findLink, invalid, linkOf } from './command.ts'
+import type { Command } from './command.ts'
+import { newLink, withSettings } from './link-settings.ts'
+
+export async function createLink(command: Command): Promise<LinkResults['create']> {
+  const link = await prepareLink(command)
+  await storeNewLink(command, link)
+  const runner = command.runnerOf(link.linkId)
+  const problems = await Promise.all([runner.sync('topics'), runner.sync('acls'), runner.sync('quotas')])
+  void runner.sync('groups')
+  return { topics: topicsOf(command.ports.image(), link).map(({ name }) => name), problems: problems.flat() }
+}
+
+/** Returns the existing link if an earlier runner has begun this command, or if a reversal is repeated. */
+export async function prepareLink(command: Command): Promise<LinkRecord> {
+  const wanted = newLink(command.request)
+  const known = findLink(command)
+  if (known === undefined) return tested(command, wanted)
+  if (known.linkId === wanted.linkId || (wanted.isReversed && known.isReversed && known.state !== 'ended')) return known
+  throw new BrokerError(
+    ErrorCode.DUPLICATE_RESOURCE,
+    `Link ${known.name} already exists. Use another name, \`kavka link set\` or \`kavka link delete\``,
+  )
+}
+
+export async function storeNewLink(command: Command, link: LinkRecord): Promise<void> {
+  if (findLink(command)?.linkId === link.linkId) return
+  command.checkAwaited()
+  await changeLink(command.ports, link.linkId, { kind: 'put', link })
+  command.changed(`cluster link ${link.name} created from ${propertiesOf(link)['bootstrap.servers']}`)
+}
+
+export async function setLink(command: Command): Promise<object> {
+  const link = withSettings(linkOf(command), command.request)
+  return put(command, command.request.properties === null ? link : await tested(command, link), 'changed')
+}
+
+export async function setState(command: Command, state: 'active' | 'paused' | 'removed'): Promise<object> {
+  const link = linkOf(command)
+  if (link.state === 'ended' && state !== 'removed')
+    throw invalid(`Link ${link.name} has ended, because all its topics were promoted or failed over`)
+  const properties = state === 'removed' ? [] : link.properties
+  return put(
+    command,
+    { ...link, state, properties },
+    { active: 'resumed', paused: 'paused', removed: 'deleted' }[state],
+  )
+}
+
+async function put({ ports, changed }: Command, link: LinkRecord, verb: string): Promise<object> {
+  await changeLink(ports, link.linkId, { kind: 'put', link: { ...link, version: link.version + 1 } })
+  changed(`cluster link ${link.name} ${verb}`)
+  return {}
+}
+
+function tested({ ports }: Command, link: LinkRecord): Promise<LinkRecord> {
+  return withSource(ports, link, async (source) => {
+    await source.reach()
+    if (link.copiesAcls && (await aclsOf(ports.local)) === null) {
+      const acls = await attempt(() => aclsOf(source.client))
+      const isDenied =
+        !acls.ok && acls.error instanceof BrokerError && acls.error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+      if (!acls.ok && !isDenied) throw acls.error
+      if (!acls.ok || (acls.value?.length ?? 0) > 0) throw invalid(NO_AUTHORIZER)
+    }
+    return { ...link, sourceClusterId: source.client.cluster.clusterId ?? '' }
+  })
+}

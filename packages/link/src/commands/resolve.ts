@@ -1,0 +1,42 @@
+/** Applies the operator's choice to the stopped partitions that offer it. */
+import { groupBy } from '@kavka/client'
+import { LINK_CHOICES } from '@kavka/protocol'
+import type { LinkResults } from '@kavka/protocol'
+import { changeLink, partitionsOf } from '../link-metadata.ts'
+import { stopOf } from '../status/link-status.ts'
+import { invalid, linkOf, selectedTopics } from './command.ts'
+import type { Command } from './command.ts'
+import { rewindGroups } from './rewound-groups.ts'
+
+export async function resolveStops(command: Command): Promise<LinkResults['resolve']> {
+  const { ports, request } = command
+  const link = linkOf(command)
+  const choice = LINK_CHOICES.find((one) => one === request.choice)
+  if (choice === undefined) throw invalid(`The choice must be one of ${LINK_CHOICES.join(', ')}`)
+  const stopped = selectedTopics(command, link)
+    .filter(({ state }) => state === 'linked')
+    .flatMap(partitionsOf)
+    .flatMap((record) => {
+      const stop = stopOf(ports.image(), record)
+      return stop?.choices.includes(choice) === true ? [{ ...record, stop }] : []
+    })
+  if (stopped.length === 0)
+    throw invalid(`No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``)
+  if (choice === 'rewind')
+    await rewindGroups(
+      command,
+      stopped.map(({ topic, partition, stopOffset }) => ({ topic, partition, offset: stopOffset, records: Infinity })),
+    )
+  for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
+    const partitions = records.map(({ partition, version }) => ({ partition, version }))
+    await changeLink(ports, link.linkId, {
+      kind: 'resolve',
+      topicId,
+      choice,
+      partitions,
+      nowMs: Math.floor(ports.scheduler.wallMs()),
+    })
+    command.changed(`stop of topic ${records[0]!.topic} in cluster link ${link.name} resolved with ${choice}`)
+  }
+  return { partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })) }
+}

@@ -1,0 +1,46 @@
+/** Moves local committed offsets back before a rewind. Otherwise a group would skip the records that get those offsets. */
+import { listed } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
+import type { TopicPartition } from '@kavka/protocol'
+import { attemptEach } from '../attempts.ts'
+import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
+import { invalid } from './command.ts'
+import type { Command } from './command.ts'
+
+export interface Rewind extends TopicPartition {
+  readonly offset: number
+  /** The number of offsets that are set aside. */
+  readonly records: number
+  /** In a reversal, all offsets get this epoch. It is below the later ones, so the link then replaces them. */
+  readonly leaderEpoch?: number
+}
+
+export async function rewindGroups({ ports: { local }, request }: Command, rewinds: readonly Rewind[]): Promise<void> {
+  const byName = new Map(rewinds.map((one) => [topicPartitionName(one), one]))
+  const results = await attemptEach(await groupsOf(local), async (group) => ({
+    isActive: await hasMembers(local, group),
+    offsets: (await offsetsOf(local, group, true)).flatMap((committed) => {
+      const rewind = byName.get(topicPartitionName(committed))
+      return rewind === undefined ? [] : [{ committed, rewind }]
+    }),
+  }))
+  const groups = results.map(([group, result]) => {
+    if (!result.ok)
+      throw invalid(`Failed to read the offsets of group ${group.groupId}: ${result.error.message}. Repeat the command`)
+    return { group, ...result.value }
+  })
+  const reading = groups.filter(({ isActive, offsets }) => isActive && offsets.some(({ rewind }) => rewind.records > 0))
+  if (reading.length > 0)
+    throw invalid(
+      `Stop the consumers of these groups in this cluster first, because they may have read records that will be set aside: ${listed(reading.map(({ group }) => group.groupId))}`,
+    )
+  if (request.validateOnly) return
+  for (const { group, offsets } of groups.filter(({ isActive }) => !isActive)) {
+    const changed = offsets.flatMap(({ committed, rewind }) => {
+      const { offset, leaderEpoch = committed.leaderEpoch } = rewind
+      if (committed.offset > offset) return [{ ...committed, offset, leaderEpoch, metadata: '' }]
+      return leaderEpoch === committed.leaderEpoch || isShareGroup(group) ? [] : [{ ...committed, leaderEpoch }]
+    })
+    await writeOffsets(local, group, changed)
+  }
+}

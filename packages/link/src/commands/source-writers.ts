@@ -1,0 +1,73 @@
+/** Finds out whether anything still writes to partitions of the source. */
+import { counted, groupBy, listed, listTransactions, offsetsAt, OffsetTime, producersFromLeaders } from '@kavka/client'
+import type { KafkaClient, ProducerState } from '@kavka/client'
+import type { TopicPartition } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+
+const LOOKUP = { timeoutMs: 3_000 }
+
+/** The source at the start of a promotion. The lists are in the order of `partitions`. */
+export interface SourceEnds {
+  readonly partitions: readonly TopicPartition[]
+  readonly endOffsets: readonly number[]
+  /** Null before Kafka 2.8. */
+  readonly producers: readonly (readonly ProducerState[] | null)[]
+}
+
+export async function sourceEnds(client: KafkaClient, partitions: readonly TopicPartition[]): Promise<SourceEnds> {
+  const producers = (await producersFromLeaders(client, partitions, LOOKUP)).map(({ value }) => value)
+  return { partitions, producers, endOffsets: await offsetsAt(client, partitions, OffsetTime.LATEST) }
+}
+
+/** Returns a sentence for each topic that has new records or an open transaction. */
+export async function writersSince(client: KafkaClient, before: SourceEnds): Promise<string[]> {
+  const stable = await offsetsAt(client, before.partitions, OffsetTime.LATEST, { isolationLevel: 'read_committed' })
+  const ends = await offsetsAt(client, before.partitions, OffsetTime.LATEST)
+  const busy = before.partitions
+    .map(({ topic, partition }, index) => ({
+      topic,
+      partition,
+      growth: ends[index]! - before.endOffsets[index]!,
+      isOpen: stable[index]! < ends[index]!,
+      earlier: before.producers[index],
+    }))
+    .filter(({ growth, isOpen }) => growth !== 0 || isOpen)
+  if (busy.length === 0) return []
+  const [states, transactions] = await Promise.all([
+    producersFromLeaders(client, busy, LOOKUP),
+    attempt(() => listTransactions(client, {})),
+  ])
+  const names = new Map(
+    (transactions.ok ? transactions.value : []).map((one) => [
+      one.producerId,
+      ` (transactional.id ${one.transactionalId})`,
+    ]),
+  )
+  return Array.from(
+    groupBy(
+      busy.map((one, index) => ({ ...one, now: states[index]!.value })),
+      ({ topic }) => topic,
+    ),
+    ([topic, partitions]) => {
+      const ids = new Set(partitions.flatMap(({ earlier, now }) => activeAmong(now ?? [], earlier ?? [])))
+      const growth = partitions.reduce((sum, one) => sum + Math.abs(one.growth), 0)
+      const evidence =
+        growth > 0
+          ? `received ${counted(growth, 'record')} in the source during the check`
+          : 'has an open transaction in the source, which must end or time out'
+      const unnamed = partitions.some(({ now }) => now === null)
+        ? 'The source does not describe its producers'
+        : 'The source knows only idempotent producers, and none of them has written'
+      return `Topic ${topic} ${evidence}. ${ids.size === 0 ? unnamed : `Active producer IDs: ${listed(Array.from(ids, (id) => `${id}${names.get(id) ?? ''}`))}`}`
+    },
+  )
+}
+
+function activeAmong(now: readonly ProducerState[], earlier: readonly ProducerState[]): number[] {
+  const keyOf = ({ producerId, producerEpoch, lastSequence }: ProducerState): string =>
+    `${producerId} ${producerEpoch} ${lastSequence}`
+  const idle = new Set(earlier.map(keyOf))
+  return now
+    .filter((one) => one.currentTxnStartOffset >= 0 || !idle.has(keyOf(one)))
+    .map(({ producerId }) => producerId)
+}

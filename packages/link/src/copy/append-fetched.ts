@@ -1,0 +1,140 @@
+/** Applies one partition of a Fetch response to the local log. */
+import { ClientError } from '@kavka/client'
+import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
+import type { FetchResponsePartitionData, Offset } from '@kavka/protocol'
+import { emptyBatches } from '@kavka/replication'
+import { conflictBetween, inspectFetched, stamped } from './fetched-run.ts'
+import type { FetchedRun } from './fetched-run.ts'
+import type { LedPartition, Route } from './led-partition.ts'
+import { PATIENCE_MS, stopTruncated } from './source-checks.ts'
+
+export interface Fetched {
+  readonly data: FetchResponsePartitionData
+  readonly sentMs: number
+  readonly sentWallMs: number
+  /** The source would have returned a batch of this partition if it had one (KIP-74). */
+  readonly isExhaustive: boolean
+}
+
+const NO_RECORDS = Buffer.alloc(0)
+const EMPTY_MS = 5_000
+const CHECKPOINT_MS_MIN = 5_000
+const TIER_TIMEOUT_MS = 10_000
+
+export async function appendFetched(led: LedPartition, route: Route, fetched: Fetched): Promise<void> {
+  const { data, sentMs, sentWallMs } = fetched
+  const { view, position } = led
+  const inspected = inspectFetched(data.records ?? NO_RECORDS, position, data.highWatermark, led.record.sourceEpochs)
+  if (!inspected.ok) return unreadable(led, inspected.error)
+  const run = inspected.value
+  if (run.overlap !== null && !(await hasSameLastBatch(led, run.overlap))) return
+  if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
+  led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
+  if (run.batches.length > 0 && !(await append(led, run, data.highWatermark))) return
+  if (!led.isCopying) return
+  const isEmpty = (data.records?.length ?? 0) === 0
+  if (run.overlap !== null || run.batches.length > 0) route.check = 'passed'
+  noteEmptiness(led, route, fetched, isEmpty)
+  led.succeed(sentMs)
+  const startOffset = Math.min(data.logStartOffset, view.highWatermark)
+  if (startOffset > view.records.startOffset) await followStart(led, startOffset)
+  else if (
+    led.tombstonesMs - led.record.tombstonesMs >
+    Math.max(CHECKPOINT_MS_MIN, view.log.config.deleteRetentionMs / 4)
+  )
+    await led.update({ tombstonesMs: led.tombstonesMs })
+}
+
+async function hasSameLastBatch(led: LedPartition, overlap: Buffer): Promise<boolean> {
+  const { position, view } = led
+  const read = await view.log.read({
+    startOffset: (position - 1) as Offset,
+    endOffsetMax: position as Offset,
+    bytesMax: 1,
+    minimum: 'at-least-one-batch',
+  })
+  if (read.kind === 'failed') throw new ClientError(`Failed to read the local log: ${read.message}`)
+  if (read.kind !== 'read') return led.isCopying
+  const conflict = read.sizeBytes === 0 ? null : conflictBetween(Buffer.concat(read.records), overlap)
+  read.memory?.giveBack()
+  if (conflict !== null && led.isCopying)
+    await led.stop(
+      'recreated',
+      `The source has a different record at offset ${conflict}. It has recreated the topic or lost records`,
+    )
+  return conflict === null && led.isCopying
+}
+
+async function append(led: LedPartition, run: FetchedRun, sourceEnd: number): Promise<boolean> {
+  const { view, position, ports } = led
+  const baseOffset = batchBaseOffset(run.batches, 0)
+  if (baseOffset < position && position > view.log.logStartOffset)
+    return stopTruncated(led, baseOffset).then(() => false)
+  if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, sourceEnd).then(() => false)
+  if (
+    run.epochs !== led.record.sourceEpochs &&
+    !(await led.update({ sourceEpochs: run.epochs, tombstonesMs: led.tombstonesMs }))
+  )
+    return false
+  if (!led.isCopying || led.position !== position) return false
+  const outcome = view.appendCopied(stamped(run.batches, position, led.leaderEpoch, view.log.cleaner.isCompacted))
+  if (outcome.kind === 'appended')
+    led.lastAppend = { offset: position, timeMs: ports.scheduler.monotonicMs(), timestampMs: run.lastTimestampMs }
+  else if (outcome.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) led.fail(outcome.message)
+  else await unreadable(led, outcome.message)
+  return outcome.kind === 'appended'
+}
+
+function mayHideTombstone({ view, record, ports, tombstonesMs, position }: LedPartition, gapEnd: number): boolean {
+  const { log } = view
+  return (
+    gapEnd > record.acceptedOffset &&
+    position > log.logStartOffset &&
+    ports.calendar.wallMs() - tombstonesMs >= log.config.deleteRetentionMs
+  )
+}
+
+function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> {
+  const message = `The source has compacted offsets from ${led.position} on while the copy was behind for longer than delete.retention.ms (${led.view.log.config.deleteRetentionMs}). Tombstones and transaction markers may be missing`
+  return led.stop('tombstones', message, sourceEnd)
+}
+
+function unreadable(led: LedPartition, problem: string): Promise<void> {
+  return led.suspect(
+    'unreadable',
+    `The source returns corrupt records from offset ${led.position} on: ${problem.replace(/\.$/, '')}`,
+    PATIENCE_MS,
+  )
+}
+
+/** Older versions of Kafka can compact away the last batches of a log, so that no fetch reaches the high watermark. */
+function noteEmptiness(
+  led: LedPartition,
+  route: Route,
+  { data, isExhaustive, sentMs }: Fetched,
+  isEmpty: boolean,
+): void {
+  if (!isEmpty || led.position >= data.highWatermark || !led.view.log.cleaner.isCompacted) {
+    route.emptySinceMs = null
+    route.emptyEnd = null
+  } else if (isExhaustive && sentMs - (route.emptySinceMs ??= sentMs) >= EMPTY_MS) route.emptyEnd ??= data.highWatermark
+}
+
+/** Before a promotion: uses up the offsets without records at the source's end, which consumers may have committed. */
+export async function skipEmptyEnd(led: LedPartition): Promise<void> {
+  const endOffset = led.route?.emptyEnd ?? null
+  if (endOffset === null) return
+  if (mayHideTombstone(led, endOffset)) return stopForTombstones(led, endOffset)
+  led.route = null
+  const stamp = { partitionLeaderEpoch: led.leaderEpoch, timestamp: -1 }
+  led.view.appendCopied(Buffer.concat(emptyBatches(led.position, endOffset, stamp)))
+}
+
+async function followStart(led: LedPartition, startOffset: number): Promise<void> {
+  const { view, ports } = led
+  if (view.log.config.remoteStorageEnable === true) {
+    const errorCode = await ports.tierOf(view)?.raiseStartOffset(startOffset, TIER_TIMEOUT_MS)
+    if (errorCode !== ErrorCode.NONE || !led.isLeading) return
+  }
+  view.deleteRecordsBefore(startOffset as Offset)
+}

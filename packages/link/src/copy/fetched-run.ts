@@ -1,0 +1,104 @@
+/** Inspects the batches that a fetch has returned for one partition, and prepares them for the local log. Pure. */
+import { failure, success } from '@kavka/kernel'
+import type { Result } from '@kavka/kernel'
+import {
+  BATCH_HEADER_BYTES,
+  batchBaseOffset,
+  batchesIn,
+  batchLastOffset,
+  batchLeaderEpoch,
+  batchMaxTimestamp,
+  batchRecordCount,
+  batchSizeBytes,
+  recordsOf,
+  setBaseOffsetAndLeaderEpoch,
+} from '@kavka/protocol'
+import { emptyBatches } from '@kavka/replication'
+import { isSameRecord } from '../same-record.ts'
+import { withCurrentFormat } from '../source/legacy-messages.ts'
+import { withEpoch } from '../source/source-epochs.ts'
+import type { SourceEpochs } from '../source/source-epochs.ts'
+
+export interface FetchedRun {
+  /** The last batch below the position, which the log should already have. */
+  readonly overlap: Buffer | null
+  /** The new batches. The first can start below the position. */
+  readonly batches: Buffer
+  readonly epochs: SourceEpochs
+  /** The offsets from the position up to here include some that have no record. -1 if all have one. */
+  readonly gapEnd: number
+  readonly lastTimestampMs: number
+}
+
+/** A larger gap starts a segment, whose name vouches for its first batch. */
+const FILLED_OFFSETS_MAX = 2 ** 31
+
+export function inspectFetched(
+  fetched: Buffer,
+  position: number,
+  sourceEnd: number,
+  known: SourceEpochs,
+): Result<FetchedRun, string> {
+  const converted = withCurrentFormat(fetched)
+  if (!converted.ok) return converted
+  const records = converted.value
+  const run = { overlap: null as Buffer | null, epochs: known, gapEnd: -1, lastTimestampMs: -1 }
+  let [start, end, nextOffset] = [0, 0, position]
+  for (const step of batchesIn(records)) {
+    if (step.kind === 'truncated') break
+    if (step.kind === 'corrupt' || step.sizeBytes < BATCH_HEADER_BYTES)
+      return failure(`the batch at offset ${nextOffset} is malformed`)
+    const { at } = step
+    const [baseOffset, lastOffset] = [batchBaseOffset(records, at), batchLastOffset(records, at)]
+    // The checksum does not cover the base offset.
+    if (baseOffset < 0 || (end > start && baseOffset < nextOffset))
+      return failure(`offset ${baseOffset} follows offset ${nextOffset - 1}`)
+    if (lastOffset >= sourceEnd) {
+      if (end > start || position >= sourceEnd) break
+      return failure(`offset ${lastOffset} is beyond the high watermark ${sourceEnd}`)
+    }
+    end = at + step.sizeBytes
+    if (lastOffset < position) {
+      run.overlap = records.subarray(at, end)
+      start = end
+      continue
+    }
+    if (baseOffset > nextOffset) run.gapEnd = baseOffset
+    nextOffset = lastOffset + 1
+    if (batchRecordCount(records, at) < nextOffset - baseOffset) run.gapEnd = nextOffset
+    run.epochs = withEpoch(run.epochs, batchLeaderEpoch(records, at), baseOffset)
+    run.lastTimestampMs = batchMaxTimestamp(records, at)
+  }
+  return success({ ...run, batches: records.subarray(start, end) })
+}
+
+/**
+ * Writes the local epoch into the batches. Recovery takes a gap before the last batch, or in a log without compaction,
+ * for corruption, so empty batches fill such gaps.
+ */
+export function stamped(batches: Buffer, position: number, partitionLeaderEpoch: number, isCompacted: boolean): Buffer {
+  const pieces: Buffer[] = []
+  let start = 0
+  for (let at = 0, nextOffset = position; at < batches.length; at += batchSizeBytes(batches, at)) {
+    const baseOffset = batchBaseOffset(batches, at)
+    setBaseOffsetAndLeaderEpoch(batches, at, baseOffset, partitionLeaderEpoch)
+    const isLast = at + batchSizeBytes(batches, at) === batches.length
+    if (baseOffset > nextOffset && baseOffset - nextOffset < FILLED_OFFSETS_MAX && (isLast || !isCompacted)) {
+      pieces.push(
+        batches.subarray(start, at),
+        ...emptyBatches(nextOffset, baseOffset, { partitionLeaderEpoch, timestamp: -1 }),
+      )
+      start = at
+    }
+    nextOffset = batchLastOffset(batches, at) + 1
+  }
+  return pieces.length === 0 ? batches : Buffer.concat([...pieces, batches.subarray(start)])
+}
+
+/** Returns an offset at which the two batches have different records, or null. */
+export function conflictBetween(one: Buffer, other: Buffer): number | null {
+  const [ours, theirs] = [recordsOf(one, 0), recordsOf(other, 0)]
+  if (!ours.ok || !theirs.ok) return null
+  const byOffset = new Map(ours.value.map((record) => [record.offset, record]))
+  return theirs.value.find((record) => !isSameRecord(record, byOffset.get(record.offset) ?? record))?.offset ?? null
+}

@@ -1,0 +1,182 @@
+/** A linked partition during one leader epoch of this broker: its metadata, its place in the source, and its errors. */
+import type { LinkedTopic, PartitionUpdate } from '@kavka/controller'
+import { exponentialBackoffMs } from '@kavka/kernel'
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkedPartitionRecord, LinkPartitionProgress, LinkStopReason, Uuid } from '@kavka/protocol'
+import type { PartitionView } from '@kavka/replication'
+import { attempt } from '../attempts.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { LagTracker } from './lag-tracker.ts'
+import type { PartitionUpdates } from './partition-updates.ts'
+
+/** The partition's leader in the source. Any error discards the route, and with it the results of its checks. */
+export interface Route {
+  readonly brokerId: number
+  readonly leaderEpoch: number
+  readonly topicId: Uuid
+  check: 'epoch' | 'overlap' | 'passed'
+  /** Since this time, the source has returned nothing between the position and its high watermark. */
+  emptySinceMs: number | null
+  /** The source has only offsets without records from the position up to here. */
+  emptyEnd: number | null
+}
+
+const BACKOFF_MS_MIN = 50
+const BACKOFF_MS_MAX = 2_000
+/** A partition without lag in records has none in time either, as long as its last fetch is this recent. */
+const CURRENT_MS = 2_000
+
+export class LedPartition {
+  readonly ports: LinkPorts
+  readonly view: PartitionView
+  readonly name: string
+  readonly leaderEpoch: number
+  readonly lag = new LagTracker()
+  route: Route | null = null
+  problem: string | null = null
+  /** On the monotonic clock: when the last successful fetch was sent. */
+  fetchedMs: number | null = null
+  /** The next fetch waits until the ISR has the records below `offset`, so that the followers keep up. */
+  lastAppend = { offset: 0, timeMs: -Infinity, timestampMs: -1 }
+  /** When the log was last empty. It had no record then that an earlier tombstone deletes. */
+  emptyMs = -1
+  readonly #updates: PartitionUpdates
+  #isBusy = false
+  #failures = 0
+  #retryMs = -Infinity
+  #suspicion: { readonly reason: LinkStopReason; readonly sinceMs: number } | null = null
+
+  constructor(ports: LinkPorts, view: PartitionView, updates: PartitionUpdates) {
+    this.ports = ports
+    this.view = view
+    this.name = topicPartitionName(view.topicPartition)
+    this.leaderEpoch = view.leaderEpoch
+    this.#updates = updates
+  }
+
+  /** The other members need this to be true. */
+  get isLeading(): boolean {
+    const { view, ports } = this
+    return (
+      view.role === 'leader' &&
+      view.leaderEpoch === this.leaderEpoch &&
+      view.readOnlyReason !== null &&
+      ports.stopped.count === 0
+    )
+  }
+
+  get topic(): LinkedTopic {
+    return this.ports.image().links.topics.get(this.view.topicId)!
+  }
+
+  get record(): LinkedPartitionRecord {
+    return this.topic.partitions.get(this.view.topicPartition.partition)!
+  }
+
+  /** Check it again after each `await`. */
+  get isCopying(): boolean {
+    return this.isLeading && this.topic.state === 'linked' && this.record.stopReason === ''
+  }
+
+  get isIdle(): boolean {
+    return !this.#isBusy && this.ports.scheduler.monotonicMs() >= this.#retryMs
+  }
+
+  get position(): number {
+    return this.view.log.logEndOffset
+  }
+
+  get fetchOffset(): number {
+    return this.route?.check === 'overlap' && this.position > this.view.log.logStartOffset
+      ? this.position - 1
+      : this.position
+  }
+
+  get tombstonesMs(): number {
+    return Math.floor(Math.max(this.record.tombstonesMs, this.emptyMs, this.lag.completeMs ?? -1))
+  }
+
+  /** Runs one step at a time, so that two updates never have the same version. A step that finds another is dropped. */
+  run(step: () => Promise<unknown>): void {
+    if (this.#isBusy) return
+    this.#isBusy = true
+    void attempt(step).then((result) => {
+      this.#isBusy = false
+      if (!result.ok) this.fail(result.error.message)
+    })
+  }
+
+  /** Returns true if the record now has these values, and this broker still leads the read-only partition. */
+  async update(fields: PartitionUpdate['fields']): Promise<boolean> {
+    const { topicId, partition, version } = this.record
+    await this.#updates.send({ topicId, partition, version, leaderEpoch: this.leaderEpoch, fields })
+    if (!this.isLeading) return false
+    const { record } = this
+    const isStored = JSON.stringify({ ...record, ...fields }) === JSON.stringify(record)
+    if (!isStored) this.fail('The active controller has not confirmed the progress of the partition')
+    return isStored
+  }
+
+  succeed(sentMs: number): void {
+    this.fetchedMs = sentMs
+    this.problem = null
+    this.#failures = 0
+    this.#suspicion = null
+  }
+
+  fail(message: string): void {
+    this.route = null
+    this.problem = message
+    this.#retryMs =
+      this.ports.scheduler.monotonicMs() + exponentialBackoffMs(this.#failures++, BACKOFF_MS_MIN, BACKOFF_MS_MAX)
+  }
+
+  /** For evidence that stale metadata or one bad replica can explain: the partition stops only if it persists. */
+  async suspect(reason: LinkStopReason, message: string, patienceMs: number): Promise<void> {
+    const nowMs = this.ports.scheduler.monotonicMs()
+    if (this.#suspicion?.reason !== reason) this.#suspicion = { reason, sinceMs: nowMs }
+    if (nowMs - this.#suspicion.sinceMs >= patienceMs) return this.stop(reason, message)
+    this.fail(message)
+  }
+
+  async stop(reason: LinkStopReason, message: string, offset = -1): Promise<void> {
+    this.fail(message)
+    if (!(await this.update({ stopReason: reason, stopMessage: message, stopOffset: offset }))) return
+    this.problem = null
+    const link = this.ports.image().links.byId.get(this.topic.linkId)?.name
+    this.ports.logger.error(
+      { event: 'link-partition-stopped', link, partition: this.name, reason },
+      `Cluster link ${link} has stopped copying partition ${this.name}. ${message}. Run \`kavka link status ${link}\` for the choices`,
+    )
+  }
+
+  progress(): LinkPartitionProgress {
+    const { view, lag, ports, route } = this
+    const endOffset = view.highWatermark
+    lag.advance(endOffset)
+    const sourceEndOffset = lag.latest?.endOffset ?? null
+    const emptyOffsets = (route?.emptyEnd ?? this.position) - this.position
+    const lagRecords = sourceEndOffset === null ? null : Math.max(0, sourceEndOffset - endOffset - emptyOffsets)
+    const lastFetchAgeMs = this.fetchedMs === null ? null : Math.ceil(ports.scheduler.monotonicMs() - this.fetchedMs)
+    const isCurrent = lagRecords === 0 && lastFetchAgeMs !== null && lastFetchAgeMs < CURRENT_MS
+    // Before the partition first catches up, only the timestamps of its records show how far it is.
+    const completeMs = lag.completeMs ?? this.lastAppend.timestampMs
+    const { log } = view
+    return {
+      ...view.topicPartition,
+      topicId: view.topicId,
+      leaderEpoch: this.leaderEpoch,
+      endOffset,
+      sourceEndOffset,
+      lagRecords,
+      lagMs: isCurrent ? 0 : completeMs < 0 ? null : Math.max(0, Math.round(ports.calendar.wallMs() - completeMs)),
+      lastFetchAgeMs,
+      catchUpPerSecond: route === null || lagRecords === 0 ? 0 : lag.catchUpPerSecond,
+      openTransactions:
+        log.quietestTransactionMs === null
+          ? 0
+          : log.activeProducers.filter((one) => one.currentTransactionStartOffset >= 0).length,
+      problem: this.problem,
+    }
+  }
+}

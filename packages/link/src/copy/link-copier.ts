@@ -1,0 +1,102 @@
+/** Copies the partitions of one link that this broker leads. */
+import { dirname } from 'node:path'
+import type { LinkProgress, LinkRecord, Uuid } from '@kavka/protocol'
+import type { PartitionView } from '@kavka/replication'
+import { attempt } from '../attempts.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { Source } from '../source/source.ts'
+import { skipEmptyEnd } from './append-fetched.ts'
+import { CopyRate } from './copy-rate.ts'
+import { LedPartition } from './led-partition.ts'
+import { PartitionUpdates } from './partition-updates.ts'
+import { advanceRelease } from './release.ts'
+import { findRoute } from './source-checks.ts'
+import { SourceFetcher } from './source-fetcher.ts'
+
+/** The connections for one version of the link's settings. */
+interface Session {
+  readonly version: number
+  readonly source: Source
+  readonly fetchers: Map<number, SourceFetcher>
+  isRouting: boolean
+}
+
+export class LinkCopier {
+  readonly #ports: LinkPorts
+  readonly #updates: PartitionUpdates
+  readonly #rate: CopyRate
+  readonly #led = new Map<PartitionView, LedPartition>()
+  #session: Session | null = null
+
+  constructor(ports: LinkPorts, linkId: Uuid) {
+    this.#ports = ports
+    this.#updates = new PartitionUpdates(ports, linkId)
+    this.#rate = new CopyRate(ports.scheduler)
+  }
+
+  /** `views` are the link's read-only partitions that this broker leads. */
+  tick(link: LinkRecord, views: readonly PartitionView[]): void {
+    for (const [view, led] of this.#led) if (!led.isLeading) this.#led.delete(view)
+    for (const view of views)
+      if (!this.#led.has(view)) this.#led.set(view, new LedPartition(this.#ports, view, this.#updates))
+    this.#rate.throttle = link.throttle
+    if (this.#session !== null && (this.#session.version !== link.version || views.length === 0)) this.disconnect()
+    const isFull = new Map<string, boolean>()
+    const unrouted: LedPartition[] = []
+    for (const led of this.#led.values()) {
+      if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
+      if (!led.isCopying || link.state !== 'active') continue
+      const directory = dirname(led.view.log.directory)
+      if (!isFull.has(directory)) isFull.set(directory, this.#ports.isDiskFull(led.view))
+      if (isFull.get(directory)!)
+        led.fail(`The copy waits, because log directory ${directory} of broker ${this.#ports.nodeId} is nearly full`)
+      else if (led.route === null && led.isIdle) unrouted.push(led)
+    }
+    if (unrouted.length === 0) return
+    this.#session ??= {
+      version: link.version,
+      source: new Source(this.#ports, link),
+      fetchers: new Map(),
+      isRouting: false,
+    }
+    if (!this.#session.isRouting) void this.#route(this.#session, unrouted)
+  }
+
+  progress(promoting: ReadonlySet<string>): Omit<LinkProgress, 'sync'> {
+    const leading = [...this.#led.values()].filter(({ isLeading }) => isLeading)
+    for (const led of leading) if (led.isCopying && promoting.has(led.topic.name)) led.run(() => skipEmptyEnd(led))
+    return {
+      partitions: leading.map((led) => led.progress()),
+      bytesPerSecond: this.#rate.perSecond,
+      copiedBytes: this.#rate.totalBytes,
+    }
+  }
+
+  disconnect(): void {
+    for (const led of this.#led.values()) {
+      led.route = null
+      led.problem = null
+    }
+    this.#session?.source.close()
+    this.#session = null
+  }
+
+  async #route(session: Session, unrouted: readonly LedPartition[]): Promise<void> {
+    const { source, fetchers } = session
+    session.isRouting = true
+    const topics = await attempt(() => source.topics([...new Set(unrouted.map(({ topic }) => topic.name))]))
+    session.isRouting = false
+    if (session !== this.#session) return
+    for (const led of unrouted.filter(({ isCopying }) => isCopying)) {
+      if (topics.ok) led.run(() => findRoute(led, topics.value.get(led.topic.name)))
+      else led.fail(topics.error.message)
+      if (led.route === null) continue
+      const { brokerId } = led.route
+      if (fetchers.get(brokerId)?.isDone !== false) {
+        fetchers.set(brokerId, new SourceFetcher(this.#ports, source, this.#rate))
+        void fetchers.get(brokerId)!.run(brokerId)
+      }
+      fetchers.get(brokerId)!.partitions.set(led, led.route)
+    }
+  }
+}

@@ -1,0 +1,100 @@
+/** Checks that the source still continues a partition's log, before any batch is appended. */
+import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
+import { ErrorCode } from '@kavka/protocol'
+import { commonEnd, epochBefore } from '../source/source-epochs.ts'
+import type { EpochEnd } from '../source/source-epochs.ts'
+import type { Source, SourceTopic } from '../source/source.ts'
+import { isRecreated } from '../source/topic-survey.ts'
+import type { LedPartition, Route } from './led-partition.ts'
+
+/** How long a source broker may have stale metadata. */
+export const PATIENCE_MS = 30_000
+const RECREATED_PATIENCE_MS = 5_000
+
+export async function findRoute(led: LedPartition, topic: SourceTopic | undefined): Promise<void> {
+  if (topic === undefined || topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    return led.suspect('deleted', 'The topic no longer exists in the source', PATIENCE_MS)
+  if (topic.errorCode !== ErrorCode.NONE) return failWith(led, topic.errorCode)
+  const { topicId } = topic
+  if (isRecreated(led.topic, topicId))
+    return led.suspect(
+      'recreated',
+      `The source has recreated the topic: its ID was ${led.topic.sourceTopicId} and is now ${topicId}`,
+      RECREATED_PATIENCE_MS,
+    )
+  const index = led.view.topicPartition.partition
+  const partition = topic.partitions[index]
+  if (partition?.partitionIndex !== index)
+    return led.suspect('recreated', 'The partition no longer exists in the source', PATIENCE_MS)
+  const { leaderId, leaderEpoch } = partition
+  if (leaderId < 0) return led.fail('The partition has no leader in the source')
+  const lastEpoch = epochBefore(led.record.sourceEpochs, led.position)
+  if (leaderEpoch >= 0 && leaderEpoch < lastEpoch)
+    return led.suspect(
+      'recreated',
+      `The leader epoch in the source has gone back from ${lastEpoch} to ${leaderEpoch}`,
+      PATIENCE_MS,
+    )
+  led.route = {
+    brokerId: leaderId,
+    leaderEpoch,
+    topicId,
+    check: lastEpoch < 0 ? 'overlap' : 'epoch',
+    emptySinceMs: null,
+    emptyEnd: null,
+  }
+}
+
+/** `end` is absent if the source does not support OffsetForLeaderEpoch. */
+export async function checkEpoch(led: LedPartition, route: Route, end: EpochEnd | undefined): Promise<void> {
+  // Before Kafka 2.3, the request needs ClusterAction.
+  const isUnknown = end === undefined || end.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+  if (!isUnknown && end.errorCode !== ErrorCode.NONE) return failWith(led, end.errorCode)
+  const common = isUnknown || end.endOffset < 0 ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
+  if (common < led.position) return stopTruncated(led, common)
+  route.check = 'overlap'
+}
+
+export async function checkRange(led: LedPartition, route: Route, { client }: Source): Promise<void> {
+  const [[startOffset = 0], [endOffset = 0]] = await Promise.all([
+    offsetsAt(client, [led.view.topicPartition], OffsetTime.EARLIEST),
+    offsetsAt(client, [led.view.topicPartition], OffsetTime.LATEST),
+  ])
+  if (!led.isCopying) return
+  if (startOffset > led.position) return expired(led, startOffset)
+  if (endOffset < led.position) return stopTruncated(led, endOffset)
+  if (startOffset > led.fetchOffset) route.check = 'passed'
+  else failWith(led, ErrorCode.OFFSET_OUT_OF_RANGE)
+}
+
+/** Kafka Streams deletes the records of a repartition topic as soon as it has processed them. */
+async function expired(led: LedPartition, startOffset: number): Promise<void> {
+  const { position, record, topic } = led
+  const message = `The source deleted offsets ${position} to ${startOffset - 1} before they were copied`
+  const isUnstarted =
+    position === record.startOffset &&
+    record.sourceEpochs.length === 0 &&
+    led.ports.calendar.wallMs() - record.tombstonesMs < PATIENCE_MS
+  if (!isUnstarted && !topic.name.endsWith('-repartition')) return led.stop('expired', message, startOffset)
+  led.ports.logger.info(
+    { event: 'link-start-moved', partition: led.name, startOffset },
+    `${message}, so linked partition ${led.name} starts at offset ${startOffset}`,
+  )
+  await led.update({ startOffset, sourceEpochs: [] })
+}
+
+export function stopTruncated(led: LedPartition, offset: number): Promise<void> {
+  return led.stop(
+    'truncated',
+    `The source no longer has the records that were copied at offsets ${offset} to ${led.position - 1}. An unclean leader election can cause this`,
+    offset,
+  )
+}
+
+export function failWith(led: LedPartition, errorCode: number): void {
+  led.fail(
+    errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+      ? "The link's principal lacks Read on the topic in the source (TOPIC_AUTHORIZATION_FAILED)"
+      : `The source returned an error: ${new BrokerError(errorCode).message}`,
+  )
+}

@@ -1,0 +1,154 @@
+/** Fetches the partitions that one source broker leads, with one request in flight. It ends when none is left. */
+import { throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
+import type { BrokerConnection } from '@kavka/client'
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import type { FetchResponse, Uuid } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { epochBefore, epochEnds } from '../source/source-epochs.ts'
+import type { Source } from '../source/source.ts'
+import { appendFetched } from './append-fetched.ts'
+import type { CopyRate } from './copy-rate.ts'
+import type { LedPartition, Route } from './led-partition.ts'
+import { checkEpoch, checkRange, failWith } from './source-checks.ts'
+
+type Routed = readonly [LedPartition, Route]
+
+const RESPONSE_BYTES_MAX = 8 << 20
+const PARTITION_BYTES_MAX = 4 << 20
+const WAIT_MS = 250
+/** Applies while a partition is about to rejoin the request, and between small responses. */
+const SHORT_WAIT_MS = 10
+const SMALL_RESPONSE_BYTES = 256 << 10
+const REPLICATION_MS = 1_000
+const BY_NAME_VERSION = 12
+const BY_ID_VERSION = 13
+
+export class SourceFetcher {
+  /** A partition that has returned records moves to the end, so that the size limit starves none. */
+  readonly partitions = new Map<LedPartition, Route>()
+  isDone = false
+  readonly #ports: LinkPorts
+  readonly #source: Source
+  readonly #rate: CopyRate
+
+  constructor(ports: LinkPorts, source: Source, rate: CopyRate) {
+    this.#ports = ports
+    this.#source = source
+    this.#rate = rate
+  }
+
+  /** Uses one connection, because the checks of a route say nothing about the process behind the next one. */
+  async run(brokerId: number): Promise<void> {
+    const result = await attempt(async () => {
+      const connection = await this.#source.client.connectTo(brokerId, { lane: 'fetch' })
+      while (this.partitions.size > 0) await this.#round(connection)
+    })
+    this.isDone = true
+    for (const [led, route] of this.partitions) {
+      if (led.route !== route) continue
+      if (result.ok) led.route = null
+      else led.fail(`Failed to fetch from the source: ${result.error.message}`)
+    }
+  }
+
+  async #round(connection: BrokerConnection): Promise<void> {
+    const { client } = this.#source
+    const nowMs = this.#ports.scheduler.monotonicMs()
+    const ready: Routed[] = []
+    let waitMs = WAIT_MS
+    for (const routed of this.partitions) {
+      const [led, route] = routed
+      if (!isCurrent(routed)) {
+        this.partitions.delete(led)
+        if (led.route === route) led.route = null
+      } else if (led.isIdle && led.view.highWatermark >= led.lastAppend.offset) ready.push(routed)
+      else if (!led.isIdle || nowMs - led.lastAppend.timeMs < REPLICATION_MS) waitMs = SHORT_WAIT_MS
+    }
+    const pauseMs = ready.length === 0 ? waitMs / 4 : Math.min(WAIT_MS, this.#rate.waitMs())
+    if (pauseMs > 0) return client.pause(Math.ceil(pauseMs))
+    const unchecked = ready.filter(([, { check }]) => check === 'epoch')
+    if (unchecked.length > 0) await checkEpochs(connection, unchecked)
+    const checked =
+      unchecked.length === 0 ? ready : ready.filter((routed) => isCurrent(routed) && routed[1].check !== 'epoch')
+    await client.pause(checked.length === 0 ? SHORT_WAIT_MS : await this.#fetch(connection, checked, waitMs))
+  }
+
+  /** Returns how long to wait before the next fetch. */
+  async #fetch(connection: BrokerConnection, routes: readonly Routed[], maxWaitMs: number): Promise<number> {
+    const { scheduler, calendar } = this.#ports
+    const sent = { sentMs: scheduler.monotonicMs(), sentWallMs: calendar.wallMs() }
+    const versionMax = routes.some(([, { topicId }]) => topicId === ZERO_UUID) ? BY_NAME_VERSION : BY_ID_VERSION
+    const request = {
+      maxWaitMs,
+      minBytes: 1,
+      maxBytes: Math.min(RESPONSE_BYTES_MAX, this.#rate.burstBytes),
+      topics: fetchTopicsOf(routes),
+    }
+    const response = await connection.request('Fetch', request, { versionMax })
+    throwUnlessNone(response.errorCode)
+    const results = resultsOf(response)
+    let sizeBytes = 0
+    for (const routed of routes) {
+      const [led, route] = routed
+      const { topic, partition } = led.view.topicPartition
+      const data = (results.get(route.topicId) ?? results.get(topic))?.get(partition)
+      if (data === undefined) continue
+      // Kavka also returns nothing while it lacks response memory, but its cleaner keeps the last batch.
+      const isExhaustive = sizeBytes === 0 && response.throttleTimeMs === 0 && !connection.versions.hasExtensions
+      sizeBytes += data.records?.length ?? 0
+      if (!isCurrent(routed)) continue
+      if ((data.records?.length ?? 0) > 0 && this.partitions.delete(led)) this.partitions.set(led, route)
+      if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, { ...sent, data, isExhaustive }))
+      else if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) led.run(() => checkRange(led, route, this.#source))
+      else failWith(led, data.errorCode)
+    }
+    this.#rate.take(sizeBytes)
+    return Math.max(response.throttleTimeMs, sizeBytes < SMALL_RESPONSE_BYTES ? SHORT_WAIT_MS : 0)
+  }
+}
+
+function isCurrent([led, route]: Routed): boolean {
+  return led.route === route && led.isCopying
+}
+
+async function checkEpochs(connection: BrokerConnection, routes: readonly Routed[]): Promise<void> {
+  const queries = routes.map(([{ view, record, position }, route]) => ({
+    ...view.topicPartition,
+    currentLeaderEpoch: route.leaderEpoch,
+    leaderEpoch: epochBefore(record.sourceEpochs, position),
+  }))
+  const ends = await attempt(() => epochEnds(connection, queries))
+  if (!ends.ok && !(ends.error instanceof UnsupportedVersionError)) throw ends.error
+  for (const [led, route] of routes.filter(isCurrent))
+    led.run(() => checkEpoch(led, route, ends.ok ? ends.value.get(led.name) : undefined))
+}
+
+/** Keeps the order of the partitions, so a topic can appear more than once. */
+function fetchTopicsOf(routes: readonly Routed[]) {
+  const topics: { topic: string; topicId: Uuid; partitions: object[] }[] = []
+  for (const [{ view, fetchOffset }, { topicId, leaderEpoch }] of routes) {
+    const { topic, partition } = view.topicPartition
+    if (topics.at(-1)?.topic !== topic) topics.push({ topic, topicId, partitions: [] })
+    topics
+      .at(-1)!
+      .partitions.push({
+        partition,
+        fetchOffset,
+        currentLeaderEpoch: leaderEpoch,
+        partitionMaxBytes: PARTITION_BYTES_MAX,
+      })
+  }
+  return topics
+}
+
+/** By topic name or, from version 13 on, by topic ID. */
+function resultsOf({ responses }: FetchResponse) {
+  const results = new Map<string, Map<number, (typeof responses)[number]['partitions'][number]>>()
+  for (const { topic, topicId, partitions } of responses) {
+    const key = topic || topicId
+    if (!results.has(key)) results.set(key, new Map())
+    for (const data of partitions) results.get(key)!.set(data.partitionIndex, data)
+  }
+  return results
+}

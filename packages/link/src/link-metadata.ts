@@ -1,0 +1,45 @@
+/** Reads and changes the metadata of a link. */
+import { BrokerError, throwUnlessNone } from '@kavka/client'
+import { nodeRequest } from '@kavka/controller'
+import type { LinkChange, LinkedTopic, MetadataImage } from '@kavka/controller'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
+import type { LinkedPartitionRecord, LinkRecord, UpdateLinkResponse, Uuid } from '@kavka/protocol'
+import type { LinkPorts } from './link-ports.ts'
+
+const REQUEST_TIMEOUT_MS = 10_000
+
+export type NamedPartition = LinkedPartitionRecord & { readonly topic: string }
+
+/** Resolves when this broker's metadata shows the result. After REQUEST_TIMED_OUT, the change may still take effect. */
+export async function changeLink(ports: LinkPorts, linkId: Uuid, change: LinkChange): Promise<void> {
+  const { nodeId, controller, changes, image, scheduler, stopped } = ports
+  if (stopped.count > 0) throw new BrokerError(ErrorCode.NOT_COORDINATOR, `Broker ${nodeId} is stopping`)
+  const body = { brokerId: nodeId, linkId, change: Buffer.from(JSON.stringify(change)) }
+  const reply = await controller.request(
+    nodeRequest(nodeId, { apiKey: ApiKey.UpdateLink, apiVersion: 0, body }),
+    REQUEST_TIMEOUT_MS,
+  )
+  if (reply.kind !== 'answered')
+    throw new BrokerError(ErrorCode.REQUEST_TIMED_OUT, 'The active controller did not respond. Repeat the command')
+  const { errorCode, errorMessage, metadataOffset } = reply.body as UpdateLinkResponse
+  if (errorCode === ErrorCode.UNSUPPORTED_VERSION)
+    throw new BrokerError(
+      errorCode,
+      errorMessage ?? 'The active controller runs a version without cluster links. Upgrade all nodes first',
+    )
+  throwUnlessNone(errorCode, errorMessage)
+  await changes.until(() => image().offset >= metadataOffset || stopped.count > 0, scheduler, REQUEST_TIMEOUT_MS)
+  if (image().offset < metadataOffset)
+    throw new BrokerError(ErrorCode.REQUEST_TIMED_OUT, `Broker ${nodeId} has stale metadata`)
+}
+
+/** The existing topics of a link, sorted by name. */
+export function topicsOf({ links, topics }: MetadataImage, { linkId }: Pick<LinkRecord, 'linkId'>): LinkedTopic[] {
+  return [...links.topics.values()]
+    .filter((topic) => topic.linkId === linkId && topics.byId.has(topic.topicId))
+    .toSorted((one, other) => (one.name < other.name ? -1 : 1))
+}
+
+export function partitionsOf({ name, partitions }: LinkedTopic): NamedPartition[] {
+  return Array.from({ length: partitions.size }, (_, partition) => ({ ...partitions.get(partition)!, topic: name }))
+}

@@ -1,0 +1,33 @@
+import type { Dial, KafkaClient } from '@kavka/client'
+import type { ControllerChannel, MetadataImage } from '@kavka/controller'
+import type { BrokerConfig, Logger, Random, Scheduler, Signal, TopicConfig } from '@kavka/kernel'
+import type { LinkProgressRequest, LinkProgressResponse, NodeId } from '@kavka/protocol'
+import type { PartitionTier, PartitionView, ReplicaManager } from '@kavka/replication'
+
+/** The parts of a broker that cluster links use. */
+export interface LinkPorts {
+  readonly nodeId: NodeId
+  readonly clusterId: string
+  readonly scheduler: Scheduler
+  /** The time of retention, which tests can advance. */
+  readonly calendar: Scheduler
+  readonly random: Random
+  readonly logger: Logger
+  readonly controller: Pick<ControllerChannel, 'request'>
+  readonly replicas: Pick<ReplicaManager, 'partition' | 'partitions'>
+  /** The image that the replicas have applied. */
+  readonly image: () => MetadataImage
+  /** Notified after each new image, and at the stop. */
+  readonly changes: Signal
+  /** Notified once. */
+  readonly stopped: Signal
+  readonly config: () => BrokerConfig
+  readonly topicConfig: (topic: string) => TopicConfig
+  readonly dial: Dial
+  /** A client of this cluster, with the permissions of a node. */
+  readonly local: KafkaClient
+  /** Resolves with null if no response arrives. */
+  readonly askProgress: (brokerId: NodeId, request: LinkProgressRequest) => Promise<LinkProgressResponse | null>
+  readonly tierOf: (view: PartitionView) => PartitionTier | null
+  readonly isDiskFull: (view: PartitionView) => boolean
+}

@@ -1,0 +1,90 @@
+/** The cluster links on one broker. It has no timer while no link has work. */
+import { groupBy } from '@kavka/client'
+import { isReadOnlyCopy, runnerOf } from '@kavka/controller'
+import type { TimerHandle } from '@kavka/kernel'
+import { ErrorCode } from '@kavka/protocol'
+import type { LinkOrigin, LinkProgress, LinkRecord, LinkStatus, Uuid } from '@kavka/protocol'
+import { LinkCommands } from './commands/link-commands.ts'
+import { LinkCopier } from './copy/link-copier.ts'
+import type { LinkPorts } from './link-ports.ts'
+import type { LinkScope } from './source/link-scope.ts'
+import { clusterProgress } from './status/cluster-progress.ts'
+import { linkOrigins, linkStatus } from './status/link-status.ts'
+import { LinkRunner } from './sync/link-runner.ts'
+
+const TICK_MS = 100
+
+export class Links {
+  readonly commands: LinkCommands
+  readonly #ports: LinkPorts
+  readonly #copiers = new Map<Uuid, LinkCopier>()
+  readonly #runners = new Map<Uuid, LinkRunner>()
+  #timer: TimerHandle | null = null
+
+  constructor(ports: LinkPorts) {
+    this.#ports = {
+      ...ports,
+      askProgress: async (brokerId, request) =>
+        brokerId === ports.nodeId
+          ? {
+              errorCode: ErrorCode.NONE,
+              result: Buffer.from(JSON.stringify(this.progress(request.linkId, request.promoting))),
+            }
+          : ports.askProgress(brokerId, request),
+    }
+    this.commands = new LinkCommands(this.#ports, (linkId) => {
+      this.#tick()
+      return this.#runners.get(linkId) ?? null
+    })
+    ports.changes.subscribe(() => {
+      if (this.#timer === null || ports.stopped.count > 0) this.#tick()
+    })
+    this.#tick()
+  }
+
+  /** This broker's part of a link's status. */
+  progress(linkId: Uuid, promoting: readonly string[] = []): LinkProgress {
+    const copied = this.#copiers.get(linkId)?.progress(new Set(promoting)) ?? {
+      partitions: [],
+      bytesPerSecond: 0,
+      copiedBytes: 0,
+    }
+    return { ...copied, sync: this.#runners.get(linkId)?.report ?? null }
+  }
+
+  async status(link: LinkRecord, visible: LinkScope): Promise<LinkStatus> {
+    const progress = await clusterProgress(this.#ports, link.linkId)
+    return linkStatus(this.#ports.image(), link, progress, visible)
+  }
+
+  origins(visible: LinkScope): LinkOrigin[] {
+    return linkOrigins(this.#ports.image(), visible)
+  }
+
+  #tick(): void {
+    const ports = this.#ports
+    this.#timer?.cancel()
+    this.#timer = null
+    if (ports.stopped.count > 0) return ports.local.close()
+    const { byId, topics } = ports.image().links
+    const isRunner = runnerOf(ports.image()) === ports.nodeId
+    for (const [linkId, runner] of this.#runners)
+      if ((!isRunner || byId.get(linkId)?.version !== runner.link.version) && this.#runners.delete(linkId))
+        runner.close()
+    for (const [linkId, copier] of this.#copiers)
+      if (!byId.has(linkId) && this.#copiers.delete(linkId)) copier.disconnect()
+    if (byId.size === 0) return
+    const led = [...ports.replicas.partitions()].filter(
+      ({ role, readOnlyReason }) => role === 'leader' && readOnlyReason !== null,
+    )
+    const byLink = groupBy(led, ({ topicId }) => topics.get(topicId)?.linkId)
+    for (const [linkId, link] of byId) {
+      if (!this.#copiers.has(linkId)) this.#copiers.set(linkId, new LinkCopier(ports, linkId))
+      this.#copiers.get(linkId)!.tick(link, byLink.get(linkId) ?? [])
+      if (isRunner && !this.#runners.has(linkId)) this.#runners.set(linkId, new LinkRunner(ports, link))
+      this.#runners.get(linkId)?.tick()
+    }
+    if ([...byId.values()].some(({ state }) => state !== 'ended') || [...topics.values()].some(isReadOnlyCopy))
+      this.#timer = ports.scheduler.after(TICK_MS, () => this.#tick())
+  }
+}

@@ -1,0 +1,19 @@
+/** Which topics and groups a link copies. RE2 matches in linear time, so no pattern can stall the broker. */
+import { RE2JS } from 're2js'
+import type { LinkRecord } from '@kavka/protocol'
+
+export interface LinkScope {
+  topic(name: string): boolean
+  group(groupId: string): boolean
+}
+
+/** Throws for an invalid pattern. */
+export function scopeOf({ topicPattern, excludePattern, groupPattern }: LinkRecord): LinkScope {
+  const topics = RE2JS.compile(topicPattern)
+  const excluded = RE2JS.compile(excludePattern)
+  const groups = RE2JS.compile(groupPattern)
+  return {
+    topic: (name) => !name.startsWith('__') && topics.matches(name) && !excluded.matches(name),
+    group: (groupId) => groupId !== '' && groups.matches(groupId),
+  }
+}

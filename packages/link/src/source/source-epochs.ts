@@ -1,0 +1,55 @@
+/** The leader epochs that the copied batches had in the source. */
+import { groupBy } from '@kavka/client'
+import type { BrokerConnection } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkedPartitionRecord, TopicPartition } from '@kavka/protocol'
+
+export type SourceEpochs = LinkedPartitionRecord['sourceEpochs']
+
+export interface EpochEnd {
+  readonly errorCode: number
+  readonly leaderEpoch: number
+  readonly endOffset: number
+}
+
+/** A divergence in an older epoch is found by the comparison of batches. */
+const EPOCHS_MAX = 32
+
+/** Returns the epoch of the record before `offset`, or -1 if it is unknown. */
+export function epochBefore(epochs: SourceEpochs, offset: number): number {
+  return epochs.findLast(({ startOffset }) => startOffset < offset)?.epoch ?? -1
+}
+
+/** Returns the same list if it already gives this epoch to the batch at `baseOffset`. */
+export function withEpoch(epochs: SourceEpochs, epoch: number, baseOffset: number): SourceEpochs {
+  if (epochBefore(epochs, baseOffset + 1) === epoch) return epochs
+  return [...epochs.filter(({ startOffset }) => startOffset < baseOffset), { epoch, startOffset: baseOffset }].slice(
+    -EPOCHS_MAX,
+  )
+}
+
+/** The offset up to which a copy that ends at `endOffset` equals the source, given the end of its last epoch there. */
+export function commonEnd(epochs: SourceEpochs, endOffset: number, inSource: EpochEnd): number {
+  const laterEpoch = epochs.find(({ epoch }) => epoch > inSource.leaderEpoch)
+  return Math.min(endOffset, inSource.endOffset, laterEpoch?.startOffset ?? endOffset)
+}
+
+/** Sends OffsetForLeaderEpoch as a consumer. The results are by partition name. */
+export async function epochEnds(
+  connection: BrokerConnection,
+  queries: readonly (TopicPartition & { readonly currentLeaderEpoch: number; readonly leaderEpoch: number })[],
+): Promise<Map<string, EpochEnd>> {
+  const topics = Array.from(
+    groupBy(queries, ({ topic }) => topic),
+    ([topic, partitions]) => ({ topic, partitions }),
+  )
+  const response = await connection.request('OffsetForLeaderEpoch', (version) => ({
+    topics,
+    ...(version >= 3 ? { replicaId: -1 } : {}),
+  }))
+  return new Map(
+    response.topics.flatMap(({ topic, partitions }) =>
+      partitions.map((one) => [topicPartitionName({ topic, partition: one.partition }), one]),
+    ),
+  )
+}

@@ -1,0 +1,99 @@
+/** A client of a link's source. */
+import { BrokerConnection, ClientClosedError, ClientError, DeadlineError, KafkaClient } from '@kavka/client'
+import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
+
+export type SourceTopic = MetadataResponse['topics'][number] & { readonly name: string }
+
+export class Source {
+  readonly client: KafkaClient
+  readonly #ports: LinkPorts
+  readonly #link: LinkRecord
+  readonly #unsubscribe: () => void
+
+  /** Throws ClientConfigError. */
+  constructor(ports: LinkPorts, link: LinkRecord) {
+    const { scheduler, random, dial, stopped } = ports
+    this.#ports = ports
+    this.#link = link
+    this.client = new KafkaClient(
+      {
+        'client.id': `kavka-link-${link.name}`,
+        'default.api.timeout.ms': 15_000,
+        'socket.connection.setup.timeout.ms': 5_000,
+        ...propertiesOf(link),
+      },
+      { scheduler, random, connect: (address, options) => BrokerConnection.open(address, options, scheduler, dial) },
+    )
+    this.#unsubscribe = stopped.subscribe(() => this.close())
+    if (stopped.count > 0) this.close()
+  }
+
+  /** Call this or `topics` before any other request. Both reject if the address now leads to another cluster. */
+  async reach(): Promise<void> {
+    await this.topics([])
+  }
+
+  async topics(names: readonly string[] | 'all'): Promise<Map<string, SourceTopic>> {
+    const { cluster } = this.client
+    const response = await this.client.refresh(names).catch((error: Error) => {
+      if (error instanceof ClientClosedError) throw error
+      const { message } = error instanceof DeadlineError ? (error.cause as Error) : error
+      throw new ClientError(`Broker ${this.#ports.nodeId} failed to reach the source: ${message}`)
+    })
+    const problem = this.#problemOfIdentity(response)
+    if (problem !== null) {
+      cluster.forgetBrokers()
+      throw new ClientError(problem)
+    }
+    for (const { name } of response.topics) cluster.forgetTopic(name!)
+    cluster.learn(response)
+    return new Map(
+      response.topics.map(({ name, partitions, ...topic }) => [
+        name!,
+        {
+          ...topic,
+          name: name!,
+          partitions: partitions.toSorted((one, other) => one.partitionIndex - other.partitionIndex),
+        },
+      ]),
+    )
+  }
+
+  close(): void {
+    this.#unsubscribe()
+    this.client.close()
+  }
+
+  /** Clusters with the same settings can have the same ID, so only an address shows that the source is this one. */
+  #problemOfIdentity({ clusterId, brokers }: MetadataResponse): string | null {
+    const address = this.client.config.bootstrapServers.join()
+    const own = [...this.#ports.image().brokers.values()].flatMap(({ endpoints }) => endpoints)
+    if (
+      clusterId === this.#ports.clusterId &&
+      brokers.some(({ host, port }) => own.some((at) => at.host === host && at.port === port))
+    )
+      return `${address} is this cluster, not the source`
+    const expected = this.#link.sourceClusterId
+    return expected === '' || expected === clusterId
+      ? null
+      : `${address} belongs to cluster ${clusterId}, but the source of the link is cluster ${expected}`
+  }
+}
+
+export function propertiesOf({ properties }: LinkRecord): Record<string, string> {
+  return Object.fromEntries(properties.map(({ name, pieces }) => [name, pieces.join('')]))
+}
+
+export async function withSource<Value>(
+  ports: LinkPorts,
+  link: LinkRecord,
+  use: (source: Source) => Promise<Value>,
+): Promise<Value> {
+  const source = new Source(ports, link)
+  try {
+    return await use(source)
+  } finally {
+    source.close()
+  }
+}

@@ -1,0 +1,95 @@
+/** Finds the source's topics that a link copies, or would copy. */
+import { BrokerError } from '@kavka/client'
+import { modeOf } from '@kavka/controller'
+import type { LinkedTopic, MetadataImage } from '@kavka/controller'
+import { ConfigResourceType, ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import type { LinkRecord, Uuid } from '@kavka/protocol'
+import { chunksOf } from '../attempts.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { scopeOf } from './link-scope.ts'
+import type { Source, SourceTopic } from './source.ts'
+import { topicSettingsOf } from './topic-settings.ts'
+import type { TopicSettings } from './topic-settings.ts'
+
+export interface SurveyedTopic extends SourceTopic, TopicSettings {
+  readonly linked: LinkedTopic | null
+  readonly sourceReplicas: number
+  readonly replicationFactor: number
+  /** Why the topic cannot be created or followed. */
+  readonly obstacle: string | null
+}
+
+const TOPICS_PER_REQUEST = 200
+
+export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: Source): Promise<SurveyedTopic[]> {
+  const all = await source.topics('all')
+  const image = ports.image()
+  const scope = scopeOf(link)
+  const own = new Map(
+    [...image.links.topics.values()]
+      .filter(({ linkId, state }) => linkId === link.linkId && state !== 'discarded')
+      .map((one) => [one.name, one]),
+  )
+  const topics = [...all.values()].filter(({ name, topicId }) => {
+    const linked = own.get(name)
+    return linked === undefined ? scope.topic(name) : linked.state === 'linked' && !isRecreated(linked, topicId)
+  })
+  const surveyed: SurveyedTopic[] = []
+  for (const chunk of chunksOf(topics, TOPICS_PER_REQUEST)) {
+    const resources = chunk.map(({ name }) => ({
+      resourceType: ConfigResourceType.TOPIC,
+      resourceName: name,
+      configurationKeys: null,
+    }))
+    const { results } = await source.client.toAnyBroker('DescribeConfigs', { resources })
+    for (const topic of chunk) {
+      const { configs = [], errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } =
+        results.find(({ resourceName }) => resourceName === topic.name) ?? {}
+      const linked = own.get(topic.name) ?? null
+      // A reassignment adds replicas for a while.
+      const sourceReplicas = topic.partitions.reduce(
+        (least, { replicaNodes }) => Math.min(least, replicaNodes.length),
+        Infinity,
+      )
+      const existing = linked === null ? undefined : image.topics.byId.get(linked.topicId)?.partitions[0]
+      surveyed.push({
+        ...topic,
+        ...topicSettingsOf(configs, ports.topicConfig('')),
+        linked,
+        sourceReplicas,
+        replicationFactor:
+          existing === undefined
+            ? link.replicationFactor || Math.max(1, Math.min(sourceReplicas, hostCount(image)))
+            : existing.replicas.length - existing.addingReplicas.length,
+        obstacle: obstacleOf(
+          topic,
+          linked === null && image.topics.byName.has(topic.name),
+          topic.errorCode || errorCode,
+        ),
+      })
+    }
+  }
+  return surveyed.toSorted((one, other) => (one.name < other.name ? -1 : 1))
+}
+
+export function isRecreated({ sourceTopicId }: LinkedTopic, topicId: Uuid): boolean {
+  return sourceTopicId !== ZERO_UUID && topicId !== ZERO_UUID && sourceTopicId !== topicId
+}
+
+export const CONFIGS_DENIED =
+  "The link's principal lacks DescribeConfigs on the topic in the source (TOPIC_AUTHORIZATION_FAILED)"
+
+function obstacleOf({ partitions }: SourceTopic, isNameTaken: boolean, errorCode: number): string | null {
+  if (isNameTaken) return 'This cluster has another topic with this name. Delete that topic, or use --exclude-topics'
+  if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return CONFIGS_DENIED
+  if (errorCode !== ErrorCode.NONE)
+    return `The source does not describe the topic: ${new BrokerError(errorCode).message}`
+  return partitions.length > 0 && partitions.every(({ partitionIndex }, index) => partitionIndex === index)
+    ? null
+    : 'The source does not list all partitions yet'
+}
+
+function hostCount(image: MetadataImage): number {
+  const staying = [...image.brokers.values()].filter(({ id }) => modeOf(image, id)?.startsWith('decommission') !== true)
+  return new Set(staying.map(({ id, hostId }) => hostId ?? id)).size
+}

@@ -1,0 +1,69 @@
+/** Collects the progress of a link from all brokers. */
+import { Signal } from '@kavka/kernel'
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkPartitionProgress, LinkProgress, LinkSync, TopicPartition, Uuid } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
+
+export interface ClusterProgress {
+  /** Null unless the current leader has reported the partition as read-only. */
+  of(partition: TopicPartition): LinkPartitionProgress | null
+  /** Whether the source has served a fetch of the partition that was sent after this monotonic time. */
+  isConfirmedSince(partition: TopicPartition, timeMs: number): boolean
+  readonly bytesPerSecond: number
+  readonly sync: LinkSync | null
+}
+
+const RESPONSE_TIMEOUT_MS = 3_000
+const POLL_MS = 100
+
+export async function clusterProgress(
+  ports: LinkPorts,
+  linkId: Uuid,
+  promoting: readonly string[] = [],
+): Promise<ClusterProgress> {
+  const { scheduler, image } = ports
+  const askedMs = scheduler.monotonicMs()
+  const brokers = [...image().brokers.values()].filter(({ fenced }) => !fenced)
+  const reports: LinkProgress[] = []
+  const responded = new Signal()
+  for (const { id } of brokers)
+    void ports.askProgress(id, { linkId, promoting }).then((response) => {
+      if (response?.result != null) reports.push(JSON.parse(response.result.toString()) as LinkProgress)
+      responded.notify()
+    })
+  await responded.until(() => responded.count === brokers.length, scheduler, RESPONSE_TIMEOUT_MS)
+  const current = reports
+    .flatMap(({ partitions }) => partitions)
+    .filter(
+      ({ topicId, partition, leaderEpoch }) =>
+        image().topics.byId.get(topicId)?.partitions[partition]?.leaderEpoch === leaderEpoch,
+    )
+  const byName = new Map(current.map((one) => [topicPartitionName(one), one]))
+  const of = (partition: TopicPartition): LinkPartitionProgress | null =>
+    byName.get(topicPartitionName(partition)) ?? null
+  return {
+    of,
+    isConfirmedSince: (partition, timeMs) =>
+      of(partition)?.problem === null && askedMs - (of(partition)!.lastFetchAgeMs ?? Infinity) >= timeMs,
+    bytesPerSecond: reports.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, 0),
+    sync: reports.find(({ sync }) => sync !== null)?.sync ?? null,
+  }
+}
+
+/** Returns the first progress that satisfies the condition, or the last one before the timeout. */
+export async function awaitProgress(
+  ports: LinkPorts,
+  {
+    linkId,
+    timeoutMs,
+    promoting,
+  }: { readonly linkId: Uuid; readonly timeoutMs: number; readonly promoting?: readonly string[] },
+  isReached: (progress: ClusterProgress) => boolean,
+): Promise<ClusterProgress> {
+  const deadlineMs = ports.scheduler.monotonicMs() + timeoutMs
+  for (;;) {
+    const progress = await clusterProgress(ports, linkId, promoting)
+    if (isReached(progress) || ports.scheduler.monotonicMs() >= deadlineMs) return progress
+    await ports.local.pause(POLL_MS)
+  }
+}

@@ -1,0 +1,118 @@
+/** Builds the responses to DescribeLinks. Pure. */
+import { choicesOf, isReadOnlyCopy } from '@kavka/controller'
+import type { LinkedTopic, MetadataImage } from '@kavka/controller'
+import type {
+  LinkedPartitionRecord,
+  LinkOrigin,
+  LinkPartitionStatus,
+  LinkRecord,
+  LinkStatus,
+  LinkStop,
+  LinkStopReason,
+  LinkSync,
+  LinkTopicStatus,
+} from '@kavka/protocol'
+import { partitionsOf, topicsOf } from '../link-metadata.ts'
+import type { LinkScope } from '../source/link-scope.ts'
+import { propertiesOf } from '../source/source.ts'
+import type { ClusterProgress } from './cluster-progress.ts'
+
+type Lag = Pick<LinkStatus, 'lagRecords' | 'lagMs'>
+
+export function linkStatus(
+  image: MetadataImage,
+  link: LinkRecord,
+  progress: ClusterProgress,
+  visible: LinkScope,
+): LinkStatus {
+  const { name, sourceClusterId, topicPattern, excludePattern, groupPattern, copiesAcls, copiesQuotas, throttle } = link
+  const properties = propertiesOf(link)
+  const topics = topicsOf(image, link).map((topic) => topicStatus(image, topic, progress))
+  const lag = totalOf(topics)
+  const catchUpPerSecond = topics
+    .flatMap(({ partitions }) => partitions)
+    .reduce((sum, one) => sum + (one.progress?.catchUpPerSecond ?? 0), 0)
+  const isShrinking = lag.lagRecords !== null && lag.lagRecords > 0 && catchUpPerSecond > 0
+  return {
+    name,
+    state: link.state as LinkStatus['state'],
+    bootstrapServers: properties['bootstrap.servers']!,
+    securityProtocol: properties['security.protocol'] ?? 'PLAINTEXT',
+    sourceClusterId,
+    topicPattern,
+    excludePattern,
+    groupPattern,
+    copiesAcls,
+    copiesQuotas,
+    throttle,
+    ...lag,
+    remainingMs: lag.lagMs === 0 ? 0 : isShrinking ? Math.round((lag.lagRecords * 1_000) / catchUpPerSecond) : null,
+    bytesPerSecond: progress.bytesPerSecond,
+    topics: topics.filter((topic) => visible.topic(topic.name)),
+    sync: progress.sync && visiblePartOf(progress.sync, visible),
+  }
+}
+
+export function stopOf(image: MetadataImage, record: LinkedPartitionRecord): LinkStop | null {
+  const { stopReason, stopMessage } = record
+  return stopReason === ''
+    ? null
+    : { reason: stopReason as LinkStopReason, message: stopMessage, choices: choicesOf(image, record) }
+}
+
+export function linkOrigins({ links, topics }: MetadataImage, visible: LinkScope): LinkOrigin[] {
+  return [...links.topics.values()]
+    .filter((topic) => topics.byId.has(topic.topicId) && !isReadOnlyCopy(topic) && visible.topic(topic.name))
+    .map((topic) => ({
+      name: topic.name,
+      topicId: topic.topicId,
+      sourceClusterId: topic.sourceClusterId,
+      sourceTopicId: topic.sourceTopicId,
+      partitions: partitionsOf(topic).map(({ cutOffset, tombstonesMs, sourceEpochs }) => ({
+        cutOffset,
+        tombstonesMs,
+        sourceEpochs,
+      })),
+    }))
+}
+
+function topicStatus(image: MetadataImage, topic: LinkedTopic, progress: ClusterProgress): LinkTopicStatus {
+  const isLinked = topic.state === 'linked'
+  const partitions = partitionsOf(topic).map((record): LinkPartitionStatus => {
+    const stop = isLinked ? stopOf(image, record) : null
+    const released = record.nextOffset < 0 ? 'releasing' : 'writable'
+    return {
+      partition: record.partition,
+      state: isLinked ? (stop === null ? 'copying' : 'stopped') : released,
+      progress: progress.of(record),
+      stop,
+      cutOffset: record.cutOffset < 0 ? null : record.cutOffset,
+    }
+  })
+  const lag = totalOf(isLinked ? partitions.map((one) => one.progress) : [])
+  return { name: topic.name, state: topic.state as LinkTopicStatus['state'], ...lag, partitions }
+}
+
+/** One unknown part makes the total unknown. */
+function totalOf(parts: readonly (Lag | null)[]): Lag {
+  return parts.reduce<Lag>(
+    (total, part) => ({
+      lagRecords: total.lagRecords === null || part?.lagRecords == null ? null : total.lagRecords + part.lagRecords,
+      lagMs: total.lagMs === null || part?.lagMs == null ? null : Math.max(total.lagMs, part.lagMs),
+    }),
+    { lagRecords: 0, lagMs: 0 },
+  )
+}
+
+function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
+  const shown = (topics: readonly string[]): string[] => topics.filter((topic) => visible.topic(topic))
+  return {
+    ...sync,
+    groups: sync.groups
+      .filter(({ groupId }) => visible.group(groupId))
+      .map((group) => ({ ...group, topics: shown(group.topics), unlinkedTopics: shown(group.unlinkedTopics) })),
+    problems: sync.problems.filter(
+      ({ subject, name }) => name === null || (subject === 'groups' ? visible.group(name) : visible.topic(name)),
+    ),
+  }
+}

@@ -1,0 +1,109 @@
+/** The runner's periodic work for one version of a link. A slow subject does not delay the others. */
+import { BrokerError } from '@kavka/client'
+import { ErrorCode } from '@kavka/protocol'
+import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { missingUsersOf } from '../source/access-entries.ts'
+import { Source } from '../source/source.ts'
+import { syncAcls, syncQuotas } from './sync-access.ts'
+import { GroupSync } from './sync-groups.ts'
+import { syncTopics } from './sync-topics.ts'
+
+const SUBJECTS = ['topics', 'groups', 'acls', 'quotas'] as const
+type Subject = (typeof SUBJECTS)[number]
+
+const INTERVAL_MS = 5_000
+const PROBLEMS_MAX = 100
+const DENIED: Record<Subject, string> = {
+  topics: 'Describe on the topics in the source',
+  groups: 'Describe on the source cluster',
+  acls: 'Describe on the source cluster. Grant it, or use --no-acls',
+  quotas: 'DescribeConfigs on the source cluster. Grant it, or use --no-quotas',
+}
+
+export class LinkRunner {
+  readonly link: LinkRecord
+  readonly source: Source
+  readonly groups: GroupSync
+  readonly #ports: LinkPorts
+  readonly #tasks = new Map(
+    SUBJECTS.map((subject) => [
+      subject,
+      { dueMs: -Infinity, last: Promise.resolve<LinkProblem[]>([]), problems: [] as LinkProblem[] },
+    ]),
+  )
+  #missingUsers: readonly string[] | null = null
+  #isClosed = false
+
+  constructor(ports: LinkPorts, link: LinkRecord) {
+    this.#ports = ports
+    this.link = link
+    this.source = new Source(ports, link)
+    this.groups = new GroupSync(ports)
+  }
+
+  get report(): LinkSync {
+    const { groups, readMs } = this.groups
+    const problems = [...this.#tasks.values()].flatMap((task) => task.problems.slice(0, PROBLEMS_MAX))
+    const unreachable = problems.find(({ subject }) => subject === 'source')
+    return {
+      groups: groups.map(({ behind: _, ...group }) => group),
+      groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
+      missingUsers: this.#missingUsers,
+      problems: problems.filter((one) => one.subject !== 'source' || one === unreachable),
+    }
+  }
+
+  tick(): void {
+    if (this.link.state !== 'active') return
+    for (const [subject, { dueMs }] of this.#tasks)
+      if (this.#ports.scheduler.monotonicMs() >= dueMs) void this.sync(subject)
+  }
+
+  /** Runs a round after the one in flight, which could otherwise write older values later. */
+  sync(subject: Subject, promoting: ReadonlySet<string> = new Set()): Promise<LinkProblem[]> {
+    const { scheduler, logger } = this.#ports
+    const task = this.#tasks.get(subject)!
+    task.dueMs = Infinity
+    task.last = task.last.then(async () => {
+      const problems = await this.#problemsOf(subject, promoting)
+      const known = new Set(task.problems.map(({ name }) => name))
+      const link = this.link.name
+      for (const { name, message } of this.#isClosed ? [] : problems.filter((one) => !known.has(one.name)))
+        logger.warn(
+          { event: 'link-sync-failed', link, subject },
+          `Cluster link ${link} cannot follow the ${subject} of its source${name === null ? '' : ` (${name})`}: ${message}`,
+        )
+      task.problems = problems
+      task.dueMs = scheduler.monotonicMs() + INTERVAL_MS
+      return problems
+    })
+    return task.last
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.source.close()
+  }
+
+  async #problemsOf(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
+    const reached = await attempt(() => this.source.reach())
+    if (!reached.ok) return [{ subject: 'source', name: null, message: reached.error.message }]
+    const result = await attempt(() => this.#round(subject, promoting))
+    if (result.ok) return result.value
+    const isDenied = result.error instanceof BrokerError && result.error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+    const cause = isDenied ? `the link's principal lacks ${DENIED[subject]}` : result.error.message
+    return [{ subject, name: null, message: `Failed to copy the ${subject === 'acls' ? 'ACLs' : subject}: ${cause}` }]
+  }
+
+  async #round(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
+    const { link, source } = this
+    if (subject === 'topics') return syncTopics(this.#ports, link, source)
+    if (subject === 'groups') return this.groups.run(link, source, promoting)
+    if (subject === 'quotas') return syncQuotas(this.#ports, link, source)
+    const users = await attempt(() => missingUsersOf(this.#ports, source.client))
+    this.#missingUsers = users.ok ? users.value : null
+    return syncAcls(this.#ports, link, source)
+  }
+}

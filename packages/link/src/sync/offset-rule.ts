@@ -1,0 +1,29 @@
+/** Decides whether a committed offset of the source replaces the local one. Pure. */
+import type { CommittedOffset } from '@kavka/client'
+
+export interface OffsetFacts {
+  readonly source: CommittedOffset
+  readonly local: CommittedOffset | undefined
+  /** The local high watermark. */
+  readonly endOffset: number
+  readonly firstEpoch: number
+  /** Whether the group has committed another offset in the source since the previous round. */
+  readonly hasAdvanced: boolean
+}
+
+/** A local consumer commits a local leader epoch, or none. */
+export function isLocalCommit({ local, firstEpoch }: Pick<OffsetFacts, 'local' | 'firstEpoch'>): boolean {
+  return local !== undefined && (local.leaderEpoch < 0 || local.leaderEpoch >= firstEpoch)
+}
+
+/** Returns null if the local offset stays. */
+export function offsetToCommit(facts: OffsetFacts): CommittedOffset | null {
+  const { source, local, endOffset, firstEpoch, hasAdvanced } = facts
+  const offset = Math.min(source.offset, endOffset)
+  // Metadata, such as the stream time of Kafka Streams, describes one offset.
+  const metadata = offset === source.offset ? source.metadata : ''
+  const isKept = isLocalCommit(facts)
+    ? !hasAdvanced || offset <= local!.offset
+    : local?.offset === offset && local.metadata === metadata
+  return isKept ? null : { ...source, offset, metadata, leaderEpoch: firstEpoch - 1 }
+}

@@ -1,0 +1,110 @@
+/**
+ * Copies ACLs and quotas. The metadata lists the entries that a link has created, so it deletes only those when the
+ * source does. An entry is listed before it is created, and stays listed until it is deleted.
+ */
+import { alterQuotas, createAcls, deleteAcls, throwFirstError } from '@kavka/client'
+import type { Acl } from '@kavka/client'
+import type { LinkProblem, LinkRecord } from '@kavka/protocol'
+import { attemptEach, chunksOf } from '../attempts.ts'
+import { changeLink, topicsOf } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { aclsOf, NO_AUTHORIZER, quotasOf } from '../source/access-entries.ts'
+import type { QuotaValue } from '../source/access-entries.ts'
+import type { Source } from '../source/source.ts'
+
+const ENTRIES_PER_REQUEST = 500
+
+export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
+  if (!link.copiesAcls) return []
+  const [theirs, ours] = await Promise.all([aclsOf(source.client), aclsOf(ports.local)])
+  if (theirs === null || (ours === null && theirs.length === 0)) return []
+  if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
+  // Operators lock a topic in the source after its promotion.
+  const released = new Set(
+    topicsOf(ports.image(), link).flatMap(({ name, state }) => (state === 'linked' ? [] : [name])),
+  )
+  const isFollowed = (acl: Acl): boolean =>
+    !(acl.resourceType === 'TOPIC' && acl.patternType === 'LITERAL' && released.has(acl.resourceName))
+  const ledger = new Ledger<Acl>(ports, link, 'acl')
+  const { missing, obsolete } = await ledger.compare(theirs.filter(isFollowed), ours)
+  // This order never allows more than the source does.
+  const dropped = obsolete.filter(isFollowed)
+  const create = async (acls: readonly Acl[]): Promise<void> => {
+    const outcomes = []
+    for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) outcomes.push(...(await createAcls(ports.local, chunk)))
+    throwFirstError(outcomes)
+  }
+  const remove = async (acls: readonly Acl[]): Promise<void> => {
+    for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) throwFirstError(await deleteAcls(ports.local, chunk))
+    await ledger.write(acls, true)
+  }
+  await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
+  await create(missing.filter(({ permission }) => permission === 'DENY'))
+  await create(missing.filter(({ permission }) => permission === 'ALLOW'))
+  await remove(dropped.filter(({ permission }) => permission === 'DENY'))
+  return []
+}
+
+export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
+  if (!link.copiesQuotas) return []
+  const [theirs, ours] = await Promise.all([quotasOf(source.client), quotasOf(ports.local)])
+  if (theirs === null) return []
+  const ledger = new Ledger<QuotaValue>(ports, link, 'quota')
+  const { missing, obsolete } = await ledger.compare(theirs, ours ?? [])
+  const nameOf = ({ entity, key }: QuotaValue): string => JSON.stringify([entity, key])
+  const remaining = new Set(theirs.map(nameOf))
+  const changes = [
+    ...missing,
+    ...obsolete.filter((one) => !remaining.has(nameOf(one))).map((one) => ({ ...one, value: null })),
+  ]
+  const results = await attemptEach(changes, ({ entity, key, value }) =>
+    alterQuotas(ports.local, entity, [[key, value]]),
+  )
+  const problems = results.flatMap(([{ key }, result]): LinkProblem[] =>
+    result.ok
+      ? []
+      : [{ subject: 'quotas', name: null, message: `Failed to copy quota ${key}: ${result.error.message}` }],
+  )
+  if (problems.length === 0) await ledger.write(obsolete, true)
+  return problems.slice(0, 1)
+}
+
+class Ledger<Entry> {
+  readonly #ports: LinkPorts
+  readonly #link: LinkRecord
+  readonly #prefix: string
+
+  constructor(ports: LinkPorts, link: LinkRecord, kind: 'acl' | 'quota') {
+    this.#ports = ports
+    this.#link = link
+    this.#prefix = `${kind} `
+  }
+
+  /** Lists the missing entries. A reversed link also lists the ones that both sides have, which it copied earlier. */
+  async compare(theirs: readonly Entry[], ours: readonly Entry[]): Promise<{ missing: Entry[]; obsolete: Entry[] }> {
+    const { linkId, isReversed } = this.#link
+    const listed = new Set(this.#ports.image().links.entries.get(linkId)?.keys())
+    const wanted = new Set(theirs.map((one) => this.#textOf(one)))
+    const present = new Set(ours.map((one) => this.#textOf(one)))
+    const missing = theirs.filter((one) => !present.has(this.#textOf(one)))
+    await this.write(
+      (isReversed ? theirs : missing).filter((one) => !listed.has(this.#textOf(one))),
+      false,
+    )
+    const obsolete = [...listed].filter((text) => text.startsWith(this.#prefix) && !wanted.has(text))
+    return { missing, obsolete: obsolete.map((text) => JSON.parse(text.slice(this.#prefix.length)) as Entry) }
+  }
+
+  async write(entries: readonly Entry[], isRemoved: boolean): Promise<void> {
+    for (const chunk of chunksOf(entries, ENTRIES_PER_REQUEST))
+      await changeLink(this.#ports, this.#link.linkId, {
+        kind: 'entries',
+        entries: chunk.map((one) => this.#textOf(one)),
+        isRemoved,
+      })
+  }
+
+  #textOf(entry: Entry): string {
+    return this.#prefix + JSON.stringify(entry)
+  }
+}

@@ -1,0 +1,180 @@
+/** Copies the committed offsets of groups. */
+import type { CommittedOffset, ListedGroup } from '@kavka/client'
+import type { LinkedTopic } from '@kavka/controller'
+import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
+import type { LinkGroupStatus, LinkProblem, LinkRecord } from '@kavka/protocol'
+import { attemptEach } from '../attempts.ts'
+import { topicsOf } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
+import { scopeOf } from '../source/link-scope.ts'
+import type { Source } from '../source/source.ts'
+import { awaitProgress } from '../status/cluster-progress.ts'
+import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { isLocalCommit, offsetToCommit } from './offset-rule.ts'
+
+export interface SyncedGroup extends LinkGroupStatus {
+  /** The topics whose offsets are not completely copied. */
+  readonly behind: readonly string[]
+}
+
+interface SourceGroup extends ListedGroup {
+  readonly offsets: readonly CommittedOffset[]
+  readonly hasSourceMembers: boolean
+}
+
+interface Round {
+  readonly topics: ReadonlyMap<string, LinkedTopic>
+  readonly localGroups: ReadonlyMap<string, ListedGroup>
+  readonly progress: ClusterProgress
+  readonly readMs: number
+}
+
+const CONFIRMATION_MS = 2_000
+
+export class GroupSync {
+  groups: readonly SyncedGroup[] = []
+  readMs: number | null = null
+  readonly #ports: LinkPorts
+  #previous = new Map<string, SourceGroup>()
+
+  constructor(ports: LinkPorts) {
+    this.#ports = ports
+  }
+
+  /** For the topics in `promoting`, the round waits for transactional commits that are still pending. */
+  async run(link: LinkRecord, source: Source, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
+    const ports = this.#ports
+    const topics = new Map(topicsOf(ports.image(), link).map((topic) => [topic.name, topic]))
+    const { groups, problems } = await this.#read(link, source, promoting)
+    const readMs = ports.scheduler.monotonicMs()
+    const relevant = groups.filter(({ offsets }) => offsets.some(({ topic }) => topics.get(topic)?.state === 'linked'))
+    const partitions = relevant
+      .flatMap(({ offsets }) => offsets)
+      .filter((one) => this.#recordOf(topics, one)?.stopReason === '')
+    // A later fetch shows that the offsets refer to the copied records, and not to a truncated or recreated log.
+    const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
+      partitions.every((one) => now.isConfirmedSince(one, readMs)),
+    )
+    const localGroups = new Map(
+      (relevant.length === 0 ? [] : await groupsOf(ports.local)).map((one) => [one.groupId, one]),
+    )
+    const results = await attemptEach(relevant, (group) => this.#copy(group, { topics, localGroups, progress, readMs }))
+    this.groups = results.map(([{ groupId, offsets, hasSourceMembers }, result]) => {
+      const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
+      const linked = names.filter((name) => topics.has(name))
+      if (!result.ok)
+        problems.push({
+          subject: 'groups',
+          name: groupId,
+          message: `Failed to commit the offsets in this cluster: ${result.error.message}`,
+        })
+      const { behind, isMoved } = result.ok ? result.value : { behind: linked, isMoved: false }
+      const state = isMoved ? 'moved' : behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
+      return {
+        groupId,
+        state,
+        hasSourceMembers,
+        behind,
+        topics: linked,
+        unlinkedTopics: names.filter((name) => !topics.has(name)),
+      }
+    })
+    this.#previous = new Map([
+      ...[...this.#previous].filter(([id]) => problems.some(({ name }) => name === id)),
+      ...relevant.map((one) => [one.groupId, one] as const),
+    ])
+    this.readMs = readMs
+    return problems
+  }
+
+  async #read(
+    link: LinkRecord,
+    source: Source,
+    promoting: ReadonlySet<string>,
+  ): Promise<{ groups: SourceGroup[]; problems: LinkProblem[] }> {
+    const { client } = source
+    const scope = scopeOf(link)
+    const problems: LinkProblem[] = []
+    if (link.groupPattern === '') return { groups: [], problems }
+    // No broker lists the groups of an offline coordinator.
+    if (
+      (await source.topics([GROUP_METADATA_TOPIC]))
+        .get(GROUP_METADATA_TOPIC)
+        ?.partitions.some(({ leaderId }) => leaderId < 0) === true
+    )
+      problems.push({
+        subject: 'groups',
+        name: null,
+        message: `The source has an offline partition of ${GROUP_METADATA_TOPIC}, so groups may be missing`,
+      })
+    const listed = new Map([...this.#previous.values(), ...(await groupsOf(client))].map((one) => [one.groupId, one]))
+    const results = await attemptEach(
+      [...listed.keys()].filter((id) => scope.group(id)).toSorted(),
+      async (groupId) => {
+        const group = listed.get(groupId)!
+        const hasSourceMembers = await hasMembers(client, group)
+        const offsets = await offsetsOf(client, group, false)
+        const mustBeStable = !hasSourceMembers && offsets.some(({ topic }) => promoting.has(topic))
+        return { ...group, hasSourceMembers, offsets: mustBeStable ? await offsetsOf(client, group, true) : offsets }
+      },
+    )
+    for (const [name, result] of results)
+      if (!result.ok)
+        problems.push({
+          subject: 'groups',
+          name,
+          message: `Failed to read the offsets in the source: ${result.error.message}`,
+        })
+    return { groups: results.flatMap(([, result]) => (result.ok ? [result.value] : [])), problems }
+  }
+
+  async #copy(
+    group: SourceGroup,
+    { topics, localGroups, progress, readMs }: Round,
+  ): Promise<{ behind: string[]; isMoved: boolean }> {
+    const client = this.#ports.local
+    const own = localGroups.get(group.groupId)
+    if (own !== undefined && (await hasMembers(client, own))) return { behind: [], isMoved: true }
+    const locals = byPartition(await offsetsOf(client, group, true))
+    const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
+    const behind = new Set<string>()
+    let isMoved = false
+    const commits = group.offsets.flatMap((source) => {
+      const record = this.#recordOf(topics, source)
+      if (record === undefined) return []
+      const name = topicPartitionName(source)
+      const copied = progress.isConfirmedSince(source, readMs) ? progress.of(source) : null
+      if (copied?.topicId !== record.topicId) {
+        behind.add(source.topic)
+        return []
+      }
+      // The offsets of a share group have no leader epoch that marks them as copies, so they only move forward.
+      const hasAdvanced = isShareGroup(group) || previous.get(name)?.offset !== source.offset
+      const facts = {
+        source,
+        local: locals.get(name),
+        endOffset: copied.endOffset,
+        firstEpoch: record.firstEpoch,
+        hasAdvanced,
+      }
+      const commit = offsetToCommit(facts)
+      if (commit === null && isLocalCommit(facts) && !isShareGroup(group)) isMoved = true
+      else if (source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(source.topic)
+      return commit ?? []
+    })
+    await writeOffsets(client, group, commits)
+    return { behind: [...behind], isMoved }
+  }
+
+  /** Uses the latest metadata, because a failover does not wait for a round. */
+  #recordOf(topics: Round['topics'], { topic, partition }: CommittedOffset) {
+    const known = topics.get(topic)
+    const current = known && this.#ports.image().links.topics.get(known.topicId)
+    return current?.state === 'linked' ? current.partitions.get(partition) : undefined
+  }
+}
+
+function byPartition(offsets: readonly CommittedOffset[]): Map<string, CommittedOffset> {
+  return new Map(offsets.map((one) => [topicPartitionName(one), one]))
+}

@@ -1,0 +1,56 @@
+/** Creates the source's new topics and partitions, and follows their settings. */
+import { listOffsets, OffsetTime } from '@kavka/client'
+import { isFollowedSetting, topicOverrides } from '@kavka/controller'
+import type { MetadataImage } from '@kavka/controller'
+import type { LinkProblem, LinkRecord } from '@kavka/protocol'
+import { attemptEach } from '../attempts.ts'
+import { changeLink } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import type { Source } from '../source/source.ts'
+import { surveyTopics } from '../source/topic-survey.ts'
+import type { SurveyedTopic } from '../source/topic-survey.ts'
+
+export async function syncTopics(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
+  const topics = await surveyTopics(ports, link, source)
+  const due = topics.filter((topic) => topic.obstacle === null && !isCurrent(ports.image(), topic))
+  const results = await attemptEach(due, (topic) => follow(ports, link, source, topic))
+  return [
+    ...topics,
+    ...results.map(([{ name }, result]) => ({ name, obstacle: result.ok ? null : result.error.message })),
+  ].flatMap(({ name, obstacle }) => (obstacle === null ? [] : [{ subject: 'topics', name, message: obstacle }]))
+}
+
+function isCurrent(image: MetadataImage, { name, linked, partitions, configs }: SurveyedTopic): boolean {
+  const own = topicOverrides(image, name)
+  return (
+    partitions.every(
+      ({ leaderEpoch }, index) => leaderEpoch < (linked?.partitions.get(index)?.firstEpoch ?? -Infinity),
+    ) &&
+    [...own.keys(), ...Object.keys(configs)].filter(isFollowedSetting).every((key) => own.get(key) === configs[key])
+  )
+}
+
+async function follow(ports: LinkPorts, link: LinkRecord, { client }: Source, topic: SurveyedTopic): Promise<void> {
+  const { name, linked, partitions, configs, replicationFactor } = topic
+  const queries = partitions.map((_, partition) => ({ topic: name, partition, time: OffsetTime.EARLIEST }))
+  const starts =
+    partitions.length > (linked?.partitions.size ?? 0) ? await listOffsets(client, queries, { isOnce: true }) : []
+  // Compacted topics cannot be tiered.
+  const own = link.configs.filter(
+    (one) => !(configs['cleanup.policy']?.includes('compact') === true && /^(remote|local)\./.test(one.name)),
+  )
+  await changeLink(ports, link.linkId, {
+    kind: 'topic',
+    name,
+    topicId: linked?.topicId ?? null,
+    sourceTopicId: topic.topicId,
+    replicationFactor,
+    configs: { ...configs, ...Object.fromEntries(own.map((one) => [one.name, one.value])) },
+    // The leader finds the start of a partition that is offline now.
+    partitions: partitions.map(({ leaderEpoch }, index) => ({
+      sourceEpoch: Math.max(0, leaderEpoch),
+      startOffset: Math.max(0, starts[index]?.value?.offset ?? 0),
+    })),
+    nowMs: Math.floor(ports.calendar.wallMs()),
+  })
+}

@@ -1,0 +1,149 @@
+/**
+ * Compares the committed records of two logs. Batches with equal checksums are not decoded. Each side compacts on its
+ * own, so in a compacted topic a record may be on one side only, if a later record or tombstone has its key.
+ */
+import { ClientError } from '@kavka/client'
+import type { FetchedBatch } from '@kavka/client'
+import { batchBaseOffset, batchCrc, batchMagic, batchRecordCount } from '@kavka/protocol'
+import type { LogRecord } from '@kavka/protocol'
+import { isSameRecord } from '../same-record.ts'
+import { hasCommittedRecords, LogCursor } from './log-cursor.ts'
+import type { BatchReader } from './log-cursor.ts'
+
+export interface ComparedLog {
+  readonly read: BatchReader
+  readonly endOffset: number
+}
+
+export interface ComparedRange {
+  readonly startOffset: number
+  readonly endOffset: number
+  readonly isCompacted: boolean
+}
+
+const SIDES = ['the source', 'this cluster'] as const
+type Side = 0 | 1
+
+const KEY_BYTES_MAX = 64 << 20
+const ENTRY_BYTES = 80
+
+export class LogComparison {
+  records = 0
+  readonly #logs: readonly [ComparedLog, ComparedLog]
+  readonly #range: ComparedRange
+  readonly #cursors: readonly [LogCursor, LogCursor]
+  /** By key: the latest record, if only one side has it. */
+  readonly #unmatched = new Map<string, { readonly side: Side; readonly offset: number }>()
+  #keyBytes = 0
+
+  constructor(source: ComparedLog, local: ComparedLog, range: ComparedRange) {
+    const { startOffset, endOffset } = range
+    this.#logs = [source, local]
+    this.#range = range
+    this.#cursors = [
+      new LogCursor(source.read, startOffset, endOffset),
+      new LogCursor(local.read, startOffset, endOffset),
+    ]
+  }
+
+  /** Returns the first difference, or null. */
+  async run(): Promise<string | null> {
+    const [source, local] = this.#cursors
+    for (;;) {
+      const [theirs, ours] = await Promise.all([source.peek(), local.peek()])
+      if (theirs !== null && ours !== null && this.#isSameBatch(theirs, ours)) {
+        if (hasCommittedRecords(ours)) this.records += batchRecordCount(ours.bytes, 0)
+        source.skip()
+        local.skip()
+      } else if (theirs !== null || ours !== null) {
+        if (theirs !== null) source.open()
+        if (ours !== null) local.open()
+      } else {
+        if (this.#nextOffset >= this.#range.endOffset) return this.#firstUnexplained()
+        const difference = this.#compareOpenRecords()
+        if (difference !== null) return difference
+      }
+    }
+  }
+
+  get #nextOffset(): number {
+    return Math.min(...this.#cursors.map(({ records }) => records.at(-1)?.offset ?? Infinity))
+  }
+
+  #isSameBatch(theirs: FetchedBatch, ours: FetchedBatch): boolean {
+    const { startOffset, endOffset } = this.#range
+    return (
+      this.#unmatched.size === 0 &&
+      batchBaseOffset(ours.bytes, 0) >= startOffset &&
+      ours.lastOffset < endOffset &&
+      theirs.lastOffset === ours.lastOffset &&
+      theirs.isAborted === ours.isAborted &&
+      batchMagic(theirs.bytes, 0) === 2 &&
+      batchCrc(theirs.bytes, 0) === batchCrc(ours.bytes, 0)
+    )
+  }
+
+  #compareOpenRecords(): string | null {
+    const [source, local] = this.#cursors
+    do {
+      const offset = this.#nextOffset
+      if (offset >= this.#range.endOffset) break
+      const [theirs, ours] = this.#cursors.map(({ records }) =>
+        records.at(-1)?.offset === offset ? records.pop() : undefined,
+      )
+      if (offset < Math.max(source.startOffset, local.startOffset)) continue
+      if (theirs !== undefined && ours !== undefined) {
+        if (!isSameRecord(theirs, ours)) return `The records at offset ${offset} differ`
+        this.records++
+        this.#explain(ours)
+      } else {
+        const side = theirs === undefined ? 1 : 0
+        if (!this.#range.isCompacted) return onlyIn(side, offset)
+        this.#noteUnmatched((theirs ?? ours)!, side)
+      }
+    } while (source.records.length > 0 && local.records.length > 0)
+    return null
+  }
+
+  #noteUnmatched(record: LogRecord, side: Side): void {
+    // Compaction removes records without a key.
+    if (record.key === null) return
+    const key = record.key.toString('latin1')
+    if (record.value === null) return this.#explain(record, side)
+    if (!this.#unmatched.has(key)) this.#keyBytes += key.length + ENTRY_BYTES
+    this.#unmatched.set(key, { side, offset: record.offset })
+    if (this.#keyBytes > KEY_BYTES_MAX)
+      throw new ClientError(
+        'One side has compacted too many keys that the other has not. Repeat the command after the next compaction',
+      )
+  }
+
+  /** A later record explains the unmatched record with its key, if that is on `side`. */
+  #explain(later: LogRecord, side?: Side): void {
+    if (this.#unmatched.size === 0 || later.key === null) return
+    const key = later.key.toString('latin1')
+    const earlier = this.#unmatched.get(key)
+    if (earlier === undefined || earlier.side !== (side ?? earlier.side)) return
+    this.#unmatched.delete(key)
+    this.#keyBytes -= key.length + ENTRY_BYTES
+  }
+
+  /** The record that has replaced a key on one side can be beyond the compared range. */
+  async #firstUnexplained(): Promise<string | null> {
+    for (const side of [0, 1] as const) {
+      const cursor = this.#cursors[side]
+      cursor.endOffset = this.#logs[side].endOffset
+      while (this.#unmatched.size > 0) {
+        for (const record of cursor.records.splice(0)) this.#explain(record, side === 0 ? 1 : 0)
+        if ((await cursor.peek()) === null) break
+        cursor.open()
+      }
+    }
+    const [first] = this.#unmatched.values()
+    return first === undefined ? null : `${onlyIn(first.side, first.offset)}, and no later record has its key`
+  }
+}
+
+function onlyIn(side: Side, offset: number): string {
+  return `Only ${SIDES[side]} has a committed record at offset ${offset}`
+}

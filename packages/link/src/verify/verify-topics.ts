@@ -1,0 +1,90 @@
+/** `kavka link verify`: the runner reads both sides as a `read_committed` consumer. */
+import { leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import type { LinkedTopic } from '@kavka/controller'
+import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
+import { attemptEach } from '../attempts.ts'
+import { partitionsOf } from '../link-metadata.ts'
+import type { NamedPartition } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { withSource } from '../source/source.ts'
+import { LogComparison } from './compare-logs.ts'
+
+type Verdict = Omit<LinkVerification['partitions'][number], keyof TopicPartition>
+
+const PARTITIONS_AT_ONCE = 4
+const READ = { isolation: 'read_committed', bytesMax: 1 << 20 } as const
+
+export function verifyTopics(
+  ports: LinkPorts,
+  link: LinkRecord,
+  topics: readonly LinkedTopic[],
+  checkAwaited: () => void,
+): Promise<LinkVerification> {
+  return withSource(ports, link, async (source) => {
+    await source.reach()
+    const results = await attemptEach(
+      topics.flatMap(partitionsOf),
+      (record) => verifyPartition(ports, source.client, record, checkAwaited),
+      PARTITIONS_AT_ONCE,
+    )
+    return {
+      partitions: results.map(([{ topic, partition }, result]) => ({
+        topic,
+        partition,
+        ...(result.ok
+          ? result.value
+          : { verdict: 'unknown', startOffset: 0, endOffset: 0, records: 0, message: result.error.message }),
+      })),
+    }
+  })
+}
+
+async function verifyPartition(
+  ports: LinkPorts,
+  client: KafkaClient,
+  record: NamedPartition,
+  checkAwaited: () => void,
+): Promise<Verdict> {
+  // In this order, the source cannot end before the copy unless it has lost records.
+  const local = await logOf(ports.local, record, checkAwaited)
+  const source = await logOf(client, record, checkAwaited)
+  const isLinked = record.cutOffset < 0
+  const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, record.cutOffset)
+  const endOffset = Math.min(copiedEnd, source.endOffset)
+  const startOffset = Math.min(endOffset, Math.max(local.startOffset, source.startOffset))
+  const isCompacted = ports.topicConfig(record.topic).cleanupPolicy.includes('compact')
+  const comparison = new LogComparison(source, local, { startOffset, endOffset, isCompacted })
+  const ahead =
+    source.endOffset > copiedEnd ? `Only the source has offsets ${copiedEnd} to ${source.endOffset - 1}` : null
+  const behind =
+    source.endOffset < copiedEnd
+      ? `The committed records end at offset ${source.endOffset} in the source, but at ${copiedEnd} in the copy`
+      : null
+  const deleted =
+    source.startOffset < startOffset
+      ? `This cluster has deleted offsets ${source.startOffset} to ${startOffset - 1}, which the source still has`
+      : null
+  // Records that a running copy has yet to fetch are lag, and not a difference.
+  const difference = (await comparison.run()) ?? behind ?? (isLinked ? record.stopMessage || null : ahead)
+  return {
+    verdict: difference === null ? 'equal' : 'different',
+    startOffset,
+    endOffset,
+    records: comparison.records,
+    message: difference ?? deleted ?? ahead,
+  }
+}
+
+async function logOf(client: KafkaClient, partition: TopicPartition, checkAwaited: () => void) {
+  checkAwaited()
+  const [[startOffset = 0], [endOffset = 0]] = await Promise.all([
+    offsetsAt(client, [partition], OffsetTime.EARLIEST),
+    offsetsAt(client, [partition], OffsetTime.LATEST, { isolationLevel: 'read_committed' }),
+  ])
+  const read = (offset: number) => {
+    checkAwaited()
+    return readBatches(leaderSource(client, partition), offset, READ)
+  }
+  return { startOffset, endOffset, read }
+}
