@@ -3,7 +3,7 @@ import type { CompatSuite } from '../check.ts'
 import { copyFileThroughTopic } from './file-through-topic.ts'
 import { moveFromKafka } from './move-from-kafka.ts'
 
-/** Kafka Connect, and MirrorMaker as `docs/start/moving-from-kafka.md` uses it. */
+/** Kafka Connect, and MirrorMaker as `docs/operate/mirror-maker.md` uses it. */
 export const connectSuite: CompatSuite = {
   name: 'connect',
   pace: 'long',

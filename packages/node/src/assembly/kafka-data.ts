@@ -11,7 +11,7 @@ export function kafkaDataError(directories: Iterable<string>, fs: FileSystem): s
     if (!fs.exists(`${directory}/${METADATA_FOLDER}/quorum-state`) || holdsMetadata(directory, fs)) continue
     return (
       `${directory} holds the data of an Apache Kafka node, whose metadata Kavka cannot read. Nothing was changed there. ` +
-      'Give this node an empty log.dirs, and copy the records with a client while Kafka still runs, for example with MirrorMaker'
+      'Give this node an empty log.dirs, and copy the records with `kavka link create` while Kafka still runs'
     )
   }
   return null
