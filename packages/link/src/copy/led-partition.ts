@@ -75,7 +75,8 @@ export class LedPartition {
 
   /** Check it again after each `await`. */
   get isCopying(): boolean {
-    return this.isLeading && this.topic.state === 'linked' && this.record.stopReason === ''
+    if (!this.isLeading || this.topic.state !== 'linked' || this.record.stopReason !== '') return false
+    return this.ports.image().links.byId.get(this.topic.linkId)?.state === 'active'
   }
 
   get isIdle(): boolean {
