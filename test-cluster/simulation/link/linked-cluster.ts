@@ -115,6 +115,8 @@ export class LinkedCluster extends BackedUpCluster {
 
   async restart(how: 'clean' | 'kill' | 'power'): Promise<void> {
     for (const id of this.cluster.nodeIds.toReversed()) await this.hosts.stop(id, how)
+    // After a power loss, the client would not notice that its connections are dead.
+    await this.sleep(2 * this.cluster.swarm.network.keepAliveMs)
     await this.heal()
   }
 
@@ -143,7 +145,6 @@ export class LinkedCluster extends BackedUpCluster {
     await this.until(() => this.hosts.isCurrent(id as NodeId))
     const body = { electionType: 1, topicPartitions: [{ topic, partitions: [0] }], timeoutMs: 10_000 }
     await this.ask(1, ApiKey.ElectLeaders, 2, body)
-    await this.until(() => this.hosts.image.topics.byName.get(topic)!.partitions[0]!.leaderRecovery !== 'recovering')
     await this.until(() => this.leaderOf(topic) === id && this.hosts.isCurrent(id as NodeId))
   }
 

@@ -1,0 +1,179 @@
+/** Scripted scenarios of promotion, failover and reversal, on the virtual clock. */
+import { ApiKey, ErrorCode } from '@kavka/protocol'
+import type { FetchResponse, NodeId, OffsetForLeaderEpochResponse } from '@kavka/protocol'
+import { offsetsIn, range, TIERED } from '../tiering/tiered-cluster.ts'
+import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+async function expectRefusal(target: LinkedCluster, obstacle: RegExp): Promise<void> {
+  expect((await target.link('promote', { timeoutMs: 5_000 })).obstacles.join()).toMatch(obstacle)
+  await expect(target.produce('orders', 1)).rejects.toThrow(LINK_NAME)
+}
+
+describe('promotion', () => {
+  test('it copies the last records and offsets, and only the chosen topic becomes writable', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await source.fill('jobs', 1)
+      await target.untilCopied(source, 'jobs')
+      await source.produce('orders', 2)
+      await source.commit('group', 'orders', 4)
+      expect(await target.link('promote', { topics: ['orders'] })).toMatchObject({
+        obstacles: [],
+        partitions: [{ isWritable: true, cutOffset: 4, missingRecords: 0 }],
+      })
+      expect(await target.committed('group', 'orders')).toBe(4)
+      await target.produce('orders', 1)
+      expect(await target.consume('orders')).toEqual(range(0, 5))
+      await expect(target.produce('jobs', 1)).rejects.toThrow(LINK_NAME)
+    }))
+
+  test('an active producer prevents it', () =>
+    withLinkedOrders(1, async (source, target) => {
+      const producer = await source.initProducer(null)
+      const write = async (): Promise<void> => {
+        for (const baseSequence of range(0, 20)) {
+          await source.produce('orders', 1, { ...producer, baseSequence })
+          await source.sleep(500)
+        }
+      }
+      await Promise.all([write(), expectRefusal(target, /producer/i)])
+    }))
+
+  test('an open transaction prevents it', () =>
+    withLinkedOrders(1, async (source, target) => {
+      const end = await source.beginTransaction('orders', 'open')
+      await expectRefusal(target, /transaction/)
+      await end(true)
+      expect((await target.link('promote')).obstacles).toEqual([])
+      expect(await target.consume('orders')).toEqual([0, 1])
+    }))
+
+  test('a pause or an unreachable source prevents it', () =>
+    withLinkedOrders(1, async (source, target) => {
+      await target.link('pause')
+      await expectRefusal(target, /paused/)
+      await target.link('resume')
+      target.disconnect(source)
+      await expectRefusal(target, /source/)
+    }))
+})
+
+describe('failover', () => {
+  test('it aborts open transactions, and ignores a source that returns', () =>
+    withLinkedOrders(1, async (source, target) => {
+      const end = await source.beginTransaction('orders', 'open')
+      await target.untilCopied(source, 'orders')
+      const reconnect = target.disconnect(source)
+      await end(true)
+      expect((await target.link('failover')).partitions).toMatchObject([
+        { isWritable: true, cutOffset: 2, abortedTransactions: 1 },
+      ])
+      reconnect()
+      await target.produce('orders', 1)
+      await source.produce('orders', 3)
+      await target.sleep(SYNC_MS)
+      expect(await target.consume('orders')).toEqual([0, 3])
+    }))
+
+  test.each([null, 'clean', 'power'] as const)(
+    'a local producer can have the ID of a source producer (restart: %s)',
+    (how) =>
+      withLinkedOrders(0, async (source, target) => {
+        const first = { ...(await target.initProducer(null)), baseSequence: 0 }
+        await source.produce('orders', 1, { ...first, key: 'source' })
+        await target.untilCopied(source, 'orders')
+        await target.restart('clean')
+        await target.link('failover')
+        for (let attempt = 0; attempt < 2; attempt++) {
+          if (how !== null) await target.restart(how)
+          await target.produce('orders', 1, { ...first, key: 'local' })
+          expect(await target.records('orders')).toMatchObject([{ key: 'source' }, { key: 'local' }])
+        }
+      }),
+  )
+
+  test('the leader epochs of the source end nowhere while the topic is linked, and then at the cut', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await source.restart('clean')
+      await source.produce('orders', 1)
+      await target.untilCopied(source, 'orders')
+      const epochOf = ({ hosts }: LinkedCluster) => hosts.image.topics.byName.get('orders')!.partitions[0]!.leaderEpoch
+      const leaderEpoch = epochOf(source)
+      expect(epochOf(target)).toBeGreaterThan(leaderEpoch)
+      const epochEnd = async (): Promise<number> => {
+        const body = { replicaId: -1, topics: [{ topic: 'orders', partitions: [{ partition: 0, leaderEpoch }] }] }
+        const { topics } = await target.succeed<OffsetForLeaderEpochResponse>('OffsetForLeaderEpoch', 4, body)
+        return topics[0]!.partitions[0]!.endOffset
+      }
+      const expectFetch = async (offset: number): Promise<void> => {
+        const partitions = [{ partition: 0, fetchOffset: offset, lastFetchedEpoch: leaderEpoch, partitionMaxBytes: 1 }]
+        const body = { replicaId: -1, maxBytes: 2 ** 20, topics: [{ topic: 'orders', partitions }] }
+        const fetched = (await target.ask<FetchResponse>(1, ApiKey.Fetch, 12, body)).responses[0]!.partitions[0]!
+        expect([fetched.errorCode, offsetsIn(fetched)]).toEqual([ErrorCode.NONE, [offset]])
+      }
+      expect(await epochEnd()).toBeGreaterThan(3)
+      await expectFetch(2)
+      await target.link('failover')
+      await target.produce('orders', 2)
+      await target.restart('kill')
+      expect(await epochEnd()).toBe(3)
+      await expectFetch(3)
+    }))
+})
+
+describe('reversal', () => {
+  test('every replica sets its diverged records aside, and a promotion leads back', () =>
+    withTwoClusters({ source: { nodeCount: 2 } }, async (original, standby) => {
+      await original.fill('orders', 3, {}, [1, 2])
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await original.produce('orders', 2, { key: 'diverged' })
+      await original.hosts.stop(2 as NodeId, 'clean')
+      await standby.produce('orders', 4, { key: 'new' })
+      expect((await original.link('reverse', { from: standby })).partitions).toMatchObject([{ offset: 3, records: 2 }])
+      await original.untilEqual(standby, 'orders')
+      await original.heal()
+      expect(new Set(original.filesWith('diverged').map((path) => path.includes('-aside/')))).toEqual(new Set([true]))
+      await expect(original.produce('orders', 1)).rejects.toThrow(LINK_NAME)
+      expect((await original.link('promote')).obstacles).toEqual([])
+      await original.produce('orders', 1)
+      await standby.link('delete')
+      await standby.link('reverse', { from: original })
+      await standby.untilEqual(original, 'orders')
+      expect(await standby.consume('orders')).toEqual(range(0, 8))
+    }))
+
+  test('a transaction of the original cluster ends without a marker in the reversed topic', () =>
+    withLinkedOrders(1, async (original, standby) => {
+      await original.beginTransaction('orders', 'open')
+      await standby.untilCopied(original, 'orders')
+      await standby.link('failover')
+      await original.link('reverse', { from: standby })
+      await original.untilCopied(standby, 'orders')
+      await original.initProducer('open')
+      await standby.produce('orders', 2)
+      await original.untilEqual(standby, 'orders')
+    }))
+
+  test('a committed offset in the diverged records does not skip the new ones', () =>
+    withLinkedOrders(2, async (original, standby) => {
+      await standby.link('failover')
+      await original.produce('orders', 3)
+      await original.commit('group', 'orders', 5)
+      await standby.produce('orders', 4)
+      await original.link('reverse', { from: standby })
+      await original.sleep(SYNC_MS)
+      expect(await original.committed('group', 'orders')).toBe(2)
+    }))
+
+  test('it does not rewind below the end of a tier', () =>
+    withTwoClusters({}, async (original, standby) => {
+      await original.fill('orders', 2, TIERED)
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await original.produce('orders', 2)
+      await original.untilRemote('orders')
+      expect((await original.link('reverse', { from: standby })).warnings.join()).toContain('orders is not reversed')
+      expect(await original.consume('orders')).toEqual(range(0, 4))
+    }))
+})

@@ -1,0 +1,126 @@
+/** Each reason for which a linked partition stops, with each choice of the operator. */
+import { deleteTopics } from '@kavka/client'
+import { buildBatch } from '@kavka/protocol'
+import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
+import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+type Scenario = (source: LinkedCluster, target: LinkedCluster) => Promise<void>
+
+const COMPACTED = { 'cleanup.policy': 'compact', 'delete.retention.ms': '3000', 'min.cleanable.dirty.ratio': '0.01' }
+const GONE = 'only-in-the-target'
+
+/** In each case, the target has copied a record with the key `GONE`, which the source then loses. */
+const causes = {
+  truncated: async (source) => {
+    await source.electUnclean('orders', 3)
+    await source.produce('orders', 3)
+  },
+  recreated: async (source) => {
+    await deleteTopics(source.kafka, ['orders'])
+    await source.fill('orders', 5)
+  },
+  deleted: async (source) => void (await deleteTopics(source.kafka, ['orders'])),
+  expired: async (source) => {
+    await source.produce('orders', 4)
+    await source.trim('orders', 5)
+  },
+  tombstones: async (source) => {
+    const timestamp = Math.floor(source.client.process.wallMs())
+    const records = buildBatch([{ timestamp, key: Buffer.from(GONE), value: null }])
+    const topicData = [{ name: 'orders', partitionData: [{ index: 0, records }] }]
+    await source.succeed('Produce', 12, { acks: -1, timeoutMs: 5_000, topicData })
+    let count = 0
+    await source.until(async () => {
+      await source.produce('orders', 1, { key: `key-${count++}` })
+      await source.sleep(500)
+      return (await source.records('orders')).every(({ key }) => key !== GONE)
+    })
+  },
+} satisfies Partial<Record<LinkStopReason, Scenario>>
+
+function withStop(reason: keyof typeof causes, scenario: Scenario): Promise<void> {
+  const isTruncated = reason === 'truncated'
+  const options = { nodeCount: isTruncated ? 3 : 1, properties: { 'log.cleaner.backoff.ms': '500' } }
+  return withTwoClusters({ source: options }, async (source, target) => {
+    await source.fill('orders', 1, reason === 'tombstones' ? COMPACTED : {}, isTruncated ? [2, 3] : [1])
+    if (isTruncated) await source.hosts.stop(3 as NodeId, 'clean')
+    await source.produce('orders', 1, { key: GONE })
+    await target.follow(source, 'orders')
+    const reconnect = target.disconnect(source)
+    await causes[reason](source)
+    reconnect()
+    expect(await target.untilStopped('orders')).toMatchObject({ reason })
+    await scenario(source, target)
+  })
+}
+
+test.each<[keyof typeof causes, LinkChoice[]]>([
+  ['truncated', ['skip']],
+  ['recreated', ['rewind', 'skip']],
+  ['deleted', ['rewind', 'skip']],
+  ['expired', ['rewind']],
+  ['tombstones', ['rewind', 'retry']],
+])('%s: the stop outlasts a restart and a retry, rejects %j, and permits only a failover', (reason, unfit) =>
+  withStop(reason, async (_source, target) => {
+    await target.restart('power')
+    for (const choice of unfit) await expect(target.link('resolve', { choice })).rejects.toThrow(choice)
+    if (!unfit.includes('retry')) await target.link('resolve', { choice: 'retry' })
+    await target.sleep(SYNC_MS)
+    expect(await target.untilStopped('orders')).toMatchObject({ reason })
+    expect((await target.link('promote', { timeoutMs: 3_000 })).obstacles.join()).toContain('orders')
+    await target.link('failover')
+    await target.produce('orders', 1)
+    expect(await target.consume('orders')).toEqual([0, 1, 2])
+  }),
+)
+
+test.each(['truncated', 'recreated', 'expired', 'tombstones'] as const)(
+  '%s: recopy moves the topic to the trash and copies it again',
+  (reason) =>
+    withStop(reason, async (source, target) => {
+      await target.link('resolve', { choice: 'recopy' })
+      await target.untilEqual(source, 'orders')
+      expect(target.filesWith(GONE)).toEqual([expect.stringContaining('-trash/')])
+    }),
+)
+
+test('deleted: recopy moves the topic to the trash', () =>
+  withStop('deleted', async (_source, target) => {
+    await target.link('resolve', { choice: 'recopy' })
+    await target.until(() => !target.hosts.image.topics.byName.has('orders'))
+    await target.until(() => target.filesWith(GONE).some((path) => path.includes('-trash/')))
+  }))
+
+test('truncated: verify finds the difference, and rewind sets it aside', () =>
+  withStop('truncated', async (source, target) => {
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different' }])
+    await target.link('resolve', { choice: 'rewind' })
+    await target.untilCopied(source, 'orders')
+    await target.restart('power')
+    await target.untilEqual(source, 'orders')
+    expect(target.filesWith(GONE)).toEqual([expect.stringContaining('-aside/')])
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal', records: 4 }])
+  }))
+
+test('expired: skip continues at the log start offset of the source', () =>
+  withStop('expired', async (source, target) => {
+    await target.link('resolve', { choice: 'skip' })
+    await target.untilEqual(source, 'orders')
+  }))
+
+test('tombstones: skip continues and keeps the deleted key', () =>
+  withStop('tombstones', async (source, target) => {
+    await target.link('resolve', { choice: 'skip' })
+    await target.untilCopied(source, 'orders')
+    const records = await target.records('orders')
+    expect(records.filter(({ key }) => key === GONE)).toHaveLength(1)
+    expect(records.filter(({ key }) => key !== GONE)).toEqual(await source.records('orders'))
+  }))
+
+test('recreated: the offsets of the new topic are not copied to the old one', () =>
+  withStop('recreated', async (source, target) => {
+    await source.commit('group', 'orders', 2)
+    await target.sleep(SYNC_MS)
+    expect(await target.committed('group', 'orders')).toBe(-1)
+  }))
