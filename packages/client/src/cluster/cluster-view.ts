@@ -2,7 +2,7 @@
  * The client's metadata cache: brokers, topics and partition leaders. It does no I/O and is updated from Metadata
  * responses.
  */
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { MetadataResponse, TopicPartition, Uuid } from '@kavka/protocol'
 import type { BrokerAddress } from '../connection/broker-address.ts'
 
@@ -98,7 +98,7 @@ export class ClusterView {
     return leaderId < 0 ? null : leaderId
   }
 
-  /** Applies a Metadata response. Partition data with an older leader epoch is ignored. */
+  /** Applies a Metadata response. Partition data with an older leader epoch of the same topic ID is ignored. */
   learn(response: MetadataResponse): void {
     this.#clusterId = response.clusterId ?? this.#clusterId
     this.#controllerId = response.controllerId
@@ -115,7 +115,8 @@ export class ClusterView {
 
   #merge(name: string, { topicId, isInternal, partitions }: MetadataResponse['topics'][number]): TopicView {
     const known = this.#topics.get(name)
-    const old = known?.topicId === topicId ? known : undefined
+    // Without topic IDs (before Kafka 2.8), a lower epoch can also belong to a recreated topic.
+    const old = topicId !== ZERO_UUID && known?.topicId === topicId ? known : undefined
     const merged = partitions.map((one): PartitionView => {
       const before = old === undefined ? null : partitionIn(old, one.partitionIndex)
       if (before !== null && before.leaderEpoch > one.leaderEpoch) return before
