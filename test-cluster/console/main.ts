@@ -8,6 +8,7 @@ import { accessTasks } from './tasks/access.ts'
 import { clusterTasks } from './tasks/cluster.ts'
 import { failureTasks } from './tasks/failures.ts'
 import { groupTasks } from './tasks/groups.ts'
+import { linkTasks } from './tasks/links.ts'
 import { operationTasks } from './tasks/operations.ts'
 import { recordTasks } from './tasks/records.ts'
 import { schemaTasks } from './tasks/schemas.ts'
@@ -23,6 +24,7 @@ const TASKS = {
   ...accessTasks,
   ...schemaTasks,
   ...operationTasks,
+  ...linkTasks,
   ...failureTasks,
 }
 const pattern = new RegExp(process.argv[2] ?? '')

@@ -9,6 +9,7 @@ import { launchBrowser } from './browser.ts'
 import { startConsoleCluster } from './console-cluster.ts'
 import type { ConsoleCluster } from './console-cluster.ts'
 import { hangTransaction } from './hanging-transaction.ts'
+import { startLinkSource } from './link-source.ts'
 import { openShop, PAYMENT_SCHEMA } from './shop.ts'
 import { Visit } from './visit.ts'
 
@@ -50,6 +51,11 @@ const SCREENS: Screens = {
   maintenance: ['/brokers/2', 'Start maintenance'],
   rebalancing: ['/rebalancing'],
   reassignments: ['/reassignments'],
+  links: ['/links'],
+  link: ['/links/old'],
+  'link-topics': ['/links/old/topics'],
+  'link-groups': ['/links/old/groups'],
+  'linked-topic': ['/topics/legacy.invoices'],
   quorum: ['/quorum'],
   clients: ['/clients'],
   users: ['/users'],
@@ -100,7 +106,7 @@ const save = async (visit: Visit, window: string, screens: Screens): Promise<voi
     if (button !== undefined) await visit.click(button)
     await visit.page.locator('.loading').first().waitFor({ state: 'detached' })
     await sleep(RENDER_MS)
-    const fullPage = button === undefined && (path === '/' || name.startsWith('records-'))
+    const fullPage = button === undefined && (path === '/' || name === 'link' || name.startsWith('records-'))
     await visit.page.screenshot({ path: join(directory, `${name}-${window}.png`), fullPage })
     for (const overflow of await visit.overflows()) {
       console.error(`${name} (${window}): ${overflow} is too wide`)
@@ -116,6 +122,8 @@ try {
   cleanups.push(() => cluster.stop())
   cleanups.push(await openShop(cluster))
   await seed(cluster)
+  const source = await startLinkSource(cluster)
+  cleanups.push(() => source.dispose())
   const browser = await launchBrowser()
   cleanups.push(() => browser.close())
   await sleep(WARM_UP_MS)
@@ -130,6 +138,8 @@ try {
   await saveAll(SCREENS)
   await cluster.api('POST', '/placement/cancel')
   await saveAll(PLANS)
+  await source.stopPartitions()
+  await saveAll({ 'link-stopped': ['/links/old'], 'overview-link': ['/'] })
   await cluster.api('POST', '/nodes/3/kill')
   for (const { visit } of visits) await visit.open('/').then(() => visit.sees('2 of 3'))
   await saveAll(OUTAGE)

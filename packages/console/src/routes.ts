@@ -2,6 +2,7 @@ import type { Route } from '@kavka/http'
 import { clusterRoutes } from './admin/cluster-routes.ts'
 import { configRoutes } from './admin/configs.ts'
 import { groupRoutes } from './admin/group-routes.ts'
+import { linkRoutes } from './admin/link-routes.ts'
 import { placementRoutes } from './admin/placement-routes.ts'
 import { securityRoutes } from './admin/security-routes.ts'
 import { supervisorRoutes } from './admin/supervisor-routes.ts'
@@ -28,6 +29,7 @@ export function consoleRoutes(node: ConsoleNode): readonly Route[] {
     ...configRoutes,
     ...clusterRoutes(node),
     ...placementRoutes,
+    ...linkRoutes,
     ...transactionRoutes(node),
     ...trashRoutes(node),
     ...securityRoutes,

@@ -8,7 +8,7 @@ import {
   producersFromLeaders,
 } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { tierBytes, tierOf } from '@kavka/controller'
+import { isReadOnlyCopy, tierBytes, tierOf } from '@kavka/controller'
 import type { Tier } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
@@ -63,6 +63,7 @@ export async function summarize(
     return {
       name,
       internal: node.isInternalTopic(name),
+      ...linkOfTopic(node, name),
       partitions: partitions.length,
       replicationFactor: partitions[0]?.replicas.length ?? 0,
       offlinePartitions: partitions.filter(({ leader }) => leader === null).length,
@@ -123,6 +124,14 @@ export async function describeTopic(
 function tierOfTopic(node: ConsoleNode, name: string): Tier | null {
   const topic = node.image().topics.byName.get(name)
   return topic === undefined ? null : tierOf(node.image(), topic.id)
+}
+
+function linkOfTopic(node: ConsoleNode, name: string): Pick<TopicSummary, 'link'> {
+  const { topics, links } = node.image()
+  const topic = topics.byName.get(name)
+  const linked = topic && links.topics.get(topic.id)
+  const link = linked && isReadOnlyCopy(linked) ? links.byId.get(linked.linkId) : undefined
+  return link === undefined ? {} : { link: link.name }
 }
 
 /** By `broker partition`. */

@@ -2,6 +2,7 @@
 export type * from './cluster.ts'
 export type * from './fields.ts'
 export type * from './groups.ts'
+export type * from './links.ts'
 export type * from './overview.ts'
 export type * from './placement.ts'
 export type * from './records.ts'

@@ -17,6 +17,7 @@ const remoteBytes = count.optional().describe('The size in the bucket; absent un
 const topicSummary = z.object({
   name: z.string(),
   internal: z.boolean(),
+  link: z.string().optional().describe('The cluster link that makes the topic read-only; absent for other topics'),
   partitions: z.number(),
   replicationFactor: z.number(),
   offlinePartitions: z.number(),

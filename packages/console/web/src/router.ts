@@ -73,6 +73,14 @@ export const router = createRouter({
       lazy(() => import('./screens/reassignments/reassignments-screen.tsx'), 'ReassignmentsScreen'),
     ),
     screen(
+      '/links',
+      lazy(() => import('./screens/links/links-screen.tsx'), 'LinksScreen'),
+    ),
+    screen(
+      '/links/$link/{-$tab}',
+      lazy(() => import('./screens/links/link-screen.tsx'), 'LinkScreen'),
+    ),
+    screen(
       '/clients',
       lazy(() => import('./screens/clients/clients-screen.tsx'), 'ClientsScreen'),
     ),

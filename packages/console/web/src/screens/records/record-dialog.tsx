@@ -61,7 +61,7 @@ export function RecordDialog({ topic, partition, offset, onClose }: Props) {
               <ActionButton
                 label="Resend"
                 icon={Send}
-                allowed={!topic.internal && topic.authorizedOperations.includes('WRITE')}
+                allowed={!topic.internal && topic.link === undefined && topic.authorizedOperations.includes('WRITE')}
                 dialog={(close) => <ProduceDialog topic={topic} original={record} onClose={close} />}
               />
             </footer>

@@ -40,7 +40,7 @@ export function PartitionsTab({ topic }: { topic: TopicDetail }) {
     <ActionButton
       label="Add partitions"
       icon={Plus}
-      allowed={!topic.internal && topic.authorizedOperations.includes('ALTER')}
+      allowed={!topic.internal && topic.link === undefined && topic.authorizedOperations.includes('ALTER')}
       dialog={(close) => <AddPartitionsDialog topic={topic} onClose={close} />}
     />
   )

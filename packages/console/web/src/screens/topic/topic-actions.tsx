@@ -7,7 +7,7 @@ import { DeleteTopicDialog } from './delete-topic-dialog.tsx'
 
 export function TopicActions({ topic }: { topic: TopicDetail }) {
   const { authorizedOperations } = topic
-  if (topic.internal) return null
+  if (topic.internal || topic.link !== undefined) return null
   return (
     <>
       <ActionButton

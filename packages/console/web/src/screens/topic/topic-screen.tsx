@@ -4,6 +4,7 @@ import { path } from '../../api/request.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { Ago } from '../../components/ago.tsx'
 import { Loaded } from '../../components/loaded.tsx'
+import { Notice } from '../../components/notice.tsx'
 import { PageHeader } from '../../components/page-header.tsx'
 import { Stats } from '../../components/stats.tsx'
 import { formatBytes, formatCount, formatRate } from '../../format/quantities.ts'
@@ -31,6 +32,17 @@ export function TopicScreen() {
       <Loaded query={query}>
         {(topic) => (
           <>
+            {topic.link !== undefined && (
+              <Notice tone="neutral" title="This topic is read-only">
+                <p>
+                  Cluster link{' '}
+                  <Link to="/links/$link/{-$tab}" params={{ link: topic.link, tab: undefined }}>
+                    {topic.link}
+                  </Link>{' '}
+                  copies it from another cluster. A promotion or failover makes it writable.
+                </p>
+              </Notice>
+            )}
             <Stats
               items={[
                 { label: 'Records', value: formatCount(topic.records) },
