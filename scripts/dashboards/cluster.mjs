@@ -130,5 +130,20 @@ export const cluster = {
         ]),
       ],
     ],
+    [
+      'Cluster links',
+      [
+        series('Link lag in records', 'short', [[`sum by (link) (kavka_link_lag_records${here})`, '{{link}}']]),
+        series('Link lag in seconds', 's', [[`max by (link) (kavka_link_lag_seconds${here})`, '{{link}}']]),
+        series('Link traffic', 'Bps', [
+          [`sum by (link) (rate(kavka_link_copied_bytes_total${here}[$__rate_interval]))`, '{{link}}'],
+        ]),
+        series('Stopped partitions, problems and pauses', 'short', [
+          [`max by (link) (kavka_link_stopped_partitions${here})`, '{{link}} stopped partitions'],
+          [`sum by (link) (kavka_link_problems${here})`, '{{link}} problems'],
+          [`max by (link) (kavka_link_paused${here})`, '{{link}} paused'],
+        ]),
+      ],
+    ],
   ],
 }

@@ -143,4 +143,15 @@ export interface ClusterEvidence extends TopicsEvidence {
   readonly brokers: readonly BrokerEvidence[]
   /** The running placement operation. */
   readonly operation: PlacementIntent['type'] | null
+  /** Absent without cluster links, and without Describe on the cluster. */
+  readonly linkStops?: readonly LinkStopEvidence[]
+}
+
+/** The stopped partitions of a linked topic. `partition` and `message` describe one of them. */
+export interface LinkStopEvidence {
+  readonly link: string
+  readonly topic: string
+  readonly count: number
+  readonly partition: number
+  readonly message: string
 }

@@ -159,6 +159,7 @@ export type {
   ClusterEvidence,
   ControllerEvidence,
   PartitionEvidence,
+  LinkStopEvidence,
   TieredDisk,
   TieringReport,
   TieringTrouble,

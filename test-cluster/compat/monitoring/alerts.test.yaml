@@ -496,3 +496,55 @@ tests:
               summary: "A restore into shop fails"
               description: Clients cannot use a restored topic until all of its partitions are loaded. `kavka backup status` shows the error.
               runbook: docs/runbook.md#kafkarestorefailing
+
+  - interval: 1m
+    input_series:
+      - series: kavka_link_lag_seconds{job="shop", instance="a:8080", link="old"}
+        values: 0+60x30
+      - series: kavka_link_lag_seconds{job="shop", instance="b:8080", link="old"}
+        values: 0x30
+      - series: kavka_link_lag_seconds{job="shop", instance="a:8080", link="paused"}
+        values: 0+60x30
+      - series: kavka_link_lag_seconds{job="shop", instance="a:8080", link="brief"}
+        values: 0x20 70 130 190 250 310 0x5
+      - series: kavka_link_paused{job="shop", instance="a:8080", link="old"}
+        values: 0x30
+      - series: kavka_link_paused{job="shop", instance="a:8080", link="paused"}
+        values: 1x30
+      - series: kavka_link_stopped_partitions{job="shop", instance="a:8080", link="old"}
+        values: 2x30
+      - series: kavka_link_stopped_partitions{job="shop", instance="b:8080", link="old"}
+        values: 2x30
+      - series: kavka_link_stopped_partitions{job="shop", instance="a:8080", link="brief"}
+        values: 0x30
+      - series: kavka_link_problems{job="shop", instance="a:8080", link="old"}
+        values: 1x20 0x10
+      - series: kavka_link_problems{job="shop", instance="b:8080", link="old"}
+        values: 0x20 1x10
+      - series: kavka_link_problems{job="shop", instance="a:8080", link="brief"}
+        values: 0x22 1 1 1 0x10
+    alert_rule_test:
+      - alertname: KafkaLinkLagging
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, link: old, severity: warning}
+            exp_annotations:
+              summary: "Cluster link old of shop is 25m 0s behind its source"
+              description: A failover would lose the records that the source received in this time. `kavka link status` shows the lag of each topic.
+              runbook: docs/runbook.md#kafkalinklagging
+      - alertname: KafkaLinkPartitionsStopped
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, link: old, severity: warning}
+            exp_annotations:
+              summary: "Cluster link old of shop has stopped copying 2 partitions"
+              description: These partitions wait for your decision. `kavka link status` shows the cause and the choices.
+              runbook: docs/runbook.md#kafkalinkpartitionsstopped
+      - alertname: KafkaLinkFailing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, link: old, severity: warning}
+            exp_annotations:
+              summary: "Cluster link old of shop fails"
+              description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas. `kavka link status` shows the errors.
+              runbook: docs/runbook.md#kafkalinkfailing

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { Kafka, logLevel } from 'kafkajs'
 import { eventually } from '../../process/eventually.ts'
 import { ProcessCluster } from '../../process/process-cluster.ts'
+import { runKavka } from '../../process/run-kavka.ts'
 import { secureCluster } from '../../process/secure-cluster.ts'
 import { WriteLoad } from '../../scenarios/write-load.ts'
 import { same, succeeded } from '../check.ts'
@@ -63,10 +64,12 @@ async function watchCluster(): Promise<void> {
       'kavka.backup.interval.ms': '5000',
     },
   })
+  const source = await ProcessCluster.create({ nodes: 1 })
   try {
     // Adds certificates, which one alert monitors, while still accepting the plaintext load.
     secureCluster(cluster, '--transition')
-    await cluster.startAll()
+    await Promise.all([cluster.startAll(), source.startAll()])
+    await linkTopic(source, cluster)
     const load = await WriteLoad.start({ bootstrap: cluster.bootstrap, topic: 'payments', partitions: 6 })
     await load.client.createTopic('single', { partitions: 3, replicationFactor: 1 })
     await load.client.createTopic('strict', {
@@ -98,8 +101,18 @@ async function watchCluster(): Promise<void> {
       load.close()
     }
   } finally {
-    await cluster.dispose()
+    await Promise.all([cluster.dispose(), source.dispose()])
     rmSync(directory, { recursive: true, force: true })
+  }
+}
+
+async function linkTopic(source: ProcessCluster, cluster: ProcessCluster): Promise<void> {
+  for (const [{ bootstrap }, line] of [
+    [source, 'topic create linked'],
+    [cluster, `link create old --from ${source.bootstrap} --no-acls`],
+  ] as const) {
+    const { status, ...output } = await runKavka(bootstrap, line)
+    succeeded({ exitCode: status ?? 1, ...output })
   }
 }
 

@@ -297,3 +297,33 @@ groups:
           summary: "A restore into {{ $labels.job }} fails"
           description: Clients cannot use a restored topic until all of its partitions are loaded. `kavka backup status` shows the error.
           runbook: docs/runbook.md#kafkarestorefailing
+
+      - alert: KafkaLinkLagging
+        expr: max by (namespace, job, link) (kavka_link_lag_seconds) > 60 unless max by (namespace, job, link) (kavka_link_paused) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster link {{ $labels.link }} of {{ $labels.job }} is {{ $value | humanizeDuration }} behind its source"
+          description: A failover would lose the records that the source received in this time. `kavka link status` shows the lag of each topic.
+          runbook: docs/runbook.md#kafkalinklagging
+
+      - alert: KafkaLinkPartitionsStopped
+        expr: max by (namespace, job, link) (kavka_link_stopped_partitions) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster link {{ $labels.link }} of {{ $labels.job }} has stopped copying {{ $value }} partitions"
+          description: These partitions wait for your decision. `kavka link status` shows the cause and the choices.
+          runbook: docs/runbook.md#kafkalinkpartitionsstopped
+
+      - alert: KafkaLinkFailing
+        expr: sum by (namespace, job, link) (kavka_link_problems) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cluster link {{ $labels.link }} of {{ $labels.job }} fails"
+          description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas. `kavka link status` shows the errors.
+          runbook: docs/runbook.md#kafkalinkfailing

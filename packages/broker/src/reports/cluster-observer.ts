@@ -28,6 +28,7 @@ import type { BrokerServices } from '../handlers/services.ts'
 import { replicasBehind } from '../lifecycle/readiness.ts'
 import type { PlacementService } from '../placement/placement-service.ts'
 import { BackupReporter } from './backup-reporter.ts'
+import { linkStopsOf } from './link-stops.ts'
 import { settledWithin } from './settled-within.ts'
 
 export interface ClusterObserverDependencies extends Pick<
@@ -124,12 +125,14 @@ export class ClusterObserver {
         self: outcome?.value ? visibleTo(viewer, outcome.value) : null,
       }
     })
+    const showsLinks = viewer.mayDescribeCluster && image.links.byId.size > 0
     return {
       ...this.#topics(image, viewer),
       observer: nodeId,
       controller: viewer.mayDescribeCluster || controller.kind !== 'active' ? controller : { kind: 'unauthorized' },
       brokers: brokers.toSorted((a, b) => a.id - b.id),
       operation: viewer.mayDescribeCluster ? (runningOperation(image)?.type ?? null) : null,
+      ...(showsLinks && { linkStops: linkStopsOf(image).filter(({ topic }) => viewer.isVisible(topic)) }),
     }
   }
 

@@ -15,6 +15,7 @@ import { registerControllerMetrics } from '../metrics/controller-metrics.ts'
 import { registerSpace, registerSyncTimes } from '../metrics/disk-metrics.ts'
 import { registerGroupMetrics } from '../metrics/group-metrics.ts'
 import { registerLagDiagnosisMetrics } from '../metrics/lag-diagnosis-metrics.ts'
+import { registerLinkMetrics } from '../metrics/link-metrics.ts'
 import { registerLogDirectoryMetrics } from '../metrics/log-directory-metrics.ts'
 import { registerLogCleanerMetrics } from '../metrics/log-cleaner-metrics.ts'
 import { registerNetworkMetrics } from '../metrics/network-metrics.ts'
@@ -189,10 +190,15 @@ function registerLag(
   let diagnosis: ClusterDiagnosis | null = null
   let backup: BackupReport | undefined
   registerBackupMetrics(deps.metrics, broker.backup, () => backup)
+  registerLinkMetrics(deps.metrics, { clock: scheduler, image, progress: (id) => broker.links.loaded?.progress(id) })
   registerClusterVerdictMetrics(
     deps.metrics,
     () => diagnosis,
-    () => ({ hasTier: image().tiers.byId.size > 0, hasBackup: backup !== undefined }),
+    () => ({
+      hasTier: image().tiers.byId.size > 0,
+      hasBackup: backup !== undefined,
+      hasLink: image().links.byId.size > 0,
+    }),
   )
   return {
     contentType: deps.metrics.contentType,

@@ -6,7 +6,7 @@ import type { GaugeSample, Metrics } from '@kavka/kernel'
 export function registerClusterVerdictMetrics(
   metrics: Metrics,
   diagnosis: () => ClusterDiagnosis | null,
-  features: () => { readonly hasTier: boolean; readonly hasBackup: boolean },
+  features: () => { readonly hasTier: boolean; readonly hasBackup: boolean; readonly hasLink: boolean },
 ): void {
   metrics.gauge({
     name: 'kavka_cluster_problems',
@@ -14,10 +14,11 @@ export function registerClusterVerdictMetrics(
     labels: ['kind'],
     collect: () => {
       const { verdicts = [], isStale = false } = diagnosis() ?? {}
-      const { hasTier, hasBackup } = features()
+      const { hasTier, hasBackup, hasLink } = features()
       const unused = new Set<string>([
         ...(hasTier ? [] : TIERING_VERDICT_KINDS),
         ...(hasBackup ? [] : BACKUP_VERDICT_KINDS),
+        ...(hasLink ? [] : ['link-stopped']),
       ])
       const possible = VERDICT_KINDS.filter((kind) => !unused.has(kind))
       // A broker with stale metadata must not claim that the other problems are absent.

@@ -3,6 +3,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { ClusterEvidence } from '@kavka/protocol'
 import { counted } from '../wording.ts'
 import { backupVerdicts } from './backup-verdicts.ts'
+import { linkVerdicts } from './link-verdicts.ts'
 import { brokersDown, lostController, nodeVerdicts } from './node-verdicts.ts'
 import { notices } from './notices.ts'
 import { partitionVerdicts } from './partition-verdicts.ts'
@@ -50,6 +51,7 @@ export function diagnoseCluster(evidence: ClusterEvidence): ClusterDiagnosis {
           ...partitionVerdicts(evidence, brokers),
           ...tieringVerdicts(evidence),
           ...backupVerdicts(evidence),
+          ...linkVerdicts(evidence),
           ...notices(evidence),
         ]
       : [lost]

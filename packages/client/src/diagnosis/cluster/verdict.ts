@@ -24,6 +24,7 @@ export const VERDICT_KINDS = [
   'under-replicated',
   ...TIERING_VERDICT_KINDS,
   ...BACKUP_VERDICT_KINDS,
+  'link-stopped',
   'placement-stalled',
   'reassignment',
   'maintenance',
@@ -52,6 +53,7 @@ export const VERDICT_REASONS = [
   'bucket-denied',
   'bucket-object',
   'open-transaction',
+  'link-source',
 ] as const
 
 export type VerdictKind = (typeof VERDICT_KINDS)[number]

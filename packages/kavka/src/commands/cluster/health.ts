@@ -64,6 +64,7 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'restore-failed': 'restore fails',
   'backup-failed': 'backup fails',
   'backup-stale': 'backup is stale',
+  'link-stopped': 'cluster link has stopped partitions',
 }
 
 export function addHealthCommand(cluster: Command): void {

@@ -1,0 +1,15 @@
+import type { MetadataImage } from '@kavka/controller'
+import type { LinkStopEvidence } from '@kavka/protocol'
+
+/** The linked topics that have stopped partitions. */
+export function linkStopsOf({ links }: MetadataImage): LinkStopEvidence[] {
+  if (links.byId.size === 0) return []
+  return [...links.topics.values()].flatMap(({ linkId, name, state, partitions }) => {
+    const link = links.byId.get(linkId)
+    if (link === undefined || state !== 'linked') return []
+    const stopped = [...partitions.values()].filter(({ stopReason }) => stopReason !== '')
+    if (stopped.length === 0) return []
+    const { partition, stopMessage } = stopped[0]!
+    return [{ link: link.name, topic: name, count: stopped.length, partition, message: stopMessage }]
+  })
+}
