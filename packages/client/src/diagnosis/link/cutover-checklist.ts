@@ -55,8 +55,8 @@ function lag({ lagRecords, lagMs, remainingMs }: LinkStatus): Finding {
   if (lagMs !== null && lagMs < CAUGHT_UP_MS && (remainingMs ?? 0) < CAUGHT_UP_MS)
     return done(`The lag is under ${durationText(CAUGHT_UP_MS)}.`)
   if (lagRecords === 0) return unknown('The source may have received records since the last fetch.')
-  const left = remainingMs === null ? 'is not shrinking' : `needs about ${durationText(Math.max(remainingMs, 1_000))}`
-  return todo(`Let the link catch up. The lag of ${counted(lagRecords, 'record')} ${left}.`)
+  const left = remainingMs === null ? 'unknown' : `about ${durationText(Math.max(remainingMs, 1_000))}`
+  return todo(`Let the link catch up. The lag is ${counted(lagRecords, 'record')}, and the time left is ${left}.`)
 }
 
 function access({ state, sync, copiesAcls, copiesQuotas }: LinkStatus): Finding {

@@ -1,0 +1,59 @@
+import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { sourcePropertiesOf } from './source-properties.ts'
+
+const STORES = join(__dirname, '../../../../security/src/stores/testdata')
+const directory = mkdtempSync(join(tmpdir(), 'kavka-link-'))
+afterAll(() => rmSync(directory, { recursive: true }))
+
+/** Saves the file as Windows does. */
+function saved(...lines: readonly string[]): { sourceConfig: string } {
+  const sourceConfig = join(directory, 'client.properties')
+  writeFileSync(sourceConfig, `\uFEFF${lines.join('\r\n')}\r\n`)
+  return { sourceConfig }
+}
+
+test("keeps only the connection settings of an application's file", async () => {
+  const file = saved(
+    'bootstrap.servers=old-1',
+    'security.protocol=SASL_PLAINTEXT',
+    'sasl.jaas.config=Module required \\',
+    '  password="secret";',
+    'basic.auth.user.info=other:secret',
+    'ssl.truststore.location=absent.jks',
+  )
+  expect(await sourcePropertiesOf(file)).toEqual({
+    properties: {
+      'bootstrap.servers': 'old-1:9092',
+      'security.protocol': 'SASL_PLAINTEXT',
+      'sasl.jaas.config': 'Module required password="secret";',
+    },
+    ignored: ['ssl.truststore.location'],
+  })
+  expect((await sourcePropertiesOf({ ...file, from: 'old-2:1' })).properties['bootstrap.servers']).toBe('old-2:1')
+  await expect(sourcePropertiesOf({})).rejects.toThrow('use --from')
+})
+
+test.each([
+  ['jks', 'keypass1'],
+  ['p12', 'storepass'],
+])('sends .%s stores as PEM, without their passwords', async (format, keyPassword) => {
+  const lines = [
+    'bootstrap.servers=old-1',
+    'security.protocol=SSL',
+    `ssl.keystore.location=${STORES}/key.${format}`,
+    'ssl.keystore.password=storepass',
+    `ssl.key.password=${keyPassword}`,
+    `ssl.truststore.location=${STORES}/trust.${format}`,
+  ]
+  const { properties } = await sourcePropertiesOf(saved(...lines, 'ssl.truststore.password=trustpass'))
+  expect(Object.keys(properties).join()).not.toMatch(/location|password/)
+  expect(new X509Certificate(properties['ssl.truststore.certificates']!).subject).toContain('CN=kafka1')
+  const certificate = new X509Certificate(properties['ssl.keystore.certificate.chain']!)
+  expect(certificate.checkPrivateKey(createPrivateKey(properties['ssl.keystore.key']!))).toBe(true)
+  await expect(sourcePropertiesOf(saved(...lines, 'ssl.truststore.password=wrong'))).rejects.toThrow(
+    /ssl.truststore.location=\S+ is corrupt, or the password is incorrect$/,
+  )
+})
