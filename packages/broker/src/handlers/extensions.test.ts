@@ -48,7 +48,9 @@ test.each([
   [ApiKey.DescribeBackup, { from: 's3://other' }, 'Alter Cluster'],
   [ApiKey.CreateRestorePoint, {}, 'Alter Cluster'],
   [ApiKey.RestoreBackup, { validateOnly: true }, 'Alter Cluster'],
-])('the backup API %i with %j needs %s', (key, request, permission) => {
+  [ApiKey.DescribeLinks, {}, 'Describe Cluster'],
+  [ApiKey.AlterLink, { action: 'check' }, 'Alter Cluster'],
+])('the API %i with %j needs %s', (key, request, permission) => {
   const { access } = brokerExtensionHandlers.find(({ apiKey }) => apiKey === key)!
   expect(access!.needs(request as never, {} as never).map(([needed]) => needed)).toEqual([permission])
 })

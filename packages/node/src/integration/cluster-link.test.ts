@@ -1,0 +1,147 @@
+/** What a link copies besides records, between two real nodes. The simulation covers the records. */
+import { afterEach, expect, jest, test } from '@jest/globals'
+import {
+  alterLink,
+  alterQuotas,
+  alterShareGroupOffsets,
+  createAcls,
+  createTopics,
+  deleteAcls,
+  describeLinks,
+  describeQuotas,
+  describeShareGroupOffsets,
+  KafkaClient,
+  listAcls,
+  Producer,
+  setUserPassword,
+} from '@kavka/client'
+import type { Acl } from '@kavka/client'
+import { ANONYMOUS_REGISTRY, avro, RegistryClient } from '../testing/registry-client.ts'
+import { TestNodes } from '../testing/test-nodes.ts'
+
+jest.setTimeout(60_000)
+
+const AUTHORIZER = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+}
+const name = 'old'
+const cleanups: (() => unknown)[] = []
+
+afterEach(async () => {
+  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup()
+})
+
+async function start(settings: Record<string, string> = {}) {
+  const nodes = new TestNodes(settings)
+  cleanups.push(() => nodes.clear())
+  await nodes.startAll(1)
+  const address = { 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(1)!.port}` }
+  const client = new KafkaClient(address)
+  cleanups.push(() => client.close())
+  const properties = (extra: Record<string, string> = {}) =>
+    Object.entries({ ...address, ...extra }).map(([key, value]) => ({ name: key, value: Buffer.from(value) }))
+  return { nodes, client, address, properties }
+}
+
+/** A dry run of a promotion waits until everything is copied. */
+async function synchronize(client: KafkaClient): Promise<void> {
+  expect((await alterLink(client, 'promote', { name, quietMs: 0, validateOnly: true })).obstacles).toEqual([])
+}
+
+function acl(user: string, resourceName = 'orders'): Acl {
+  return {
+    principal: `User:${user}`,
+    host: '*',
+    resourceType: 'TOPIC',
+    resourceName,
+    patternType: 'LITERAL',
+    operation: 'WRITE',
+    permission: 'ALLOW',
+  }
+}
+
+test('ACLs and quotas follow the source, except for local ones and those of a promoted topic', async () => {
+  const [source, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
+  const ann = [{ type: 'user', name: 'ann' }]
+  await createTopics(source.client, [{ name: 'payments', partitions: 1, replicationFactor: 1 }])
+  await createAcls(source.client, [acl('ann'), acl('bob'), acl('cy', 'payments')])
+  await alterQuotas(source.client, ann, [
+    ['producer_byte_rate', 100],
+    ['consumer_byte_rate', 200],
+  ])
+  await setUserPassword(
+    source.client,
+    { user: 'ann', credentials: [] },
+    { password: 'a long password', mechanisms: ['SCRAM-SHA-512'] },
+  )
+  await createAcls(client, [acl('bob')])
+  expect(await alterLink(client, 'create', { name, properties: source.properties() })).toEqual({
+    topics: ['payments'],
+    problems: [],
+  })
+  expect(await listAcls(client)).toHaveLength(3)
+  expect((await describeLinks(client))[0]!.sync?.missingUsers).toEqual(['ann'])
+
+  await alterLink(client, 'promote', { name, quietMs: 0, topics: ['payments'] })
+  await deleteAcls(source.client, [{}])
+  await alterQuotas(source.client, ann, [
+    ['producer_byte_rate', 300],
+    ['consumer_byte_rate', null],
+  ])
+  await synchronize(client)
+  expect(new Set(await listAcls(client))).toEqual(new Set([acl('bob'), acl('cy', 'payments')]))
+  expect(await describeQuotas(client, [])).toEqual([{ entity: ann, values: { producer_byte_rate: 300 } }])
+})
+
+test('schemas keep their IDs, and the registry accepts changes only after the promotion', async () => {
+  const [source, target] = await Promise.all([start(ANONYMOUS_REGISTRY), start(ANONYMOUS_REGISTRY)])
+  const registry = new RegistryClient(target.nodes)
+  const id = await new RegistryClient(source.nodes).register('orders-value', avro('Order'))
+  await alterLink(target.client, 'create', { name, properties: source.properties() })
+  await synchronize(target.client)
+  expect(await registry.register('orders-value', avro('Order'))).toBe(id)
+  await expect(registry.register('payments-value', avro('Payment'))).rejects.toThrow('cluster link old')
+  await alterLink(target.client, 'promote', { name, quietMs: 0 })
+  expect(await registry.register('payments-value', avro('Payment'))).toBeGreaterThan(id)
+})
+
+test('a share group gets its start offset', async () => {
+  const settings = {
+    'share.coordinator.state.topic.num.partitions': '1',
+    'share.coordinator.state.topic.replication.factor': '1',
+    'share.coordinator.state.topic.min.isr': '1',
+  }
+  const [source, { client }] = await Promise.all([start(settings), start(settings)])
+  const producer = new Producer(source.address)
+  for (const job of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', value: Buffer.from(job) })
+  await producer.close()
+  await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 2 }])
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  await synchronize(client)
+  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'jobs', startOffset: 2 }])
+})
+
+test('unsafe or invalid links are refused, and credentials are not returned', async () => {
+  const [source, target] = await Promise.all([start(AUTHORIZER), start()])
+  await createAcls(source.client, [acl('ann')])
+  const create = (fields: object) =>
+    alterLink(target.client, 'create', {
+      name,
+      properties: source.properties({ 'sasl.jaas.config': 'hunter2' }),
+      ...fields,
+    })
+  await expect(create({})).rejects.toThrow('this cluster has no authorizer')
+  await expect(create({ properties: target.properties() })).rejects.toThrow('is this cluster')
+  await expect(create({ properties: source.properties({ 'ssl.keystore.location': 'node.pem' }) })).rejects.toThrow(
+    'with a file',
+  )
+  await expect(
+    create({ properties: source.properties({ 'sasl.oauthbearer.token.endpoint.url': 'file:token' }) }),
+  ).rejects.toThrow('with a file')
+  await expect(create({ topicPattern: '*' })).rejects.toThrow('Invalid regular expression')
+  await expect(create({ configs: [{ name: 'retention.ms', value: '1' }] })).rejects.toThrow('copies this setting')
+  await create({ copiesAcls: 0 })
+  await expect(create({ copiesAcls: 0 })).rejects.toThrow('already exists')
+  expect(JSON.stringify(await describeLinks(target.client, name))).not.toContain('hunter2')
+})
