@@ -366,6 +366,8 @@ export class Partition extends PartitionStatus implements PartitionView {
       this.#dependencies,
     )
     this.setRole({ kind: 'leader', state })
+    // A reversed link gives the offsets of pending writes to the records of its source.
+    if (this.readOnlyReason !== null) this.#failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     this.#tombstones.reset()
     this.reviewTombstones()
     this.#take(state.checkIsr(this.#nowMs()))
