@@ -83,10 +83,9 @@ export interface PartitionLog {
   /**
    * Removes all records at and above `endOffset`, which must not be below the log start offset. Epochs that start at or
    * above `endOffset` are dropped even if no record is removed. Otherwise a former leader that wrote nothing would keep
-   * reporting an epoch that is unknown to the new leader. The reason is always `divergence`: committed records are set
-   * aside.
+   * reporting an epoch that is unknown to the new leader. Committed records are set aside.
    */
-  truncateTo(endOffset: Offset): void
+  truncateTo(endOffset: Offset, reason?: 'divergence' | 'link-rewind'): void
   /**
    * Removes all records and restarts the log at `startOffset`, the leader's log start offset. Committed records at and
    * above `keptOffset`, which defaults to that offset, are set aside, unless the reason is `repair`.

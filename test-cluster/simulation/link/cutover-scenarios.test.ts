@@ -155,6 +155,32 @@ describe('reversal', () => {
       await original.untilEqual(standby, 'orders')
     }))
 
+  test('a write that waits for a follower fails instead of getting the offset of a copied record', () =>
+    withTwoClusters({ source: { nodeCount: 2 } }, async (original, standby) => {
+      await original.fill('orders', 1, {}, [1, 2])
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await standby.produce('orders', 2)
+      await original.link('reverse', { from: standby, validateOnly: true })
+      original.cluster.machine(2 as NodeId).slowMsMax = 3_000
+      const write = original.produce('orders', 1, { key: 'pending' }).catch(String)
+      await original.link('reverse', { from: standby })
+      expect(await write).toContain(`"errorCode":${ErrorCode.NOT_LEADER_OR_FOLLOWER}`)
+    }))
+
+  test('a replica sets its records aside even if it does not know that they are committed', () =>
+    withTwoClusters({ source: { nodeCount: 2 } }, async (original, standby) => {
+      await original.fill('orders', 1, {}, [1, 2])
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await original.produce('orders', 1, { key: 'diverged' })
+      await original.hosts.stop(2 as NodeId, 'kill')
+      await original.sleep(SYNC_MS)
+      await original.link('reverse', { from: standby })
+      await original.heal()
+      expect(original.filesWith('diverged').map((path) => path.includes('-aside/'))).toEqual([true, true])
+    }))
+
   test('a committed offset in the diverged records does not skip the new ones', () =>
     withLinkedOrders(2, async (original, standby) => {
       await standby.link('failover')

@@ -30,8 +30,10 @@ export function applyLinkBounds(
 ): void {
   // An empty log has no epoch. Moving it back is harmless as long as the link fills it again.
   const isEarlier = log.latestEpoch === null ? cutOffset < 0 && rewindEpoch >= 0 : log.latestEpoch < rewindEpoch
-  if (isEarlier && rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, 'divergence')
-  else if (isEarlier && rewindOffset < log.logEndOffset) log.truncateTo(rewindOffset as Offset)
+  // A cutover drops only uncommitted copies.
+  const reason = cutOffset < 0 ? 'link-rewind' : 'divergence'
+  if (isEarlier && rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, reason)
+  else if (isEarlier && rewindOffset < log.logEndOffset) log.truncateTo(rewindOffset as Offset, reason)
   if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset as Offset, 'out-of-range')
 }
 

@@ -223,10 +223,10 @@ export class DiskLog implements PartitionLog {
     return this.#state.guarded(() => abortedBetween(this.#state, start, end))
   }
 
-  truncateTo(endOffset: Offset): void {
+  truncateTo(endOffset: Offset, reason: TruncationReason = 'divergence'): void {
     const { logStartOffset, name } = this.#state
     assert(endOffset >= logStartOffset, 'truncation below the log start', { endOffset, logStartOffset, log: name })
-    if (this.#state.unavailable() === null) this.#truncation.truncateTo(endOffset)
+    if (this.#state.unavailable() === null) this.#truncation.truncateTo(endOffset, reason)
   }
 
   truncateFullyAndStartAt(startOffset: Offset, reason: TruncationReason, keptOffset?: number): void {

@@ -39,6 +39,8 @@ export type ConflictReason =
   | 'out-of-range'
   /** The bucket may have other records, or none, at these offsets. */
   | 'tier-divergence'
+  /** The operator rewinds a linked partition. Every replica drops the records, so all of them count as committed. */
+  | 'link-rewind'
   /** A compacted log is re-replicated because it may lack tombstones, markers or the latest record of a key. */
   | 'compacted-log-reset'
 

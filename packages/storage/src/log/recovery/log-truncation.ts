@@ -23,9 +23,9 @@ export class LogTruncation {
   }
 
   /** Drops everything at and above `endOffset`. */
-  truncateTo(endOffset: number): void {
+  truncateTo(endOffset: number, reason: TruncationReason): void {
     const log = this.#log
-    if (endOffset < log.logEndOffset) log.guarded(() => this.#truncate(endOffset))
+    if (endOffset < log.logEndOffset) log.guarded(() => this.#truncate(endOffset, reason))
     // A leader that wrote nothing still recorded its epoch at the log end. As a follower it must drop that epoch
     // (KAFKA-10706).
     else log.epochs.dropFrom(endOffset)
@@ -84,7 +84,7 @@ export class LogTruncation {
     })
   }
 
-  #truncate(endOffset: number): void {
+  #truncate(endOffset: number, reason: TruncationReason): void {
     const log = this.#log
     if (!log.writer.write()) return
     log.access.finishSwap()
@@ -96,11 +96,11 @@ export class LogTruncation {
     // `replacedEndOffset`. In the second case (after an unclean election), compaction may have removed records whose
     // replacements are now truncated.
     if (cut.endOffset < log.logStartOffset || cut.endOffset < log.replacedEndOffset)
-      return this.startAt(log.logStartOffset, log.logStartOffset, 'divergence')
+      return this.startAt(log.logStartOffset, log.logStartOffset, reason)
     // Corrupt indexes of a sealed segment were rebuilt only in memory. Write them now, or recovery would trust a prefix
     // of the corrupt files.
     cut.segment.writeRebuiltIndexes()
-    const files = this.#begin('divergence', cut.endOffset)
+    const files = this.#begin(reason, cut.endOffset)
     log.recovery.lower(cut.endOffset)
     log.access.invalidateReads()
     log.tail.clear()
@@ -121,7 +121,7 @@ export class LogTruncation {
   /** Committed records at and above `startOffset` are set aside, except in a repair. */
   #begin(reason: TruncationReason, startOffset: number, endOffset: number = this.#log.logEndOffset): Truncation {
     const log = this.#log
-    const committedEndOffset = Math.min(log.bounds.committedEndOffset, endOffset)
+    const committedEndOffset = reason === 'link-rewind' ? endOffset : Math.min(log.bounds.committedEndOffset, endOffset)
     return log.ports.gate.truncation(log, reason, {
       segments: log.segments.all,
       startOffset,
