@@ -20,6 +20,8 @@ export interface SchemasTopic {
   readonly partitionCount: number
   /** Set while a cluster link copies the topic. */
   readonly readOnlyReason?: string | null
+  /** Changes when a cluster link may have replaced committed records. */
+  readonly rewindEpoch?: number | undefined
   /** `cleanup.policy` is `compact` and nothing else. */
   readonly isCompacted: boolean
   readonly minIsr: number

@@ -39,7 +39,9 @@ export async function rewindGroups({ ports: { local }, request }: Command, rewin
     const changed = offsets.flatMap(({ committed, rewind }) => {
       const { offset, leaderEpoch = committed.leaderEpoch } = rewind
       if (committed.offset > offset) return [{ ...committed, offset, leaderEpoch, metadata: '' }]
-      return leaderEpoch === committed.leaderEpoch || isShareGroup(group) ? [] : [{ ...committed, leaderEpoch }]
+      // A share group also remembers acknowledgements above its start offset, until that is written again.
+      if (isShareGroup(group)) return rewind.records > 0 ? [committed] : []
+      return leaderEpoch === committed.leaderEpoch ? [] : [{ ...committed, leaderEpoch }]
     })
     await writeOffsets(local, group, changed)
   }

@@ -78,6 +78,7 @@ function topicOf(name: string, { image, dynamicConfig }: ServiceDependencies): S
     id: topic.id,
     partitionCount: topic.partitions.length,
     readOnlyReason: readOnlyReason(image().links, topic.id),
+    rewindEpoch: image().links.topics.get(topic.id)?.partitions.get(0)?.rewindEpoch,
     get isCompacted() {
       return dynamicConfig.topicConfig(name).cleanupPolicy.join() === 'compact'
     },

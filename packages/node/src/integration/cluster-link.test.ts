@@ -106,6 +106,21 @@ test('schemas keep their IDs, and the registry accepts changes only after the pr
   expect(await registry.register('payments-value', avro('Payment'))).toBeGreaterThan(id)
 })
 
+test('the IDs of schemas that a failover loses are not reused, and a reversal removes those schemas', async () => {
+  const [east, west] = await Promise.all([start(ANONYMOUS_REGISTRY), start(ANONYMOUS_REGISTRY)])
+  const [eastern, western] = [new RegistryClient(east.nodes), new RegistryClient(west.nodes)]
+  await eastern.register('copied', avro('Order'))
+  await alterLink(west.client, 'create', { name, properties: east.properties() })
+  await synchronize(west.client)
+  await alterLink(west.client, 'failover', { name })
+  const lostId = await eastern.register('lost', avro('Refund'))
+  expect(await eastern.send('GET /subjects')).toEqual(['copied', 'lost'])
+  expect(await western.register('new', avro('Payment'))).toBeGreaterThan(lostId)
+  await alterLink(east.client, 'reverse', { name, properties: west.properties() })
+  await synchronize(east.client)
+  expect(await eastern.send('GET /subjects')).toEqual(['copied', 'new'])
+})
+
 test('a share group gets its start offset', async () => {
   const settings = {
     'share.coordinator.state.topic.num.partitions': '1',

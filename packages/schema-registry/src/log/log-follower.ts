@@ -35,6 +35,7 @@ export class LogFollower {
   #running: Promise<RegistryResult<void>> | null = null
   #waiting: Promise<RegistryResult<void>> | null = null
   #isUsed = false
+  #rewindEpoch: number | undefined
   revision = 0
 
   constructor(options: RegistryOptions, node: RegistryNode, leaderClient: LeaderClient) {
@@ -93,7 +94,9 @@ export class LogFollower {
   }
 
   async #readFrom(topic: SchemasTopic): Promise<LeaderReply<'done' | 'more'>> {
-    if ((this.#loading ?? this.#current).topicId !== topic.id) this.#loading = emptyReplay(topic.id)
+    if ((this.#loading ?? this.#current).topicId !== topic.id || this.#rewindEpoch !== topic.rewindEpoch)
+      this.#loading = emptyReplay(topic.id)
+    this.#rewindEpoch = topic.rewindEpoch
     const replay = this.#loading ?? this.#current
     const request = { kind: 'read', topicId: topic.id, offset: replay.offset } as const
     const reply = await this.#leaderClient.call(topic, request, READ_TIMEOUT_MS)

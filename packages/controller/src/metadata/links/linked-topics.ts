@@ -15,6 +15,7 @@ import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import type { FollowedTopic, ReversedTopic } from './link-change.ts'
 import { changedInEpoch, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
+import { schemaIdGap } from './schema-id-gap.ts'
 
 /** A client ignores metadata with a lower leader epoch than it has seen in the source. */
 const EPOCH_GAP = 1_000_000
@@ -91,10 +92,11 @@ function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, source
 }
 
 export function decideReversedTopic(
-  image: MetadataImage,
+  context: DecisionContext,
   link: LinkRecord,
   { topicId, sourceTopicId, partitions }: ReversedTopic,
 ): Update {
+  const { image } = context
   const topic = image.topics.byId.get(topicId)
   const isAsExpected =
     topic?.partitions.length === partitions.length &&
@@ -108,6 +110,7 @@ export function decideReversedTopic(
     return rejected(ErrorCode.INVALID_REQUEST, EPOCH_TOO_HIGH)
   return updated([
     linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId }, 'linked'),
+    ...schemaIdGap(context, topic.name),
     ...partitions.flatMap(({ leaderEpoch, offset, sourceEpoch, tombstonesMs }, partition) => {
       const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
       const version = image.links.topics.get(topicId)?.partitions.get(partition)?.version ?? 0

@@ -13,6 +13,7 @@ import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import type { LinkChange } from './link-change.ts'
 import { decideResolve, partitionUpdates } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
+import { schemaIdGap } from './schema-id-gap.ts'
 
 const LINKS_MAX = 32
 const RECORDS_PER_PASS_MAX = 1_000
@@ -35,13 +36,13 @@ function decideChange(context: DecisionContext, { brokerId, linkId, change: text
   if (change.kind === 'put') return decidePut(image, change.link)
   const link = image.links.byId.get(linkId)
   if (link === undefined) return rejected(ErrorCode.RESOURCE_NOT_FOUND, 'The link has been deleted')
-  if (change.kind === 'release') return decideRelease(image, link, change)
+  if (change.kind === 'release') return decideRelease(context, link, change)
   if (link.state === 'ended') return rejected(ErrorCode.INVALID_REQUEST, `Link ${link.name} has ended`)
   switch (change.kind) {
     case 'topic':
       return decideFollowedTopic(context, link, change)
     case 'reverse':
-      return decideReversedTopic(image, link, change)
+      return decideReversedTopic(context, link, change)
     case 'resolve':
       return decideResolve(context, change)
     case 'entries': {
@@ -77,7 +78,8 @@ function decidePut(image: MetadataImage, link: LinkRecord): Update {
   return updated([{ ...link, kind: 'link' }, ...producerIds])
 }
 
-function decideRelease({ links }: MetadataImage, link: LinkRecord, change: LinkChange & { kind: 'release' }): Update {
+function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkChange & { kind: 'release' }): Update {
+  const { links } = context.image
   const named = new Set(change.topicIds)
   const linked = [...links.topics.values()].filter(({ linkId, state }) => linkId === link.linkId && state === 'linked')
   const released = linked.filter(({ topicId }) => named.has(topicId))
@@ -88,6 +90,7 @@ function decideRelease({ links }: MetadataImage, link: LinkRecord, change: LinkC
     )
   return updated([
     ...released.map((topic) => linkedTopicRecord(topic, change.state)),
+    ...(change.state === 'failed-over' ? released.flatMap(({ name }) => schemaIdGap(context, name)) : []),
     ...(change.endsLink ? [{ ...link, kind: 'link', version: link.version + 1, state: 'ended' } as const] : []),
   ])
 }

@@ -1,0 +1,26 @@
+import { brokerConfigKeys } from '@kavka/kernel'
+import { ConfigResourceType } from '@kavka/protocol'
+import type { DecisionContext } from '../decision.ts'
+import { clusterOverrides } from '../effective-configs.ts'
+import type { MetadataRecord } from '../records.ts'
+
+const SCHEMA_ID_GAP = 10_000
+
+/**
+ * A failover or a reversal of the schemas topic can lose registrations whose IDs are in records and in the caches of
+ * clients. The registry continues above a reservation (`OWNER:FLOOR:CEILING`) that its topic does not own.
+ */
+export function schemaIdGap({ image, settings }: DecisionContext, topic: string): MetadataRecord[] {
+  if (topic !== settings.config.kavkaSchemaRegistryTopic) return []
+  const { name } = brokerConfigKeys.kavkaSchemaRegistryReservedIds
+  const ceiling = Number(/\d+$/.exec(clusterOverrides(image).get(name) ?? '')?.[0] ?? 0) + SCHEMA_ID_GAP
+  return [
+    {
+      kind: 'config',
+      resourceType: ConfigResourceType.BROKER,
+      resourceName: '',
+      name,
+      value: `linked:${ceiling}:${ceiling}`,
+    },
+  ]
+}
