@@ -1,6 +1,7 @@
 /** Truncates or empties a log, and updates its indexes, epochs, producer state and checkpoints. */
 import type { Offset } from '@kavka/protocol'
 import type { LogState } from '../log-state.ts'
+import type { ProducerEntry } from '../producers/producer-entry.ts'
 import { replayProducers } from './replay-producers.ts'
 import { resumeSegment } from './segment-recovery.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -25,10 +26,16 @@ export class LogTruncation {
   /** Drops everything at and above `endOffset`. */
   truncateTo(endOffset: number, reason: TruncationReason): void {
     const log = this.#log
+    const dropsCommitted = reason === 'link-rewind' || endOffset < log.bounds.committedEndOffset
     if (endOffset < log.logEndOffset) log.guarded(() => this.#truncate(endOffset, reason))
     // A leader that wrote nothing still recorded its epoch at the log end. As a follower it must drop that epoch
     // (KAFKA-10706).
     else log.epochs.dropFrom(endOffset)
+    // A transaction that has lost its commit marker may now be aborted, although its records have replaced others.
+    const hasReplaced = ({ transactionStartOffset }: ProducerEntry): boolean =>
+      (transactionStartOffset ?? Infinity) < log.replacedEndOffset
+    if (dropsCommitted && log.unavailable() === null && [...log.producers.entries].some(hasReplaced))
+      this.startAt(log.logStartOffset, log.logStartOffset, reason)
   }
 
   /**
