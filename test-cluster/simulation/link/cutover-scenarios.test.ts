@@ -181,6 +181,39 @@ describe('reversal', () => {
       expect(original.filesWith('diverged').map((path) => path.includes('-aside/'))).toEqual([true, true])
     }))
 
+  test('a value returns if compaction replaced it by a transaction that the failover aborted', () =>
+    withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
+      await original.createTopic('orders', { 'cleanup.policy': 'compact' })
+      await original.produce('orders', 1, { key: 'account' })
+      const end = await original.beginTransaction('orders', 'account')
+      await original.produce('orders', 1)
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await end(true)
+      await original.until(async () => !(await original.consume('orders')).includes(0))
+      await original.link('reverse', { from: standby })
+      await original.untilCopied(standby, 'orders')
+      expect(await original.consume('orders')).toEqual([0, 2])
+    }))
+
+  test.each(['restart', 'new replica'])('an empty log is not rewound a second time (%s)', (cause) =>
+    withTwoClusters({ source: { nodeCount: 3 } }, async (original, standby) => {
+      await original.fill('orders', 1, {}, [2, 3])
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await original.link('reverse', { from: standby })
+      if (cause !== 'restart') await original.hosts.stop(3 as NodeId, 'clean')
+      await standby.produce('orders', 4)
+      await original.untilCopied(standby, 'orders')
+      await standby.trim('orders', 5)
+      await original.sleep(SYNC_MS)
+      await original.heal()
+      await (cause === 'restart' ? original.restart('power') : original.failOver('orders'))
+      await standby.produce('orders', 1)
+      await original.untilEqual(standby, 'orders')
+    }),
+  )
+
   test('a committed offset in the diverged records does not skip the new ones', () =>
     withLinkedOrders(2, async (original, standby) => {
       await standby.link('failover')

@@ -2,7 +2,7 @@
 import { deleteTopics } from '@kavka/client'
 import { buildBatch } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
-import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
 type Scenario = (source: LinkedCluster, target: LinkedCluster) => Promise<void>
@@ -124,3 +124,22 @@ test('recreated: the offsets of the new topic are not copied to the old one', ()
     await target.sleep(SYNC_MS)
     expect(await target.committed('group', 'orders')).toBe(-1)
   }))
+
+test.each(['retry', 'recopy'])('unreadable: %s continues once the source returns intact records', (choice) =>
+  withLinkedOrders(1, async (source, target) => {
+    const { log } = source.cluster.node(1 as NodeId)!.replicas!.partition({ topic: 'orders', partition: 0 })!
+    const read = log.read.bind(log)
+    const corruption = jest.spyOn(log, 'read').mockImplementation(async (request) => {
+      const outcome = await read(request)
+      if (outcome.kind !== 'read' || outcome.nextOffset < 2) return outcome
+      const bytes = Buffer.concat(outcome.records)
+      return { ...outcome, records: [bytes.fill(1, bytes.length - 10, bytes.length - 9)] }
+    })
+    await source.produce('orders', 1)
+    expect(await target.untilStopped('orders')).toMatchObject({ reason: 'unreadable' })
+    expect(await target.consume('orders')).toEqual([0])
+    corruption.mockRestore()
+    await target.link('resolve', { choice })
+    await target.untilEqual(source, 'orders')
+  }),
+)

@@ -37,7 +37,10 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   noteEmptiness(led, route, fetched, isEmpty)
   led.succeed(sentMs)
   const startOffset = Math.min(data.logStartOffset, view.highWatermark)
-  if (startOffset > view.records.startOffset) await followStart(led, startOffset)
+  const { record } = led
+  if (record.isRewinding && view.highWatermark > Math.max(record.rewindOffset, record.startOffset))
+    await led.update({ isRewinding: false })
+  else if (startOffset > view.records.startOffset) await followStart(led, startOffset)
   else if (
     led.tombstonesMs - led.record.tombstonesMs >
     Math.max(CHECKPOINT_MS_MIN, view.log.config.deleteRetentionMs / 4)

@@ -1227,6 +1227,7 @@ export interface LinkedPartitionRecord {
   readonly startOffset: number
   readonly rewindEpoch: number
   readonly rewindOffset: number
+  readonly isRewinding: boolean
   readonly sourceEpochs: readonly LinkedPartitionRecordSourceEpoch[]
   readonly tombstonesMs: number
   readonly acceptedOffset: number
@@ -1261,6 +1262,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         startOffset: 0,
         rewindEpoch: 0,
         rewindOffset: 0,
+        isRewinding: false,
         sourceEpochs: [],
         tombstonesMs: 0,
         acceptedOffset: 0,
@@ -1282,6 +1284,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const startOffset: number = r.int64()
       const rewindEpoch: number = r.int32()
       const rewindOffset: number = r.int64()
+      const isRewinding: boolean = r.bool()
       const sourceEpochs: readonly LinkedPartitionRecordSourceEpoch[] = readLinkedPartitionRecordSourceEpochList(r, v, r.compactArrayCount(13))
       const tombstonesMs: number = r.int64()
       const acceptedOffset: number = r.int64()
@@ -1302,6 +1305,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           startOffset,
           rewindEpoch,
           rewindOffset,
+          isRewinding,
           sourceEpochs,
           tombstonesMs,
           acceptedOffset,
@@ -1323,6 +1327,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         startOffset,
         rewindEpoch,
         rewindOffset,
+        isRewinding,
         sourceEpochs,
         tombstonesMs,
         acceptedOffset,
@@ -1353,6 +1358,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       w.int32(rewindEpoch)
       const rewindOffset = x.rewindOffset ?? 0
       w.int64(rewindOffset)
+      const isRewinding = x.isRewinding ?? false
+      w.bool(isRewinding)
       const sourceEpochs = x.sourceEpochs ?? []
       w.unsignedVarint(sourceEpochs.length + 1)
       writeLinkedPartitionRecordSourceEpochList(w, sourceEpochs, v)

@@ -24,17 +24,20 @@ export function linkOriginOf(image: MetadataImage, topicId: Uuid, partition: num
 }
 
 /** Call it before the replica takes its role in a leader epoch. */
-export function applyLinkBounds(
-  log: PartitionLog,
-  { rewindEpoch, rewindOffset, startOffset, cutOffset }: LinkOrigin,
-): void {
-  // An empty log has no epoch. Moving it back is harmless as long as the link fills it again.
-  const isEarlier = log.latestEpoch === null ? cutOffset < 0 && rewindEpoch >= 0 : log.latestEpoch < rewindEpoch
+export function applyLinkBounds(log: PartitionLog, origin: LinkOrigin): void {
+  const { rewindEpoch, isRewinding, startOffset, cutOffset } = origin
+  // An empty log has no epoch. After the rewind, only a follower can have missed it, and its leader resets it.
+  if (log.latestEpoch === null ? isRewinding && cutOffset < 0 : log.latestEpoch < rewindEpoch) rewind(log, origin)
+  if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset as Offset, 'out-of-range')
+}
+
+function rewind(log: PartitionLog, { rewindOffset, isRewinding, cutOffset }: LinkOrigin): void {
   // A cutover drops only uncommitted copies.
   const reason = cutOffset < 0 ? 'link-rewind' : 'divergence'
-  if (isEarlier && rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, reason)
-  else if (isEarlier && rewindOffset < log.logEndOffset) log.truncateTo(rewindOffset as Offset, reason)
-  if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset as Offset, 'out-of-range')
+  if (rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, reason)
+  else if (rewindOffset <= log.logEndOffset) log.truncateTo(rewindOffset as Offset, reason)
+  // A replica that has compacted further may have emptied its log, so the ISR must confirm all records again.
+  if (isRewinding && cutOffset < 0 && log.cleaner.isCompacted) log.updateHighWatermark(log.logStartOffset)
 }
 
 /** Returns the end offset of an epoch from before the link or from its source, or null for any other epoch. */

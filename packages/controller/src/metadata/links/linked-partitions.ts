@@ -101,6 +101,7 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
   const rewound = {
     rewindEpoch: epoch,
     rewindOffset: offset,
+    isRewinding: true,
     startOffset: Math.min(record.startOffset, offset),
     formerEndOffset: Math.min(record.formerEndOffset, offset),
     sourceEpochs: record.sourceEpochs.filter(({ startOffset }) => startOffset < offset),

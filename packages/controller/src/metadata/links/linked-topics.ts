@@ -120,6 +120,7 @@ export function decideReversedTopic(
         formerEndOffset: offset,
         rewindEpoch: firstEpoch,
         rewindOffset: offset,
+        isRewinding: true,
         tombstonesMs,
       }
       return changedInEpoch(image, { ...newRecord(topicId, partition), version }, fields, firstEpoch)
@@ -138,6 +139,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     startOffset: 0,
     rewindEpoch: -1,
     rewindOffset: -1,
+    isRewinding: false,
     sourceEpochs: [],
     tombstonesMs: -1,
     acceptedOffset: -1,
