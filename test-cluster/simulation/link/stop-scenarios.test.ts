@@ -1,6 +1,6 @@
 /** Each reason for which a linked partition stops, with each choice of the operator. */
-import { deleteTopics } from '@kavka/client'
-import { buildBatch } from '@kavka/protocol'
+import { deleteTopics, KafkaClient } from '@kavka/client'
+import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -143,3 +143,40 @@ test.each(['retry', 'recopy'])('unreadable: %s continues once the source returns
     await target.untilEqual(source, 'orders')
   }),
 )
+
+describe('a source without topic IDs', () => {
+  /** The metadata also stays at the first leader epoch, as it can before Kafka 2.4 (KAFKA-9212). */
+  function withOldSource(scenario: Scenario): Promise<void> {
+    return withTwoClusters({}, async (source, target) => {
+      const { refresh } = KafkaClient.prototype
+      jest.spyOn(KafkaClient.prototype, 'refresh').mockImplementation(async function (this: KafkaClient, ...args) {
+        const response = await refresh.apply(this, args)
+        const topics = response.topics.map((topic) => ({
+          ...topic,
+          topicId: ZERO_UUID,
+          partitions: topic.partitions.map((one) => ({ ...one, leaderEpoch: 0 })),
+        }))
+        return response.clusterId === source.cluster.clusterId ? { ...response, topics } : response
+      })
+      await source.fill('orders', 2)
+      await target.follow(source, 'orders')
+      await scenario(source, target)
+    })
+  }
+
+  afterEach(() => jest.restoreAllMocks())
+
+  test.each([0, 2])('the copy continues after %d restarts, and stops when the topic is recreated', (restarts) =>
+    withOldSource(async (source, target) => {
+      for (let count = 0; count < restarts; count++) {
+        await source.restart('clean')
+        await source.produce('orders', 1)
+        await target.untilEqual(source, 'orders')
+      }
+      const reconnect = target.disconnect(source)
+      await causes.recreated(source)
+      reconnect()
+      expect(await target.untilStopped('orders')).toMatchObject({ reason: 'recreated' })
+    }),
+  )
+})

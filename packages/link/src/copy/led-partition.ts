@@ -12,7 +12,9 @@ import type { PartitionUpdates } from './partition-updates.ts'
 /** The partition's leader in the source. Any error discards the route, and with it the results of its checks. */
 export interface Route {
   readonly brokerId: number
-  readonly leaderEpoch: number
+  /** The leader epoch in the source's metadata. Requests can use a higher one. */
+  readonly listedEpoch: number
+  leaderEpoch: number
   readonly topicId: Uuid
   check: 'epoch' | 'overlap' | 'passed'
   /** Since this time, the source has returned nothing between the position and its high watermark. */

@@ -1,6 +1,6 @@
 /** Checks that the source still continues a partition's log, before any batch is appended. */
 import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import { commonEnd, epochBefore } from '../source/source-epochs.ts'
 import type { EpochEnd } from '../source/source-epochs.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
@@ -9,6 +9,7 @@ import type { LedPartition, Route } from './led-partition.ts'
 
 /** How long a source broker may have stale metadata. */
 export const PATIENCE_MS = 30_000
+const UNLISTED_EPOCHS_MAX = 4
 const RECREATED_PATIENCE_MS = 5_000
 
 export async function findRoute(led: LedPartition, topic: SourceTopic | undefined): Promise<void> {
@@ -29,15 +30,10 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
   const { leaderId, leaderEpoch } = partition
   if (leaderId < 0) return led.fail('The partition has no leader in the source')
   const lastEpoch = epochBefore(led.record.sourceEpochs, led.position)
-  if (leaderEpoch >= 0 && leaderEpoch < lastEpoch)
-    return led.suspect(
-      'recreated',
-      `The leader epoch in the source has gone back from ${lastEpoch} to ${leaderEpoch}`,
-      PATIENCE_MS,
-    )
   led.route = {
     brokerId: leaderId,
-    leaderEpoch,
+    listedEpoch: leaderEpoch,
+    leaderEpoch: leaderEpoch < 0 ? leaderEpoch : Math.max(leaderEpoch, lastEpoch),
     topicId,
     check: lastEpoch < 0 ? 'overlap' : 'epoch',
     emptySinceMs: null,
@@ -49,10 +45,30 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
 export async function checkEpoch(led: LedPartition, route: Route, end: EpochEnd | undefined): Promise<void> {
   // Before Kafka 2.3, the request needs ClusterAction.
   const isUnknown = end === undefined || end.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-  if (!isUnknown && end.errorCode !== ErrorCode.NONE) return failWith(led, end.errorCode)
+  if (!isUnknown && end.errorCode !== ErrorCode.NONE) return checkError(led, route, end.errorCode)
   const common = isUnknown || end.endOffset < 0 ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
   if (common < led.position) return stopTruncated(led, common)
   route.check = 'overlap'
+}
+
+/**
+ * Before Kafka 2.4, Metadata can list too low a leader epoch after a reassignment (KAFKA-9212). A fetch without an epoch
+ * could miss an election, so the route tries the next epochs instead.
+ */
+export async function checkError(led: LedPartition, route: Route, errorCode: number): Promise<void> {
+  const lastEpoch = epochBefore(led.record.sourceEpochs, led.position)
+  if (errorCode === ErrorCode.UNKNOWN_LEADER_EPOCH && route.listedEpoch < lastEpoch)
+    return led.suspect(
+      'recreated',
+      `The leader epoch in the source has gone back from ${lastEpoch} to ${route.listedEpoch}`,
+      PATIENCE_MS,
+    )
+  const mayBeUnlisted =
+    route.topicId === ZERO_UUID && route.leaderEpoch < Math.max(route.listedEpoch, lastEpoch) + UNLISTED_EPOCHS_MAX
+  if (errorCode !== ErrorCode.FENCED_LEADER_EPOCH || !mayBeUnlisted) return failWith(led, errorCode)
+  route.leaderEpoch++
+  route.check = lastEpoch < 0 ? 'overlap' : 'epoch'
+  route.emptySinceMs = route.emptyEnd = null
 }
 
 export async function checkRange(led: LedPartition, route: Route, { client }: Source): Promise<void> {
@@ -91,7 +107,7 @@ export function stopTruncated(led: LedPartition, offset: number): Promise<void> 
   )
 }
 
-export function failWith(led: LedPartition, errorCode: number): void {
+function failWith(led: LedPartition, errorCode: number): void {
   led.fail(
     errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
       ? "The link's principal lacks Read on the topic in the source (TOPIC_AUTHORIZATION_FAILED)"

@@ -10,7 +10,7 @@ import type { Source } from '../source/source.ts'
 import { appendFetched } from './append-fetched.ts'
 import type { CopyRate } from './copy-rate.ts'
 import type { LedPartition, Route } from './led-partition.ts'
-import { checkEpoch, checkRange, failWith } from './source-checks.ts'
+import { checkEpoch, checkError, checkRange } from './source-checks.ts'
 
 type Routed = readonly [LedPartition, Route]
 
@@ -101,7 +101,7 @@ export class SourceFetcher {
       if ((data.records?.length ?? 0) > 0 && this.partitions.delete(led)) this.partitions.set(led, route)
       if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, { ...sent, data, isExhaustive }))
       else if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) led.run(() => checkRange(led, route, this.#source))
-      else failWith(led, data.errorCode)
+      else led.run(() => checkError(led, route, data.errorCode))
     }
     this.#rate.take(sizeBytes)
     return Math.max(response.throttleTimeMs, sizeBytes < SMALL_RESPONSE_BYTES ? SHORT_WAIT_MS : 0)
