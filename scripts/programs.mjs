@@ -11,6 +11,7 @@ export const programs = {
     ['groups', 'bench/rejoining-groups.ts', 'thousands of groups that rejoin after their coordinator is killed'],
     ['idle', 'bench/idle-connections.ts', 'the cost of idle connections'],
     ['latency', 'bench/one-by-one.ts', 'end-to-end latency of single records'],
+    ['link', 'bench/link/main.ts', 'a cluster link beside MirrorMaker 2, its lag, and the write pause of a promotion'],
     ['members', 'bench/classic-members.ts', 'the CPU cost of classic group members'],
     ['memory', 'bench/memory-pressure.ts', 'one node whose clients would need gigabytes of buffers'],
     ['metadata', 'bench/large-metadata/main.ts', 'the controller with the metadata of a very large cluster'],
@@ -29,6 +30,7 @@ export const programs = {
   ],
   scenario: [
     ['kill', 'scenarios/kill-brokers-main.ts', 'kills random nodes under load and reports each write outage'],
+    ['link-from-kafka', 'scenarios/link-from-kafka/main.ts', 'migrates from Apache Kafka 4.3 and 2.1 and returns'],
     ['quorum', 'quorum/main.ts', 'adds, removes and replaces controllers'],
     ['secure', 'scenarios/secure-while-running-main.ts', 'enables TLS and SASL and rotates credentials under load'],
     ['silent', 'silent-host/main.ts', 'disconnects hosts and checks failover times and false alarms (needs root)'],

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually } from '../process/eventually.ts'
 import { freePorts } from '@kavka/testkit'
-import { javaArguments, loggingFlag, runTool } from './kafka-tools.ts'
+import { javaArguments, loggingFlag, oldKafkaArguments, runTool } from './kafka-tools.ts'
 
 /** JVM flags for a broker: those of Kafka's start script, or tuned for startup time. */
 export const brokerFlags = {
@@ -34,9 +34,21 @@ export interface KafkaClusterOptions {
   readonly properties?: Readonly<Record<string, string>>
   /** Listeners in addition to the client and controller listeners, as `NAME://HOST:PORT`. */
   readonly moreListeners?: readonly string[]
+  /** Names of further listeners, which advertise the port of a proxy. The caller starts the proxies. */
+  readonly proxiedListeners?: readonly string[]
+  /** The address of a ZooKeeper server. With it, the cluster runs Kafka 2.1. */
+  readonly zooKeeper?: string | undefined
+}
+
+export interface ProxiedListener {
+  readonly name: string
+  /** The advertised port. */
+  readonly port: number
+  readonly targetPort: number
 }
 
 interface Member {
+  readonly proxied: readonly ProxiedListener[]
   readonly nodeId: number
   readonly port: number
   readonly controllerPort: number
@@ -52,15 +64,16 @@ export class KafkaCluster {
   /** Addresses of the controller listeners. */
   readonly controllers: string
   readonly #members: readonly Member[]
-  readonly #flags: readonly string[]
+  /** The arguments of `java` before the properties file. */
+  readonly #command: readonly string[]
   readonly #processes = new Map<number, ChildProcess>()
 
-  private constructor(directory: string, members: readonly Member[], flags: readonly string[]) {
+  private constructor(directory: string, members: readonly Member[], command: readonly string[]) {
     this.directory = directory
     this.bootstrap = members.map(({ port }) => `127.0.0.1:${port}`).join(',')
     this.controllers = members.map(({ controllerPort }) => `127.0.0.1:${controllerPort}`).join(',')
     this.#members = members
-    this.#flags = flags
+    this.#command = command
   }
 
   /** Formats the nodes' storage without starting them. */
@@ -69,9 +82,12 @@ export class KafkaCluster {
     flags = brokerFlags.quickStart,
     properties = {},
     moreListeners = [],
+    proxiedListeners = [],
+    zooKeeper,
   }: KafkaClusterOptions = {}): Promise<KafkaCluster> {
     const directory = mkdtempSync(join(tmpdir(), 'apache-kafka-'))
-    const ports = await freePorts(nodes * 2)
+    const ports = await freePorts(nodes * 2 * (1 + proxiedListeners.length))
+    const proxyPorts = ports.splice(nodes * 2)
     const voters = Array.from({ length: nodes }, (_, index) => `${index + 1}@127.0.0.1:${ports[nodes + index]!}`).join(
       ',',
     )
@@ -87,9 +103,17 @@ export class KafkaCluster {
         dataDirectory,
         Math.min(3, nodes),
       )
+      const proxied = proxiedListeners.map((name) => ({ name, port: proxyPorts.pop()!, targetPort: proxyPorts.pop()! }))
+      const client = `PLAINTEXT://127.0.0.1:${ports[index]!}`
       const all: Record<string, string> = {
         ...usual,
-        listeners: [usual['listeners'], ...moreListeners].join(','),
+        listeners: [
+          zooKeeper === undefined ? usual['listeners'] : client,
+          ...moreListeners,
+          ...proxied.map(({ name, targetPort }) => `${name}://127.0.0.1:${targetPort}`),
+        ].join(','),
+        ...(proxied.length > 0 && proxyProperties(client, proxied)),
+        ...(zooKeeper !== undefined && zooKeeperProperties(nodeId, zooKeeper)),
         ...properties,
       }
       const propertiesFile = join(directory, `node-${nodeId}.properties`)
@@ -101,6 +125,7 @@ export class KafkaCluster {
       )
       return {
         nodeId,
+        proxied,
         port: ports[index]!,
         controllerPort: ports[nodes + index]!,
         propertiesFile,
@@ -108,10 +133,12 @@ export class KafkaCluster {
         dataDirectory,
       }
     })
+    if (zooKeeper !== undefined)
+      return new KafkaCluster(directory, members, [...oldKafkaArguments(flags), 'kafka.Kafka'])
     const clusterId = (await runTool('kafka-storage', ['random-uuid'])).stdout.trim()
     for (const { propertiesFile } of members)
       await runTool('kafka-storage', ['format', '-t', clusterId, '-c', propertiesFile, '--ignore-formatted'])
-    return new KafkaCluster(directory, members, flags)
+    return new KafkaCluster(directory, members, javaArguments('kafka-server-start', [], [...flags, loggingFlag]))
   }
 
   /** Formats and starts the nodes; resolves when all are unfenced. */
@@ -131,11 +158,16 @@ export class KafkaCluster {
     return this.#members.map(({ nodeId }) => nodeId)
   }
 
+  /** Returns the listener of each node. */
+  proxiedListeners(name: string): readonly ProxiedListener[] {
+    return this.#members.flatMap(({ proxied }) => proxied.filter((one) => one.name === name))
+  }
+
   /** Starts the process without waiting for it to serve. */
   launch(nodeId: number): void {
     const { propertiesFile, logFile } = this.#member(nodeId)
     const log = openSync(logFile, 'a')
-    const args = javaArguments('kafka-server-start', [propertiesFile], [...this.#flags, loggingFlag])
+    const args = [...this.#command, propertiesFile]
     this.#processes.set(nodeId, spawn('java', args, { stdio: ['ignore', log, log] }))
     closeSync(log)
   }
@@ -192,6 +224,19 @@ export class KafkaCluster {
       { what: `Apache Kafka serves: ${this.log(1).slice(-500)}`, withinMs: 90_000, everyMs: 500 },
     )
   }
+}
+
+function proxyProperties(client: string, proxied: readonly ProxiedListener[]): Record<string, string> {
+  const names = ['PLAINTEXT', 'CONTROLLER', ...proxied.map(({ name }) => name)]
+  return {
+    'advertised.listeners': [client, ...proxied.map(({ name, port }) => `${name}://127.0.0.1:${port}`)].join(','),
+    'listener.security.protocol.map': names.map((name) => `${name}:PLAINTEXT`).join(','),
+  }
+}
+
+/** Kafka 2.1 ignores the settings of KRaft. */
+function zooKeeperProperties(id: number, address: string): Record<string, string> {
+  return { 'broker.id': String(id), 'zookeeper.connect': address, 'zookeeper.connection.timeout.ms': '60000' }
 }
 
 function nodeProperties(

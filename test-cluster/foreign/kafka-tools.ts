@@ -84,7 +84,7 @@ export function connectClasspath(): string {
 }
 
 /** The broker, clients and Streams library of Kafka 2.1, with ZooKeeper. */
-export function oldKafkaClasspath(): string {
+function oldKafkaClasspath(): string {
   return classpathOf('old-kafka-pom.xml', 'old-classpath.txt')
 }
 
@@ -131,8 +131,18 @@ function classpathOf(pom: string, kept: string): string {
 /** Logs warnings and errors to stderr. */
 export const loggingFlag = `-Dlog4j2.configurationFile=${join(here, 'log4j2.properties')}`
 
+/** Arguments of `java` that precede a main class of Kafka 2.1 or ZooKeeper. */
+export function oldKafkaArguments(flags: readonly string[] = toolFlags): string[] {
+  return [
+    ...flags,
+    `-Dlog4j.configuration=${new URL('log4j.properties', import.meta.url).href}`,
+    '-cp',
+    oldKafkaClasspath(),
+  ]
+}
+
 /** JVM flags for a short-lived tool: a small heap and fast startup. */
-const toolFlags = [
+export const toolFlags = [
   '-Xmx256m',
   '-Xss512k',
   '-XX:+UseSerialGC',

@@ -7,9 +7,12 @@ export class JavaProgram {
   readonly #process: ChildProcess
   #said = ''
 
-  constructor(mainClass: string, propertiesFile: string) {
-    const flags = ['-Xmx400m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', loggingFlag]
-    this.#process = spawn('java', [...flags, '-cp', connectClasspath(), mainClass, propertiesFile], {
+  constructor(
+    mainClass: string,
+    propertiesFile: string,
+    flags: readonly string[] = ['-Xmx400m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'],
+  ) {
+    this.#process = spawn('java', [...flags, loggingFlag, '-cp', connectClasspath(), mainClass, propertiesFile], {
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     for (const stream of [this.#process.stdout!, this.#process.stderr!])
@@ -19,6 +22,10 @@ export class JavaProgram {
   /** The end of the output, for error messages. */
   get outputTail(): string {
     return this.#said.slice(-3000)
+  }
+
+  get pid(): number {
+    return this.#process.pid!
   }
 
   get hasEnded(): boolean {

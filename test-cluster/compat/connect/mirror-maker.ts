@@ -10,7 +10,7 @@ export class MirrorMaker {
   #program: JavaProgram | null = null
 
   /** Starts with `settings`, overriding the bootstrap address of each named cluster. */
-  async start(settings: string, addresses: Readonly<Record<string, string>>): Promise<void> {
+  async start(settings: string, addresses: Readonly<Record<string, string>>, flags?: readonly string[]): Promise<void> {
     const [port] = await freePorts(1)
     const here = [
       ...Object.entries(addresses).map(([name, address]) => `${name}.bootstrap.servers=${address}`),
@@ -18,7 +18,11 @@ export class MirrorMaker {
     ]
     const propertiesFile = join(this.#directory, 'mirror-maker.properties')
     writeFileSync(propertiesFile, `${settings}\n${here.join('\n')}\n`)
-    this.#program = new JavaProgram('org.apache.kafka.connect.mirror.MirrorMaker', propertiesFile)
+    this.#program = new JavaProgram('org.apache.kafka.connect.mirror.MirrorMaker', propertiesFile, flags)
+  }
+
+  get pid(): number {
+    return this.#program!.pid
   }
 
   get outputTail(): string {

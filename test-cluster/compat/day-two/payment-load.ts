@@ -6,7 +6,7 @@ import type { ClusterClient } from '../../client/cluster-client.ts'
 import { eventually } from '../../process/eventually.ts'
 import { same } from '../check.ts'
 import { CountingApplication } from '../streams/application.ts'
-import { ReportingProgram } from './reporting-program.ts'
+import { ReportingProgram } from '../reporting-program.ts'
 
 interface Transaction {
   readonly number: number
@@ -41,9 +41,16 @@ export class PaymentLoad {
 
   private constructor(bootstrap: string) {
     this.#bootstrap = bootstrap
-    this.#payer = new ReportingProgram('pay.py', [bootstrap, String(PARTITIONS), String(ACCOUNTS)])
+    this.#payer = new ReportingProgram(new URL('pay.py', import.meta.url), [
+      bootstrap,
+      String(PARTITIONS),
+      String(ACCOUNTS),
+    ])
     this.#groups = new Map(
-      GROUP_TYPES.map((type) => [type, new ReportingProgram<ReadRecord>('read.py', [bootstrap, 'payments', type])]),
+      GROUP_TYPES.map((type) => [
+        type,
+        new ReportingProgram<ReadRecord>(new URL('read.py', import.meta.url), [bootstrap, 'payments', type]),
+      ]),
     )
     this.#streams = new CountingApplication(bootstrap, {
       'group.protocol': 'streams',
@@ -134,7 +141,11 @@ export class PaymentLoad {
   }
 
   async #readOnce(topic: string): Promise<readonly ReadRecord[]> {
-    const reader = new ReportingProgram<ReadRecord>('read.py', [this.#bootstrap, topic, 'once'])
+    const reader = new ReportingProgram<ReadRecord>(new URL('read.py', import.meta.url), [
+      this.#bootstrap,
+      topic,
+      'once',
+    ])
     try {
       await eventually(() => reader.hasExited, { what: `${topic} is read to its end`, ...PROGRESS })
       await reader.finished()

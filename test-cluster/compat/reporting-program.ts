@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
+import { basename } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { pythonWith } from '../python-environment.ts'
+import { pythonWith } from './python-environment.ts'
 
-/** A Python program of this directory that uses librdkafka and prints one JSON report per line. */
+/** A program that prints one JSON report per line. By default, it runs in Python with librdkafka. */
 export class ReportingProgram<Report> {
   readonly reports: Report[] = []
   readonly #name: string
@@ -13,9 +14,13 @@ export class ReportingProgram<Report> {
   readonly #closed: Promise<unknown>
   #errors = ''
 
-  constructor(file: string, args: readonly string[]) {
-    this.#name = [file, ...args].join(' ')
-    this.#process = spawn(pythonWith('confluent-kafka'), [fileURLToPath(new URL(file, import.meta.url)), ...args])
+  constructor(
+    file: URL,
+    args: readonly string[],
+    [command, ...flags]: readonly string[] = [pythonWith('confluent-kafka')],
+  ) {
+    this.#name = [basename(file.pathname), ...args].join(' ')
+    this.#process = spawn(command!, [...flags, fileURLToPath(file), ...args])
     this.#closed = once(this.#process, 'close')
     this.#process.stderr!.on(
       'data',
@@ -28,6 +33,16 @@ export class ReportingProgram<Report> {
 
   get hasExited(): boolean {
     return this.#process.exitCode !== null || this.#process.signalCode !== null
+  }
+
+  /** The end of the standard error output. */
+  get errors(): string {
+    return this.#errors
+  }
+
+  /** Closes the standard input. */
+  endInput(): void {
+    this.#process.stdin!.end()
   }
 
   assertRunning(): void {
