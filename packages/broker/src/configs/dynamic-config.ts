@@ -89,6 +89,15 @@ export class DynamicConfig {
 
   /** Returns the effective configuration of a topic on this broker. */
   topicConfig(topic: string): TopicConfig {
+    const { links, topics } = this.#image
+    const config = this.#resolve(topic)
+    const topicId = links.topics.size === 0 ? undefined : topics.byName.get(topic)?.id
+    // A linked topic deletes only what its source has deleted.
+    const isLinked = topicId !== undefined && links.topics.get(topicId)?.state === 'linked'
+    return isLinked ? { ...config, retentionMs: -1, retentionBytes: -1 } : config
+  }
+
+  #resolve(topic: string): TopicConfig {
     const overrides = this.#image.configs.get(resourceKey(ConfigResourceType.TOPIC, topic)) ?? NO_OVERRIDES
     const known = this.#resolved.get(overrides)
     if (known !== undefined) return known

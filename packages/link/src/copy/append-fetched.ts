@@ -41,10 +41,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (record.isRewinding && view.highWatermark > Math.max(record.rewindOffset, record.startOffset))
     await led.update({ isRewinding: false })
   else if (startOffset > view.records.startOffset) await followStart(led, startOffset)
-  else if (
-    led.tombstonesMs - led.record.tombstonesMs >
-    Math.max(CHECKPOINT_MS_MIN, view.log.config.deleteRetentionMs / 4)
-  )
+  else if (led.tombstonesMs - led.record.tombstonesMs > Math.max(CHECKPOINT_MS_MIN, led.deleteRetentionMs / 4))
     await led.update({ tombstonesMs: led.tombstonesMs })
 }
 
@@ -88,17 +85,20 @@ async function append(led: LedPartition, run: FetchedRun, sourceEnd: number): Pr
   return outcome.kind === 'appended'
 }
 
-function mayHideTombstone({ view, record, ports, tombstonesMs, position }: LedPartition, gapEnd: number): boolean {
+function mayHideTombstone(
+  { view, record, ports, tombstonesMs, position, deleteRetentionMs }: LedPartition,
+  gapEnd: number,
+): boolean {
   const { log } = view
   return (
     gapEnd > record.acceptedOffset &&
     position > log.logStartOffset &&
-    ports.calendar.wallMs() - tombstonesMs >= log.config.deleteRetentionMs
+    ports.calendar.wallMs() - tombstonesMs >= deleteRetentionMs
   )
 }
 
 function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> {
-  const message = `The source has compacted offsets from ${led.position} on while the copy was behind for longer than delete.retention.ms (${led.view.log.config.deleteRetentionMs}). Tombstones and transaction markers may be missing`
+  const message = `The source has compacted offsets from ${led.position} on while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs}). Tombstones and transaction markers may be missing`
   return led.stop('tombstones', message, sourceEnd)
 }
 

@@ -42,6 +42,8 @@ export class LedPartition {
   lastAppend = { offset: 0, timeMs: -Infinity, timestampMs: -1 }
   /** When the log was last empty. It had no record then that an earlier tombstone deletes. */
   emptyMs = -1
+  /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
+  sourceRetention = { valueMs: Infinity, localMs: -1 }
   readonly #updates: PartitionUpdates
   #isBusy = false
   #failures = 0
@@ -93,6 +95,12 @@ export class LedPartition {
     return this.route?.check === 'overlap' && this.position > this.view.log.logStartOffset
       ? this.position - 1
       : this.position
+  }
+
+  get deleteRetentionMs(): number {
+    const localMs = this.view.log.config.deleteRetentionMs
+    if (localMs !== this.sourceRetention.localMs) this.sourceRetention = { valueMs: Infinity, localMs }
+    return Math.min(localMs, this.sourceRetention.valueMs)
   }
 
   get tombstonesMs(): number {

@@ -1,5 +1,6 @@
 /** Copies the partitions of one link that this broker leads. */
 import { dirname } from 'node:path'
+import { describeTopicSetting } from '@kavka/client'
 import type { LinkProgress, LinkRecord, Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import { attempt } from '../attempts.ts'
@@ -84,12 +85,24 @@ export class LinkCopier {
   async #route(session: Session, unrouted: readonly LedPartition[]): Promise<void> {
     const { source, fetchers } = session
     session.isRouting = true
-    const topics = await attempt(() => source.topics([...new Set(unrouted.map(({ topic }) => topic.name))]))
+    const names = [...new Set(unrouted.map(({ topic }) => topic.name))]
+    const found = await attempt(async () => ({
+      topics: await source.topics(names),
+      retentions: await describeTopicSetting(source.client, names, 'delete.retention.ms'),
+    }))
     session.isRouting = false
     if (session !== this.#session) return
     for (const led of unrouted.filter(({ isCopying }) => isCopying)) {
-      if (topics.ok) led.run(() => findRoute(led, topics.value.get(led.topic.name)))
-      else led.fail(topics.error.message)
+      if (!found.ok) {
+        led.fail(found.error.message)
+        continue
+      }
+      const { name } = led.topic
+      led.sourceRetention = {
+        valueMs: Number(found.value.retentions.get(name) ?? Infinity),
+        localMs: led.view.log.config.deleteRetentionMs,
+      }
+      led.run(() => findRoute(led, found.value.topics.get(name)))
       if (led.route === null) continue
       const { brokerId } = led.route
       if (fetchers.get(brokerId)?.isDone !== false) {

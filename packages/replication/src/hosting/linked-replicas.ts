@@ -5,11 +5,16 @@ import { linkOriginOf } from '../partition/link-origin.ts'
 import type { Partition } from '../partition/partition.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 
-export function followLinks(hosted: HostedPartitions, image: MetadataImage, previous: MetadataImage): void {
-  if (image.links.topics === previous.links.topics) return
-  for (const [topicId, topic] of image.links.topics)
-    if (topic !== previous.links.topics.get(topicId))
-      for (const partition of hosted.ofTopic(topicId)) followLink(partition, image)
+/** Returns the names of the topics whose state has changed, which changes their retention. */
+export function followLinks(hosted: HostedPartitions, image: MetadataImage, previous: MetadataImage): Set<string> {
+  const changed = new Set<string>()
+  if (image.links.topics === previous.links.topics) return changed
+  for (const [topicId, topic] of image.links.topics) {
+    const before = previous.links.topics.get(topicId)
+    if (topic !== before) for (const partition of hosted.ofTopic(topicId)) followLink(partition, image)
+    if (topic.state !== before?.state) changed.add(topic.name)
+  }
+  return changed
 }
 
 export function followLink(partition: Partition, image: MetadataImage): void {

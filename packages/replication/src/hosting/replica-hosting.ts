@@ -102,8 +102,7 @@ export class ReplicaHosting {
     this.#deletions.add(
       Array.from(changes.topicsDeleted.values(), (topic) => ({ ...this.#dropTopic(topic), isUnconfirmed })),
     )
-    this.#reconfigure(image, changes)
-    followLinks(this.#hosted, image, previous)
+    this.#reconfigure(image, changes, followLinks(this.#hosted, image, previous))
     for (const topicId of changes.topicsCreatedOrChanged) {
       const topic = image.topics.byId.get(topicId)
       if (topic !== undefined) this.#applyTopic(topic, previous.topics.byId.get(topicId), image)
@@ -388,9 +387,8 @@ export class ReplicaHosting {
     if (logs.get(topicPartition)?.topicId === topicId) logs.delete(topicPartition, reason)
   }
 
-  #reconfigure(image: MetadataImage, changes: MetadataChanges): void {
+  #reconfigure(image: MetadataImage, changes: MetadataChanges, topics: Set<string>): void {
     let allTopics = false
-    const topics = new Set<string>()
     for (const key of changes.configsChanged) {
       if (key.startsWith('2:')) topics.add(key.slice(2))
       if (key.startsWith('4:')) allTopics = true
