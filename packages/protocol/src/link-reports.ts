@@ -124,13 +124,15 @@ export interface LinkStatus {
   readonly sync: LinkSync | null
 }
 
-/** Where the records of a promoted or failed-over topic came from. */
+/** Where the records of a link's topic came from. */
 export interface LinkOrigin {
   readonly name: string
   readonly topicId: Uuid
   readonly sourceClusterId: string
   readonly sourceTopicId: Uuid
   readonly partitions: readonly {
+    readonly firstEpoch: number
+    /** -1 while the partition is being copied. */
     readonly cutOffset: number
     readonly tombstonesMs: number
     readonly sourceEpochs: readonly { readonly epoch: number; readonly startOffset: number }[]

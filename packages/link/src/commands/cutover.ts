@@ -9,6 +9,7 @@ import { changeLink, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
+import { uncopiedPartitions } from '../source/uncopied.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { linkOf, selectedTopics } from './command.ts'
@@ -35,7 +36,10 @@ export function promote(command: Command): Promise<LinkCutover> {
     if (unsynced.length > 0) return refused(unsynced.map(textOf))
     const topics = cutoverTopics(command, link)
     const linked = topics.filter(({ state }) => state === 'linked')
-    const obstacles = linked.length === 0 ? [] : await obstaclesToPromotion(command, link, source, linked)
+    const obstacles =
+      linked.length === 0
+        ? await uncopied(command, link, source)
+        : await obstaclesToPromotion(command, link, source, linked)
     if (obstacles.length > 0) return refused(obstacles)
     const names = new Set(linked.map(({ name }) => name))
     const active = runner.groups.groups.filter(
@@ -112,13 +116,7 @@ async function obstaclesToPromotion(
         ? problems.map(textOf)
         : behind.map(({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`)
     },
-    async () => {
-      const now = await source.topics([...names])
-      const grown = topics.filter(({ name, partitions: { size } }) => now.get(name)?.partitions.length !== size)
-      return grown.map(
-        ({ name }) => `Topic ${name} has a different number of partitions in the source. Repeat the command`,
-      )
-    },
+    () => uncopied(command, link, source),
     () => writersSince(client, ends),
   ]
   for (const check of checks) {
@@ -126,6 +124,13 @@ async function obstaclesToPromotion(
     if (obstacles.length > 0) return obstacles
   }
   return []
+}
+
+async function uncopied({ ports, request }: Command, link: LinkRecord, source: Source): Promise<string[]> {
+  const partitions = await uncopiedPartitions(ports, link, source, request.topics)
+  return partitions.length === 0
+    ? []
+    : [`The source has new partitions that were not copied: ${listed(partitions.map(topicPartitionName))}`]
 }
 
 function incomplete(progress: ClusterProgress, { partitions, endOffsets }: SourceEnds, sinceMs: number): string[] {

@@ -37,7 +37,12 @@ const ACTIONS: { readonly [Action in keyof LinkResults]: (command: Command) => P
   failover: failOver,
   resolve: resolveStops,
   verify: (command) =>
-    verifyTopics(command.ports, linkOf(command), selectedTopics(command, linkOf(command)), command.checkAwaited),
+    verifyTopics(
+      command.ports,
+      linkOf(command),
+      { topics: selectedTopics(command, linkOf(command)), names: command.request.topics },
+      command.checkAwaited,
+    ),
 }
 
 const RESPONSE_WAIT_MS = 1_000

@@ -4,7 +4,7 @@ import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { changeLink, topicsOf } from '../link-metadata.ts'
-import { aclsOf, NO_AUTHORIZER } from '../source/access-entries.ts'
+import { aclsOf, NO_AUTHORIZER, oppositeLinks } from '../source/access-entries.ts'
 import { propertiesOf, withSource } from '../source/source.ts'
 import { findLink, invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
@@ -40,7 +40,12 @@ export async function storeNewLink(command: Command, link: LinkRecord): Promise<
 
 export async function setLink(command: Command): Promise<object> {
   const link = withSettings(linkOf(command), command.request)
-  return put(command, command.request.properties === null ? link : await tested(command, link), 'changed')
+  const { properties, copiesAcls, copiesQuotas } = command.request
+  return put(
+    command,
+    properties !== null || copiesAcls > 0 || copiesQuotas > 0 ? await tested(command, link) : link,
+    'changed',
+  )
 }
 
 export async function setState(command: Command, state: 'active' | 'paused' | 'removed'): Promise<object> {
@@ -71,6 +76,16 @@ function tested({ ports }: Command, link: LinkRecord): Promise<LinkRecord> {
       if (!acls.ok && !isDenied) throw acls.error
       if (!acls.ok || (acls.value?.length ?? 0) > 0) throw invalid(NO_AUTHORIZER)
     }
+    // Without Describe on the source cluster, the link cannot copy ACLs either.
+    const opposite = await attempt(() => oppositeLinks(ports, source.client))
+    const loop = (opposite.ok ? opposite.value : []).find(
+      ({ state, copiesAcls, copiesQuotas }) =>
+        state !== 'ended' && ((copiesAcls && link.copiesAcls) || (copiesQuotas && link.copiesQuotas)),
+    )
+    if (loop !== undefined)
+      throw invalid(
+        `Link ${loop.name} of the source still copies the ACLs or quotas of this cluster, so each side would restore what the other deletes. Promote or fail over that link, or use --no-acls and --no-quotas`,
+      )
     return { ...link, sourceClusterId: source.client.cluster.clusterId ?? '' }
   })
 }

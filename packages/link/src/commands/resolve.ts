@@ -6,7 +6,7 @@ import { changeLink, partitionsOf } from '../link-metadata.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
-import { rewindGroups } from './rewound-groups.ts'
+import { idleGroups, rewindGroups } from './rewound-groups.ts'
 
 export async function resolveStops(command: Command): Promise<LinkResults['resolve']> {
   const { ports, request } = command
@@ -22,10 +22,21 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     })
   if (stopped.length === 0)
     throw invalid(`No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``)
-  if (choice === 'rewind')
-    await rewindGroups(
+  const rewinds = stopped.map(({ topic, partition, stopOffset }) => ({
+    topic,
+    partition,
+    offset: stopOffset,
+    records: Infinity,
+  }))
+  if (choice === 'rewind') await rewindGroups(command, rewinds)
+  // A running consumer would keep its position in the new topic.
+  const replaced = selectedTopics(command, link).filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
+  if (choice === 'recopy')
+    await idleGroups(
       command,
-      stopped.map(({ topic, partition, stopOffset }) => ({ topic, partition, offset: stopOffset, records: Infinity })),
+      replaced
+        .flatMap(partitionsOf)
+        .map(({ topic, partition }) => ({ topic, partition, offset: 0, records: Infinity })),
     )
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
     const partitions = records.map(({ partition, version }) => ({ partition, version }))

@@ -15,7 +15,8 @@ export interface Rewind extends TopicPartition {
   readonly leaderEpoch?: number
 }
 
-export async function rewindGroups({ ports: { local }, request }: Command, rewinds: readonly Rewind[]): Promise<void> {
+/** Returns the groups without members. Throws if another group reads a partition that loses records. */
+export async function idleGroups({ ports: { local } }: Command, rewinds: readonly Rewind[]) {
   const byName = new Map(rewinds.map((one) => [topicPartitionName(one), one]))
   const results = await attemptEach(await groupsOf(local), async (group) => ({
     isActive: await hasMembers(local, group),
@@ -32,10 +33,15 @@ export async function rewindGroups({ ports: { local }, request }: Command, rewin
   const reading = groups.filter(({ isActive, offsets }) => isActive && offsets.some(({ rewind }) => rewind.records > 0))
   if (reading.length > 0)
     throw invalid(
-      `Stop the consumers of these groups in this cluster first, because they may have read records that will be set aside: ${listed(reading.map(({ group }) => group.groupId))}`,
+      `Stop the consumers of these groups in this cluster first, because they may have read records that will be replaced: ${listed(reading.map(({ group }) => group.groupId))}`,
     )
-  if (request.validateOnly) return
-  for (const { group, offsets } of groups.filter(({ isActive }) => !isActive)) {
+  return groups.filter(({ isActive }) => !isActive)
+}
+
+export async function rewindGroups(command: Command, rewinds: readonly Rewind[]): Promise<void> {
+  const groups = await idleGroups(command, rewinds)
+  if (command.request.validateOnly) return
+  for (const { group, offsets } of groups) {
     const changed = offsets.flatMap(({ committed, rewind }) => {
       const { offset, leaderEpoch = committed.leaderEpoch } = rewind
       if (committed.offset > offset) return [{ ...committed, offset, leaderEpoch, metadata: '' }]
@@ -43,6 +49,6 @@ export async function rewindGroups({ ports: { local }, request }: Command, rewin
       if (isShareGroup(group)) return rewind.records > 0 ? [committed] : []
       return leaderEpoch === committed.leaderEpoch ? [] : [{ ...committed, leaderEpoch }]
     })
-    await writeOffsets(local, group, changed)
+    await writeOffsets(command.ports.local, group, changed)
   }
 }

@@ -1,7 +1,15 @@
 /** Reads the ACLs, quotas and SCRAM users of a cluster. Null means that the cluster lacks the feature. */
-import { BrokerError, describeCredentials, describeQuotas, listAcls, UnsupportedVersionError } from '@kavka/client'
+import {
+  BrokerError,
+  describeCredentials,
+  describeLinks,
+  describeQuotas,
+  listAcls,
+  UnsupportedVersionError,
+} from '@kavka/client'
 import type { Acl, KafkaClient, QuotaEntity } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
+import type { LinkStatus } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 
 export interface QuotaValue {
@@ -37,6 +45,13 @@ export async function missingUsersOf({ image }: LinkPorts, client: KafkaClient):
       ?.map(({ user }) => user)
       .filter((user) => !image().scram.has(user))
       .toSorted() ?? null
+  )
+}
+
+/** The links with which a Kavka source copies, or has copied, this cluster. */
+export async function oppositeLinks({ clusterId }: LinkPorts, client: KafkaClient): Promise<LinkStatus[]> {
+  return ((await ifSupported(describeLinks(client))) ?? []).filter(
+    ({ sourceClusterId }) => sourceClusterId === clusterId,
   )
 }
 

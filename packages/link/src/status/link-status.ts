@@ -1,5 +1,5 @@
 /** Builds the responses to DescribeLinks. Pure. */
-import { choicesOf, isReadOnlyCopy } from '@kavka/controller'
+import { choicesOf } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import type {
   LinkedPartitionRecord,
@@ -62,13 +62,14 @@ export function stopOf(image: MetadataImage, record: LinkedPartitionRecord): Lin
 
 export function linkOrigins({ links, topics }: MetadataImage, visible: LinkScope): LinkOrigin[] {
   return [...links.topics.values()]
-    .filter((topic) => topics.byId.has(topic.topicId) && !isReadOnlyCopy(topic) && visible.topic(topic.name))
+    .filter((topic) => topics.byId.has(topic.topicId) && visible.topic(topic.name))
     .map((topic) => ({
       name: topic.name,
       topicId: topic.topicId,
       sourceClusterId: topic.sourceClusterId,
       sourceTopicId: topic.sourceTopicId,
-      partitions: partitionsOf(topic).map(({ cutOffset, tombstonesMs, sourceEpochs }) => ({
+      partitions: partitionsOf(topic).map(({ firstEpoch, cutOffset, tombstonesMs, sourceEpochs }) => ({
+        firstEpoch,
         cutOffset,
         tombstonesMs,
         sourceEpochs,

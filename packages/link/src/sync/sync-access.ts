@@ -2,15 +2,16 @@
  * Copies ACLs and quotas. The metadata lists the entries that a link has created, so it deletes only those when the
  * source does. An entry is listed before it is created, and stays listed until it is deleted.
  */
-import { alterQuotas, createAcls, deleteAcls, throwFirstError } from '@kavka/client'
+import { alterQuotas, ClientError, counted, createAcls, deleteAcls, listed, throwFirstError } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attemptEach, chunksOf } from '../attempts.ts'
 import { changeLink, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { aclsOf, NO_AUTHORIZER, quotasOf } from '../source/access-entries.ts'
+import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
 import type { Source } from '../source/source.ts'
+import { isRecreated } from '../source/topic-survey.ts'
 
 const ENTRIES_PER_REQUEST = 500
 
@@ -27,8 +28,8 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
     !(acl.resourceType === 'TOPIC' && acl.patternType === 'LITERAL' && released.has(acl.resourceName))
   const ledger = new Ledger<Acl>(ports, link, 'acl')
   const { missing, obsolete } = await ledger.compare(theirs.filter(isFollowed), ours)
-  // This order never allows more than the source does.
   const dropped = obsolete.filter(isFollowed)
+  if (dropped.length > 0) await checkIntact(ports, link, source)
   const create = async (acls: readonly Acl[]): Promise<void> => {
     const outcomes = []
     for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) outcomes.push(...(await createAcls(ports.local, chunk)))
@@ -38,6 +39,7 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
     for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) throwFirstError(await deleteAcls(ports.local, chunk))
     await ledger.write(acls, true)
   }
+  // This order never allows more than the source does.
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
   await create(missing.filter(({ permission }) => permission === 'DENY'))
   await create(missing.filter(({ permission }) => permission === 'ALLOW'))
@@ -51,6 +53,7 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   if (theirs === null) return []
   const ledger = new Ledger<QuotaValue>(ports, link, 'quota')
   const { missing, obsolete } = await ledger.compare(theirs, ours ?? [])
+  if (obsolete.length > 0) await checkIntact(ports, link, source)
   const nameOf = ({ entity, key }: QuotaValue): string => JSON.stringify([entity, key])
   const remaining = new Set(theirs.map(nameOf))
   const changes = [
@@ -69,6 +72,50 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   return problems.slice(0, 1)
 }
 
+/** A source that has lost its disks can return empty, with the same cluster ID. */
+async function checkIntact(ports: LinkPorts, link: LinkRecord, source: Source): Promise<void> {
+  const linked = topicsOf(ports.image(), link).filter(({ state }) => state === 'linked')
+  const topics = await source.topics('all')
+  if (
+    linked.length > 0 &&
+    !linked.some((topic) => topics.has(topic.name) && !isRecreated(topic, topics.get(topic.name)!.topicId))
+  )
+    throw new ClientError('the source has none of the linked topics, so it may have lost its data. Nothing was deleted')
+}
+
+/**
+ * For a reversal: the local entries that the source lacks. If the former link has copied them, they were deleted after
+ * the cutover, and `adopt` has this link delete them too.
+ */
+export async function entriesDeletedInSource(ports: LinkPorts, link: LinkRecord, { client }: Source) {
+  const former = link.copiesAcls || link.copiesQuotas ? await oppositeLinks(ports, client) : []
+  const warnings: string[] = []
+  const adoptions: (() => Promise<void>)[] = []
+  for (const [kind, setting, read] of [
+    ['acl', 'copiesAcls', aclsOf],
+    ['quota', 'copiesQuotas', quotasOf],
+  ] as const) {
+    const theirs = link[setting] ? await read(client) : null
+    if (theirs === null) continue
+    const kept = new Set(theirs.map((one) => JSON.stringify(one)))
+    const extra = [...((await read(ports.local)) ?? [])].filter((one) => !kept.has(JSON.stringify(one)))
+    if (extra.length === 0) continue
+    const wasCopied = former.some((one) => one[setting])
+    const names = listed(
+      extra.map((one) =>
+        'principal' in one
+          ? `${one.principal} ${one.operation} ${one.resourceName}`
+          : `${one.key} of ${one.entity.map(({ name }) => name ?? 'default').join('/')}`,
+      ),
+    )
+    warnings.push(
+      `The link ${wasCopied ? 'deletes' : 'keeps'} ${counted(extra.length, kind === 'acl' ? 'ACL' : kind)} that only this cluster has: ${names}`,
+    )
+    if (wasCopied) adoptions.push(() => new Ledger(ports, link, kind).write(extra, false))
+  }
+  return { warnings, adopt: () => Promise.all(adoptions.map((adopt) => adopt())) }
+}
+
 class Ledger<Entry> {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
@@ -83,15 +130,15 @@ class Ledger<Entry> {
   /** Lists the missing entries. A reversed link also lists the ones that both sides have, which it copied earlier. */
   async compare(theirs: readonly Entry[], ours: readonly Entry[]): Promise<{ missing: Entry[]; obsolete: Entry[] }> {
     const { linkId, isReversed } = this.#link
-    const listed = new Set(this.#ports.image().links.entries.get(linkId)?.keys())
+    const known = new Set(this.#ports.image().links.entries.get(linkId)?.keys())
     const wanted = new Set(theirs.map((one) => this.#textOf(one)))
     const present = new Set(ours.map((one) => this.#textOf(one)))
     const missing = theirs.filter((one) => !present.has(this.#textOf(one)))
     await this.write(
-      (isReversed ? theirs : missing).filter((one) => !listed.has(this.#textOf(one))),
+      (isReversed ? theirs : missing).filter((one) => !known.has(this.#textOf(one))),
       false,
     )
-    const obsolete = [...listed].filter((text) => text.startsWith(this.#prefix) && !wanted.has(text))
+    const obsolete = [...known].filter((text) => text.startsWith(this.#prefix) && !wanted.has(text))
     return { missing, obsolete: obsolete.map((text) => JSON.parse(text.slice(this.#prefix.length)) as Entry) }
   }
 

@@ -11,7 +11,9 @@ import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { awaitProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { deleteOffsets, offsetsDeletedInSource } from './deleted-offsets.ts'
 import { isLocalCommit, offsetToCommit } from './offset-rule.ts'
+import { copyShareSettings } from './share-settings.ts'
 
 export interface SyncedGroup extends LinkGroupStatus {
   /** The topics whose offsets are not completely copied. */
@@ -47,19 +49,28 @@ export class GroupSync {
     const ports = this.#ports
     const topics = new Map(topicsOf(ports.image(), link).map((topic) => [topic.name, topic]))
     const { groups, problems } = await this.#read(link, source, promoting)
+    const localGroups = new Map(
+      (link.groupPattern === '' ? [] : await groupsOf(ports.local)).map((one) => [one.groupId, one]),
+    )
+    const deleted = await this.#deleted(link, source, { topics, localGroups }, groups)
     const readMs = ports.scheduler.monotonicMs()
     const relevant = groups.filter(({ offsets }) => offsets.some(({ topic }) => topics.get(topic)?.state === 'linked'))
-    const partitions = relevant
+    const partitions = [...relevant, ...deleted]
       .flatMap(({ offsets }) => offsets)
       .filter((one) => this.#recordOf(topics, one)?.stopReason === '')
     // A later fetch shows that the offsets refer to the copied records, and not to a truncated or recreated log.
     const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
       partitions.every((one) => now.isConfirmedSince(one, readMs)),
     )
-    const localGroups = new Map(
-      (relevant.length === 0 ? [] : await groupsOf(ports.local)).map((one) => [one.groupId, one]),
+    const results = await attemptEach(relevant, (group) =>
+      this.#copy(group, source, { topics, localGroups, progress, readMs }),
     )
-    const results = await attemptEach(relevant, (group) => this.#copy(group, { topics, localGroups, progress, readMs }))
+    for (const { groupId, offsets } of deleted)
+      await deleteOffsets(
+        ports.local,
+        groupId,
+        offsets.filter((one) => this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs)),
+      )
     this.groups = results.map(([{ groupId, offsets, hasSourceMembers }, result]) => {
       const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
       const linked = names.filter((name) => topics.has(name))
@@ -67,7 +78,7 @@ export class GroupSync {
         problems.push({
           subject: 'groups',
           name: groupId,
-          message: `Failed to commit the offsets in this cluster: ${result.error.message}`,
+          message: `Failed to copy the group: ${result.error.message}`,
         })
       const { behind, isMoved } = result.ok ? result.value : { behind: linked, isMoved: false }
       const state = isMoved ? 'moved' : behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
@@ -129,8 +140,28 @@ export class GroupSync {
     return { groups: results.flatMap(([, result]) => (result.ok ? [result.value] : [])), problems }
   }
 
+  /** A group whose offsets cannot be read keeps them. */
+  async #deleted(
+    link: LinkRecord,
+    { client }: Source,
+    { topics, localGroups }: Pick<Round, 'topics' | 'localGroups'>,
+    groups: readonly SourceGroup[],
+  ) {
+    const scope = scopeOf(link)
+    const known = new Map(groups.map(({ groupId, offsets }) => [groupId, offsets]))
+    const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean =>
+      topics.get(topic)?.partitions.get(partition)?.firstEpoch === leaderEpoch + 1
+    const results = await attemptEach(
+      [...localGroups.values()].filter(({ groupId }) => scope.group(groupId)),
+      (group) =>
+        offsetsDeletedInSource({ local: this.#ports.local, source: client }, group, known.get(group.groupId), isCopy),
+    )
+    return results.flatMap(([{ groupId }, result]) => (result.ok ? [{ groupId, offsets: result.value }] : []))
+  }
+
   async #copy(
     group: SourceGroup,
+    from: Source,
     { topics, localGroups, progress, readMs }: Round,
   ): Promise<{ behind: string[]; isMoved: boolean }> {
     const client = this.#ports.local
@@ -149,21 +180,24 @@ export class GroupSync {
         behind.add(source.topic)
         return []
       }
-      // The offsets of a share group have no leader epoch that marks them as copies, so they only move forward.
+      // A share group's offsets have no leader epoch that marks them as copies. They move back only with the source's.
       const hasAdvanced = isShareGroup(group) || previous.get(name)?.offset !== source.offset
+      const isReset = isShareGroup(group) && source.offset < (previous.get(name)?.offset ?? 0)
       const facts = {
         source,
-        local: locals.get(name),
+        local: isReset ? undefined : locals.get(name),
         endOffset: copied.endOffset,
         firstEpoch: record.firstEpoch,
         hasAdvanced,
       }
       const commit = offsetToCommit(facts)
-      if (commit === null && isLocalCommit(facts) && !isShareGroup(group)) isMoved = true
+      if (commit === null && isLocalCommit(facts) && (!isShareGroup(group) || facts.local!.offset > source.offset))
+        isMoved = true
       else if (source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(source.topic)
       return commit ?? []
     })
     await writeOffsets(client, group, commits)
+    if (isShareGroup(group) && !isMoved) await copyShareSettings(this.#ports, from.client, group.groupId)
     return { behind: [...behind], isMoved }
   }
 

@@ -8,35 +8,38 @@ import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { withSource } from '../source/source.ts'
+import { uncopiedPartitions } from '../source/uncopied.ts'
 import { LogComparison } from './compare-logs.ts'
 
 type Verdict = Omit<LinkVerification['partitions'][number], keyof TopicPartition>
 
+const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
 const READ = { isolation: 'read_committed', bytesMax: 1 << 20 } as const
 
 export function verifyTopics(
   ports: LinkPorts,
   link: LinkRecord,
-  topics: readonly LinkedTopic[],
+  { topics, names }: { readonly topics: readonly LinkedTopic[]; readonly names: readonly string[] },
   checkAwaited: () => void,
 ): Promise<LinkVerification> {
   return withSource(ports, link, async (source) => {
-    await source.reach()
+    const uncopied = await uncopiedPartitions(ports, link, source, names)
     const results = await attemptEach(
       topics.flatMap(partitionsOf),
       (record) => verifyPartition(ports, source.client, record, checkAwaited),
       PARTITIONS_AT_ONCE,
     )
-    return {
-      partitions: results.map(([{ topic, partition }, result]) => ({
-        topic,
-        partition,
-        ...(result.ok
-          ? result.value
-          : { verdict: 'unknown', startOffset: 0, endOffset: 0, records: 0, message: result.error.message }),
-      })),
-    }
+    const compared = results.map(([{ topic, partition }, result]) => ({
+      topic,
+      partition,
+      ...(result.ok ? result.value : ({ ...NOT_COMPARED, verdict: 'unknown', message: result.error.message } as const)),
+    }))
+    const absent = uncopied.map(
+      (one) =>
+        ({ ...one, ...NOT_COMPARED, verdict: 'different', message: 'The link has no copy of this partition' }) as const,
+    )
+    return { partitions: [...compared, ...absent] }
   })
 }
 
@@ -47,6 +50,7 @@ async function verifyPartition(
   checkAwaited: () => void,
 ): Promise<Verdict> {
   // In this order, the source cannot end before the copy unless it has lost records.
+  const [highWatermark = 0] = await offsetsAt(ports.local, [record], OffsetTime.LATEST)
   const local = await logOf(ports.local, record, checkAwaited)
   const source = await logOf(client, record, checkAwaited)
   const isLinked = record.cutOffset < 0
@@ -65,8 +69,12 @@ async function verifyPartition(
     source.startOffset < startOffset
       ? `This cluster has deleted offsets ${source.startOffset} to ${startOffset - 1}, which the source still has`
       : null
+  const isHanging = isLinked && local.endOffset < source.endOffset && source.endOffset <= highWatermark
+  const hanging = isHanging
+    ? `The transaction at offset ${local.endOffset} has ended in the source, but not in the copy`
+    : null
   // Records that a running copy has yet to fetch are lag, and not a difference.
-  const difference = (await comparison.run()) ?? behind ?? (isLinked ? record.stopMessage || null : ahead)
+  const difference = (await comparison.run()) ?? behind ?? hanging ?? (isLinked ? record.stopMessage || null : ahead)
   return {
     verdict: difference === null ? 'equal' : 'different',
     startOffset,

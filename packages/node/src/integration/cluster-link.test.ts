@@ -1,9 +1,16 @@
 /** What a link copies besides records, between two real nodes. The simulation covers the records. */
+import { randomBytes } from 'node:crypto'
 import { afterEach, expect, jest, test } from '@jest/globals'
 import {
   alterLink,
   alterQuotas,
   alterShareGroupOffsets,
+  alterConfigs,
+  commitOffsets,
+  deleteGroup,
+  deleteTopics,
+  describeConfigs,
+  fetchCommitted,
   createAcls,
   createTopics,
   deleteAcls,
@@ -16,6 +23,7 @@ import {
   setUserPassword,
 } from '@kavka/client'
 import type { Acl } from '@kavka/client'
+import { ConfigResourceType, uuidFromBytes } from '@kavka/protocol'
 import { ANONYMOUS_REGISTRY, avro, RegistryClient } from '../testing/registry-client.ts'
 import { TestNodes } from '../testing/test-nodes.ts'
 
@@ -34,6 +42,7 @@ afterEach(async () => {
 
 async function start(settings: Record<string, string> = {}) {
   const nodes = new TestNodes(settings)
+  nodes.clusterId = uuidFromBytes(randomBytes(16))
   cleanups.push(() => nodes.clear())
   await nodes.startAll(1)
   const address = { 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(1)!.port}` }
@@ -94,6 +103,44 @@ test('ACLs and quotas follow the source, except for local ones and those of a pr
   expect(await describeQuotas(client, [])).toEqual([{ entity: ann, values: { producer_byte_rate: 300 } }])
 })
 
+test('an ACL that is revoked after a failover does not return with the reversal', async () => {
+  const [east, west] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
+  await createTopics(east.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
+  await createAcls(east.client, [acl('ann'), acl('bob')])
+  await alterLink(west.client, 'create', { name, properties: east.properties() })
+  await expect(alterLink(east.client, 'create', { name, properties: west.properties() })).rejects.toThrow(
+    'still copies the ACLs',
+  )
+  await alterLink(west.client, 'failover', { name })
+  await deleteAcls(west.client, [acl('bob')])
+  const { warnings } = await alterLink(east.client, 'reverse', { name, properties: west.properties() })
+  expect(warnings).toEqual([expect.stringContaining('deletes 1 ACL')])
+  await alterLink(east.client, 'promote', { name, quietMs: 0 })
+  expect(await listAcls(east.client)).toEqual([acl('ann')])
+  await expect(
+    alterLink(east.client, 'reverse', { name: 'wrong-side', properties: west.properties() }),
+  ).rejects.toThrow('latest cutover')
+})
+
+test('a deleted group loses its copied offsets, but a source without the linked topics deletes no ACL', async () => {
+  const [source, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
+  await createTopics(source.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
+  await createAcls(source.client, [acl('ann')])
+  await commitOffsets(source.client, 'shop', [{ topic: 'orders', partition: 0, offset: 0 }])
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  await synchronize(client)
+  expect(await fetchCommitted(client, 'shop', null)).toHaveLength(1)
+  await deleteGroup(source.client, 'shop')
+  await synchronize(client)
+  expect(await fetchCommitted(client, 'shop', null)).toEqual([])
+  await deleteTopics(source.client, ['orders'])
+  await deleteAcls(source.client, [{}])
+  expect((await alterLink(client, 'promote', { name })).obstacles).toEqual([
+    expect.stringContaining('may have lost its data'),
+  ])
+  expect(await listAcls(client)).toEqual([acl('ann')])
+})
+
 test('schemas keep their IDs, and the registry accepts changes only after the promotion', async () => {
   const [source, target] = await Promise.all([start(ANONYMOUS_REGISTRY), start(ANONYMOUS_REGISTRY)])
   const registry = new RegistryClient(target.nodes)
@@ -121,7 +168,7 @@ test('the IDs of schemas that a failover loses are not reused, and a reversal re
   expect(await eastern.send('GET /subjects')).toEqual(['copied', 'new'])
 })
 
-test('a share group gets its start offset', async () => {
+test('a share group gets its start offset and settings', async () => {
   const settings = {
     'share.coordinator.state.topic.num.partitions': '1',
     'share.coordinator.state.topic.replication.factor': '1',
@@ -131,10 +178,15 @@ test('a share group gets its start offset', async () => {
   const producer = new Producer(source.address)
   for (const job of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', value: Buffer.from(job) })
   await producer.close()
+  const group = { type: ConfigResourceType.GROUP, name: 'workers' }
+  await alterConfigs(source.client, group, [['share.isolation.level', 'read_committed']])
   await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 2 }])
   await alterLink(client, 'create', { name, properties: source.properties() })
   await synchronize(client)
   expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'jobs', startOffset: 2 }])
+  expect(await describeConfigs(client, group)).toContainEqual(
+    expect.objectContaining({ name: 'share.isolation.level', value: 'read_committed' }),
+  )
 })
 
 test('unsafe or invalid links are refused, and credentials are not returned', async () => {

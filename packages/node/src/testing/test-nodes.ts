@@ -36,6 +36,7 @@ export class TestNodes {
   readonly #metrics = new Map<number, Metrics>()
   readonly nodes = new Map<number, TestNode>()
   logger: Logger = silentLogger
+  clusterId = CLUSTER_ID
   extraRoutes: readonly Route[] = []
 
   /** `{node}` in an override is replaced with the node ID. */
@@ -98,7 +99,7 @@ export class TestNodes {
     secretWatch.learn(secretsIn(explicit))
     const layout = layoutOf(config, ADDRESS)
     if (!layout.ok) throw new Error(JSON.stringify(layout.error))
-    return { config, explicit, layout: layout.value, clusterId: CLUSTER_ID }
+    return { config, explicit, layout: layout.value, clusterId: this.clusterId }
   }
 
   #properties(nodeId: number): ReadonlyMap<string, string> {

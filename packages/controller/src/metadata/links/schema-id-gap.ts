@@ -5,15 +5,19 @@ import { clusterOverrides } from '../effective-configs.ts'
 import type { MetadataRecord } from '../records.ts'
 
 const SCHEMA_ID_GAP = 10_000
+const BLOCK_SIZE = 1_000
+const RANDOM_BLOCKS_MAX = 1_000
 
 /**
  * A failover or a reversal of the schemas topic can lose registrations whose IDs are in records and in the caches of
  * clients. The registry continues above a reservation (`OWNER:FLOOR:CEILING`) that its topic does not own.
  */
-export function schemaIdGap({ image, settings }: DecisionContext, topic: string): MetadataRecord[] {
+export function schemaIdGap({ image, settings, random }: DecisionContext, topic: string): MetadataRecord[] {
   if (topic !== settings.config.kavkaSchemaRegistryTopic) return []
   const { name } = brokerConfigKeys.kavkaSchemaRegistryReservedIds
-  const ceiling = Number(/\d+$/.exec(clusterOverrides(image).get(name) ?? '')?.[0] ?? 0) + SCHEMA_ID_GAP
+  // The source may have skipped IDs in the same way, which its topic does not show.
+  const gap = SCHEMA_ID_GAP + random.below(RANDOM_BLOCKS_MAX) * BLOCK_SIZE
+  const ceiling = Number(/\d+$/.exec(clusterOverrides(image).get(name) ?? '')?.[0] ?? 0) + gap
   return [
     {
       kind: 'config',

@@ -1,5 +1,5 @@
 import { ErrorCode, errorName } from '@kavka/protocol'
-import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
+import { BrokerError, describeLinkOrigins, offsetsAt, OffsetTime, UnsupportedVersionError } from '@kavka/client'
 import type { Consumer, ConsumerRecord, KafkaClient, TopicView } from '@kavka/client'
 import type { DeadLetterOrigin } from './dead-letter.ts'
 
@@ -11,7 +11,13 @@ export async function readRecordAt(
   { topic, topicId, partition, offset }: DeadLetterOrigin,
 ): Promise<ConsumerRecord | null> {
   const view = await topicUnlessDeleted(consumer.client, topic)
-  if (view === null || (topicId !== null && view.topicId !== topicId)) return null
+  if (view === null) return null
+  if (
+    topicId !== null &&
+    view.topicId !== topicId &&
+    offset >= (await copiedEnd(consumer.client, view, topicId, partition))
+  )
+    return null
   const place = { topic, partition }
   const [[start], [end]] = [
     await offsetsAt(consumer.client, [place], OffsetTime.EARLIEST),
@@ -35,4 +41,21 @@ async function topicUnlessDeleted(client: KafkaClient, topic: string): Promise<T
   const errorCode = client.cluster.errorOf(topic)
   if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return null
   throw new BrokerError(errorCode, `cannot read the original record from topic ${topic} (${errorName(errorCode)})`)
+}
+
+/** Returns the offset up to which a cluster link has copied the topic with the ID `sourceTopicId`, or 0. */
+async function copiedEnd(
+  client: KafkaClient,
+  view: TopicView,
+  sourceTopicId: string,
+  partition: number,
+): Promise<number> {
+  const origins = await describeLinkOrigins(client).catch((error: unknown) => {
+    const isDenied = error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+    if (isDenied || error instanceof UnsupportedVersionError) return []
+    throw error
+  })
+  const origin = origins.find((one) => one.topicId === view.topicId && one.sourceTopicId === sourceTopicId)
+  const cutOffset = origin?.partitions[partition]?.cutOffset ?? 0
+  return cutOffset < 0 ? Infinity : cutOffset
 }

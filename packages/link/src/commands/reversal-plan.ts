@@ -1,0 +1,81 @@
+/** Finds the last offset that each partition of a local topic shares with its promoted or failed-over copy. */
+import { offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
+import { readOnlyReason, rewindFloorOf } from '@kavka/controller'
+import type { ReversedTopic, TopicImage } from '@kavka/controller'
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkOrigin, TopicPartition } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
+import { commonEnd, epochBefore, epochEnds } from '../source/source-epochs.ts'
+import type { SourceTopic } from '../source/source.ts'
+import { invalid } from './command.ts'
+import type { Rewind } from './rewound-groups.ts'
+
+interface Plan extends ReversedTopic {
+  readonly name: string
+  readonly partitions: readonly (ReversedTopic['partitions'][number] & Rewind)[]
+}
+
+const COPY_AGAIN = 'Delete the topic in this cluster, which moves it to the trash, and the link copies it completely'
+
+export async function planOf(
+  ports: LinkPorts,
+  { id, name, partitions }: TopicImage,
+  source: SourceTopic,
+  origin: LinkOrigin | undefined,
+): Promise<Plan> {
+  const readOnly = readOnlyReason(ports.image().links, id)
+  if (readOnly !== null) throw invalid(readOnly)
+  if (origin?.topicId !== source.topicId)
+    throw invalid('The topic in the source is not a promoted or failed-over copy of this one')
+  if (source.partitions.length < partitions.length)
+    throw invalid(`It has ${partitions.length} partitions. Add the missing ones in the source, and repeat the command`)
+  const ends = await offsetsAt(
+    ports.local,
+    partitions.map(({ partition }) => ({ topic: name, partition })),
+    OffsetTime.LATEST,
+  )
+  const planned: Plan['partitions'][number][] = []
+  for (const { partition, leaderEpoch } of partitions) {
+    const copied = origin.partitions[partition] ?? { firstEpoch: 0, cutOffset: 0, tombstonesMs: -1, sourceEpochs: [] }
+    const target = { topic: name, partition }
+    const offset = Math.min(ends[partition]!, await sharedEnd(ports, target, leaderEpoch, copied))
+    if (offset < rewindFloorOf(ports.image(), id, partition))
+      throw invalid(
+        `Partition ${partition} diverges at offset ${offset}, among records that were uploaded or restored. ${COPY_AGAIN}`,
+      )
+    planned.push({
+      ...target,
+      leaderEpoch,
+      offset,
+      records: ends[partition]! - offset,
+      sourceEpoch: source.partitions[partition]!.leaderEpoch,
+      tombstonesMs: copied.tombstonesMs,
+    })
+  }
+  return { kind: 'reverse', name, topicId: id, sourceTopicId: source.topicId, partitions: planned }
+}
+
+/** This cluster may have lost and replaced records below the cut, in the same disaster that caused the failover. */
+async function sharedEnd(
+  { local }: LinkPorts,
+  target: TopicPartition,
+  currentLeaderEpoch: number,
+  { cutOffset, sourceEpochs }: LinkOrigin['partitions'][number],
+): Promise<number> {
+  const connection = await local.connectTo(await local.leaderOf(target))
+  for (let offset = cutOffset; ;) {
+    const leaderEpoch = epochBefore(sourceEpochs, offset)
+    if (leaderEpoch < 0) return offset
+    const end = (await epochEnds(connection, [{ ...target, currentLeaderEpoch, leaderEpoch }])).get(
+      topicPartitionName(target),
+    )!
+    throwUnlessNone(end.errorCode, `Partition ${target.partition} has a new leader. Repeat the command`)
+    if (end.endOffset < 0)
+      throw invalid(
+        `Partition ${target.partition} does not know leader epoch ${leaderEpoch}, which was copied from it. ${COPY_AGAIN}`,
+      )
+    const common = commonEnd(sourceEpochs, offset, end)
+    if (common === offset) return offset
+    offset = common
+  }
+}

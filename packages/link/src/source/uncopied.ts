@@ -1,0 +1,26 @@
+import type { LinkedTopic } from '@kavka/controller'
+import type { LinkRecord, TopicPartition } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
+import { scopeOf } from './link-scope.ts'
+import type { Source } from './source.ts'
+
+/** The source's partitions that the link should have, but does not. Empty `names` select all topics. */
+export async function uncopiedPartitions(
+  ports: LinkPorts,
+  link: LinkRecord,
+  source: Source,
+  names: readonly string[],
+): Promise<TopicPartition[]> {
+  const topics = await source.topics(names.length === 0 ? 'all' : names)
+  const scope = scopeOf(link)
+  const own = new Map<string, LinkedTopic>()
+  for (const topic of ports.image().links.topics.values())
+    if (topic.linkId === link.linkId && topic.state !== 'discarded') own.set(topic.name, topic)
+  return [...topics.values()]
+    .filter(({ name }) => own.has(name) || scope.topic(name))
+    .flatMap(({ name, partitions }) =>
+      partitions
+        .slice(own.get(name)?.partitions.size ?? 0)
+        .map(({ partitionIndex }) => ({ topic: name, partition: partitionIndex })),
+    )
+}
