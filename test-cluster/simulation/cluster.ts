@@ -3,6 +3,7 @@ import type { Logger } from '@kavka/kernel'
 import { Switchboard } from '@kavka/node'
 import type { MetadataImage, TopicImage } from '@kavka/controller'
 import type { NodeId } from '@kavka/protocol'
+import type { PartitionLog } from '@kavka/storage'
 import { Network } from '@kavka/testkit'
 import { AdminHistory } from './invariants/metadata/admin-history.ts'
 import { ControllerRequestChecks } from './invariants/metadata/controller-request-checks.ts'
@@ -83,7 +84,7 @@ export class Cluster implements ClusterView {
   readonly deliveries: DeliveryChecks
   readonly transactions: TransactionChecks
   readonly bucket: BucketChecks
-  /** Null without tiered storage, and with the operator profile. */
+  /** Null without tiered storage, and with the operator and link profiles. */
   readonly tierHistory: TierHistoryChecks | null
   readonly steps = new AwaitedSteps<StepName>()
   readonly groupSteps = new AwaitedSteps<GroupStep | ShareStep>()
@@ -101,6 +102,10 @@ export class Cluster implements ClusterView {
    * the deletions.
    */
   readonly deletionListeners: ((node: SimulatedNode, deleted: readonly TopicImage[]) => void)[] = []
+  /** Called for each committed metadata entry. */
+  onImage: (image: MetadataImage) => void = () => {}
+  /** Called whenever a node opens or requests a log for which `isCleaned` is true. */
+  onCleanedLog: (nodeId: NodeId, log: PartitionLog) => void = () => {}
   /** True once fault injection has ended. */
   isHealing = false
 
@@ -127,7 +132,8 @@ export class Cluster implements ClusterView {
     this.transactions = new TransactionChecks(world)
     this.replication.onCommitted = (truth, batch) => this.transactions.committed(truth, batch)
     this.bucket = new BucketChecks(world, this)
-    this.tierHistory = swarm.tiering === null || swarm.operator !== null ? null : new TierHistoryChecks(this)
+    this.tierHistory =
+      swarm.tiering === null || (swarm.operator ?? swarm.link) !== null ? null : new TierHistoryChecks(this)
     this.bucket.listener = this.tierHistory
     this.replication.deletedBelow = (truth) => this.tierHistory?.startOf(truth) ?? Infinity
     this.reassignments = new ReassignmentChecks(world)
@@ -153,6 +159,7 @@ export class Cluster implements ClusterView {
       onNewlyCommitted: (entry) => {
         this.voters.committed(entry)
         this.metadata.committed(entry)
+        this.onImage(this.image)
       },
     })
     for (const id of this.nodeIds) this.#machines.set(id, createMachine(id, swarm.disk, world))

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
+import { FIRST_LINK_SEED } from './link/link-load.ts'
 import { isOpen } from './open-findings.ts'
 import { regressionSeeds } from './regression-seeds.ts'
 import { describeFailure, Tally } from './report.ts'
@@ -8,7 +9,7 @@ import { playSeeds } from './workers/seed-pool.ts'
 
 const USAGE = `npm run sim -- [--seconds N | --hours N | --seeds N] [--from S] [--workers N] [--nightly] [--known] [--takes TROUBLE] [--quiet]
     Runs new seeds on all cores. --known: run the regression seeds first; --nightly: also fail if a rare path is never reached;
-    --takes: run only seeds with this fault or workload, such as transactions. Ctrl-C stops early and prints the summary.
+    --takes: run only seeds with this fault or workload, such as transactions or link. Ctrl-C stops early and prints the summary.
 npm run sim -- --seed S [--no-shrink]
     Replays one seed and shrinks its fault plan if it fails.
 npm run sim -- --mutants [--only NAME|NAME…] [--from S] [--seeds N] [--seconds N]
@@ -69,7 +70,7 @@ async function runFresh(): Promise<number> {
   const bySeeds = values.seeds === undefined ? DEFAULT_SECONDS : Infinity
   const seconds = values.hours === undefined ? Number(values.seconds ?? bySeeds) : Number(values.hours) * 3_600
   const seedsMax = Number(values.seeds ?? Infinity)
-  const from = Number(values.from ?? Date.now() % 2 ** 31)
+  const from = Number(values.from ?? (values.takes === 'link' ? FIRST_LINK_SEED : 0) + (Date.now() % 2 ** 31))
   const workers = Number(values.workers ?? availableParallelism())
   const tally = new Tally({ workers })
   const failed: number[] = []

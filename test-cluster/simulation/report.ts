@@ -34,7 +34,7 @@ export class Tally {
   }
 
   add({ swarm, simulatedMs, events, acknowledged, faults, cpuMs, probes, judged }: PlayedSeed): void {
-    const kind = swarm.operator === null ? swarm.tempo.kind : 'operator'
+    const kind = swarm.link !== null ? 'link' : swarm.operator === null ? swarm.tempo.kind : 'operator'
     const ofTempo = this.#byTempo.get(kind) ?? nothingPlayed()
     this.#byTempo.set(kind, ofTempo)
     for (const played of [this.#played, ofTempo]) {
@@ -50,12 +50,18 @@ export class Tally {
   }
 
   get unreached(): ProbeName[] {
-    return probeNames.filter((name) => !this.#probes.has(name))
+    return probeNames.filter((name) => this.#isExpected(name) && !this.#probes.has(name))
   }
 
   /** The invariants that were never evaluated, and so were not tested. */
   get unjudged(): PredicateName[] {
-    return predicateNames.filter((name) => name !== ILLEGAL_STATE && !this.#judged.has(name))
+    return predicateNames.filter((name) => name !== ILLEGAL_STATE && this.#isExpected(name) && !this.#judged.has(name))
+  }
+
+  /** The link profile has a range of seeds of its own. */
+  #isExpected(name: string): boolean {
+    const linkSeeds = this.#byTempo.get('link')?.seeds ?? 0
+    return /^(X\d|link:)/.test(name) === linkSeeds > this.#played.seeds / 2
   }
 
   /** Returns a progress line, or null if the previous one is less than `everyMs` old. */

@@ -1,5 +1,5 @@
 /** One simulation run: starts a cluster, injects the planned faults under load, heals it, and checks the invariants. */
-import type { Logger } from '@kavka/kernel'
+import type { Logger, Random } from '@kavka/kernel'
 import { GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { BackupRun } from './backup/backup-run.ts'
@@ -17,8 +17,11 @@ import { Cluster } from './cluster.ts'
 import { FaultInjector } from './faults/fault-injector.ts'
 import { planFaults } from './faults/fault-plan.ts'
 import type { Plan, PlannedFault } from './faults/fault-plan.ts'
+import { unhealthy } from './invariants/cluster-health.ts'
 import { judgeCleanedLogs } from './invariants/storage/cleaned-logs.ts'
 import { judgeDirectories, judgeIndexes } from './invariants/storage/files-of-topics.ts'
+import { planLink } from './link/link-load.ts'
+import { LinkRun } from './link/link-run.ts'
 import { planSteps } from './operator/operator-load.ts'
 import type { OperatorStep } from './operator/operator-load.ts'
 import { OperatorRun } from './operator/operator-run.ts'
@@ -77,6 +80,11 @@ export async function simulate(options: RunOptions): Promise<RunResult> {
   return await run.toTheEnd()
 }
 
+function planOf(swarm: SwarmOptions, random: Random): Plan {
+  if (swarm.link !== null) return planLink(swarm, random)
+  return swarm.operator === null ? planFaults(swarm, random, FAULTS_FROM_MS) : planSteps(swarm.operator, random)
+}
+
 class Run {
   readonly #options: RunOptions
   readonly #world: World
@@ -84,7 +92,7 @@ class Run {
   readonly #plan: Plan
   readonly #admin: Admin
   readonly #injector: FaultInjector
-  readonly #operator: OperatorRun | null
+  readonly #operator: OperatorRun | LinkRun | null
   #producers: Producer[] = []
   #consumers: Consumer[] = []
   #members: GroupMember[] = []
@@ -100,9 +108,7 @@ class Run {
     this.#world = new World({ seed: options.seed, ...(options.only === undefined ? {} : { only: options.only }) })
     const swarm = { ...swarmOf(options.seed), ...options.swarm }
     const random = this.#world.random('faults')
-    this.#plan =
-      options.plan ??
-      (swarm.operator === null ? planFaults(swarm, random, FAULTS_FROM_MS) : planSteps(swarm.operator, random))
+    this.#plan = options.plan ?? planOf(swarm, random)
     this.#cluster = new Cluster(
       { swarm, ...(options.logger === undefined ? {} : { logger: options.logger }) },
       this.#world,
@@ -113,7 +119,10 @@ class Run {
       outside: new Admin('outside', 99, this.#cluster, 'one-node'),
     }
     this.#injector = new FaultInjector(this.#cluster, this.#admin, bothSides)
-    this.#operator = swarm.operator === null ? null : new OperatorRun(swarm.operator, this.#cluster)
+    this.#operator =
+      swarm.operator === null
+        ? swarm.link && new LinkRun(this.#cluster, options.logger)
+        : new OperatorRun(swarm.operator, this.#cluster)
   }
 
   async toTheEnd(): Promise<RunResult> {
@@ -330,44 +339,12 @@ class Run {
 
   /** Describes what has not recovered yet, or returns null if the cluster is healthy. */
   #unhealed(): string | null {
-    const { image, nodeIds } = this.#cluster
-    for (const id of nodeIds) {
-      const node = this.#cluster.node(id)
-      if (node?.isServing !== true) return `node ${id} does not serve`
-      const { offset } = node.loader!.publishedImage
-      if (offset !== image.offset) return `node ${id} is at ${offset} of ${image.offset}`
-      if (this.#cluster.swarm.changesVoters && node.driver!.logEndOffset > offset + 1)
-        return `node ${id} has uncommitted metadata`
-    }
-    for (const topic of image.topics.byId.values()) {
-      for (const { partition, isr, replicas, leader, addingReplicas, removingReplicas } of topic.partitions) {
-        if (addingReplicas.length + removingReplicas.length > 0) return `${topic.name}-${partition} is being reassigned`
-        if (isr.length < replicas.length)
-          return `${topic.name}-${partition}: in sync ${isr.join()} of ${replicas.join()}`
-        if (leader === null) return `${topic.name}-${partition} has no leader`
-        const lagging = this.#lagging({ topic: topic.name, partition }, leader, replicas)
-        if (lagging !== null) return lagging
-      }
-    }
+    const problem = unhealthy(this.#cluster)
+    if (problem !== null) return problem
     for (const producer of this.#producers) if (!producer.isIdle) return producer.describe()
     for (const consumer of this.#consumers)
       if (!consumer.client.process.isAlive) return `${consumer.client.name} has ended`
     return this.#unsettledGroup()
-  }
-
-  #lagging(
-    topicPartition: { topic: string; partition: number },
-    leader: NodeId,
-    replicas: readonly NodeId[],
-  ): string | null {
-    const end = this.#cluster.node(leader)?.replicas?.partition(topicPartition)?.log.logEndOffset
-    for (const id of replicas) {
-      const view = this.#cluster.node(id)?.replicas?.partition(topicPartition)
-      if (view === undefined || view === null || view.highWatermark !== end || view.log.logEndOffset !== end) {
-        return `${topicPartition.topic}-${topicPartition.partition} at node ${id}: ${view?.highWatermark} committed, ${view?.log.logEndOffset} of ${end}`
-      }
-    }
-    return null
   }
 
   #unsettledGroup(): string | null {

@@ -1,4 +1,5 @@
 import { withBackup } from './backup/backup-load.ts'
+import { FIRST_LINK_SEED, withLink } from './link/link-load.ts'
 import { mutants as allMutants } from './mutants/mutants.ts'
 import { isOperatorTrouble, withOperator } from './operator/operator-load.ts'
 import { regressionSeeds as allRegressionSeeds } from './regression-seeds.ts'
@@ -18,9 +19,24 @@ const withoutBackup = [
 const mutants = allMutants.filter(({ takes }) => takes !== 'tiering' && takes !== 'backup')
 const regressionSeeds = allRegressionSeeds.filter(({ hasTiering, hasBackup }) => (hasTiering ?? hasBackup) !== true)
 
+/** A link seed chooses the same options whether or not it is recorded. */
+const FOR_LINKS = {
+  mayBeCalm: false,
+  mayChangeVoters: false,
+  compresses: false,
+  mayDetectSilence: true,
+  mayLimitMemory: false,
+  mayKeepTrash: true,
+}
+
 /** Returns the options that a seed chooses. */
 export function swarmOf(seed: number): SwarmOptions {
   const world = new World({ seed })
+  if (seed >= FIRST_LINK_SEED)
+    return withLink(
+      chooseSwarm((purpose) => world.random(purpose), FOR_LINKS),
+      world.random('link'),
+    )
   const staysIntense = regressionSeeds.some((known) => known.seed === seed && known.staysIntense === true)
   const mayChangeVoters = regressionSeeds.every((known) => known.seed !== seed || known.changesVoters === true)
   // Few mutants are pinned to a multiple of eight.

@@ -6,6 +6,7 @@ import type { Random } from '@kavka/kernel'
 import type { BackupLoad } from './backup/backup-load.ts'
 import { chooseConsumerGroup, chooseStreamsGroup, isOfStreams } from './consumer-groups/consumer-group-load.ts'
 import type { ConsumerGroupLoad } from './consumer-groups/consumer-group-load.ts'
+import type { LinkLoad, LinkStep } from './link/link-load.ts'
 import type { OperatorLoad, OperatorStep } from './operator/operator-load.ts'
 import { chooseShareGroup } from './share-groups/share-group-load.ts'
 import type { ShareGroupLoad } from './share-groups/share-group-load.ts'
@@ -82,6 +83,8 @@ export interface SwarmOptions {
   readonly shareGroup: ShareGroupLoad | null
   /** If set, the run has the operator profile, which replaces the other workloads, faults and node settings. */
   readonly operator: OperatorLoad | null
+  /** If set, the run has the link profile, with a second cluster and its own workloads and node settings. */
+  readonly link: LinkLoad | null
   /** Null if the nodes have no bucket. */
   readonly tiering: TierLoad | null
   /** Null if the cluster has no continuous backup. Its broker settings are in `tiering`. */
@@ -175,6 +178,8 @@ type TransactionalFault = (typeof transactionalFaults)[number]
 export type Trouble =
   | FaultKind
   | OperatorStep
+  | LinkStep
+  | 'link'
   | 'operator'
   | 'tiering'
   | 'backup'
@@ -198,11 +203,13 @@ export function hasChosen(
     compresses,
     memoryPoolBytes,
     operator,
+    link,
     tiering,
     backup,
   }: SwarmOptions,
   trouble: Trouble,
 ): boolean {
+  if (link !== null) return ['link', ...link.steps, ...link.milestones, ...chosen].includes(trouble)
   if (trouble === 'tiering') return tiering !== null && backup?.hasTiers !== false
   if (trouble === 'backup') return backup !== null
   if (operator !== null) return trouble === 'operator' || operator.steps.some((step) => step === trouble)
@@ -303,6 +310,7 @@ export function chooseSwarm(
     detectsSilentHosts,
     trashRetentionMs: mayKeepTrash ? [null, null, 3_000, 0][stream('trash').below(4)]! : 0,
     operator: null,
+    link: null,
     tiering: null,
     backup: null,
     denseIndexes: handOvers.below(3) === 0,

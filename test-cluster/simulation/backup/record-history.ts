@@ -1,5 +1,6 @@
 /** Interprets a sequence of batches as a `read_committed` consumer does. */
 import { recordsOf } from '@kavka/protocol'
+import type { FetchResponsePartitionData } from '@kavka/protocol'
 import { validBatchesOf } from '../node/shadow-log.ts'
 import type { ShadowBatch } from '../node/shadow-log.ts'
 
@@ -66,6 +67,22 @@ export function committedRecords(log: {
   return withOutcomes(log.batches)
     .flatMap(([batch, outcome]) => (outcome === 'commit' ? plainRecordsOf(batch) : []))
     .filter(({ offset }) => offset >= log.startOffset)
+}
+
+/** Returns the records of a fetch response from `offset` on, without the transactions that it lists as aborted. */
+export function consumedRecords(
+  batches: readonly StoredBatch[],
+  abortedTransactions: FetchResponsePartitionData['abortedTransactions'],
+  offset: number,
+): PlainRecord[] {
+  const ahead = (abortedTransactions ?? []).toSorted((a, b) => a.firstOffset - b.firstOffset)
+  const aborted = new Set<number>()
+  return batches.flatMap((batch) => {
+    while (ahead.length > 0 && ahead[0]!.firstOffset <= batch.last) aborted.add(ahead.shift()!.producerId)
+    if (batch.marker === 'abort') aborted.delete(batch.producerId)
+    if (batch.marker !== undefined || (batch.isTransactional && aborted.has(batch.producerId))) return []
+    return plainRecordsOf(batch).filter((record) => record.offset >= offset)
+  })
 }
 
 /** Returns the records that compaction must keep. */

@@ -11,7 +11,7 @@ import type {
 import { ask } from '../clients/ask.ts'
 import type { Client } from '../clients/client.ts'
 import { CoordinatorClient } from '../operator/coordinator-client.ts'
-import { committedRecords, liveRecords, plainRecordsOf, storedBatchesOf } from './record-history.ts'
+import { committedRecords, consumedRecords, liveRecords, storedBatchesOf } from './record-history.ts'
 import type { PlainRecord } from './record-history.ts'
 import { groupOffsetsOf } from './stored-point.ts'
 import type { PointLog, StoredPoint } from './stored-point.ts'
@@ -87,15 +87,9 @@ export class RestoreClient {
     const records: PlainRecord[] = []
     for (let offset = startOffset; ;) {
       const fetched = await this.#fetch(partition, offset)
-      const ahead = (fetched.abortedTransactions ?? []).toSorted((a, b) => a.firstOffset - b.firstOffset)
-      const aborted = new Set<number>()
-      for (const batch of storedBatchesOf(Buffer.from(fetched.records ?? []))) {
-        while (ahead.length > 0 && ahead[0]!.firstOffset <= batch.last) aborted.add(ahead.shift()!.producerId)
-        if (batch.marker === 'abort') aborted.delete(batch.producerId)
-        if (batch.marker === undefined && !(batch.isTransactional && aborted.has(batch.producerId)))
-          records.push(...plainRecordsOf(batch).filter((record) => record.offset >= offset))
-        offset = batch.last + 1
-      }
+      const batches = storedBatchesOf(Buffer.from(fetched.records ?? []))
+      records.push(...consumedRecords(batches, fetched.abortedTransactions, offset))
+      offset = (batches.at(-1)?.last ?? offset - 1) + 1
       const { logStartOffset, lastStableOffset, highWatermark } = fetched
       if (offset >= lastStableOffset) return { records, logStartOffset, lastStableOffset, highWatermark }
     }

@@ -3,6 +3,7 @@
  * shrunk.
  */
 import type { Random } from '@kavka/kernel'
+import type { LinkStep } from '../link/link-load.ts'
 import type { OperatorStep } from '../operator/operator-load.ts'
 import type { FaultKind, SwarmOptions } from '../swarm.ts'
 
@@ -14,7 +15,7 @@ export interface PlannedFault<Kind = FaultKind> {
   readonly durationMs: number
 }
 
-export type Plan = readonly PlannedFault<FaultKind | OperatorStep>[]
+export type Plan = readonly PlannedFault<FaultKind | OperatorStep | LinkStep>[]
 
 const DICE = 4
 const STORM_MS_MIN = 2_000

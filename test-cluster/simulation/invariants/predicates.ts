@@ -1,6 +1,6 @@
 /**
  * The names of all checked invariants. Prefixes: R quorum, C metadata, P replication, T idempotence and transactions, G
- * groups, S storage, B the bucket, D durability as users see it, L liveness.
+ * groups, S storage, B the bucket, D durability as users see it, X cluster links, L liveness.
  */
 export const predicateNames = [
   'R1 ElectionSafety',
@@ -135,6 +135,19 @@ export const predicateNames = [
   'D7 VacatedDiskIsDisposable',
   'D8 TrashYieldsToWrites',
   'D9 IntactNodeKeepsRunning',
+  'X1 ServedWasCommitted',
+  'X1 AbortedIsNotServed',
+  'X2 CopyCatchesUp',
+  'X2 CopyEqualsSource',
+  'X2 StopHasCause',
+  'X3 LinkedTopicIsReadOnly',
+  'X4 PromotionLosesNothing',
+  'X5 CutoverCompletes',
+  'X5 RecordIsStoredOnce',
+  'X6 OffsetSkipsNothing',
+  'X6 OffsetArrives',
+  'X7 DivergedIsSetAside',
+  'X8 CommandCompletes',
   'L1 ClusterComesUp',
   'L1 ClusterHeals',
   'L1 MajorityElectsAndCommits',

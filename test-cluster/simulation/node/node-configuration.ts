@@ -6,6 +6,7 @@ import type { MetadataImage } from '@kavka/controller'
 import { GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { COPY_PREFIX, KEYED_TOPIC } from '../backup/backup-load.ts'
+import { LINKED_TOPICS } from '../link/link-load.ts'
 import type { SwarmOptions } from '../swarm.ts'
 import { BALANCES_TOPIC } from '../transactions/transactional-load.ts'
 
@@ -81,7 +82,9 @@ const compactedTopics: ReadonlySet<string> = new Set([
 ])
 
 /** Returns true if the topic's replicas compact independently, or if a restore may have filled it with such a log. */
-export function isCleanedTopic(topic: string, { cleansCoordinators }: SwarmOptions): boolean {
+export function isCleanedTopic(topic: string, { cleansCoordinators, link }: SwarmOptions): boolean {
+  // A link leaves gaps and rewinds committed records, so its topics have a model of their own.
+  if (link !== null && LINKED_TOPICS.includes(topic)) return true
   return cleansCoordinators && (compactedTopics.has(topic) || topic.startsWith(COPY_PREFIX))
 }
 

@@ -18,6 +18,8 @@ export interface ReplicaObserver {
   /** A log was requested. `errorCode` is null if it existed or was created. */
   given(nodeId: NodeId, topicPartition: TopicPartition, errorCode: number | null): void
   opened(replica: ObservedReplica): void
+  /** Replaces all other calls for a log that is compared by content. */
+  cleanedLog?(nodeId: NodeId, log: PartitionLog): void
   /** A log that had lost its topic ID was assigned the ID from the metadata. */
   named(replica: ObservedReplica): void
   /** Batches from a client or coordinator are about to be appended. */
@@ -134,7 +136,7 @@ export class ObservedLogs {
   }
 
   #observe(log: PartitionLog): void {
-    if (this.#isCleaned(log.topicPartition.topic)) return
+    if (this.#isCleaned(log.topicPartition.topic)) return this.#observer.cleanedLog?.(this.#nodeId, log)
     const shadow = new ShadowLog()
     const { topicPartition } = log
     const replica: ObservedReplica = {

@@ -21,6 +21,7 @@ function replicaObserver(cluster: Cluster): ReplicaObserver {
   return {
     given: (nodeId, topicPartition, errorCode) => deleted.given(nodeId, topicPartition, errorCode),
     opened: (replica) => replication.opened(replica),
+    cleanedLog: (nodeId, log) => cluster.onCleanedLog(nodeId, log),
     named: (replica) => replication.named(replica),
     appending: (replica, records) => {
       replication.appending(replica, records)

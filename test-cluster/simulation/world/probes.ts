@@ -176,6 +176,15 @@ export const probeNames = [
   'point lacks an expired tombstone',
   'topic restored from a point',
   'cluster restored from a point',
+  'link: stopped as truncated',
+  'link: stopped as recreated',
+  'link: stopped as deleted',
+  'link: stopped as expired',
+  'link: stopped as tombstones',
+  'link: promoted',
+  'link: reversed',
+  'link: promoted back',
+  'link: transaction aborted by a cutover',
 ] as const
 
 export type ProbeName = (typeof probeNames)[number]

@@ -253,25 +253,30 @@ export class MetadataChecks {
   }
 
   #stepsFrom(topicId: Uuid, old: PartitionRegistration): PartitionRegistration[] {
-    const changes = protobufRecordCodec.decode(this.#payload).filter((record) => record.kind === 'partition-change')
+    const changes = protobufRecordCodec
+      .decode(this.#payload)
+      .filter((record) => record.kind === 'partition-change' || record.kind === 'partition')
     const own = changes.filter((change) => change.topicId === topicId && change.partition === old.partition)
     let step = old
-    return own.map(
-      ({ leader, isr, elr, lastKnownElr, leaderRecovery, replicas, addingReplicas, removingReplicas }) =>
-        (step = {
-          ...step,
-          replicas: replicas ?? step.replicas,
-          addingReplicas: addingReplicas ?? step.addingReplicas,
-          removingReplicas: removingReplicas ?? step.removingReplicas,
-          isr: isr ?? step.isr,
-          elr: elr ?? step.elr,
-          lastKnownElr: lastKnownElr ?? step.lastKnownElr,
-          leaderRecovery: leaderRecovery ?? step.leaderRecovery,
-          leader: leader === 'unchanged' ? step.leader : leader === 'none' ? null : leader,
-          leaderEpoch: (step.leaderEpoch + (leader === 'unchanged' ? 0 : 1)) as typeof step.leaderEpoch,
-          partitionEpoch: (step.partitionEpoch + 1) as typeof step.partitionEpoch,
-        }),
-    )
+    return own.map((change) => {
+      // A cluster link raises the leader epoch with a whole registration.
+      if (change.kind === 'partition')
+        return (step = { ...step, leaderEpoch: change.leaderEpoch, partitionEpoch: change.partitionEpoch })
+      const { leader, isr, elr, lastKnownElr, leaderRecovery, replicas, addingReplicas, removingReplicas } = change
+      return (step = {
+        ...step,
+        replicas: replicas ?? step.replicas,
+        addingReplicas: addingReplicas ?? step.addingReplicas,
+        removingReplicas: removingReplicas ?? step.removingReplicas,
+        isr: isr ?? step.isr,
+        elr: elr ?? step.elr,
+        lastKnownElr: lastKnownElr ?? step.lastKnownElr,
+        leaderRecovery: leaderRecovery ?? step.leaderRecovery,
+        leader: leader === 'unchanged' ? step.leader : leader === 'none' ? null : leader,
+        leaderEpoch: (step.leaderEpoch + (leader === 'unchanged' ? 0 : 1)) as typeof step.leaderEpoch,
+        partitionEpoch: (step.partitionEpoch + 1) as typeof step.partitionEpoch,
+      })
+    })
   }
 
   #probePartition(now: PartitionRegistration, old: PartitionRegistration | undefined): void {

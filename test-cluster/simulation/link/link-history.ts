@@ -1,0 +1,126 @@
+/** The reference model of a link run: the records that each cluster has committed, and those that it must keep. */
+import type { LeaderEpoch, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
+import type { PartitionLog } from '@kavka/storage'
+import { plainRecordsOf, storedBatchesOf } from '../backup/record-history.ts'
+import type { PlainRecord, StoredBatch } from '../backup/record-history.ts'
+import type { Cluster } from '../cluster.ts'
+import { LINKED_TOPICS } from './link-load.ts'
+
+export interface PartitionId extends TopicPartition {
+  readonly topicId: Uuid
+}
+
+/** A record that a cluster has acknowledged or served in the leader epoch `epoch`. */
+export interface OwedRecord extends PlainRecord {
+  readonly epoch: number
+  readonly cause: 'acknowledged' | 'served' | 'promoted'
+}
+
+/** The facts that a partition shares with its copies in both clusters. */
+export class Lineage {
+  /** The records and markers that were committed where they were written. An offset can have several. */
+  readonly committed = new Set<string>()
+  /** By key, the offset of the latest tombstone. */
+  readonly tombstones = new Map<string | null, number>()
+  /** The values that the consumer group has processed, or that expired before it could. */
+  readonly processed = new Set<string | null>()
+  readonly written: PlainRecord[] = []
+  /** The highest log start offset of a writable replica. */
+  trimmedOffset = 0
+  hadUncleanElection = false
+  hasSkippedTombstones = false
+
+  commit(batch: StoredBatch): void {
+    for (const record of plainRecordsOf(batch)) {
+      this.committed.add(identityOf(batch, record))
+      this.written.push(record)
+      if (record.value === null)
+        this.tombstones.set(record.key, Math.max(record.offset, this.tombstones.get(record.key) ?? 0))
+    }
+  }
+}
+
+export function identityOf({ producerId, isTransactional }: StoredBatch, { offset, key, value }: PlainRecord): string {
+  return `${offset} ${producerId} ${isTransactional} ${key} ${value}`
+}
+
+/** One partition in one cluster. */
+export interface PartitionHistory {
+  readonly lineage: Lineage
+  readonly uncommitted: Set<StoredBatch>
+  readonly owed: Map<string, OwedRecord>
+  readonly rewinds: { readonly epoch: number; readonly offset: number }[]
+  /** The highest one of any leader since the last rewind. */
+  highWatermark: number
+}
+
+interface ManagedLog extends PartitionLog {
+  applyRetention(): readonly string[]
+}
+
+export class LinkHistory {
+  /** The values of the transactions whose producer has not requested a commit. */
+  readonly unconfirmed = new Set<string | null>()
+  /** For each topic that a link has created, the topic that it copies. */
+  readonly origins = new Map<Uuid, Uuid>()
+  readonly #partitions = new Map<string, PartitionHistory>()
+  readonly #watched = new WeakSet<PartitionLog>()
+  acknowledged = 0
+
+  of({ topicId, partition }: Omit<PartitionId, 'topic'>): PartitionHistory {
+    const key = `${topicId}/${partition}`
+    if (!this.#partitions.has(key)) {
+      const origin = this.origins.get(topicId)
+      const lineage = origin === undefined ? new Lineage() : this.of({ topicId: origin, partition }).lineage
+      this.#partitions.set(key, { lineage, uncommitted: new Set(), owed: new Map(), rewinds: [], highWatermark: 0 })
+    }
+    return this.#partitions.get(key)!
+  }
+
+  owe(id: PartitionId, record: OwedRecord): void {
+    this.of(id).owed.set(`${record.cause} ${record.offset} ${record.value}`, record)
+  }
+
+  /** Patches the log in place. A link appends as a follower does, so its batches do not enter the model. */
+  watch(cluster: Cluster, nodeId: NodeId, log: PartitionLog): void {
+    const { topicPartition } = log
+    if (!LINKED_TOPICS.includes(topicPartition.topic) || this.#watched.has(log)) return
+    this.#watched.add(log)
+    const node = cluster.node(nodeId)
+    const history = () => this.of({ ...topicPartition, topicId: log.topicId })
+    const isLinked = () => node?.loader!.publishedImage.links.topics.get(log.topicId)?.state === 'linked'
+    const noteStart = <T>(result: T): T => {
+      const { lineage } = history()
+      if (!isLinked()) lineage.trimmedOffset = Math.max(lineage.trimmedOffset, log.logStartOffset)
+      return result
+    }
+    const { appendAsLeader, updateHighWatermark, advanceLogStartOffset, applyRetention } = log as ManagedLog
+    Object.assign(log, {
+      appendAsLeader: (...args) => {
+        cluster.world.judge('X3 LinkedTopicIsReadOnly', !isLinked(), { nodeId, ...topicPartition, origin: args[2] })
+        const outcome = appendAsLeader.apply(log, args)
+        if (outcome.kind === 'appended')
+          for (const batch of storedBatchesOf(Buffer.from(args[0]))) history().uncommitted.add(batch)
+        return outcome
+      },
+      updateHighWatermark: (highWatermark) => {
+        updateHighWatermark.call(log, highWatermark)
+        const view = node?.replicas?.partition(topicPartition)
+        if (view?.role === 'leader' && view.leaderEpoch >= (history().rewinds.at(-1)?.epoch ?? 0))
+          history().highWatermark = Math.max(history().highWatermark, highWatermark)
+        commitBelow(history(), log, highWatermark)
+      },
+      advanceLogStartOffset: (startOffset) => noteStart(advanceLogStartOffset.call(log, startOffset)),
+      applyRetention: () => noteStart(applyRetention.call(log)),
+    } satisfies Partial<ManagedLog>)
+  }
+}
+
+function commitBelow({ uncommitted, lineage }: PartitionHistory, log: PartitionLog, highWatermark: number): void {
+  for (const batch of uncommitted) {
+    const end = batch.last < highWatermark ? log.endOffsetForEpoch(batch.epoch as LeaderEpoch) : null
+    if (end?.epoch !== batch.epoch || end.endOffset <= batch.last) continue
+    uncommitted.delete(batch)
+    lineage.commit(batch)
+  }
+}

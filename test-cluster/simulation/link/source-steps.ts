@@ -1,0 +1,72 @@
+/** The changes that an operator makes to the topics of the writable cluster. */
+import { createPartitions, createTopics, deleteRecords, deleteTopics } from '@kavka/client'
+import type { Random } from '@kavka/kernel'
+import { pickFrom, pickIfAny } from '../operator/operator-load.ts'
+import { COMPACTED_TOPIC, FRAGILE_TOPIC, LINKED_TOPICS, settingsOfTopic } from './link-load.ts'
+import type { Site } from './site.ts'
+
+const UNCLEAN_ELECTION = 1
+const ELECTION_MS_MAX = 12_000
+
+export async function createTopic({ cluster: { swarm }, commands }: Site, name: string): Promise<void> {
+  const { replicationFactor, nodeCount } = swarm
+  // Node 1 may be the only controller, so it must stay up during an election.
+  const placement =
+    name === FRAGILE_TOPIC && nodeCount === 3 ? { assignment: [[2, 3]] } : { partitions: 1, replicationFactor }
+  const topic = { name, ...placement, configs: settingsOfTopic(name, swarm.link!) }
+  await commands.withClient(`create ${name}`, (client) => createTopics(client, [topic]))
+}
+
+/** Creates a topic, or gives it a second partition. */
+export async function grow(site: Site, random: Random): Promise<void> {
+  const name = pickFrom(random, LINKED_TOPICS)
+  if (!site.cluster.image.topics.byName.has(name)) return createTopic(site, name)
+  await site.commands.withClient(`grow ${name}`, (client) => createPartitions(client, [{ name, count: 2 }]))
+}
+
+export async function recreate(site: Site, random: Random): Promise<void> {
+  const name = pickFrom(random, LINKED_TOPICS)
+  await site.commands.withClient(`delete ${name}`, (client) => deleteTopics(client, [name]))
+  if (random.below(4) > 0) await createTopic(site, name)
+}
+
+export async function trim(site: Site, random: Random): Promise<void> {
+  const id = pickIfAny(
+    random,
+    site.partitions.filter(({ topic }) => topic !== COMPACTED_TOPIC),
+  )
+  if (id === undefined) return
+  const beforeOffset = pickFrom(random, [-1, random.below(site.history.of(id).highWatermark + 1)])
+  await site.commands.withClient(`trim ${id.topic}`, (client) => deleteRecords(client, [{ ...id, beforeOffset }]))
+}
+
+/** Stops a follower, lets the leader commit records alone, and then elects the follower. */
+export async function electUnclean(site: Site, random: Random): Promise<void> {
+  const { cluster, injector, history, commands } = site
+  const { processes, world, voterIds } = cluster
+  const topic = cluster.image.topics.byName.get(FRAGILE_TOPIC)
+  if (topic === undefined) return createTopic(site, FRAGILE_TOPIC)
+  const { leader, replicas } = topic.partitions[0]!
+  const follower = replicas.find((id) => id !== leader)
+  const mayBreak = (): boolean => !injector.mustBeQuiet
+  if (leader === null || follower === undefined || !mayBreak()) return
+  if (voterIds.length === 1 && replicas.includes(voterIds[0]!)) return
+  const partition = history.of({ topicId: topic.id, partition: 0 })
+  processes.kill(follower, 'kill')
+  const endOffset = partition.highWatermark + random.below(6)
+  await site.until(() => partition.highWatermark > endOffset || !mayBreak(), ELECTION_MS_MAX)
+  await site.sleep(300 * random.unit())
+  processes.restartLater(follower, 0)
+  if (!mayBreak()) return
+  processes.kill(leader, 'kill')
+  const isDue = (): boolean =>
+    cluster.image.topics.byId.get(topic.id)?.partitions[0]!.leader === null &&
+    cluster.node(follower)?.isServing === true
+  if (await site.until(isDue, ELECTION_MS_MAX)) {
+    partition.lineage.hadUncleanElection = true
+    const body = { electionType: UNCLEAN_ELECTION, topicPartitions: [{ topic: FRAGILE_TOPIC, partitions: [0] }] }
+    world.probes.hit('unclean election requested')
+    await commands.withClient('unclean election', (client) => client.toController('ElectLeaders', body))
+  }
+  processes.restartLater(leader, 0)
+}

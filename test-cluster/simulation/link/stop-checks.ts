@@ -1,0 +1,51 @@
+/** X2: follows the links in a cluster's metadata, and checks that each stop has a cause in the other cluster. */
+import type { LinkedTopic, MetadataImage } from '@kavka/controller'
+import type { LinkedPartitionRecord } from '@kavka/protocol'
+import { COMPACTED_TOPIC } from './link-load.ts'
+import type { Site } from './site.ts'
+
+export function watchLinks(target: Site, source: Site): void {
+  const { cluster, history } = target
+  let previous: MetadataImage = cluster.image
+  cluster.onImage = (image) => {
+    for (const topic of image.links.topics.values()) {
+      const before = previous.links.topics.get(topic.topicId)
+      if (topic === before) continue
+      if (before === undefined && !previous.topics.byId.has(topic.topicId))
+        history.origins.set(topic.topicId, topic.sourceTopicId)
+      for (const record of topic.partitions.values()) changed(topic, record, before?.partitions.get(record.partition))
+    }
+    previous = image
+  }
+
+  function changed(topic: LinkedTopic, record: LinkedPartitionRecord, before: LinkedPartitionRecord | undefined): void {
+    const { world } = cluster
+    const { rewinds, lineage, highWatermark } = history.of(record)
+    const { partition, stopReason, stopMessage, rewindEpoch, rewindOffset } = record
+    const name = `${target.name} ${topic.name}-${partition}`
+    if (record.cutOffset < 0 && rewindEpoch > (before?.rewindEpoch ?? -1)) {
+      world.note(`${name} is rewound to ${rewindOffset} in epoch ${rewindEpoch}`)
+      rewinds.push({ epoch: rewindEpoch, offset: rewindOffset })
+      history.of(record).highWatermark = 0
+    }
+    if (record.nextOffset >= 0 && before?.nextOffset === -1) {
+      world.note(`${name} is ${topic.state} at ${record.cutOffset}`)
+      world.judge('P6 NoCommittedLoss', record.nextOffset >= highWatermark, { name, highWatermark })
+      if (record.nextOffset > record.cutOffset) world.probes.hit('link: transaction aborted by a cutover')
+    }
+    if (record.acceptedOffset >= 0) lineage.hasSkippedTombstones = true
+    if (stopReason === '' || stopReason === before?.stopReason) return
+    world.note(`${name} stops: ${stopMessage}`)
+    const isGone = !source.cluster.image.topics.byId.has(topic.sourceTopicId)
+    const causes = {
+      truncated: lineage.hadUncleanElection,
+      recreated: isGone,
+      deleted: isGone,
+      expired: lineage.trimmedOffset > highWatermark,
+      tombstones: topic.name === COMPACTED_TOPIC && cluster.swarm.link!.deleteRetentionMs !== null,
+    }
+    const reason = stopReason as keyof typeof causes
+    world.probes.hit(`link: stopped as ${reason}`)
+    world.judge('X2 StopHasCause', causes[reason], { name, stopReason, stopMessage, highWatermark })
+  }
+}
