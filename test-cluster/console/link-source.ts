@@ -6,7 +6,7 @@ import { runKavka } from '../process/run-kavka.ts'
 import type { ConsoleCluster } from './console-cluster.ts'
 
 interface LinkSource {
-  /** Deletes `legacy.returns` in the source, and waits until the link has noticed it. */
+  /** Recreates `legacy.returns` in the source, and waits until the link has noticed it. */
   stopPartitions(): Promise<void>
   failOver(): Promise<unknown>
   dispose(): Promise<void>
@@ -40,6 +40,7 @@ export async function startLinkSource(cluster: ConsoleCluster): Promise<LinkSour
     failOver: () => alterLink(local, 'failover', { name: 'old' }),
     async stopPartitions() {
       await deleteTopics(remote, ['legacy.returns'])
+      await createTopics(remote, [{ name: 'legacy.returns', partitions: 1 }])
       await eventually(async () => stoppedPartitionsOf((await describeLinks(local))[0]!).length > 0, {
         what: 'a partition stops',
       })

@@ -42,7 +42,11 @@ export const linkRoutes: readonly Route[] = [
       const link = (await describeLinks(kafka, params.link))[0]!
       return {
         ...summaryOf(link),
-        topics: link.topics.map((topic) => ({ ...topic, ...countsOf(topic.partitions) })),
+        topics: link.topics.map((topic) => ({
+          ...topic,
+          ...countsOf(topic.partitions),
+          ...(topic.state !== 'linked' && { lagRecords: null, lagMs: null }),
+        })),
         groups: link.sync?.groups ?? [],
         groupsAgeMs: link.sync?.groupsAgeMs ?? null,
         stops: stoppedPartitionsOf(link),

@@ -38,8 +38,17 @@ export function cutoverChecklist(link: LinkStatus): CutoverStep[] {
   ]
 }
 
+function isSourceFailing(sync: LinkStatus['sync']): boolean {
+  return sync?.problems.some(({ subject }) => subject === 'source') ?? false
+}
+
 function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Finding {
   if (link.state === 'paused') return todo('Resume the link.', `kavka link resume ${link.name}`)
+  if (isSourceFailing(link.sync))
+    return todo(
+      'Restore the connection to the source. If the source is lost, fail over instead.',
+      `kavka link failover ${link.name} --dry-run`,
+    )
   const stopped = linked.filter(({ state }) => state === 'stopped').length
   if (stopped > 0) return todo(`Resolve ${counted(stopped, 'stopped partition')}.`)
   const problems = linkProblemsOf(link).length
@@ -65,7 +74,7 @@ function access({ state, sync, copiesAcls, copiesQuotas }: LinkStatus): Finding 
   const omitted = [...(copiesAcls ? [] : ['ACLs']), ...(copiesQuotas ? [] : ['quotas'])]
   if (omitted.length > 0)
     return unknown(`The link does not copy ${omitted.join(' or ')}. Create those that your clients need.`)
-  return state !== 'active' || sync === null || sync.problems.some(({ subject }) => subject === 'source')
+  return state !== 'active' || sync === null || isSourceFailing(sync)
     ? unknown('ACLs and quotas may be out of date.')
     : done('The link copies ACLs and quotas, and reports no problem with them.')
 }
@@ -84,7 +93,7 @@ function groupSteps({ sync, groupPattern }: LinkStatus): CutoverStep[] {
   if (sync?.problems.some(({ subject }) => subject === 'groups'))
     return only(todo('Fix the problems with copying committed offsets.'))
   if (sync === null || sync.groupsAgeMs === null) return only(unknown("The state of the source's groups is unknown."))
-  if (sync.groupsAgeMs > STALE_GROUPS_MS)
+  if (sync.groupsAgeMs > STALE_GROUPS_MS || isSourceFailing(sync))
     return only(unknown(`The source's groups were last read ${durationText(sync.groupsAgeMs)} ago.`))
   if (sync.groups.length === 0)
     return only(unknown('No group with committed offsets for these topics is visible in the source.'))

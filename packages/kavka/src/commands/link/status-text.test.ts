@@ -63,6 +63,7 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ['a small lag under load', { lagRecords: 40, remainingMs: null }, '[x] The lag is under 5 s'],
   ['a backlog', { lagRecords: 900, lagMs: null, remainingMs: 600_000 }, 'time left is about 10 min'],
   ['an old lag of zero', { lagMs: 60_000 }, '[?] The source may have received records'],
+  ['a lost source', sync({ problems: [{ subject: 'source', name: null, message: 'Timeout' }] }), 'link failover old'],
   ['a paused link', { state: 'paused' }, '[ ] Resume the link'],
   ['a partition without a leader', partition({ progress: null }), '[?] No leader has reported'],
   ['an unresponsive runner', { sync: null }, "[?] The state of the source's groups is unknown"],

@@ -63,8 +63,7 @@ function topicTable({ topics }: LinkStatus): string {
         one.state,
         one.partitions.length,
         stoppedCount(one),
-        one.lagRecords,
-        lagText(one.lagMs),
+        ...(one.state === 'linked' ? [one.lagRecords, lagText(one.lagMs)] : [null, null]),
       ]),
   )
 }
