@@ -28,6 +28,7 @@ test.each([
   [`${PLAIN} required password="canary"`, 'a semicolon is missing at the end'],
   [`${PLAIN} password="canary";`, `'required' must follow ${PLAIN}`],
   [`${PLAIN} required password="canary;`, 'a quotation mark is not closed'],
+  [`${PLAIN} required password=a;canary;`, "'required' must follow the login module"],
   [`${PLAIN} required a="b" password "canary";`, `option 2 of ${PLAIN} must look like name="value"`],
 ])('rejects %s without echoing the password', (text, problem) => {
   expect(read(text)).toBe(problem)

@@ -72,8 +72,9 @@ function modulesOf(tokens: readonly Token[]): Result<readonly LoginModule[], str
 
 function moduleOf([name, flag, ...rest]: readonly Token[]): Result<LoginModule, string> {
   if (name?.kind !== 'word') return failure('it must begin with the name of a login module')
-  if (flag?.kind !== 'word' || !FLAGS.has(flag.text.toLowerCase()))
-    return failure(`'required' must follow ${name.text}`)
+  // After a semicolon in an unquoted password, the name is the rest of that password.
+  const shown = name.text.endsWith('LoginModule') ? name.text : 'the login module'
+  if (flag?.kind !== 'word' || !FLAGS.has(flag.text.toLowerCase())) return failure(`'required' must follow ${shown}`)
   const options = new Map<string, string>()
   for (let at = 0; at < rest.length; at += 3) {
     const [key, equals, value] = rest.slice(at, at + 3)
@@ -84,7 +85,7 @@ function moduleOf([name, flag, ...rest]: readonly Token[]): Result<LoginModule, 
       value === undefined ||
       value.kind === 'mark'
     ) {
-      return failure(`option ${options.size + 1} of ${name.text} must look like name="value"`)
+      return failure(`option ${options.size + 1} of ${shown} must look like name="value"`)
     }
     options.set(key.text, value.text)
   }
