@@ -9,7 +9,7 @@ import type { LedPartition, Route } from './led-partition.ts'
 
 /** How long a source broker may have stale metadata. */
 export const PATIENCE_MS = 30_000
-const UNLISTED_EPOCHS_MAX = 4
+const UNLISTED_EPOCHS_MAX = 1_000
 const RECREATED_PATIENCE_MS = 5_000
 
 export async function findRoute(led: LedPartition, topic: SourceTopic | undefined): Promise<void> {
