@@ -22,6 +22,7 @@ import { judgeCleanedLogs } from './invariants/storage/cleaned-logs.ts'
 import { judgeDirectories, judgeIndexes } from './invariants/storage/files-of-topics.ts'
 import { planLink } from './link/link-load.ts'
 import { LinkRun } from './link/link-run.ts'
+import { LINKS_FEATURE } from './node/hidden-features.ts'
 import { planSteps } from './operator/operator-load.ts'
 import type { OperatorStep } from './operator/operator-load.ts'
 import { OperatorRun } from './operator/operator-run.ts'
@@ -113,6 +114,7 @@ class Run {
       { swarm, ...(options.logger === undefined ? {} : { logger: options.logger }) },
       this.#world,
     )
+    if (swarm.link === null) this.#cluster.hiddenFeatures = [LINKS_FEATURE]
     this.#admin = new Admin('admin', 100, this.#cluster)
     const bothSides = {
       inside: new Admin('inside', 98, this.#cluster, 'one-node'),

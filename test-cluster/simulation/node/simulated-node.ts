@@ -11,6 +11,7 @@ import { ProcessFileSystem, secretsIn, SecretWatch } from '@kavka/testkit'
 import type { DiskEvents, MemoryFileSystem, MemoryKeyValueStore, SimulatedProcess } from '@kavka/testkit'
 import type { Sockets } from '../world/sockets.ts'
 import type { World } from '../world/world.ts'
+import { hideFeatures } from './hidden-features.ts'
 import { ObservedLogs } from './observed-logs.ts'
 import type { ReplicaObserver, Rot } from './observed-logs.ts'
 import { observeChannel, observedService, observedStore, observeLoader } from './observed-quorum.ts'
@@ -32,6 +33,7 @@ export interface NodeDependencies {
   readonly earlyFencing: { probeDropped(from: NodeId, to: NodeId): void; fenced(brokerId: NodeId): void }
   /** Called when the node has applied metadata. Null if no checker needs that. */
   readonly onImage: ((image: MetadataImage) => void) | null
+  readonly hiddenFeatures: readonly string[]
   readonly congestionMs: () => number | null
   readonly isCleaned: (topic: string) => boolean
   /** Called when the process exits by itself. */
@@ -200,7 +202,11 @@ export class SimulatedNode {
       receiving: (frame) => this.#receiving(frame),
     })
     return (self, deps) => {
-      const transport = create(self, deps)
+      const created = create(self, deps)
+      const transport: typeof created = {
+        ...created,
+        controllerChannel: (service) => hideFeatures(created.controllerChannel(service), this.#deps.hiddenFeatures),
+      }
       // With a probe, the node checks its peers and its voter list as it does on a real network.
       if (observer === null) return { ...transport, isInProcess: false }
       const controllerChannel: typeof transport.controllerChannel = (service) => {
