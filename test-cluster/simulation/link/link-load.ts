@@ -84,7 +84,7 @@ export function withLink(chosen: SwarmOptions, random: Random): SwarmOptions {
     faultKinds: [...chosen.faultKinds.filter((kind) => kind !== 'group-coordinator-moves'), 'kill'],
     faultEveryMs: pick(700, 1_500),
     faultyMs: pick(6_000, 15_000),
-    segmentBytes: pick(1_000, 1_000, 4_000),
+    segmentBytes: focus === 'compaction' ? 1_000 : pick(1_000, 4_000),
     network: { ...chosen.network, delayMsMax: Math.min(chosen.network.delayMsMax, 20) },
     tempo: INTENSE,
     // The faults and the checks must know the defaults.

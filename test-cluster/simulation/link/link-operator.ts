@@ -11,8 +11,8 @@ import { eventually } from './settled-checks.ts'
 import type { Site } from './site.ts'
 
 const PROMOTIONS_MAX = 3
-/** A topic was created again or enlarged around the failover, or its diverged records are in a tier. */
-const IRREVERSIBLE = /promoted or failed-over copy|Add the missing ones|were uploaded/
+/** A topic was created, deleted or enlarged around the failover, or its diverged records are in a tier. */
+const IRREVERSIBLE = /promoted or failed-over copy|Add the missing ones|does not have it|were uploaded/
 const WAIT_MS = 6_000
 
 export class LinkOperator {

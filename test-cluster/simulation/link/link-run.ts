@@ -22,6 +22,8 @@ import { Site } from './site.ts'
 import { createTopic, electUnclean, grow, recreate, trim } from './source-steps.ts'
 import { watchLinks } from './stop-checks.ts'
 
+/** Long enough for a tombstone to be written, compacted and removed. */
+const LONG_PAUSE_MS = 12_000
 const RUN_MS_MAX = 1_800_000
 /** One producer in each cluster has this ID. */
 const SHARED_PRODUCER_ID = 777_777
@@ -114,7 +116,7 @@ export class LinkRun {
       case 'link-reset':
         return this.#disturbRoutes(step, random)
       case 'link-pause':
-        return this.#begin(kind, () => operator.pause(2 * durationMs))
+        return this.#begin(kind, () => operator.pause(dice[1]! < 0.4 ? LONG_PAUSE_MS : durationMs))
       case 'source-trim':
       case 'source-grow':
       case 'source-recreate':
