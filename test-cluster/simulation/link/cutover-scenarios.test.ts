@@ -214,6 +214,21 @@ describe('reversal', () => {
     }),
   )
 
+  test('a partition stops if it reopens a transaction that the standby never had', () =>
+    withTwoClusters({}, async (original, standby) => {
+      await original.createTopic('orders', {})
+      const end = await original.beginTransaction('orders', 'trimmed')
+      await original.produce('orders', 1)
+      await original.trim('orders', 1)
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await end(true)
+      await original.link('reverse', { from: standby })
+      expect(await original.untilStopped('orders')).toMatchObject({ reason: 'truncated', choices: ['recopy', 'retry'] })
+      await original.link('resolve', { choice: 'recopy' })
+      await original.untilEqual(standby, 'orders')
+    }))
+
   test('a committed offset in the diverged records does not skip the new ones', () =>
     withLinkedOrders(2, async (original, standby) => {
       await standby.link('failover')

@@ -37,8 +37,9 @@ export function watchLinks(target: Site, source: Site): void {
     if (stopReason === '' || stopReason === before?.stopReason) return
     world.note(`${name} stops: ${stopMessage}`)
     const isGone = !source.cluster.image.topics.byId.has(topic.sourceTopicId)
+    const transactionOffset = Number(/transaction that starts at offset (\d+)/.exec(stopMessage)?.[1])
     const causes = {
-      truncated: lineage.hadUncleanElection,
+      truncated: lineage.hadUncleanElection || (record.formerEpoch >= 0 && transactionOffset < lineage.trimmedOffset),
       recreated: isGone,
       deleted: isGone,
       expired: lineage.trimmedOffset > highWatermark,

@@ -35,6 +35,12 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   const isEmpty = (data.records?.length ?? 0) === 0
   if (run.overlap !== null || run.batches.length > 0) route.check = 'passed'
   noteEmptiness(led, route, fetched, isEmpty)
+  const orphanOffset = orphanedTransaction(led, data)
+  if (orphanOffset !== undefined)
+    return led.stop(
+      'truncated',
+      `The source lacks the transaction that starts at offset ${orphanOffset}, so no marker will end it. Its records were deleted before the former link copied them`,
+    )
   led.succeed(sentMs)
   const startOffset = Math.min(data.logStartOffset, view.highWatermark)
   const { record } = led
@@ -43,6 +49,24 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   else if (startOffset > view.records.startOffset) await followStart(led, startOffset)
   else if (led.tombstonesMs - led.record.tombstonesMs > Math.max(CHECKPOINT_MS_MIN, led.deleteRetentionMs / 4))
     await led.update({ tombstonesMs: led.tombstonesMs })
+}
+
+/** A reversal reopens the transactions that span the cut. The failover has aborted only those whose records it had. */
+function orphanedTransaction(
+  { view: { log }, record, position }: LedPartition,
+  source: FetchResponsePartitionData,
+): number | undefined {
+  const { logStartOffset, lastStableOffset, highWatermark } = source
+  if (
+    record.formerEpoch < 0 ||
+    position < highWatermark ||
+    log.lastStableOffset > logStartOffset ||
+    lastStableOffset <= logStartOffset
+  )
+    return undefined
+  return log.activeProducers
+    .map(({ currentTransactionStartOffset }) => currentTransactionStartOffset)
+    .find((offset) => offset >= 0 && offset < Math.min(logStartOffset, record.formerEndOffset))
 }
 
 async function hasSameLastBatch(led: LedPartition, overlap: Buffer): Promise<boolean> {
