@@ -66,6 +66,8 @@ export function withLink(chosen: SwarmOptions, random: Random): SwarmOptions {
   const hasTrueClocks = !chosen.faultKinds.some((kind) => kind.startsWith('clock'))
   const eager: LinkLoad['properties'] = {
     'log.cleaner.backoff.ms': '1000',
+    // The cleaner stays below the recovery point.
+    'log.flush.offset.checkpoint.interval.ms': '1000',
     'log.retention.check.interval.ms': '2000',
     'log.initial.task.delay.ms': '500',
   }

@@ -1,10 +1,11 @@
 /** The checks of two healed clusters whose producers wait. */
 import { readOnlyReason } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
-import { committedRecords, liveRecords, storedBatchesOf } from '../backup/record-history.ts'
+import { liveRecords, storedBatchesOf } from '../backup/record-history.ts'
 import type { PlainRecord } from '../backup/record-history.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
 import { unhealthy } from '../invariants/cluster-health.ts'
+import { latestIn } from '../invariants/storage/latest-records.ts'
 import { filesIn, isDiscarded } from '../operator/disk-copies.ts'
 import type { OwedRecord, PartitionId } from './link-history.ts'
 import { COMPACTED_TOPIC, EXPIRING_TOPIC } from './link-load.ts'
@@ -169,8 +170,7 @@ export function judgeReplicas(site: Site, id: PartitionId): void {
       .flatMap((path) => storedBatchesOf(Buffer.from(disk.peek(path))))
       .filter(({ last }) => last >= start)
     judgeBatches(site, id, batches)
-    if (id.topic === COMPACTED_TOPIC)
-      return JSON.stringify(liveRecords(committedRecords({ batches, startOffset: start })))
+    if (id.topic === COMPACTED_TOPIC) return [...latestIn(disk, log.directory)].map(String).toSorted().join(' ')
     return batches.map(({ base, epoch, crc }) => `${base}/${epoch}/${crc}`).join()
   })
   cluster.world.judge('K-DISK ReplicasIdentical', new Set(texts).size <= 1, { site: site.name, ...id, texts })
