@@ -15,9 +15,9 @@ import { createTopic, linkTopic, recordsIn, withTarget } from './linked-target.t
 /** Startup and most of the JIT compilation happen during this share of the backlog, which is not measured. */
 const WARM_UP_SHARE = 1 / 3
 const WORKLOADS = {
-  none: { bytes: 3e9, batchRecords: 64, value: () => randomBytes(1024) },
+  none: { bytes: 1.5e9, batchRecords: 64, value: () => randomBytes(1024) },
   lz4: {
-    bytes: 1e9,
+    bytes: 0.4e9,
     batchRecords: 256,
     value: () => Buffer.from(`${randomUUID()} ${randomUUID()}`.padEnd(256, ' order')),
   },

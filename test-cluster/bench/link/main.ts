@@ -1,5 +1,5 @@
 /**
- * Measures cluster links whose source is one Apache Kafka broker. Needs Java, Maven and 10 GB of disk space.
+ * Measures cluster links whose source is one Apache Kafka broker. Needs Java, Maven and 5 GB of disk space.
  * Usage: `npm run bench -- link [plain] [lz4] [lag] [promote]`. The default is all parts.
  */
 import assert from 'node:assert/strict'
