@@ -36,8 +36,14 @@ export async function write(bootstrap: string, ...writes: readonly Write[]): Pro
     bootstrap,
     ...writes.map((one) => JSON.stringify(one)),
   ])
-  const timer = setTimeout(() => program.signal('SIGKILL'), WRITE_TIMEOUT_MS)
-  await program.finished().finally(() => clearTimeout(timer))
+  const kill = () => program.signal('SIGKILL')
+  const timer = setTimeout(kill, WRITE_TIMEOUT_MS)
+  // The writer would retry forever after a concurrent step has failed.
+  process.once('exit', kill)
+  await program.finished().finally(() => {
+    clearTimeout(timer)
+    process.off('exit', kill)
+  })
 }
 
 export async function dump(
