@@ -5,6 +5,7 @@ import { consumerGroupMutants } from './consumer-group-mutants.ts'
 import { durabilityMutants } from './durability-mutants.ts'
 import { electionMutants } from './election-mutants.ts'
 import { groupMutants } from './group-mutants.ts'
+import { linkMutants } from './link-mutants.ts'
 import { livenessMutants } from './liveness-mutants.ts'
 import { metadataMutants } from './metadata-mutants.ts'
 import type { Mutant } from './mutant.ts'
@@ -38,4 +39,5 @@ export const mutants: readonly Mutant[] = [
   ...placementMutants,
   ...tieringMutants,
   ...backupMutants,
+  ...linkMutants,
 ]
