@@ -9,7 +9,7 @@ import type { BrokerRegistrationRequest } from '@kavka/protocol'
 export const LINKS_FEATURE = 'kavka.metadata.links'
 
 /** Patches the channel in place. */
-export function hideFeatures(channel: ControllerChannel, hidden: readonly string[]): ControllerChannel {
+export function hideFeatures<Channel extends ControllerChannel>(channel: Channel, hidden: readonly string[]): Channel {
   const request = channel.request.bind(channel)
   channel.request = (asked, timeoutMs) => {
     if (asked.apiKey !== ApiKey.BrokerRegistration && asked.apiKey !== ApiKey.ControllerRegistration)
