@@ -1,4 +1,5 @@
 /** X1: a `read_committed` consumer that checks everything that a cluster serves. */
+import { tierOf } from '@kavka/controller'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { FetchResponse, ListOffsetsResponse, NodeId } from '@kavka/protocol'
 import { consumedRecords, plainRecordsOf, storedBatchesOf } from '../backup/record-history.ts'
@@ -73,8 +74,20 @@ async function readFrom(
     }
     fetchOffset = Math.max(fetchOffset, (batches.at(-1)?.last ?? -1) + 1)
     lastEpoch = batches.at(-1)?.epoch ?? lastEpoch
-    if (fetchOffset >= fetched.lastStableOffset) return { records, startOffset, endOffset: fetchOffset, lastEpoch }
+    if (fetchOffset >= fetched.lastStableOffset || isSkipped(site, id, fetchOffset, fetched.lastStableOffset))
+      return { records, startOffset, endOffset: fetchOffset, lastEpoch }
   }
+}
+
+/** After `skip`, a tiered partition ends with offsets that have no records, until the next record arrives. */
+function isSkipped(
+  { cluster: { image } }: Site,
+  { topicId, partition }: PartitionId,
+  start: number,
+  end: number,
+): boolean {
+  const tierEnd = tierOf(image, topicId)?.partitions.get(partition)?.endOffset ?? Infinity
+  return start >= tierEnd && end === image.links.topics.get(topicId)?.partitions.get(partition)?.startOffset
 }
 
 /** A cutover writes abort markers of its own. If one of them is wrong, X2, X4 or X5 misses the records. */

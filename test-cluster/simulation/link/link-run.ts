@@ -1,4 +1,4 @@
-/** A run with the link profile: two clusters with a link, the faults of both, and an operator who moves between them. */
+/** A run with the link profile: two linked clusters, the faults of both, and an operator who moves between them. */
 import { alterConfigs } from '@kavka/client'
 import { tierOf } from '@kavka/controller'
 import { seededRandom } from '@kavka/kernel'

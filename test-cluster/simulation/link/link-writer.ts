@@ -1,4 +1,4 @@
-/** An idempotent or transactional producer. Both clusters have them at all times, also while their topics are linked. */
+/** An idempotent or transactional producer. Both clusters always have them, also while their topics are linked. */
 import { ApiKey, buildBatch, ErrorCode } from '@kavka/protocol'
 import type { EndTxnResponse, InitProducerIdResponse, ProduceResponse } from '@kavka/protocol'
 import { plainRecordsOf, storedBatchesOf } from '../backup/record-history.ts'

@@ -5,6 +5,7 @@ import { liveRecords, storedBatchesOf } from '../backup/record-history.ts'
 import type { PlainRecord } from '../backup/record-history.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
 import { unhealthy } from '../invariants/cluster-health.ts'
+import { textOf } from '../invariants/storage/cleaned-logs.ts'
 import { latestIn } from '../invariants/storage/latest-records.ts'
 import { filesIn, isDiscarded } from '../operator/disk-copies.ts'
 import type { OwedRecord, PartitionId } from './link-history.ts'
@@ -170,7 +171,7 @@ export function judgeReplicas(site: Site, id: PartitionId): void {
       .flatMap((path) => storedBatchesOf(Buffer.from(disk.peek(path))))
       .filter(({ last }) => last >= start)
     judgeBatches(site, id, batches)
-    if (id.topic === COMPACTED_TOPIC) return [...latestIn(disk, log.directory)].map(String).toSorted().join(' ')
+    if (id.topic === COMPACTED_TOPIC) return textOf(latestIn(disk, log.directory))
     return batches.map(({ base, epoch, crc }) => `${base}/${epoch}/${crc}`).join()
   })
   cluster.world.judge('K-DISK ReplicasIdentical', new Set(texts).size <= 1, { site: site.name, ...id, texts })

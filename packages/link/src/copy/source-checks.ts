@@ -52,8 +52,8 @@ export async function checkEpoch(led: LedPartition, route: Route, end: EpochEnd 
 }
 
 /**
- * Before Kafka 2.4, Metadata can list too low a leader epoch after a reassignment (KAFKA-9212). A fetch without an epoch
- * could miss an election, so the route tries the next epochs instead.
+ * Before Kafka 2.4, Metadata can list too low a leader epoch after a reassignment (KAFKA-9212). A fetch without an
+ * epoch could miss an election, so the route tries the next epochs instead.
  */
 export async function checkError(led: LedPartition, route: Route, errorCode: number): Promise<void> {
   const lastEpoch = epochBefore(led.record.sourceEpochs, led.position)

@@ -43,7 +43,7 @@ function latestOf(cluster: Cluster, id: NodeId, topic: string, partition: number
   return log === null ? null : latestIn(cluster.machine(id).disk, log.directory)
 }
 
-function textOf(latest: ReturnType<typeof latestOf>): string | null {
+export function textOf(latest: ReturnType<typeof latestOf>): string | null {
   if (latest === null || typeof latest === 'string') return latest
   return [...latest]
     .map(([key, value]) => `${key}=${value.toString('hex')}`)
