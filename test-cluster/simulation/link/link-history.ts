@@ -52,6 +52,8 @@ export interface PartitionHistory {
   readonly rewinds: { readonly epoch: number; readonly offset: number }[]
   /** The highest one of any leader since the last rewind. */
   highWatermark: number
+  /** The offsets between the uploaded records and the latest `skip`. */
+  tierGap?: { readonly start: number; readonly end: number }
 }
 
 interface ManagedLog extends PartitionLog {

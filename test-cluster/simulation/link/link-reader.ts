@@ -1,5 +1,4 @@
 /** X1: a `read_committed` consumer that checks everything that a cluster serves. */
-import { tierOf } from '@kavka/controller'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { FetchResponse, ListOffsetsResponse, NodeId } from '@kavka/protocol'
 import { consumedRecords, plainRecordsOf, storedBatchesOf } from '../backup/record-history.ts'
@@ -80,14 +79,9 @@ async function readFrom(
 }
 
 /** After `skip`, a tiered partition ends with offsets that have no records, until the next record arrives. */
-function isSkipped(
-  { cluster: { image } }: Site,
-  { topicId, partition }: PartitionId,
-  start: number,
-  end: number,
-): boolean {
-  const tierEnd = tierOf(image, topicId)?.partitions.get(partition)?.endOffset ?? Infinity
-  return start >= tierEnd && end === image.links.topics.get(topicId)?.partitions.get(partition)?.startOffset
+function isSkipped({ history }: Site, id: PartitionId, start: number, end: number): boolean {
+  const { tierGap } = history.of(id)
+  return tierGap?.end === end && start >= tierGap.start
 }
 
 /** A cutover writes abort markers of its own. If one of them is wrong, X2, X4 or X5 misses the records. */

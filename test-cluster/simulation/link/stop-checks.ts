@@ -1,4 +1,5 @@
 /** X2: follows the links in a cluster's metadata, and checks that each stop has a cause in the other cluster. */
+import { tierOf } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import type { LinkedPartitionRecord } from '@kavka/protocol'
 import { COMPACTED_TOPIC } from './link-load.ts'
@@ -32,6 +33,14 @@ export function watchLinks(target: Site, source: Site): void {
       world.note(`${name} is ${topic.state} at ${record.cutOffset}`)
       world.judge('P6 NoCommittedLoss', record.nextOffset >= highWatermark, { name, highWatermark })
       if (record.nextOffset > record.cutOffset) world.probes.hit('link: transaction aborted by a cutover')
+    }
+    const tierEnd = tierOf(cluster.image, record.topicId)?.partitions.get(partition)?.endOffset
+    if (tierEnd !== undefined && record.startOffset !== before?.startOffset) {
+      const { tierGap } = history.of(record)
+      history.of(record).tierGap = {
+        start: tierGap?.end === tierEnd ? tierGap.start : tierEnd,
+        end: record.startOffset,
+      }
     }
     if (record.acceptedOffset >= 0) lineage.hasSkippedTombstones = true
     if (stopReason === '' || stopReason === before?.stopReason) return
