@@ -29,7 +29,7 @@ const SIDES = Object.keys(sideTitles) as Side[]
 const PROFILES = ['quick', 'full', 'matrix'] as const
 
 export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka and Kavka alternately on this machine under the same load.
-  --publish             measure the table of docs/reference/performance.md (${PUBLISHED_ROUNDS} rounds, about 40 minutes) and write it there with its chart
+  --publish             measure the table of docs/reference/performance.md (${PUBLISHED_ROUNDS} rounds, over an hour) and write it there with its chart
   --quick               the core rows, five rounds in about 20 minutes (--profile quick)
   --profile NAME        quick, full (default), or matrix: every combination of the produce measurements too
   --only NAME,NAME      these measurements only; a trailing * is a wildcard within the profile

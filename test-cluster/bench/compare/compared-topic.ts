@@ -1,11 +1,16 @@
 import { readdirSync } from 'node:fs'
 import { KafkaClient, listTrash, purgeTopic, readPropertiesFile, throwUnlessNone } from '@kavka/client'
 import { eventually } from '../../process/eventually.ts'
-import type { ComparedCluster } from './clusters/compared-cluster.ts'
+import type { ComparedCluster, Side } from './clusters/compared-cluster.ts'
 import { firstWrites } from './load/first-writes.ts'
 import type { Bench } from './measurement.ts'
 
 export type Durability = 'page cache' | 'sync before ack'
+
+/** By default, Kavka syncs before it acknowledges and Kafka does not. */
+export function defaultDurability(side: Side): Durability {
+  return side === 'kavka' ? 'sync before ack' : 'page cache'
+}
 
 /** A flush interval so large that it is never reached. Flushing is then left to the OS. */
 export const FLUSH_NEVER = '9223372036854775807'

@@ -117,13 +117,14 @@ export class Comparison {
     return ready
   }
 
-  async #make({ side, nodes, round, hasTls, properties }: Pass): Promise<Live> {
+  async #make({ side, nodes, round, securityProtocol, properties }: Pass): Promise<Live> {
     const load = loadavg()[0]!
+    const hasTls = securityProtocol !== 'PLAINTEXT'
     const made = await makers[side]({
       nodes,
-      properties: { ...comparedProperties, ...(hasTls ? tlsProperties : {}), ...properties },
+      properties: { ...comparedProperties, ...(hasTls ? tlsProperties(securityProtocol) : {}), ...properties },
     })
-    const cluster = hasTls ? withTls(made) : made
+    const cluster = hasTls ? withTls(made, securityProtocol) : made
     const client = new ClusterClient(cluster.bootstrap, cluster.security)
     const live: Live = {
       bench: { side, round, cluster, client, sizes: this.#options.sizes, topics: [], warmTopic: '' },

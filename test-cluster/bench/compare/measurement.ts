@@ -1,5 +1,6 @@
 import type { ClusterClient } from '../../client/cluster-client.ts'
 import type { ComparedCluster, Side } from './clusters/compared-cluster.ts'
+import type { TlsProtocol } from './clusters/tls.ts'
 
 /** The results of one run of a measurement, by row key. */
 export type Figures = Readonly<Record<string, number>>
@@ -44,8 +45,8 @@ export interface Measurement {
   readonly nodes?: number
   /** Setting overrides for a dedicated cluster. */
   readonly properties?: Readonly<Record<string, string>>
-  /** If true, the dedicated cluster uses TLS for client and inter-node connections. */
-  readonly hasTls?: boolean
+  /** If set, the dedicated cluster uses TLS for client and inter-node connections. */
+  readonly securityProtocol?: TlsProtocol
   readonly rows: Readonly<Record<string, Row>>
   measure(bench: Bench): Promise<Figures>
 }

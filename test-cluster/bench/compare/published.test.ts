@@ -12,6 +12,7 @@ test('--publish measures three rounds, and the recovery once', () => {
     .flatMap((pass) => pass.measurements.map(({ name }) => name))
   const countOf = (name: string): number => names.filter((one) => one === name).length
   expect([action, ...['produce', 'consume-cold', 'recovery'].map(countOf)]).toEqual(['publish', 3, 3, 1])
+  expect(['production', 'transactions', 'transactions-sync'].map(countOf)).toEqual([3, 3, 3])
   expect(() => parse('--publish', '--only', 'produce')).toThrow('--publish cannot be combined with --only')
 })
 

@@ -7,11 +7,14 @@ export const PUBLISHED_ROUNDS = 3
 
 /** Together with the core rows, these include the loads in which Kafka is strongest. */
 const BEYOND_QUICK = [
+  'production',
   'produce-batch128K',
   'produce-batch128K-zstd',
   'produce-defaults',
   'consume-fan-out',
   'consume-cold',
+  'transactions',
+  'transactions-sync',
   'recovery',
 ]
 

@@ -1,4 +1,5 @@
 import type { Side } from './clusters/compared-cluster.ts'
+import type { TlsProtocol } from './clusters/tls.ts'
 import type { Measurement, Phase } from './measurement.ts'
 import { resultKey } from './results-file.ts'
 
@@ -7,7 +8,7 @@ export interface Pass {
   readonly round: number
   readonly side: Side
   readonly nodes: number
-  readonly hasTls: boolean
+  readonly securityProtocol: TlsProtocol | 'PLAINTEXT'
   readonly properties: Readonly<Record<string, string>>
   /** `fresh` creates a cluster for this pass. `kept` uses the side's warm cluster, which runs until its last pass. */
   readonly cluster: 'fresh' | 'kept'
@@ -38,7 +39,7 @@ export function schedule(measurements: readonly Measurement[], rounds: number, d
             round,
             side,
             nodes: group[0]?.nodes ?? NODES,
-            hasTls: group[0]?.hasTls === true,
+            securityProtocol: group[0]?.securityProtocol ?? 'PLAINTEXT',
             properties: group[0]?.properties ?? {},
             cluster,
             measurements: group.filter(

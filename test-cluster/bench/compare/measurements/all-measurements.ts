@@ -12,12 +12,14 @@ import { idle } from './idle.ts'
 import { nodeClient } from './node-client.ts'
 import { producePaced } from './produce-paced.ts'
 import { produceMeasurements } from './produce.ts'
+import { production } from './production.ts'
 import { recovery } from './recovery.ts'
 import { securityMeasurements } from './security.ts'
 import { transactions } from './transactions.ts'
 
 /** All measurements in table order, which is also the execution order within a phase. */
 export const allMeasurements: readonly Measurement[] = [
+  production,
   ...produceMeasurements,
   producePaced,
   consume,

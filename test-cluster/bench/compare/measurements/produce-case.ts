@@ -1,7 +1,7 @@
 import { bothSides } from '../measurement.ts'
 import { addressed } from '../clusters/compared-cluster.ts'
 import type { Bench, Figures, Measurement, Profile, Row } from '../measurement.ts'
-import { comparedTopic } from '../compared-topic.ts'
+import { comparedTopic, defaultDurability } from '../compared-topic.ts'
 import { withServerUsage } from '../server-usage.ts'
 import { producerPerformance } from '../tools/producer-performance.ts'
 import type { ProducerFigures } from '../tools/producer-performance.ts'
@@ -140,10 +140,8 @@ export async function measureProducing(bench: Bench, name: string, one: ProduceC
   }
 }
 
-/** By default, Kavka syncs before it acknowledges and Kafka does not. */
 function effectiveDurability({ side }: Bench, { durability }: ProduceCase): 'page cache' | 'sync before ack' {
-  if (durability !== 'default') return durability
-  return side === 'kavka' ? 'sync before ack' : 'page cache'
+  return durability === 'default' ? defaultDurability(side) : durability
 }
 
 function worst(runs: readonly ProducerFigures[], figure: 'p50Ms' | 'p99Ms' | 'p999Ms'): number {

@@ -22,7 +22,7 @@ const tls: Measurement = {
   phase: 'own',
   profile: 'full',
   sides: bothSides,
-  hasTls: true,
+  securityProtocol: 'SSL',
   rows: {
     produceRate: { title: `Produce, ${writing}`, unit: 'MB/s', better: 'higher', target: 1 },
     produceCpu: { title: `Produce, ${writing}`, unit: 'CPU s/GB', better: 'lower', target: 1 },
