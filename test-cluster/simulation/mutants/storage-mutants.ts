@@ -51,6 +51,13 @@ export const storageMutants: readonly Mutant[] = [
     file: `${storage}/log/recovery/log-loader.ts`,
     find: 'if (recoveryPoint < logEndOffset) writeTailAgain(',
     replace: 'if (logEndOffset < 0) writeTailAgain(',
+    also: [
+      {
+        file: `${storage}/log/recovery/verified-tail.ts`,
+        find: 'if (lastOffset >= this.#recoveryPoint) file',
+        replace: 'if (lastOffset >= this.#recoveryPoint && position < 0) file',
+      },
+    ],
   },
   {
     // Three safeguards must be removed: the follower's filter, the log's duplicate check and its overlap check.

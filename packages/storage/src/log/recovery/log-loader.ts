@@ -8,7 +8,9 @@ import { LeaderEpochs } from '../epochs/leader-epochs.ts'
 import { withEpochsFrom } from '../epochs/missing-epochs.ts'
 import { ProducerSnapshots } from '../producers/producer-snapshots.ts'
 import { ProducerState } from '../producers/producer-state.ts'
+import type { CompletedTransaction } from '../producers/producer-state.ts'
 import { SegmentList } from '../segment/segment-list.ts'
+import type { Segment } from '../segment/segment.ts'
 import { createSegment, findSegments, startAgainAt } from './found-segments.ts'
 import { loadEpochs } from './known-epochs.ts'
 import type { LoadOptions, LoadPorts, NewLogOptions } from './load-options.ts'
@@ -17,6 +19,7 @@ import { placesOfMissing, recreateMissingSegments } from './missing-segments.ts'
 import { replayProducers } from './replay-producers.ts'
 import { durableEndOf, recoverTail, TRUST_ALL } from './tail-recovery.ts'
 import { removeOrphans, tidyDirectory } from './tidy-directory.ts'
+import { VerifiedTail } from './verified-tail.ts'
 import { writeTailAgain } from './write-again.ts'
 
 /** Creates an empty log in a new directory. */
@@ -49,7 +52,8 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   const segments = found ?? new SegmentList([createSegment(options.logStartOffset, options, ports)])
   const startMin = segments.first.baseOffset
   const logStartOffset = Math.max(options.logStartOffset, startMin)
-  const recovered = await recoverTail({ segments, epochs: known.epochs }, options, ports)
+  const verified = new VerifiedTail(options.recoveryPoint)
+  const recovered = await recoverTail({ segments, epochs: known.epochs, verified }, options, ports)
   const { trustedBelow } = recovered
   const corrupt = [...placesOfMissing(recreated, segments), ...recovered.corrupt]
   // The checkpointed log start offset is beyond all remaining records, so they are discarded.
@@ -66,12 +70,12 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   epochs.truncateFromStart(logStartOffset as Offset)
   const snapshots = new ProducerSnapshots(options.directory, names, ports)
   const producers = new ProducerState(options.partition)
-  const inReplay = loadProducers({ segments, snapshots, producers, logEndOffset, trustedBelow }, ports)
+  const inReplay = loadProducers({ segments, snapshots, producers, logEndOffset, trustedBelow, verified }, ports)
   const places = [...corrupt, ...(inReplay === null ? [] : [inReplay])].filter(({ segment }) => segments.has(segment))
   if (places.length > 0) producers.noteGap()
   const durableEnd = durableEndOf(options)
   const recoveryPoint = Math.min(trustedBelow === TRUST_ALL ? logEndOffset : options.recoveryPoint, logEndOffset)
-  if (recoveryPoint < logEndOffset) writeTailAgain(segments, recoveryPoint, ports.files)
+  if (recoveryPoint < logEndOffset) writeTailAgain(segments, recoveryPoint, ports.files, verified)
   return {
     segments,
     epochs,
@@ -95,20 +99,22 @@ interface ProducerParts {
   readonly producers: ProducerState
   readonly logEndOffset: number
   readonly trustedBelow: number
+  readonly verified: VerifiedTail
 }
 
 function loadProducers(parts: ProducerParts, ports: LoadPorts): CorruptPlace | null {
-  const { segments, snapshots, producers, logEndOffset, trustedBelow } = parts
+  const { segments, snapshots, producers, logEndOffset, trustedBelow, verified } = parts
   const { baseOffset } = segments.first
   snapshots.removeAbove(logEndOffset)
   // Replay includes batches below the log start offset. The state of deleted segments is available only from the
   // snapshot.
   snapshots.load(producers, baseOffset, Math.max(baseOffset, Math.min(logEndOffset, trustedBelow)))
-  const foundCorruption = replayProducers(segments, ports.files, producers, logEndOffset, (completed, segment) => {
+  const onCompleted = (completed: CompletedTransaction, segment: Segment): void => {
     // A corrupt transaction index is rebuilt completely on first use.
     if (completed.outcome !== 'abort' || completed.lastOffset < trustedBelow || segment.aborted === null) return
     segment.noteAborted({ ...completed, lastStableOffset: producers.lastStableOffsetAfter(completed) })
-  })
+  }
+  const foundCorruption = replayProducers(segments, ports.files, producers, logEndOffset, onCompleted, verified)
   snapshots.removeStrays(new Set(segments.all.map((segment) => segment.baseOffset)))
   return foundCorruption === null ? null : { ...foundCorruption, problem: foundCorruption.message }
 }

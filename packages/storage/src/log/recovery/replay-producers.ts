@@ -7,10 +7,11 @@ import { batchChecker } from '../batches/batch-checker.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import type { BatchVisitor } from '../batches/walk-batches.ts'
 import type { CompletedTransaction, ProducerState } from '../producers/producer-state.ts'
-import { producerBatchOf, transactionMarkerOf } from '../producers/transaction-markers.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
 import type { Segment } from '../segment/segment.ts'
 import { baseOffsetAt } from './segment-recovery.ts'
+import { producerInputOf } from './verified-tail.ts'
+import type { ProducerInput, VerifiedTail } from './verified-tail.ts'
 
 /**
  * Corruption found during a replay. A corrupt batch is skipped; after unparsable bytes the replay resumes at the next
@@ -33,23 +34,27 @@ export function replayProducers(
   producers: ProducerState,
   endOffset: number,
   onCompleted: (completed: CompletedTransaction, segment: Segment) => void = () => {},
+  verified?: VerifiedTail,
 ): ReplayCorruption | null {
   const fromOffset = producers.endOffset
   if (fromOffset >= endOffset) return null
   let corruption: ReplayCorruption | null = null
   for (const segment of segments.all.slice(segments.indexFor(fromOffset))) {
     if (segment.baseOffset >= endOffset) break
-    const segmentCorruption = walkPastCorruption(
-      segment,
-      files,
-      segment.indexes.offsets.positionFor(fromOffset),
-      (batch) => {
-        if (batch.producerId < 0 || batch.baseOffset < fromOffset) return null
-        const completed = producers.apply(producerBatchOf(batch), transactionMarkerOf(batch))
-        if (completed !== null) onCompleted(completed, segment)
-        return null
-      },
-    )
+    const apply = ({ batch, marker }: ProducerInput): void => {
+      const completed = batch.firstOffset < fromOffset ? null : producers.apply(batch, marker)
+      if (completed !== null) onCompleted(completed, segment)
+    }
+    const start = segment.indexes.offsets.positionFor(fromOffset)
+    const inputs = verified?.producerInputs(segment, start) ?? null
+    if (inputs !== null) {
+      inputs.forEach(apply)
+      continue
+    }
+    const segmentCorruption = walkPastCorruption(segment, files, start, (batch) => {
+      if (batch.producerId >= 0) apply(producerInputOf(batch))
+      return null
+    })
     corruption ??= segmentCorruption
   }
   if (corruption !== null) producers.noteGap()

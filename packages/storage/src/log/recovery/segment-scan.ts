@@ -2,6 +2,7 @@
 import type { File } from '@kavka/kernel'
 import { batchChecker } from '../batches/batch-checker.ts'
 import type { BatchView } from '../batches/batch-view.ts'
+import type { AcceptedBytes } from '../batches/walk-batches.ts'
 import { surveyAtOnce } from '../corruption/segment-survey.ts'
 import type { Segment } from '../segment/segment.ts'
 import { resumeSegment } from './segment-recovery.ts'
@@ -20,6 +21,8 @@ export interface ScanOptions extends DurabilityEvidence {
   readonly isCompacted: boolean
   readonly indexIntervalBytes: number
   readonly onBatch: (batch: BatchView) => void
+  /** Receives the batches before the first invalid one. */
+  readonly onVerified?: AcceptedBytes
 }
 
 export interface ScannedSegment extends RecoveredRanges {
@@ -36,6 +39,7 @@ export function scanSegment(segment: Segment, file: File, options: ScanOptions):
     endPosition: sizeBytes,
     trustBelowOffset: recoveryPoint,
     check: batchChecker(offsetMin),
+    onAccepted: options.onVerified,
     onBatch: (batch) => {
       gaps.note(batch, segment)
       options.onBatch(batch)

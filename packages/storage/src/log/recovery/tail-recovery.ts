@@ -14,6 +14,7 @@ import { resumeSegment } from './segment-recovery.ts'
 import { scanSegment } from './segment-scan.ts'
 import type { ScannedSegment, ScanOptions } from './segment-scan.ts'
 import { dropTornAborted } from './torn-aborted.ts'
+import type { VerifiedTail } from './verified-tail.ts'
 
 /** The value of `trustedBelow` after a clean shutdown. */
 export const TRUST_ALL = Number.MAX_SAFE_INTEGER
@@ -29,6 +30,7 @@ interface RecoveredLog {
   readonly segments: SegmentList
   /** Updated with the epochs of the verified batches. */
   readonly epochs: LeaderEpochs
+  readonly verified: VerifiedTail
 }
 
 /** The checkpoints show that the log once reached this offset. */
@@ -43,12 +45,14 @@ export function recoverTail(log: RecoveredLog, options: LoadOptions, ports: Load
 class TailRecovery {
   readonly #segments: SegmentList
   readonly #epochs: LeaderEpochs
+  readonly #verified: VerifiedTail
   readonly #options: LoadOptions
   readonly #ports: LoadPorts
 
-  constructor({ segments, epochs }: RecoveredLog, options: LoadOptions, ports: LoadPorts) {
+  constructor({ segments, epochs, verified }: RecoveredLog, options: LoadOptions, ports: LoadPorts) {
     this.#segments = segments
     this.#epochs = epochs
+    this.#verified = verified
     this.#options = options
     this.#ports = ports
   }
@@ -130,8 +134,10 @@ class TailRecovery {
       isCompacted: cleanedEndOffset !== null,
       indexIntervalBytes,
       onBatch: (batch) => noteEpoch(this.#epochs, batch),
+      onVerified: (bytes, position) => this.#verified.add(segment, file, bytes, position),
     })
     if (scanned.corrupt.length === 0) dropTornAborted(segment, file)
+    else this.#verified.forget(segment)
     return scanned
   }
 

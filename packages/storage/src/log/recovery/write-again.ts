@@ -6,15 +6,22 @@
 import type { File, FileSystem } from '@kavka/kernel'
 import type { OpenFiles } from '../../files/open-files.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
+import type { VerifiedTail } from './verified-tail.ts'
 
 const PIECE_BYTES = 1024 * 1024
 
-/** Rewrites the records at and above `recoveryPoint`. */
-export function writeTailAgain(segments: SegmentList, recoveryPoint: number, files: OpenFiles): void {
+/** Rewrites the records at and above `recoveryPoint`, unless that was done during their verification. */
+export function writeTailAgain(
+  segments: SegmentList,
+  recoveryPoint: number,
+  files: OpenFiles,
+  verified: VerifiedTail,
+): void {
   const piece = Buffer.allocUnsafe(PIECE_BYTES)
   for (const segment of segments.all.slice(segments.indexFor(recoveryPoint))) {
     const start = recoveryPoint <= segment.baseOffset ? 0 : segment.indexes.offsets.positionFor(recoveryPoint - 1)
-    if (start < segment.sizeBytes) writeAgain(files.file(segment.logPath), start, segment.sizeBytes, piece)
+    if (start < segment.sizeBytes && !verified.covers(segment, start))
+      writeAgain(files.file(segment.logPath), start, segment.sizeBytes, piece)
   }
 }
 
