@@ -1,6 +1,7 @@
 /**
  * Spreads the first requests of new connections over event-loop ticks. Thousands of clients that connect at once would
- * otherwise be served in a single tick, which delays timers, replication and established clients.
+ * otherwise be served in a single tick, which delays timers, replication and established clients. Closes after a mass
+ * disconnect use the same queue, so they free their connection slots before the clients' next requests.
  */
 import type { Scheduler } from '@kavka/kernel'
 

@@ -385,7 +385,8 @@ export class Connection implements RequestMemoryHolder {
     const { kind } = this.#phase
     this.#phase = { kind: 'closed' }
     this.#pipeline.abandon()
-    if (kind === 'disconnected') this.#events.closed()
-    else this.#socket.destroySoon()
+    if (kind === 'disconnected') return this.#events.closed()
+    const close = (): void => this.#socket.destroySoon()
+    if (kind !== 'draining' || this.#pacer?.admit(close) !== false) close()
   }
 }

@@ -4,6 +4,7 @@ import { memoryBytes } from '../testing/memory-bytes.ts'
 import { MemoryNet } from '../testing/memory-net.ts'
 import type { MemorySocket } from '../testing/memory-net.ts'
 import { framed, testListener } from '../testing/test-listener.ts'
+import { READS_PER_TICK } from './arrival-pacer.ts'
 
 const CLIENTS = 50_000
 /** Three quarters of them are for clients. */
@@ -68,3 +69,20 @@ test(`${CLIENTS} clients fit in bounded memory; active ones get responses and id
   expect(isAnswered(come(net, '10.0.1.0'))).toBe(true)
   await listener.close(0)
 }, 60_000)
+
+test('a mass disconnect closes a limited number of connections per tick', async () => {
+  const net = new MemoryNet()
+  const listener = testListener({ net, scheduler, connectionsMax: Infinity, idleMsMax: IDLE_MS_MAX })
+  await listener.listen()
+  const clients = Array.from({ length: 3 * READS_PER_TICK }, (_, index) => come(net, `10.0.0.${index}`))
+  scheduler.advanceSync(1_000)
+  for (const client of clients) client.emit('end')
+  expect(listener.connectionCount).toBe(2 * READS_PER_TICK)
+  // A reset can overtake the deferred close.
+  clients.at(-1)!.destroy()
+  scheduler.runNextSync()
+  expect(listener.connectionCount).toBe(READS_PER_TICK - 1)
+  scheduler.runNextSync()
+  expect([listener.connectionCount, listener.totals.closed]).toEqual([0, clients.length])
+  await listener.close(0)
+})
