@@ -19,7 +19,6 @@ import { transactions } from './transactions.ts'
 
 /** All measurements in table order, which is also the execution order within a phase. */
 export const allMeasurements: readonly Measurement[] = [
-  production,
   ...produceMeasurements,
   producePaced,
   consume,
@@ -28,6 +27,7 @@ export const allMeasurements: readonly Measurement[] = [
   consumeCold,
   endToEnd,
   ...endToEndPaced,
+  production,
   ...transactions,
   compacted,
   classicGroup,
