@@ -39,6 +39,7 @@ export class Connection implements RequestMemoryHolder {
   readonly #pipeline: Pipeline
   #phase: Phase = { kind: 'sniffing', start: null }
   #isGreeted = false
+  #hasPeerEnded = false
   #pumping = false
   #progressMark = -1
   #progressMs = 0
@@ -214,7 +215,10 @@ export class Connection implements RequestMemoryHolder {
   readonly #onError = (): void => {}
 
   /** All input has been read. Complete frames may still be queued in the assembler, and a partial frame is dropped. */
-  readonly #onEnd = (): void => this.drain()
+  readonly #onEnd = (): void => {
+    this.#hasPeerEnded = true
+    this.drain()
+  }
 
   /**
    * Handles a close by the peer or by the idle timeout. A client may commit, leave its group and close the connection.
@@ -387,6 +391,6 @@ export class Connection implements RequestMemoryHolder {
     this.#pipeline.abandon()
     if (kind === 'disconnected') return this.#events.closed()
     const close = (): void => this.#socket.destroySoon()
-    if (kind !== 'draining' || this.#pacer?.admit(close) !== false) close()
+    if (!this.#hasPeerEnded || this.#pacer?.admit(close) !== false) close()
   }
 }
