@@ -39,6 +39,7 @@ export class Connection implements RequestMemoryHolder {
   readonly #pipeline: Pipeline
   #phase: Phase = { kind: 'sniffing', start: null }
   #isGreeted = false
+  #hasPeerEnded = false
   #pumping = false
   #progressMark = -1
   #progressMs = 0
@@ -214,7 +215,10 @@ export class Connection implements RequestMemoryHolder {
   readonly #onError = (): void => {}
 
   /** All input has been read. Complete frames may still be queued in the assembler, and a partial frame is dropped. */
-  readonly #onEnd = (): void => this.drain()
+  readonly #onEnd = (): void => {
+    this.#hasPeerEnded = true
+    this.drain()
+  }
 
   /**
    * Handles a close by the peer or by the idle timeout. A client may commit, leave its group and close the connection.
@@ -385,7 +389,8 @@ export class Connection implements RequestMemoryHolder {
     const { kind } = this.#phase
     this.#phase = { kind: 'closed' }
     this.#pipeline.abandon()
-    if (kind === 'disconnected') this.#events.closed()
-    else this.#socket.destroySoon()
+    if (kind === 'disconnected') return this.#events.closed()
+    const close = (): void => this.#socket.destroySoon()
+    if (!this.#hasPeerEnded || this.#pacer?.admit(close) !== false) close()
   }
 }

@@ -12,6 +12,7 @@ import { idle } from './idle.ts'
 import { nodeClient } from './node-client.ts'
 import { producePaced } from './produce-paced.ts'
 import { produceMeasurements } from './produce.ts'
+import { production } from './production.ts'
 import { recovery } from './recovery.ts'
 import { securityMeasurements } from './security.ts'
 import { transactions } from './transactions.ts'
@@ -26,6 +27,7 @@ export const allMeasurements: readonly Measurement[] = [
   consumeCold,
   endToEnd,
   ...endToEndPaced,
+  production,
   ...transactions,
   compacted,
   classicGroup,
