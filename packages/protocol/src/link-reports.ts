@@ -1,8 +1,7 @@
 /** The JSON documents in the responses to AlterLink, DescribeLinks and LinkProgress. Null stands for unknown. */
 import type { TopicPartition, Uuid } from './ids.ts'
 
-export const LINK_STOP_REASONS = ['truncated', 'recreated', 'deleted', 'expired', 'tombstones', 'unreadable'] as const
-export type LinkStopReason = (typeof LINK_STOP_REASONS)[number]
+export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' | 'tombstones' | 'unreadable'
 
 /**
  * - `rewind` sets aside the records that the source no longer has, and continues.

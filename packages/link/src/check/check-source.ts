@@ -40,9 +40,10 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
     const copied = topics.filter(({ obstacle }) => obstacle === null)
     const isTiered = link.configs.some(({ name }) => name === 'remote.storage.enable')
     const none: LinkFinding = {
-      level: 'warning',
+      level: 'error',
       subject: 'topics',
-      message: "No topic matches. The source hides the topics that the link's principal may not describe",
+      message:
+        "No topic matches. --topics is a regular expression for whole names, such as 'orders|pay.*'. The source also hides the topics that the link's principal may not describe",
     }
     return {
       sourceClusterId: client.cluster.clusterId ?? '',

@@ -49,6 +49,10 @@ export function promote(command: Command): Promise<LinkCutover> {
       ({ groupId }) =>
         `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again`,
     )
+    for (const { groupId } of runner.groups.groups.filter(({ ahead }) => ahead.some((name) => names.has(name))))
+      warnings.push(
+        `Group ${groupId} has higher offsets here than in the source. If it has not moved yet, reset them before you start it, or it skips records`,
+      )
     const partitions = await release(command, link, topics, 'promoted')
     if (command.request.validateOnly) return { obstacles, warnings: shortened(warnings), partitions }
     const late = await withLateWrites(source, partitions)
@@ -63,7 +67,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const warnings = [
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown'
-      : `Committed offsets were last copied ${Math.ceil(groupsAgeMs / 1_000)} s ago. Groups read the records after them again`,
+      : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again`,
     ...problems.filter(({ name }) => name !== null).map(textOf),
     ...topics
       .flatMap(partitionsOf)

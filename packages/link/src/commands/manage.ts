@@ -24,7 +24,12 @@ export async function prepareLink(command: Command): Promise<LinkRecord> {
   const wanted = newLink(command.request)
   const known = findLink(command)
   if (known === undefined) return tested(command, wanted)
-  if (known.linkId === wanted.linkId || (wanted.isReversed && known.isReversed && known.state !== 'ended')) return known
+  const isSameScope = known.topicPattern === wanted.topicPattern && known.excludePattern === wanted.excludePattern
+  if (
+    known.linkId === wanted.linkId ||
+    (wanted.isReversed && isSameScope && known.isReversed && known.state !== 'ended')
+  )
+    return known
   throw new BrokerError(
     ErrorCode.DUPLICATE_RESOURCE,
     `Link ${known.name} already exists. Use another name, \`kavka link set\` or \`kavka link delete\``,

@@ -75,7 +75,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   }
 }
 
-/** After a return to the original cluster, the other one still describes the first cutover. Each link raises the epochs. */
+/** After a return, the other cluster still describes the first cutover. Each link raises the epochs. */
 function isLatestCutover({ links }: MetadataImage, { sourceTopicId, partitions }: LinkOrigin): boolean {
   const ownEpoch = links.topics.get(sourceTopicId)?.partitions.get(0)?.firstEpoch ?? -1
   return partitions.every(({ cutOffset }) => cutOffset >= 0) && partitions[0]!.firstEpoch > ownEpoch

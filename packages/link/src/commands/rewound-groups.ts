@@ -1,4 +1,4 @@
-/** Moves local committed offsets back before a rewind. Otherwise a group would skip the records that get those offsets. */
+/** Moves committed offsets back before a rewind, or groups would skip the records that get those offsets. */
 import { listed } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'

@@ -39,6 +39,8 @@ export async function quotasOf(client: KafkaClient): Promise<QuotaValue[] | null
 }
 
 export async function missingUsersOf({ image }: LinkPorts, client: KafkaClient): Promise<string[] | null> {
+  // Kafka never responds when it denies the next request. DescribeAcls needs the same permission, and fails at once.
+  await ifSupported(listAcls(client, { resourceType: 'CLUSTER' }))
   const users = await ifSupported(describeCredentials(client, null))
   return (
     users

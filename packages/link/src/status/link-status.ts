@@ -27,7 +27,9 @@ export function linkStatus(
 ): LinkStatus {
   const { name, sourceClusterId, topicPattern, excludePattern, groupPattern, copiesAcls, copiesQuotas, throttle } = link
   const properties = propertiesOf(link)
-  const topics = topicsOf(image, link).map((topic) => topicStatus(image, topic, progress))
+  const topics = topicsOf(image, link)
+    .filter((topic) => visible.topic(topic.name))
+    .map((topic) => topicStatus(image, topic, progress))
   const lag = totalOf(topics)
   const catchUpPerSecond = topics
     .flatMap(({ partitions }) => partitions)
@@ -48,7 +50,7 @@ export function linkStatus(
     ...lag,
     remainingMs: lag.lagMs === 0 ? 0 : isShrinking ? Math.round((lag.lagRecords * 1_000) / catchUpPerSecond) : null,
     bytesPerSecond: progress.bytesPerSecond,
-    topics: topics.filter((topic) => visible.topic(topic.name)),
+    topics,
     sync: progress.sync && visiblePartOf(progress.sync, visible),
   }
 }

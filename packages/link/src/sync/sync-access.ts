@@ -76,11 +76,11 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
 async function checkIntact(ports: LinkPorts, link: LinkRecord, source: Source): Promise<void> {
   const linked = topicsOf(ports.image(), link).filter(({ state }) => state === 'linked')
   const topics = await source.topics('all')
-  if (
-    linked.length > 0 &&
-    !linked.some((topic) => topics.has(topic.name) && !isRecreated(topic, topics.get(topic.name)!.topicId))
-  )
-    throw new ClientError('the source has none of the linked topics, so it may have lost its data. Nothing was deleted')
+  const lost = linked.find((topic) => !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId))
+  if (lost !== undefined)
+    throw new ClientError(
+      'the source lacks a linked topic, so it may have lost its data. Nothing is changed until you resolve or fail over that topic',
+    )
 }
 
 /**

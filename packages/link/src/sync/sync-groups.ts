@@ -18,6 +18,8 @@ import { copyShareSettings } from './share-settings.ts'
 export interface SyncedGroup extends LinkGroupStatus {
   /** The topics whose offsets are not completely copied. */
   readonly behind: readonly string[]
+  /** The topics in which this idle group would start after its offsets in the source. */
+  readonly ahead: readonly string[]
 }
 
 interface SourceGroup extends ListedGroup {
@@ -80,13 +82,14 @@ export class GroupSync {
           name: groupId,
           message: `Failed to copy the group: ${result.error.message}`,
         })
-      const { behind, isMoved } = result.ok ? result.value : { behind: linked, isMoved: false }
+      const { behind, ahead, isMoved } = result.ok ? result.value : { behind: linked, ahead: [], isMoved: false }
       const state = isMoved ? 'moved' : behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
       return {
         groupId,
         state,
         hasSourceMembers,
         behind,
+        ahead,
         topics: linked,
         unlinkedTopics: names.filter((name) => !topics.has(name)),
       }
@@ -163,13 +166,14 @@ export class GroupSync {
     group: SourceGroup,
     from: Source,
     { topics, localGroups, progress, readMs }: Round,
-  ): Promise<{ behind: string[]; isMoved: boolean }> {
+  ): Promise<{ behind: string[]; ahead: string[]; isMoved: boolean }> {
     const client = this.#ports.local
     const own = localGroups.get(group.groupId)
-    if (own !== undefined && (await hasMembers(client, own))) return { behind: [], isMoved: true }
+    if (own !== undefined && (await hasMembers(client, own))) return { behind: [], ahead: [], isMoved: true }
     const locals = byPartition(await offsetsOf(client, group, true))
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
+    const ahead = new Set<string>()
     let isMoved = false
     const commits = group.offsets.flatMap((source) => {
       const record = this.#recordOf(topics, source)
@@ -194,11 +198,12 @@ export class GroupSync {
       if (commit === null && isLocalCommit(facts) && (!isShareGroup(group) || facts.local!.offset > source.offset))
         isMoved = true
       else if (source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(source.topic)
+      if (commit === null && facts.local!.offset > source.offset) ahead.add(source.topic)
       return commit ?? []
     })
     await writeOffsets(client, group, commits)
     if (isShareGroup(group) && !isMoved) await copyShareSettings(this.#ports, from.client, group.groupId)
-    return { behind: [...behind], isMoved }
+    return { behind: [...behind], ahead: [...ahead], isMoved }
   }
 
   /** Uses the latest metadata, because a failover does not wait for a round. */

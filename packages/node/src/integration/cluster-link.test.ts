@@ -122,7 +122,7 @@ test('an ACL that is revoked after a failover does not return with the reversal'
   ).rejects.toThrow('latest cutover')
 })
 
-test('a deleted group loses its copied offsets, but a source without the linked topics deletes no ACL', async () => {
+test('a deleted group loses its copied offsets, but a source that lacks a linked topic deletes no ACL', async () => {
   const [source, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
   await createTopics(source.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
   await createAcls(source.client, [acl('ann')])
@@ -133,6 +133,8 @@ test('a deleted group loses its copied offsets, but a source without the linked 
   await deleteGroup(source.client, 'shop')
   await synchronize(client)
   expect(await fetchCommitted(client, 'shop', null)).toEqual([])
+  await createTopics(source.client, [{ name: 'later', partitions: 1, replicationFactor: 1 }])
+  await synchronize(client)
   await deleteTopics(source.client, ['orders'])
   await deleteAcls(source.client, [{}])
   expect((await alterLink(client, 'promote', { name })).obstacles).toEqual([
