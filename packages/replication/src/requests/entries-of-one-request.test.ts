@@ -17,6 +17,7 @@ function partition(onAppend: () => void = () => {}) {
     highWatermark: 0,
     leaderState: { isUnderMinIsr: false },
     role: 'leader',
+    readOnlyReason: null,
     current: { kind: 'leader' },
     log: {},
     records: { startOffset: 0 },

@@ -30,10 +30,12 @@ function partitionOf(log: SlowLog): Partition {
     log,
     records: { startOffset: 0, read: (request: LogReadRequest) => log.read(request) },
     role: 'leader',
+    readOnlyReason: null,
     current: { kind: 'leader' },
     leaderEpoch: 3,
     highWatermark: 50,
     visibleEnd: () => 50,
+    foreignEpochEnd: () => null,
     currentLeader: { leaderId: nodeId(1), leaderEpoch: 3 },
   }
   return partition as unknown as Partition

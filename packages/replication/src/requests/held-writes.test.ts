@@ -13,6 +13,7 @@ function write(acks: 1 | -1, durableEndOffset = 1) {
     highWatermark: 0,
     leaderState: { isUnderMinIsr: false },
     role: 'leader',
+    readOnlyReason: null,
     current: { kind: 'leader' },
     log: { durableEndOffset },
     records: { startOffset: 0 },

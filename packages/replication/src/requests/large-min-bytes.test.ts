@@ -29,10 +29,12 @@ function world() {
     records: { startOffset: 0, read },
     waiters,
     role: 'leader',
+    readOnlyReason: null,
     current: { kind: 'leader' },
     leaderEpoch: 3,
     highWatermark: 50,
     visibleEnd: () => 50,
+    foreignEpochEnd: () => null,
     currentLeader: { leaderId: nodeId(1), leaderEpoch: 3 },
   } as unknown as Partition
   const directory = { find: () => partition, leaderOf: () => ({ leaderId: nodeId(1), leaderEpoch: 3 as never }) }

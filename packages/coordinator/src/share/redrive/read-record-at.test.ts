@@ -2,7 +2,7 @@ import type { Consumer } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { readRecordAt } from './read-record-at.ts'
 
-/** A consumer that has topic metadata but no records. */
+/** A consumer that has topic metadata, but no records and no cluster links. */
 function consumerOf(
   topics: ReadonlyMap<string, { readonly topicId: string }>,
   errorCode: number = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -10,6 +10,7 @@ function consumerOf(
   return {
     client: {
       refresh: async () => {},
+      toAnyBroker: async () => ({ result: Buffer.from('[]') }),
       cluster: { topic: (name: string) => topics.get(name) ?? null, errorOf: () => errorCode },
     },
   } as unknown as Consumer
