@@ -22,6 +22,8 @@ export interface SchemasTopic {
   readonly readOnlyReason?: string | null
   /** Changes when a cluster link may have replaced committed records. */
   readonly rewindEpoch?: number | undefined
+  /** A cluster link has copied the records below this offset. It is -1 until the cutover. */
+  readonly cutOffset?: number | undefined
   /** `cleanup.policy` is `compact` and nothing else. */
   readonly isCompacted: boolean
   readonly minIsr: number

@@ -2,7 +2,8 @@
  * The production KeyValueStore: LevelDB through `level`, with every write synced. Keys are ASCII, so byte order equals
  * text order.
  */
-import { nodeFileSystem } from '@kavka/kernel'
+import { chmod, readdir, stat } from 'node:fs/promises'
+import { isDiskError, nodeFileSystem } from '@kavka/kernel'
 import type { FileSystem, KeyValueStore, KeyValueWrite } from '@kavka/kernel'
 import { Level } from 'level'
 import { DurableNames } from './files/durable-names.ts'
@@ -41,6 +42,7 @@ export class LevelStore implements KeyValueStore {
       throw new CorruptStoreError(
         `${directory} is corrupt: ${corruption.file} has ${corruption.reason} at byte ${corruption.at}`,
       )
+    await restrictIfNew(directory)
     const level = new Level<string, Uint8Array>(directory, { keyEncoding: 'utf8', valueEncoding: 'view' })
     try {
       await level.open()
@@ -103,4 +105,14 @@ export class LevelStore implements KeyValueStore {
 function corruptionIn(error: unknown): { readonly message: string } | null {
   const { cause } = error as { readonly cause?: { readonly code?: string; readonly message: string } }
   return cause?.code === 'LEVEL_CORRUPTION' ? cause : null
+}
+
+/** The metadata contains credentials. The group keeps its access, which containers with changing user IDs rely on. */
+async function restrictIfNew(directory: string): Promise<void> {
+  try {
+    if ((await readdir(directory)).length === 0) await chmod(directory, (await stat(directory)).mode & 0o7770)
+  } catch (error) {
+    // Some file systems have no modes, and LevelDB reports a directory that it cannot use.
+    if (!isDiskError(error)) throw error
+  }
 }

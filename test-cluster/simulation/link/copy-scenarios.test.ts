@@ -159,3 +159,17 @@ describe('committed offsets', () => {
       expect((await target.linkStatus()).sync!.groups).toMatchObject([{ groupId: 'group', state: 'moved' }])
     }))
 })
+
+test('the records of an idle topic leave the disk when the source has deleted all of them', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', {})
+    await source.produce('orders', 1, { key: 'expired' })
+    await target.follow(source, 'orders')
+    expect(target.filesWith('expired')).toHaveLength(1)
+    await source.trim('orders', 1)
+    await target.sleep(60_000)
+    await target.until(() => target.filesWith('expired').length === 0)
+    await target.restart('power')
+    await source.produce('orders', 1)
+    await target.untilEqual(source, 'orders')
+  }))

@@ -1,4 +1,5 @@
 /** Scripted scenarios of promotion, failover and reversal, on the virtual clock. */
+import { deleteGroup } from '@kavka/client'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { FetchResponse, NodeId, OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { offsetsIn, range, TIERED } from '../tiering/tiered-cluster.ts'
@@ -163,8 +164,10 @@ describe('reversal', () => {
       await standby.produce('orders', 2)
       await original.link('reverse', { from: standby, validateOnly: true })
       original.cluster.machine(2 as NodeId).slowMsMax = 3_000
-      const write = original.produce('orders', 1, { key: 'pending' }).catch(String)
-      await original.link('reverse', { from: standby })
+      const keepWriting = (): Promise<string> =>
+        original.produce('orders', 1, { key: 'pending' }).then(keepWriting, String)
+      const write = keepWriting()
+      await original.link('reverse', { from: standby, quietMs: 0 })
       expect(await write).toContain(`"errorCode":${ErrorCode.NOT_LEADER_OR_FOLLOWER}`)
     }))
 
@@ -238,6 +241,49 @@ describe('reversal', () => {
       await original.link('reverse', { from: standby })
       await original.sleep(SYNC_MS)
       expect(await original.committed('group', 'orders')).toBe(2)
+    }))
+
+  test('a running producer prevents it', () =>
+    withLinkedOrders(1, async (original, standby) => {
+      await standby.link('failover')
+      const reversal = original.link('reverse', { from: standby }).catch(String)
+      await original.sleep(1_000)
+      await original.produce('orders', 1)
+      expect(await reversal).toContain('Stop the producers')
+      expect(await original.consume('orders')).toEqual([0, 1])
+    }))
+
+  test('the operator decides on a topic that the standby lacks', () =>
+    withLinkedOrders(1, async (original, standby) => {
+      await standby.link('failover')
+      await original.fill('jobs', 1)
+      await expect(original.link('reverse', { from: standby })).rejects.toThrow('lacks these topics: jobs')
+      await original.link('reverse', { from: standby, excludePattern: 'jobs' })
+      await original.produce('jobs', 1)
+    }))
+
+  test('verification reports old records that only the standby has', () =>
+    withLinkedOrders(3, async (original, standby) => {
+      await standby.link('failover')
+      await original.trim('orders', 2)
+      await original.link('reverse', { from: standby })
+      await original.untilCopied(standby, 'orders')
+      expect((await original.link('verify')).partitions).toMatchObject([{ verdict: 'different', startOffset: 2 }])
+    }))
+
+  test('a former local group is deleted with its copy, and a group without a copy is kept', () =>
+    withLinkedOrders(2, async (original, standby) => {
+      await original.commit('copied', 'orders', 1)
+      await original.joinAndLeave('copied')
+      await standby.link('promote')
+      await original.commit('late', 'orders', 2)
+      expect((await original.link('reverse', { from: standby })).warnings.join()).toContain('keep their offsets: late')
+      await original.sleep(SYNC_MS)
+      await deleteGroup(standby.kafka, 'copied')
+      await original.sleep(SYNC_MS)
+      expect([await original.committed('copied', 'orders'), await original.committed('late', 'orders')]).toEqual([
+        -1, 2,
+      ])
     }))
 
   test('it does not rewind below the end of a tier', () =>

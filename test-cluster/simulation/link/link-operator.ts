@@ -98,10 +98,13 @@ export class LinkOperator {
     this.#name = `link-${++this.#reversals}`
     this.target.isStandby = true
     let isDone = false
+    let excludePattern = ''
     await this.#insist(
       () => isDone,
       async () => {
-        const result = await this.#run('reverse', this.#scope())
+        if (!this.isLinked) excludePattern = this.#absentTopics().join('|')
+        // The producers keep running, which only the quiet period would refuse.
+        const result = await this.#run('reverse', { ...this.#scope(), excludePattern, quietMs: 0 })
         this.#error = result?.warnings.join() ?? this.#error
         isDone = (result?.warnings ?? [this.#error]).every((text) => IRREVERSIBLE.test(text))
       },
@@ -135,6 +138,11 @@ export class LinkOperator {
       if (epoch === undefined) continue
       for (const record of records) history.owe({ ...id, topicId: topic!.id }, { ...record, epoch, cause: 'promoted' })
     }
+  }
+
+  #absentTopics(): string[] {
+    const [theirs, ours] = [this.source, this.target].map(({ cluster }) => cluster.image.topics.byName)
+    return LINKED_TOPICS.filter((name) => ours!.has(name) && !theirs!.has(name))
   }
 
   #scope(): Partial<AlterLinkRequest> {

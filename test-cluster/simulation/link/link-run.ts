@@ -197,7 +197,9 @@ export class LinkRun {
       const { hasSkippedTombstones, hadUncleanElection } = this.#history.of(copy).lineage
       if (hasSkippedTombstones || hadUncleanElection) continue
       const found = verdicts.find(({ topic, partition }) => topic === copy.topic && partition === copy.partition)
-      this.#world.judge('X2 CopyEqualsSource', found?.verdict !== 'different', { verify: found })
+      // Retention and DeleteRecords also run in the former primary, until the reversal.
+      const wasTrimmed = found?.message?.startsWith('This cluster has deleted') === true
+      this.#world.judge('X2 CopyEqualsSource', found?.verdict !== 'different' || wasTrimmed, { verify: found })
       await eventually(target, 'X6 OffsetArrives', async () => {
         const theirs = await this.#groups.get(source)!.committed(origin)
         const ours = await this.#groups.get(target)!.committed(copy)

@@ -113,6 +113,18 @@ export class LinkedCluster extends BackedUpCluster {
     return this.restorer.committedOffset(group, { topic, partition: 0 })
   }
 
+  /** Makes it an empty consumer group that has had a member. */
+  async joinAndLeave(groupId: string): Promise<void> {
+    const member = {
+      groupId,
+      memberId: 'member',
+      rebalanceTimeoutMs: 10_000,
+      subscribedTopicNames: ['orders'],
+      topicPartitions: [],
+    }
+    for (const memberEpoch of [0, -1]) await this.succeed('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch })
+  }
+
   async restart(how: 'clean' | 'kill' | 'power'): Promise<void> {
     for (const id of this.cluster.nodeIds.toReversed()) await this.hosts.stop(id, how)
     // After a power loss, the client would not notice that its connections are dead.

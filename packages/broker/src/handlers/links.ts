@@ -34,7 +34,8 @@ const alterLink: Handler<'AlterLink'> = {
 const describeLinks: Handler<'DescribeLinks'> = {
   apiKey: ApiKey.DescribeLinks,
   versions: [0, 0],
-  access: { needs: () => [['Describe Cluster', CLUSTER]], refused },
+  // A redrive needs the origins of its topic. They name no link and no address.
+  access: { needs: ({ name, origins }) => (origins && name === null ? [] : [['Describe Cluster', CLUSTER]]), refused },
   async handle({ name, origins }, _context, services, may) {
     const { byId, topics } = services.image().links
     const named = [...byId.values()].filter((link) => name === null || link.name === name)

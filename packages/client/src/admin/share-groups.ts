@@ -33,11 +33,14 @@ export async function describeShareGroup(
   return groups[0]!
 }
 
-/** Returns the group's start offset and lag for each of its partitions. Partitions with an error are omitted. */
+/**
+ * Returns the group's start offset and lag for each of its partitions. Partitions with an error are omitted. With
+ * `isComplete`, such an error rejects the call, unless the topic has been deleted.
+ */
 export async function describeShareGroupOffsets(
   client: KafkaClient,
   groupId: string,
-  options: Options = {},
+  { isComplete = false, ...options }: Options & { readonly isComplete?: boolean } = {},
 ): Promise<readonly ShareGroupOffset[]> {
   const { groups } = await client.toCoordinator(
     { type: 'group', key: groupId },
@@ -46,6 +49,8 @@ export async function describeShareGroupOffsets(
     options,
   )
   throwUnlessNone(groups[0]!.errorCode, groups[0]!.errorMessage)
+  for (const { errorCode, errorMessage } of isComplete ? groups[0]!.topics.flatMap(({ partitions }) => partitions) : [])
+    if (errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throwUnlessNone(errorCode, errorMessage)
   return groups[0]!.topics.flatMap(({ topicName, partitions }) =>
     partitions
       .filter(({ errorCode }) => errorCode === ErrorCode.NONE)

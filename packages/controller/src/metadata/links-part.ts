@@ -19,7 +19,7 @@ export interface LinkedTopic extends LinkedTopicRecord {
 export interface Links {
   readonly byId: PersistentMap<Uuid, LinkRecord>
   readonly topics: PersistentMap<Uuid, LinkedTopic>
-  /** The copied ACLs and quotas, by link. */
+  /** The ACLs, quotas and groups that each link owns. */
   readonly entries: PersistentMap<Uuid, PersistentMap<string, true>>
 }
 

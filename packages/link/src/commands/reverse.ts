@@ -1,26 +1,20 @@
 /** Makes local topics follow their own promoted or failed-over copies. */
-import {
-  describeLinkOrigins,
-  describeTransaction,
-  listed,
-  listOffsets,
-  listTransactions,
-  OffsetTime,
-  terminateTransaction,
-} from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
+import { describeLinkOrigins, describeTransaction, listed, listTransactions, terminateTransaction } from '@kavka/client'
+import type { ListedGroup } from '@kavka/client'
 import type { MetadataImage } from '@kavka/controller'
-import { topicPartitionName } from '@kavka/protocol'
-import type { LinkOrigin, LinkRecord, LinkRewinds, TopicPartition } from '@kavka/protocol'
+import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { changeLink, topicsOf } from '../link-metadata.ts'
+import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { entriesDeletedInSource } from '../sync/sync-access.ts'
-import { invalid } from './command.ts'
+import { UnusedGroups } from '../sync/unused-groups.ts'
+import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
+import { laterStarts, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf } from './reversal-plan.ts'
 import { rewindGroups } from './rewound-groups.ts'
 
@@ -44,6 +38,8 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     throw invalid(
       'The source has no promoted or failed-over copy of a selected topic. Run this command on the cluster that was the source of the latest cutover, or use `kavka link create`',
     )
+  if (findLink(command) === undefined)
+    refuseAbsentTopics(selected.map(({ name }) => name).filter((name) => !sources.has(name)))
   const planned = await attemptEach(selected, async (topic) => {
     if (sources.has(topic.name)) return planOf(ports, topic, sources.get(topic.name)!, byTopicId.get(topic.id))
     throw invalid('The source does not have it, so it stays writable here')
@@ -52,15 +48,25 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const rewinds = plans.flatMap(({ partitions }) => partitions)
   const entries = await entriesDeletedInSource(ports, link, source)
   const warnings = [...entries.warnings, ...(await laterStarts(ports.local, source.client, rewinds))]
-  await rewindGroups(command, rewinds)
-  if (!request.validateOnly) await storeNewLink(command, link)
+  await refuseWriters(command, rewinds)
+  const aborted = await abortTransactions(
+    command,
+    plans.map(({ name }) => name),
+  )
+  const groups = await splitGroups(link, source, await rewindGroups(command, rewinds))
+  if (!request.validateOnly) {
+    await storeNewLink(command, link)
+    await new UnusedGroups(ports, link).adopt(groups.shared)
+  }
   const applied = await attemptEach(plans, async (plan) => {
     if (request.validateOnly) return
     await changeLink(ports, link.linkId, plan)
     command.changed(`topic ${plan.name} reversed by cluster link ${link.name}`)
   })
   const reversed = applied.flatMap(([plan, { ok }]) => (ok ? [plan] : []))
-  warnings.push(...(await abortTransactions(command, new Set([...done, ...reversed.map(({ name }) => name)]))))
+  aborted.push(...(await abortTransactions(command, [...done, ...reversed.map(({ name }) => name)])))
+  if (aborted.length > 0)
+    warnings.push(`The reversal aborts the open transactions of ${listed([...new Set(aborted)])} in this cluster`)
   if (!request.validateOnly) await Promise.all([entries.adopt(), command.runnerOf(link.linkId).sync('topics')])
   return {
     partitions: reversed.flatMap(({ partitions }) =>
@@ -71,6 +77,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
         result.ok ? [] : [`Topic ${name} is not reversed. ${result.error.message}`],
       ),
       ...warnings,
+      ...groups.warnings,
     ],
   }
 }
@@ -81,33 +88,31 @@ function isLatestCutover({ links }: MetadataImage, { sourceTopicId, partitions }
   return partitions.every(({ cutOffset }) => cutOffset >= 0) && partitions[0]!.firstEpoch > ownEpoch
 }
 
-async function laterStarts(
-  local: KafkaClient,
-  source: KafkaClient,
-  partitions: readonly TopicPartition[],
-): Promise<string[]> {
-  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time: OffsetTime.EARLIEST }))
-  const [ours, theirs] = await Promise.all([listOffsets(local, queries), listOffsets(source, queries)])
-  const later = partitions.filter(
-    (_, index) => (ours[index]!.value?.offset ?? 0) > (theirs[index]!.value?.offset ?? Infinity),
-  )
-  return later.length === 0
-    ? []
-    : [
-        `This cluster has deleted old records of ${listed(later.map(topicPartitionName))} that the source still has. They are not copied back`,
-      ]
+/** A group that the source lacks keeps its offsets, because the failover may have come before their first copy. */
+async function splitGroups(link: LinkRecord, { client }: Source, groups: readonly ListedGroup[]) {
+  const scope = scopeOf(link)
+  const selected = groups.filter(({ groupId }) => scope.group(groupId))
+  const theirs = new Set(selected.length === 0 ? [] : (await groupsOf(client)).map(({ groupId }) => groupId))
+  const kept = selected.map(({ groupId }) => groupId).filter((groupId) => !theirs.has(groupId))
+  return {
+    shared: selected.filter(({ groupId }) => theirs.has(groupId)),
+    warnings:
+      kept.length === 0
+        ? []
+        : [
+            `The source lacks these groups, so they keep their offsets: ${listed(kept)}. If they were deleted there, delete them here too`,
+          ],
+  }
 }
 
 /** A reversed topic takes no marker, so such a transaction would otherwise commit without its records. */
-async function abortTransactions(
-  { ports: { local }, request }: Command,
-  topics: ReadonlySet<string>,
-): Promise<string[]> {
+async function abortTransactions({ ports: { local }, request }: Command, names: readonly string[]): Promise<string[]> {
+  const topics = new Set(names)
   const aborted: string[] = []
   for (const { transactionalId } of await listTransactions(local, { stateFilters: ['Ongoing'] })) {
     if (!(await describeTransaction(local, transactionalId)).partitions.some(({ topic }) => topics.has(topic))) continue
     if (!request.validateOnly) await terminateTransaction(local, transactionalId)
     aborted.push(transactionalId)
   }
-  return aborted.length === 0 ? [] : [`The reversal aborts the open transactions of ${listed(aborted)} in this cluster`]
+  return aborted
 }

@@ -1,5 +1,6 @@
 /** Moves committed offsets back before a rewind, or groups would skip the records that get those offsets. */
 import { listed } from '@kavka/client'
+import type { ListedGroup } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
@@ -38,10 +39,10 @@ export async function idleGroups({ ports: { local } }: Command, rewinds: readonl
   return groups.filter(({ isActive }) => !isActive)
 }
 
-export async function rewindGroups(command: Command, rewinds: readonly Rewind[]): Promise<void> {
+/** Returns the groups without members that have offsets in these partitions. */
+export async function rewindGroups(command: Command, rewinds: readonly Rewind[]): Promise<ListedGroup[]> {
   const groups = await idleGroups(command, rewinds)
-  if (command.request.validateOnly) return
-  for (const { group, offsets } of groups) {
+  for (const { group, offsets } of command.request.validateOnly ? [] : groups) {
     const changed = offsets.flatMap(({ committed, rewind }) => {
       const { offset, leaderEpoch = committed.leaderEpoch } = rewind
       if (committed.offset > offset) return [{ ...committed, offset, leaderEpoch, metadata: '' }]
@@ -51,4 +52,5 @@ export async function rewindGroups(command: Command, rewinds: readonly Rewind[])
     })
     await writeOffsets(command.ports.local, group, changed)
   }
+  return groups.filter(({ offsets }) => offsets.length > 0).map(({ group }) => group)
 }

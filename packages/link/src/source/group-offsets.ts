@@ -40,7 +40,8 @@ export async function offsetsOf(
 ): Promise<readonly CommittedOffset[]> {
   try {
     if (!isShareGroup(group)) return await fetchCommitted(client, group.groupId, null, { requireStable })
-    return (await describeShareGroupOffsets(client, group.groupId)).flatMap(({ topic, partition, startOffset }) =>
+    const described = await describeShareGroupOffsets(client, group.groupId, { isComplete: true })
+    return described.flatMap(({ topic, partition, startOffset }) =>
       startOffset === null ? [] : [{ topic, partition, offset: startOffset, leaderEpoch: -1, metadata: '' }],
     )
   } catch (error) {

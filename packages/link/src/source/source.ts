@@ -39,7 +39,7 @@ export class Source {
     const response = await this.client.refresh(names).catch((error: Error) => {
       if (error instanceof ClientClosedError) throw error
       const { message } = error instanceof DeadlineError ? (error.cause as Error) : error
-      throw new ClientError(`Broker ${this.#ports.nodeId} failed to reach the source: ${message}`)
+      throw new ClientError(`Broker ${this.#ports.nodeId} failed to connect to the source: ${message}`)
     })
     const problem = this.#problemOfIdentity(response)
     if (problem !== null) {

@@ -24,6 +24,6 @@ export function offsetToCommit(facts: OffsetFacts): CommittedOffset | null {
   const metadata = offset === source.offset ? source.metadata : ''
   const isKept = isLocalCommit(facts)
     ? !hasAdvanced || offset <= local!.offset
-    : local?.offset === offset && local.metadata === metadata
+    : local?.offset === offset && local.metadata === metadata && local.leaderEpoch === firstEpoch - 1
   return isKept ? null : { ...source, offset, metadata, leaderEpoch: firstEpoch - 1 }
 }

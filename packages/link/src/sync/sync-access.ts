@@ -6,14 +6,13 @@ import { alterQuotas, ClientError, counted, createAcls, deleteAcls, listed, thro
 import type { Acl } from '@kavka/client'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attemptEach, chunksOf } from '../attempts.ts'
-import { changeLink, topicsOf } from '../link-metadata.ts'
+import { topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-survey.ts'
-
-const ENTRIES_PER_REQUEST = 500
+import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
 
 export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
   if (!link.copiesAcls) return []
@@ -28,8 +27,8 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
     !(acl.resourceType === 'TOPIC' && acl.patternType === 'LITERAL' && released.has(acl.resourceName))
   const ledger = new Ledger<Acl>(ports, link, 'acl')
   const { missing, obsolete } = await ledger.compare(theirs.filter(isFollowed), ours)
-  const dropped = obsolete.filter(isFollowed)
-  if (dropped.length > 0) await checkIntact(ports, link, source)
+  if (obsolete.some(isFollowed)) await checkIntact(ports, link, source)
+  const dropped = await ledger.releaseShared(obsolete.filter(isFollowed))
   const create = async (acls: readonly Acl[]): Promise<void> => {
     const outcomes = []
     for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) outcomes.push(...(await createAcls(ports.local, chunk)))
@@ -37,7 +36,8 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
   }
   const remove = async (acls: readonly Acl[]): Promise<void> => {
     for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) throwFirstError(await deleteAcls(ports.local, chunk))
-    await ledger.write(acls, true)
+    logDeletions(ports, link, acls)
+    await ledger.remove(acls)
   }
   // This order never allows more than the source does.
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
@@ -56,10 +56,8 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   if (obsolete.length > 0) await checkIntact(ports, link, source)
   const nameOf = ({ entity, key }: QuotaValue): string => JSON.stringify([entity, key])
   const remaining = new Set(theirs.map(nameOf))
-  const changes = [
-    ...missing,
-    ...obsolete.filter((one) => !remaining.has(nameOf(one))).map((one) => ({ ...one, value: null })),
-  ]
+  const dropped = (await ledger.releaseShared(obsolete)).filter((one) => !remaining.has(nameOf(one)))
+  const changes = [...missing, ...dropped.map((one) => ({ ...one, value: null }))]
   const results = await attemptEach(changes, ({ entity, key, value }) =>
     alterQuotas(ports.local, entity, [[key, value]]),
   )
@@ -68,8 +66,25 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
       ? []
       : [{ subject: 'quotas', name: null, message: `Failed to copy quota ${key}: ${result.error.message}` }],
   )
-  if (problems.length === 0) await ledger.write(obsolete, true)
-  return problems.slice(0, 1)
+  if (problems.length > 0) return problems.slice(0, 1)
+  logDeletions(ports, link, dropped)
+  await ledger.remove(obsolete)
+  return []
+}
+
+/** Each line has the whole entry, so that an operator can restore it. */
+function logDeletions({ logger }: LinkPorts, { name }: LinkRecord, entries: readonly (Acl | QuotaValue)[]): void {
+  for (const entry of entries)
+    logger.info(
+      { link: name, entry },
+      `Cluster link ${name} deleted ${'principal' in entry ? 'ACL' : 'quota'} ${textOf(entry)}, because its source has deleted it`,
+    )
+}
+
+function textOf(entry: Acl | QuotaValue): string {
+  return 'principal' in entry
+    ? `${entry.principal} ${entry.operation} ${entry.resourceName}`
+    : `${entry.key} of ${entry.entity.map(({ name }) => name ?? 'default').join('/')}`
 }
 
 /** A source that has lost its disks can return empty, with the same cluster ID. */
@@ -101,57 +116,11 @@ export async function entriesDeletedInSource(ports: LinkPorts, link: LinkRecord,
     const extra = [...((await read(ports.local)) ?? [])].filter((one) => !kept.has(JSON.stringify(one)))
     if (extra.length === 0) continue
     const wasCopied = former.some((one) => one[setting])
-    const names = listed(
-      extra.map((one) =>
-        'principal' in one
-          ? `${one.principal} ${one.operation} ${one.resourceName}`
-          : `${one.key} of ${one.entity.map(({ name }) => name ?? 'default').join('/')}`,
-      ),
-    )
+    const names = listed(extra.map(textOf))
     warnings.push(
       `The link ${wasCopied ? 'deletes' : 'keeps'} ${counted(extra.length, kind === 'acl' ? 'ACL' : kind)} that only this cluster has: ${names}`,
     )
-    if (wasCopied) adoptions.push(() => new Ledger(ports, link, kind).write(extra, false))
+    if (wasCopied) adoptions.push(() => new Ledger(ports, link, kind).add(extra))
   }
   return { warnings, adopt: () => Promise.all(adoptions.map((adopt) => adopt())) }
-}
-
-class Ledger<Entry> {
-  readonly #ports: LinkPorts
-  readonly #link: LinkRecord
-  readonly #prefix: string
-
-  constructor(ports: LinkPorts, link: LinkRecord, kind: 'acl' | 'quota') {
-    this.#ports = ports
-    this.#link = link
-    this.#prefix = `${kind} `
-  }
-
-  /** Lists the missing entries. A reversed link also lists the ones that both sides have, which it copied earlier. */
-  async compare(theirs: readonly Entry[], ours: readonly Entry[]): Promise<{ missing: Entry[]; obsolete: Entry[] }> {
-    const { linkId, isReversed } = this.#link
-    const known = new Set(this.#ports.image().links.entries.get(linkId)?.keys())
-    const wanted = new Set(theirs.map((one) => this.#textOf(one)))
-    const present = new Set(ours.map((one) => this.#textOf(one)))
-    const missing = theirs.filter((one) => !present.has(this.#textOf(one)))
-    await this.write(
-      (isReversed ? theirs : missing).filter((one) => !known.has(this.#textOf(one))),
-      false,
-    )
-    const obsolete = [...known].filter((text) => text.startsWith(this.#prefix) && !wanted.has(text))
-    return { missing, obsolete: obsolete.map((text) => JSON.parse(text.slice(this.#prefix.length)) as Entry) }
-  }
-
-  async write(entries: readonly Entry[], isRemoved: boolean): Promise<void> {
-    for (const chunk of chunksOf(entries, ENTRIES_PER_REQUEST))
-      await changeLink(this.#ports, this.#link.linkId, {
-        kind: 'entries',
-        entries: chunk.map((one) => this.#textOf(one)),
-        isRemoved,
-      })
-  }
-
-  #textOf(entry: Entry): string {
-    return this.#prefix + JSON.stringify(entry)
-  }
 }

@@ -14,6 +14,7 @@ import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { deleteOffsets, offsetsDeletedInSource } from './deleted-offsets.ts'
 import { isLocalCommit, offsetToCommit } from './offset-rule.ts'
 import { copyShareSettings } from './share-settings.ts'
+import { UnusedGroups } from './unused-groups.ts'
 
 export interface SyncedGroup extends LinkGroupStatus {
   /** The topics whose offsets are not completely copied. */
@@ -30,6 +31,7 @@ interface SourceGroup extends ListedGroup {
 interface Round {
   readonly topics: ReadonlyMap<string, LinkedTopic>
   readonly localGroups: ReadonlyMap<string, ListedGroup>
+  readonly unused: UnusedGroups
   readonly progress: ClusterProgress
   readonly readMs: number
 }
@@ -54,7 +56,8 @@ export class GroupSync {
     const localGroups = new Map(
       (link.groupPattern === '' ? [] : await groupsOf(ports.local)).map((one) => [one.groupId, one]),
     )
-    const deleted = await this.#deleted(link, source, { topics, localGroups }, groups)
+    const unused = new UnusedGroups(ports, link)
+    const deleted = await this.#deleted(link, source, { topics, localGroups, unused }, groups)
     const readMs = ports.scheduler.monotonicMs()
     const relevant = groups.filter(({ offsets }) => offsets.some(({ topic }) => topics.get(topic)?.state === 'linked'))
     const partitions = [...relevant, ...deleted]
@@ -65,12 +68,12 @@ export class GroupSync {
       partitions.every((one) => now.isConfirmedSince(one, readMs)),
     )
     const results = await attemptEach(relevant, (group) =>
-      this.#copy(group, source, { topics, localGroups, progress, readMs }),
+      this.#copy(group, source, { topics, localGroups, unused, progress, readMs }),
     )
-    for (const { groupId, offsets } of deleted)
+    for (const { group, offsets } of deleted)
       await deleteOffsets(
         ports.local,
-        groupId,
+        group,
         offsets.filter((one) => this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs)),
       )
     this.groups = results.map(([{ groupId, offsets, hasSourceMembers }, result]) => {
@@ -147,30 +150,31 @@ export class GroupSync {
   async #deleted(
     link: LinkRecord,
     { client }: Source,
-    { topics, localGroups }: Pick<Round, 'topics' | 'localGroups'>,
+    { topics, localGroups, unused }: Pick<Round, 'topics' | 'localGroups' | 'unused'>,
     groups: readonly SourceGroup[],
   ) {
     const scope = scopeOf(link)
     const known = new Map(groups.map(({ groupId, offsets }) => [groupId, offsets]))
-    const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean =>
-      topics.get(topic)?.partitions.get(partition)?.firstEpoch === leaderEpoch + 1
+    const clients = { local: this.#ports.local, source: client }
     const results = await attemptEach(
       [...localGroups.values()].filter(({ groupId }) => scope.group(groupId)),
-      (group) =>
-        offsetsDeletedInSource({ local: this.#ports.local, source: client }, group, known.get(group.groupId), isCopy),
+      async (group) =>
+        (await unused.check(group)) ? offsetsDeletedInSource(clients, group, known.get(group.groupId), topics) : [],
     )
-    return results.flatMap(([{ groupId }, result]) => (result.ok ? [{ groupId, offsets: result.value }] : []))
+    return results.flatMap(([group, result]) => (result.ok ? [{ group, offsets: result.value }] : []))
   }
 
   async #copy(
     group: SourceGroup,
     from: Source,
-    { topics, localGroups, progress, readMs }: Round,
+    { topics, localGroups, unused, progress, readMs }: Round,
   ): Promise<{ behind: string[]; ahead: string[]; isMoved: boolean }> {
     const client = this.#ports.local
     const own = localGroups.get(group.groupId)
     if (own !== undefined && (await hasMembers(client, own))) return { behind: [], ahead: [], isMoved: true }
     const locals = byPartition(await offsetsOf(client, group, true))
+    if (isShareGroup(group)) await unused.claim(group)
+    const followsBack = isShareGroup(group) && own !== undefined && (await unused.check(own))
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
     const ahead = new Set<string>()
@@ -184,9 +188,8 @@ export class GroupSync {
         behind.add(source.topic)
         return []
       }
-      // A share group's offsets have no leader epoch that marks them as copies. They move back only with the source's.
       const hasAdvanced = isShareGroup(group) || previous.get(name)?.offset !== source.offset
-      const isReset = isShareGroup(group) && source.offset < (previous.get(name)?.offset ?? 0)
+      const isReset = followsBack && source.offset < (locals.get(name)?.offset ?? 0)
       const facts = {
         source,
         local: isReset ? undefined : locals.get(name),

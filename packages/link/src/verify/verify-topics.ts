@@ -73,8 +73,11 @@ async function verifyPartition(
   const hanging = isHanging
     ? `The transaction at offset ${local.endOffset} has ended in the source, but not in the copy`
     : null
+  // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
+  const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
   // Records that a running copy has yet to fetch are lag, and not a difference.
-  const difference = (await comparison.run()) ?? behind ?? hanging ?? (isLinked ? record.stopMessage || null : ahead)
+  const difference =
+    (await comparison.run()) ?? behind ?? hanging ?? trimmed ?? (isLinked ? record.stopMessage || null : ahead)
   return {
     verdict: difference === null ? 'equal' : 'different',
     startOffset,

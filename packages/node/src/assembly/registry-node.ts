@@ -79,6 +79,7 @@ function topicOf(name: string, { image, dynamicConfig }: ServiceDependencies): S
     partitionCount: topic.partitions.length,
     readOnlyReason: readOnlyReason(image().links, topic.id),
     rewindEpoch: image().links.topics.get(topic.id)?.partitions.get(0)?.rewindEpoch,
+    cutOffset: image().links.topics.get(topic.id)?.partitions.get(0)?.cutOffset,
     get isCompacted() {
       return dynamicConfig.topicConfig(name).cleanupPolicy.join() === 'compact'
     },

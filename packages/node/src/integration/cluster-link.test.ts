@@ -103,6 +103,20 @@ test('ACLs and quotas follow the source, except for local ones and those of a pr
   expect(await describeQuotas(client, [])).toEqual([{ entity: ann, values: { producer_byte_rate: 300 } }])
 })
 
+test('an ACL of two sources stays until both have deleted it', async () => {
+  const [first, second, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER), start(AUTHORIZER)])
+  for (const source of [first, second]) await createAcls(source.client, [acl('ann')])
+  await alterLink(client, 'create', { name, properties: first.properties() })
+  await alterLink(client, 'create', { name: 'second', properties: second.properties() })
+  await alterLink(client, 'pause', { name: 'second' })
+  for (const source of [first, second]) await deleteAcls(source.client, [{}])
+  await synchronize(client)
+  expect(await listAcls(client)).toEqual([acl('ann')])
+  await alterLink(client, 'resume', { name: 'second' })
+  await alterLink(client, 'promote', { name: 'second', quietMs: 0 })
+  expect(await listAcls(client)).toEqual([])
+})
+
 test('an ACL that is revoked after a failover does not return with the reversal', async () => {
   const [east, west] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
   await createTopics(east.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
@@ -113,7 +127,7 @@ test('an ACL that is revoked after a failover does not return with the reversal'
   )
   await alterLink(west.client, 'failover', { name })
   await deleteAcls(west.client, [acl('bob')])
-  const { warnings } = await alterLink(east.client, 'reverse', { name, properties: west.properties() })
+  const { warnings } = await alterLink(east.client, 'reverse', { name, quietMs: 0, properties: west.properties() })
   expect(warnings).toEqual([expect.stringContaining('deletes 1 ACL')])
   await alterLink(east.client, 'promote', { name, quietMs: 0 })
   expect(await listAcls(east.client)).toEqual([acl('ann')])
@@ -165,12 +179,14 @@ test('the IDs of schemas that a failover loses are not reused, and a reversal re
   const lostId = await eastern.register('lost', avro('Refund'))
   expect(await eastern.send('GET /subjects')).toEqual(['copied', 'lost'])
   expect(await western.register('new', avro('Payment'))).toBeGreaterThan(lostId)
-  await alterLink(east.client, 'reverse', { name, properties: west.properties() })
+  await alterLink(east.client, 'reverse', { name, quietMs: 0, properties: west.properties() })
   await synchronize(east.client)
   expect(await eastern.send('GET /subjects')).toEqual(['copied', 'new'])
+  await alterLink(east.client, 'promote', { name, quietMs: 0 })
+  expect(await eastern.register('returned', avro('Invoice'))).toBeGreaterThan(lostId)
 })
 
-test('a share group gets its start offset and settings', async () => {
+test('a share group gets its settings, and follows a seek during a pause and a deletion', async () => {
   const settings = {
     'share.coordinator.state.topic.num.partitions': '1',
     'share.coordinator.state.topic.replication.factor': '1',
@@ -189,6 +205,14 @@ test('a share group gets its start offset and settings', async () => {
   expect(await describeConfigs(client, group)).toContainEqual(
     expect.objectContaining({ name: 'share.isolation.level', value: 'read_committed' }),
   )
+  await alterLink(client, 'pause', { name })
+  await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 1 }])
+  await alterLink(client, 'resume', { name })
+  await synchronize(client)
+  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ startOffset: 1 }])
+  await deleteGroup(source.client, 'workers')
+  await synchronize(client)
+  expect(await describeShareGroupOffsets(client, 'workers')).toEqual([])
 })
 
 test('unsafe or invalid links are refused, and credentials are not returned', async () => {

@@ -109,13 +109,13 @@ export class LogFollower {
       this.#loading = emptyReplay(topic.id)
       return success('more')
     }
-    this.#apply(replay, slice)
+    this.#apply(replay, slice, topic)
     if (replay.offset < slice.endOffset) return success('more')
     if (replay !== this.#current) this.#publish(replay)
     return slice.isConfirmed ? success('done') : this.#unconfirmed()
   }
 
-  #apply(replay: Replay, { records, nextOffset }: LogSlice): void {
+  #apply(replay: Replay, { records, nextOffset }: LogSlice, { cutOffset = 0 }: SchemasTopic): void {
     const { topic } = this.#options
     for (const record of records) {
       const problem = replay.state.apply(record)
@@ -126,7 +126,9 @@ export class LogFollower {
         )
       replay.hasOwnRecords ||= record.isOwn
       replay.hasForeignRecords ||= !record.isOwn
-      replay.foreignTailMs = record.isOwn ? null : record.timestampMs
+      // The writer of a copied record is in another cluster.
+      const writtenMs = cutOffset < 0 || record.offset < cutOffset ? -Infinity : record.timestampMs
+      replay.foreignTailMs = record.isOwn ? null : writtenMs
     }
     replay.offset = nextOffset
     if (replay === this.#current) this.revision += records.length

@@ -8,6 +8,8 @@ export interface DeadLetterOrigin {
   readonly offset: number
   /** Null in dead-letter records written by earlier versions. */
   readonly topicId: string | null
+  /** The timestamp of the original. Only references have it. */
+  readonly timestamp?: number
 }
 
 /** Returns null if the record is not a dead-letter record. */
@@ -19,9 +21,16 @@ export function originOf({ headers }: Pick<ConsumerRecord, 'headers'>): DeadLett
     Number(header('partition') ?? 'none'),
     Number(header('offset') ?? 'none'),
   ]
+  const timestamp = header('timestamp')
   return topic === null || !Number.isSafeInteger(partition) || !Number.isSafeInteger(offset)
     ? null
-    : { topic, partition, offset, topicId: header('topic.id') }
+    : {
+        topic,
+        partition,
+        offset,
+        topicId: header('topic.id'),
+        ...(timestamp === null ? {} : { timestamp: Number(timestamp) }),
+      }
 }
 
 /**

@@ -5,10 +5,10 @@ import type { DeadLetterOrigin } from './dead-letter.ts'
 
 const POLL_MS = 1_000
 
-/** Returns null if the record has been deleted, or if its topic was deleted or recreated. */
+/** Returns null if the record has been deleted or replaced, or if its topic was deleted or recreated. */
 export async function readRecordAt(
   consumer: Consumer,
-  { topic, topicId, partition, offset }: DeadLetterOrigin,
+  { topic, topicId, partition, offset, timestamp }: DeadLetterOrigin,
 ): Promise<ConsumerRecord | null> {
   const view = await topicUnlessDeleted(consumer.client, topic)
   if (view === null) return null
@@ -28,7 +28,8 @@ export async function readRecordAt(
   consumer.seek(place, offset)
   while ((consumer.position(place) ?? end!) < end!) {
     const first = (await consumer.poll(POLL_MS)).find((record) => record.offset >= offset)
-    if (first !== undefined) return first.offset === offset ? first : null
+    if (first !== undefined)
+      return first.offset === offset && first.timestamp === (timestamp ?? first.timestamp) ? first : null
   }
   return null
 }
@@ -51,8 +52,7 @@ async function copiedEnd(
   partition: number,
 ): Promise<number> {
   const origins = await describeLinkOrigins(client).catch((error: unknown) => {
-    const isDenied = error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-    if (isDenied || error instanceof UnsupportedVersionError) return []
+    if (error instanceof UnsupportedVersionError) return []
     throw error
   })
   const origin = origins.find((one) => one.topicId === view.topicId && one.sourceTopicId === sourceTopicId)

@@ -3,9 +3,7 @@ import { alterLink, counted, groupBy } from '@kavka/client'
 import type { LinkCutover } from '@kavka/protocol'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { parseDuration } from '../../units.ts'
-import { UsageError } from '../../usage-error.ts'
-import { selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
+import { durationOf, selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
 import type { PreviewOptions, SelectionOptions } from './link-options.ts'
 import { runPreviewed } from './previewed.ts'
 import { DRY_RUN, lagText, paragraphs, shortList, shortTable, statusHint, total } from './texts.ts'
@@ -15,8 +13,6 @@ interface CutoverOptions extends SelectionOptions, PreviewOptions {
 }
 
 type Action = 'promote' | 'failover'
-
-const DURATION_MAX_MS = 86_400_000
 
 export function addPromoteCommand(link: Command): void {
   withTopicOption(
@@ -68,12 +64,6 @@ export function addFailoverCommand(link: Command): void {
         return { json: cutover, text: cutoverText('failover', name, cutover, options) }
       }),
     )
-}
-
-function durationOf(text: string, what: string): number {
-  const ms = text === '0' ? 0 : parseDuration(text, what)
-  if (ms > DURATION_MAX_MS) throw new UsageError(`kavka: ${what} must be at most 1d, not '${text}'`)
-  return ms
 }
 
 function isIncomplete({ obstacles, partitions }: LinkCutover, { dryRun }: PreviewOptions): boolean {

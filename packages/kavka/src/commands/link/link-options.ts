@@ -4,7 +4,7 @@ import type { AlterLinkRequest } from '@kavka/protocol'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { appended, pairsOf, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
-import { expandUnits } from '../../units.ts'
+import { expandUnits, parseDuration } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
 import { rateParser } from '../placement/operation-command.ts'
 import { sourcePropertiesOf } from './source-properties.ts'
@@ -30,6 +30,7 @@ export interface PreviewOptions extends ConfirmOptions {
 }
 
 const REPLICATION_FACTOR_MAX = 0x7fff
+const DURATION_MAX_MS = 86_400_000
 
 export function withDefinitionOptions(command: Command): Command {
   return command
@@ -73,7 +74,8 @@ export function withPreviewOptions(command: Command): Command {
 function pattern(what: string): (text: string, before?: string) => string {
   return (text, before) => {
     try {
-      RegExp(text)
+      // The broker's RE2 also has inline flags, such as (?i).
+      RegExp(text.replaceAll(/\(\?[imsU]+\)/g, ''))
     } catch (error) {
       throw new UsageError(`kavka: ${what}: ${(error as SyntaxError).message}; use a pattern such as 'orders.*|users'`)
     }
@@ -120,4 +122,10 @@ export async function definitionFields(
 
 export function selectedTopics({ topic }: SelectionOptions): string[] {
   return [...new Set(topic)]
+}
+
+export function durationOf(text: string, what: string): number {
+  const ms = text === '0' ? 0 : parseDuration(text, what)
+  if (ms > DURATION_MAX_MS) throw new UsageError(`kavka: ${what} must be at most 1d, not '${text}'`)
+  return ms
 }

@@ -3,7 +3,7 @@ import { alterLink, counted } from '@kavka/client'
 import type { LinkRewinds } from '@kavka/protocol'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { definitionFields, withDefinitionOptions, withPreviewOptions } from './link-options.ts'
+import { definitionFields, durationOf, withDefinitionOptions, withPreviewOptions } from './link-options.ts'
 import type { DefinitionOptions, PreviewOptions } from './link-options.ts'
 import { runPreviewed } from './previewed.ts'
 import { DRY_RUN, paragraphs, shortList, shortTable, statusHint, total } from './texts.ts'
@@ -13,11 +13,12 @@ export function addReverseCommand(link: Command): void {
     link,
     'reverse <name>',
     'on the original cluster: follow the promoted or failed-over cluster of --from, and set diverged records aside',
-  )
+  ).option('--quiet-period <duration>', 'how long this cluster must receive no records; 0s skips the check', '2s')
   withPreviewOptions(withDefinitionOptions(command)).action(
-    (name: string, options: DefinitionOptions & PreviewOptions) =>
+    (name: string, options: DefinitionOptions & PreviewOptions & { readonly quietPeriod: string }) =>
       runAndPrint(options, async (client) => {
-        const fields = { name, ...(await definitionFields(options)) }
+        const quietMs = durationOf(options.quietPeriod, '--quiet-period')
+        const fields = { name, quietMs, ...(await definitionFields(options)) }
         const rewinds = await runPreviewed(
           options,
           (validateOnly) => alterLink(client, 'reverse', { ...fields, validateOnly }),

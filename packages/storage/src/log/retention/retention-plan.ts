@@ -46,7 +46,7 @@ export function planRetention(
   limits: RetentionLimits,
   state: RetentionState,
 ): RetentionPlan | null {
-  const candidates: RetentionPlan[] = [{ count: countBelowStart(segments, state), reason: 'start-offset' }]
+  const candidates: RetentionPlan[] = [{ count: countBelowStart(segments, limits, state), reason: 'start-offset' }]
   if (limits.cleanupPolicy.includes('delete')) {
     candidates.push({ count: countExpired(segments, limits, state), reason: 'time' })
     candidates.push({ count: countExcess(segments, limits, state), reason: 'size' })
@@ -55,8 +55,19 @@ export function planRetention(
   return plan.count === 0 ? null : plan
 }
 
-function countBelowStart(segments: readonly RetentionSegment[], state: RetentionState): number {
-  return countWhile(segments, state, (segment, isLast) => !isLast && segment.endOffset <= state.logStartOffset)
+/** Without a time limit, as in a linked topic, nothing else would erase the deleted records of an idle active segment. */
+function countBelowStart(
+  segments: readonly RetentionSegment[],
+  limits: RetentionLimits,
+  state: RetentionState,
+): number {
+  const includesActive = limits.retentionMs < 0 && limits.cleanupPolicy.includes('delete')
+  return countWhile(
+    segments,
+    state,
+    (segment, isLast) =>
+      segment.endOffset <= state.logStartOffset && (!isLast || (includesActive && mayGo(segment, isLast, state))),
+  )
 }
 
 function countExpired(segments: readonly RetentionSegment[], limits: RetentionLimits, state: RetentionState): number {

@@ -20,6 +20,8 @@ export interface DeadLetterOrigin extends TopicPartition {
 
 export interface DeadLetter extends Pick<UndeliverableRange, 'deliveryCount' | 'reason'> {
   readonly offset: number
+  /** Tells the source record from one that gets its offset after a failover. Absent if it cannot be read. */
+  readonly timestamp?: number
   /** Null in a reference. */
   readonly copy: Pick<LogRecord, 'key' | 'value' | 'headers'> | null
   /** The reason why this record is only a reference, although the group is configured to copy records. */
@@ -49,6 +51,7 @@ export function deadLetterRecord(
     'delivery.count': deliveryCount,
     message: REASONS[reason],
     'topic.id': topicId,
+    timestamp: dlqRecord.copy === null ? (dlqRecord.timestamp ?? null) : null,
     'copy.omitted': omitted,
     placeholders: placeholders.length > 0 ? placeholders.join(',') : null,
   }).flatMap(([name, value]): RecordHeader[] => {

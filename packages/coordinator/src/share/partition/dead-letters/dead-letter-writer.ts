@@ -78,7 +78,7 @@ export class DeadLetterWriter implements DeadLetters {
     try {
       for (let done = 0; done < references.length;) {
         if (!job.isWanted()) return false
-        const dlqRecords = await this.#withCopies(references.slice(done, done + READ_OFFSETS_MAX), origin)
+        const dlqRecords = await this.#withSources(references.slice(done, done + READ_OFFSETS_MAX), origin)
         if (!(await this.#write(dlqRecords, job))) return false
         done += dlqRecords.length
       }
@@ -99,9 +99,9 @@ export class DeadLetterWriter implements DeadLetters {
    * Reads the source records for the first references in the list. It handles as many references as one read covers,
    * and at least one. If a source record has been deleted, its dead-letter record stays a reference.
    */
-  async #withCopies(references: readonly DeadLetter[], origin: DeadLetterOrigin): Promise<readonly DeadLetter[]> {
+  async #withSources(references: readonly DeadLetter[], origin: DeadLetterOrigin): Promise<readonly DeadLetter[]> {
     const { replicas, image } = this.#deps
-    if (!copiesRecords(origin.groupId, image())) return references
+    const copies = copiesRecords(origin.groupId, image())
     const source = replicas.partition(origin)
     const first = references[0]!.offset
     const deleted = references.filter((one) => one.offset < (source?.records.startOffset ?? 0))
@@ -114,15 +114,18 @@ export class DeadLetterWriter implements DeadLetters {
             bytesMax: BATCH_BYTES_MAX,
             minimum: 'at-least-one-batch',
           })
-    const omitted = 'the source record was deleted or cannot be read'
+    const omitted = copies ? 'the source record was deleted or cannot be read' : null
     if (read?.kind !== 'read')
       return (deleted.length > 0 ? deleted : [references[0]!]).map((one) => ({ ...one, omitted }))
     const covered = references.filter((one) => one.offset < Math.max(first + 1, read.nextOffset))
     // The copies are views into the memory of the read, so that memory is not returned to the pool.
     const records = recordsAt(read.records, new Set(covered.map((one) => one.offset)))
-    return covered.map((one) =>
-      records.has(one.offset) ? { ...one, copy: records.get(one.offset)! } : { ...one, omitted },
-    )
+    return covered.map((one) => {
+      const record = records.get(one.offset)
+      return record === undefined
+        ? { ...one, omitted }
+        : { ...one, timestamp: record.timestamp, copy: copies ? record : null }
+    })
   }
 
   /**

@@ -1,0 +1,45 @@
+/** Finds the differences between the clusters that a reversal cannot resolve by itself. */
+import { listed, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
+import type { TopicPartition } from '@kavka/protocol'
+import { invalid } from './command.ts'
+import type { Command } from './command.ts'
+import type { Rewind } from './rewound-groups.ts'
+
+/** The source has either deleted such a topic or never received it. The next reversal would copy it there. */
+export function refuseAbsentTopics(names: readonly string[]): void {
+  if (names.length > 0)
+    throw invalid(
+      `The source lacks these topics: ${listed(names)}. If they were deleted there, delete them here too. To keep them writable here, use --exclude-topics`,
+    )
+}
+
+/** The records that a running producer writes during the reversal would be set aside without being reported. */
+export async function refuseWriters({ ports: { local }, request }: Command, rewinds: readonly Rewind[]): Promise<void> {
+  if (request.quietMs <= 0 || rewinds.length === 0) return
+  await local.pause(request.quietMs)
+  const ends = await offsetsAt(local, rewinds, OffsetTime.LATEST)
+  const written = rewinds.filter(({ offset, records }, index) => ends[index]! > offset + records)
+  if (written.length > 0)
+    throw invalid(
+      `Stop the producers in this cluster first. These partitions received records during the check: ${listed(written.map(topicPartitionName))}`,
+    )
+}
+
+export async function laterStarts(
+  local: KafkaClient,
+  source: KafkaClient,
+  partitions: readonly TopicPartition[],
+): Promise<string[]> {
+  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time: OffsetTime.EARLIEST }))
+  const [ours, theirs] = await Promise.all([listOffsets(local, queries), listOffsets(source, queries)])
+  const later = partitions.filter(
+    (_, index) => (ours[index]!.value?.offset ?? 0) > (theirs[index]!.value?.offset ?? Infinity),
+  )
+  return later.length === 0
+    ? []
+    : [
+        `This cluster has deleted old records of ${listed(later.map(topicPartitionName))} that the source still has. They are copied back only if you delete the topic here before the reversal`,
+      ]
+}

@@ -1,0 +1,77 @@
+/** The entries of one kind that a link owns, and may therefore delete. The metadata log stores them. */
+import type { LinkRecord } from '@kavka/protocol'
+import { chunksOf } from '../attempts.ts'
+import { changeLink } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+
+export const ENTRIES_PER_REQUEST = 500
+
+export class Ledger<Entry> {
+  readonly #ports: LinkPorts
+  readonly #link: LinkRecord
+  readonly #prefix: string
+
+  constructor(ports: LinkPorts, link: LinkRecord, kind: 'acl' | 'quota' | 'group') {
+    this.#ports = ports
+    this.#link = link
+    this.#prefix = `${kind} `
+  }
+
+  has(entry: Entry, { linkId } = this.#link): boolean {
+    return this.#ports.image().links.entries.get(linkId)?.has(this.#textOf(entry)) === true
+  }
+
+  /**
+   * Lists the missing entries, and those that another link could delete. A reversed link lists all entries of its
+   * source, which has copied them from this cluster.
+   */
+  async compare(theirs: readonly Entry[], ours: readonly Entry[]): Promise<{ missing: Entry[]; obsolete: Entry[] }> {
+    const { linkId, isReversed } = this.#link
+    const wanted = new Set(theirs.map((one) => this.#textOf(one)))
+    const present = new Set(ours.map((one) => this.#textOf(one)))
+    const isMissing = (one: Entry): boolean => !present.has(this.#textOf(one))
+    await this.add(theirs.filter((one) => !this.has(one) && (isReversed || isMissing(one) || this.#isShared(one))))
+    const obsolete = [...(this.#ports.image().links.entries.get(linkId)?.keys() ?? [])]
+      .filter((text) => text.startsWith(this.#prefix) && !wanted.has(text))
+      .map((text) => JSON.parse(text.slice(this.#prefix.length)) as Entry)
+    return { missing: theirs.filter(isMissing), obsolete }
+  }
+
+  /** Leaves shared entries to the other links that list them. Returns the rest, which this link must delete. */
+  async releaseShared(obsolete: readonly Entry[]): Promise<Entry[]> {
+    await this.remove(obsolete.filter((one) => this.#isShared(one)))
+    // Two links can release an entry at the same time.
+    const own = obsolete.filter((one) => !this.#isShared(one))
+    await this.add(own.filter((one) => !this.has(one)))
+    return own
+  }
+
+  add(entries: readonly Entry[]): Promise<void> {
+    return this.#write(entries, false)
+  }
+
+  remove(entries: readonly Entry[]): Promise<void> {
+    return this.#write(entries, true)
+  }
+
+  /** The source of a reversed link has taken over the entries of this cluster's ended links. */
+  #isShared(entry: Entry): boolean {
+    const { linkId, isReversed } = this.#link
+    return [...this.#ports.image().links.byId.values()].some(
+      (other) => other.linkId !== linkId && !(isReversed && other.state === 'ended') && this.has(entry, other),
+    )
+  }
+
+  async #write(entries: readonly Entry[], isRemoved: boolean): Promise<void> {
+    for (const chunk of chunksOf(entries, ENTRIES_PER_REQUEST))
+      await changeLink(this.#ports, this.#link.linkId, {
+        kind: 'entries',
+        entries: chunk.map((one) => this.#textOf(one)),
+        isRemoved,
+      })
+  }
+
+  #textOf(entry: Entry): string {
+    return this.#prefix + JSON.stringify(entry)
+  }
+}
