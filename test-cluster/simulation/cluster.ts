@@ -164,7 +164,7 @@ export class Cluster implements ClusterView {
         this.onImage(this.image)
       },
     })
-    for (const id of this.nodeIds) this.#machines.set(id, createMachine(id, swarm.disk, world))
+    for (const id of this.nodeIds) this.#machines.set(id, createMachine(id, swarm, world))
     // The incarnation selects a node's random stream, and two clusters must not draw the same IDs.
     for (const machine of this.#machines.values()) machine.incarnations = 1_000 * generation
     this.processes = new Processes(this, options)

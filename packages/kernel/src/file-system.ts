@@ -4,6 +4,8 @@
  * EEXIST, ENOSPC, EIO, EMFILE …).
  */
 export interface FileSystem {
+  /** Absent if the platform cannot bypass the page cache. */
+  readonly directReads?: DirectReads | undefined
   /** Opens a file. Mode `create` creates an empty file if it does not exist. */
   open(path: string, mode: FileMode): File
   /** Reads the whole file. Throws ENOENT if it is missing. */
@@ -42,6 +44,17 @@ export interface FileSystem {
    */
   space(path: string): { readonly totalBytes: number; readonly usableBytes: number; readonly device?: string }
 }
+
+/** Reads that return what the disk has. The page cache can also hold data that a failed sync has never stored. */
+export interface DirectReads {
+  /** Several pages. A direct read of fewer bytes does not pay. */
+  readonly bytesMin: number
+  /** Returns null if direct reads are not possible for this file. */
+  open(path: string): DirectFile | null
+}
+
+/** A read first writes the pending changes of its range, without making them durable. An error ends the read early. */
+export type DirectFile = Pick<File, 'readSync' | 'close'>
 
 export type FileMode = 'read' | 'read-write' | 'create'
 

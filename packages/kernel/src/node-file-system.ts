@@ -1,4 +1,5 @@
 import * as fs from 'node:fs'
+import { linuxDirectReads } from './linux-direct-reads.ts'
 import { makeDirectory } from './make-directory.ts'
 import type { File, FileMode, FileSystem } from './file-system.ts'
 import { renameOnWindows } from './windows-rename.ts'
@@ -17,6 +18,7 @@ const flagsByMode: Record<FileMode, number> = {
 
 /** The real file system. */
 export const nodeFileSystem: FileSystem = {
+  directReads: process.platform === 'linux' ? linuxDirectReads : undefined,
   open: (path, mode) => openFile(path, mode),
   readFile: (path) => fs.readFileSync(path),
   writeFile: (path, content) => fs.writeFileSync(path, content),

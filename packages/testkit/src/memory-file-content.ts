@@ -31,6 +31,13 @@ export class MemoryFileContent {
     return Buffer.from(this.#durable.bytes())
   }
 
+  /** The content that a successful sync would make durable. */
+  copyWrittenBack(): Buffer {
+    const written = this.#durable.clone()
+    for (const change of this.#unsynced) written.apply(change)
+    return written.bytes()
+  }
+
   read(target: Buffer, targetOffset: number, length: number, position: number): number {
     const end = Math.min(position + length, this.#cached.size)
     if (position >= end) return 0

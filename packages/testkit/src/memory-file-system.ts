@@ -15,7 +15,11 @@ export interface MemoryFileSystemOptions {
   readonly capacityBytes?: number
   /** How long `File.sync` and `syncDirectoryInBackground` take; needs a scheduler. */
   readonly syncDelayMs?: number
+  readonly hasDirectReads?: boolean
 }
+
+/** Simulated logs are small. */
+const DIRECT_BYTES_MIN = 16
 
 /** Paths are absolute or relative to the root. `.` and `..` are not supported. */
 export class MemoryFileSystem implements FileSystem {
@@ -93,6 +97,21 @@ export class MemoryFileSystem implements FileSystem {
   /** Silently corrupts bytes of a file. */
   corrupt(path: string, position: number, bytes: Uint8Array): void {
     this.#fileAt(path).corrupt(position, bytes)
+  }
+
+  get directReads(): FileSystem['directReads'] {
+    if (this.#options.hasDirectReads !== true) return undefined
+    return {
+      bytesMin: DIRECT_BYTES_MIN,
+      open: (path) => {
+        const stored = this.#fileAt(path).copyWrittenBack()
+        return {
+          readSync: (target, offset, length, position) =>
+            stored.subarray(position, position + length).copy(target, offset),
+          close: () => {},
+        }
+      },
+    }
   }
 
   open(path: string, mode: FileMode): File {

@@ -45,7 +45,7 @@ export interface Machine {
 }
 
 /** Creates a host with empty disks and no running process. */
-export function createMachine(id: NodeId, disk: SwarmOptions['disk'], world: World): Machine {
+export function createMachine(id: NodeId, { disk, link }: SwarmOptions, world: World): Machine {
   const { scheduler } = world
   const random = world.random(`machine-${id}`)
   const extraDelayMs = (usualMsMax: number): number => {
@@ -60,7 +60,8 @@ export function createMachine(id: NodeId, disk: SwarmOptions['disk'], world: Wor
     diskClock,
     storeClock,
     disk: new MemoryFileSystem(
-      { syncDelayMs: disk.syncMs, capacityBytes: disk.capacityBytes },
+      // The other seeds stand for file systems without direct reads, and keep their recorded course.
+      { syncDelayMs: disk.syncMs, capacityBytes: disk.capacityBytes, hasDirectReads: link !== null },
       { scheduler: diskClock },
     ),
     store: createStore(disk, storeClock),

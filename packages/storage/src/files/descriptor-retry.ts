@@ -17,6 +17,10 @@ export class DescriptorRetryFileSystem implements FileSystem {
     this.#makeRoom = makeRoom
   }
 
+  get directReads(): FileSystem['directReads'] {
+    return this.#disk.directReads
+  }
+
   open: FileSystem['open'] = (path, mode) => this.#retried(() => this.#disk.open(path, mode))
   readFile: FileSystem['readFile'] = (path) => this.#retried(() => this.#disk.readFile(path))
   writeFile: FileSystem['writeFile'] = (path, content) => this.#retried(() => this.#disk.writeFile(path, content))

@@ -33,6 +33,10 @@ export class SpaceGuardFileSystem implements FileSystem {
     this.#makeRoom(0)
   }
 
+  get directReads(): FileSystem['directReads'] {
+    return this.#disk.directReads
+  }
+
   open: FileSystem['open'] = (path, mode) => {
     const file = this.#write(path, 0, () => this.#disk.open(path, mode))
     return mode === 'read' ? file : new GuardedFile(file, this.#write)

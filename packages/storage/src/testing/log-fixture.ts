@@ -19,6 +19,8 @@ export interface LogFixtureOptions {
   readonly wallMsAtStart?: number
   readonly seed?: number
   readonly capacityBytes?: number
+  /** By default, even seeds have direct reads. */
+  readonly hasDirectReads?: boolean
 }
 
 export class LogFixture {
@@ -36,7 +38,11 @@ export class LogFixture {
     this.#options = options
     this.scheduler = new VirtualScheduler({ wallMsAtStart: options.wallMsAtStart ?? 1_700_000_500_000 })
     this.fs = new MemoryFileSystem(
-      { syncDelayMs: 1, capacityBytes: options.capacityBytes ?? 2 ** 40 },
+      {
+        syncDelayMs: 1,
+        capacityBytes: options.capacityBytes ?? 2 ** 40,
+        hasDirectReads: options.hasDirectReads ?? (options.seed ?? 1) % 2 === 0,
+      },
       { scheduler: this.scheduler },
     )
     this.random = seededRandom(options.seed ?? 1)

@@ -37,6 +37,10 @@ export class ProcessFileSystem implements FileSystem {
     this.#events = events
   }
 
+  get directReads(): FileSystem['directReads'] {
+    return this.#disk.directReads
+  }
+
   open(path: string, mode: FileMode): File {
     if (mode === 'create') this.#change('open', path)
     else this.#enter(path)

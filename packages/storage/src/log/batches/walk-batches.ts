@@ -24,7 +24,12 @@ export type AcceptedBytes = (bytes: Buffer, position: number) => void
  * Visits complete batches from `range.start`. Stops before the first batch that is partial, malformed or rejected by
  * the visitor.
  */
-export function walkBatches(file: File, range: WalkRange, visit: BatchVisitor, onAccepted?: AcceptedBytes): WalkEnd {
+export function walkBatches(
+  file: Pick<File, 'readSync'>,
+  range: WalkRange,
+  visit: BatchVisitor,
+  onAccepted?: AcceptedBytes,
+): WalkEnd {
   let chunk = Buffer.allocUnsafe(Math.max(1, Math.min(CHUNK_BYTES, range.end - range.start)))
   let chunkStart = range.start
   let chunkLength = 0

@@ -52,7 +52,7 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   const segments = found ?? new SegmentList([createSegment(options.logStartOffset, options, ports)])
   const startMin = segments.first.baseOffset
   const logStartOffset = Math.max(options.logStartOffset, startMin)
-  const verified = new VerifiedTail(options.recoveryPoint)
+  const verified = new VerifiedTail(options.recoveryPoint, ports.fs.directReads)
   const recovered = await recoverTail({ segments, epochs: known.epochs, verified }, options, ports)
   const { trustedBelow } = recovered
   const corrupt = [...placesOfMissing(recreated, segments), ...recovered.corrupt]

@@ -5,7 +5,9 @@ import { RELATIVE_OFFSET_MAX } from '../index/offset-index.ts'
 import type { OffsetPosition } from '../index/offset-index.ts'
 import type { Segment } from '../segment/segment.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
-import type { AcceptedBytes, BatchVisitor, WalkEnd } from '../batches/walk-batches.ts'
+import type { BatchVisitor, WalkEnd, WalkRange } from '../batches/walk-batches.ts'
+
+export type BatchWalk = (file: File, range: WalkRange, visit: BatchVisitor) => WalkEnd
 
 interface KeptRange {
   readonly start: number
@@ -25,8 +27,8 @@ export interface ResumeOptions {
   /** Validates each batch. Returns an error message, or null. */
   readonly check: (batch: BatchView) => string | null
   readonly onBatch: (batch: BatchView) => void
-  /** Receives the accepted batches after the last corrupt range. */
-  readonly onAccepted?: AcceptedBytes | undefined
+  /** Reads the batches after the last corrupt range. The default is `walkBatches`. */
+  readonly walk?: BatchWalk | undefined
   /** Corrupt ranges that stay in the segment, in ascending order and after the trusted index entries. */
   readonly corrupt?: readonly KeptRange[]
 }
@@ -65,7 +67,7 @@ export function resumeSegment(segment: Segment, file: File, options: ResumeOptio
     from = range.end
     nextOffset = range.endOffset
   }
-  const end = walkBatches(file, { start: from, end: options.endPosition }, visit, options.onAccepted)
+  const end = (options.walk ?? walkBatches)(file, { start: from, end: options.endPosition }, visit)
   // The indexed batch is invalid, so the earlier index entries cannot be trusted either.
   if (entry !== null && end.position === start) return resumeSegment(segment, file, { ...options, trustBelowOffset: 0 })
   segment.dropSealFrom(Math.min(nextOffset, options.trustBelowOffset))

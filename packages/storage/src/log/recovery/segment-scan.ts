@@ -2,11 +2,10 @@
 import type { File } from '@kavka/kernel'
 import { batchChecker } from '../batches/batch-checker.ts'
 import type { BatchView } from '../batches/batch-view.ts'
-import type { AcceptedBytes } from '../batches/walk-batches.ts'
 import { surveyAtOnce } from '../corruption/segment-survey.ts'
 import type { Segment } from '../segment/segment.ts'
 import { resumeSegment } from './segment-recovery.ts'
-import type { Resumed } from './segment-recovery.ts'
+import type { BatchWalk, Resumed } from './segment-recovery.ts'
 import { classifyRanges } from './torn-writes.ts'
 import type { DurabilityEvidence, RecoveredRanges } from './torn-writes.ts'
 
@@ -21,8 +20,8 @@ export interface ScanOptions extends DurabilityEvidence {
   readonly isCompacted: boolean
   readonly indexIntervalBytes: number
   readonly onBatch: (batch: BatchView) => void
-  /** Receives the batches before the first invalid one. */
-  readonly onVerified?: AcceptedBytes
+  /** Reads the batches before the first invalid one. */
+  readonly walk?: BatchWalk
 }
 
 export interface ScannedSegment extends RecoveredRanges {
@@ -39,7 +38,7 @@ export function scanSegment(segment: Segment, file: File, options: ScanOptions):
     endPosition: sizeBytes,
     trustBelowOffset: recoveryPoint,
     check: batchChecker(offsetMin),
-    onAccepted: options.onVerified,
+    walk: options.walk,
     onBatch: (batch) => {
       gaps.note(batch, segment)
       options.onBatch(batch)

@@ -98,7 +98,8 @@ class TailRecovery {
       const segment = all[index]!
       const nextBaseOffset = all[index + 1]?.baseOffset ?? null
       const sizeBytes = this.#ports.fs.sizeBytes(segment.logPath)
-      await this.#ports.readAhead.fetch(segment.logPath, { start: this.#trustedPosition(segment), end: sizeBytes })
+      const unverified = { start: this.#trustedPosition(segment), end: sizeBytes }
+      await this.#ports.readAhead.fetch(segment.logPath, this.#verified.cachedPartOf(segment, unverified))
       const indexedEnd = this.#indexedEnd(segment)
       const scanned = this.#scanSegment(segment, { sizeBytes, offsetMin: logEndOffset, nextBaseOffset })
       const { nextOffset, tail } = scanned
@@ -134,7 +135,7 @@ class TailRecovery {
       isCompacted: cleanedEndOffset !== null,
       indexIntervalBytes,
       onBatch: (batch) => noteEpoch(this.#epochs, batch),
-      onVerified: (bytes, position) => this.#verified.add(segment, file, bytes, position),
+      walk: this.#verified.walkOf(segment),
     })
     if (scanned.corrupt.length === 0) dropTornAborted(segment, file)
     else this.#verified.forget(segment)

@@ -1,5 +1,6 @@
 import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch } from '@kavka/protocol'
+import { offsetFileName } from '../../files/log-directory-names.ts'
 import { LogFixture } from '../../testing/log-fixture.ts'
 import type { DiskLog } from '../disk-log.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -35,7 +36,7 @@ function countBytes({ fs }: LogFixture): { read: number; written: number } {
   return counts
 }
 
-test('recovery reads an unsynced tail once, rewrites all of it and restores its producers', async () => {
+test('without direct reads, recovery reads an unsynced tail once, rewrites all of it and restores its producers', async () => {
   const fixture = new LogFixture({ config: { flushMessages: Number.MAX_SAFE_INTEGER } })
   const log = await fixture.log()
   for (let sequence = 0; sequence < 300; sequence++) append(log, sequence)
@@ -51,6 +52,36 @@ test('recovery reads an unsynced tail once, rewrites all of it and restores its 
     'appended',
   ])
 })
+
+test.each([
+  { failsAfter: null, rewritten: 1 },
+  { failsAfter: 6, rewritten: 4 },
+])(
+  'with direct reads, recovery rewrites only the last batch and what a failed sync has left (%j)',
+  async ({ failsAfter, rewritten }) => {
+    const fixture = new LogFixture({ hasDirectReads: true, config: { flushMessages: Number.MAX_SAFE_INTEGER } })
+    const log = await fixture.log()
+    const path = `${log.directory}/${offsetFileName(0, '.log')}`
+    const file = fixture.fs.open(path, 'read-write')
+    for (let sequence = 0; sequence < 10; sequence++) {
+      if (sequence === failsAfter) file.syncSync()
+      append(log, sequence)
+      await fixture.settle()
+      if (sequence !== failsAfter) continue
+      const lift = fixture.fs.inject({ operation: 'sync', code: 'EIO', pathIncludes: path })
+      expect(() => file.syncSync()).toThrow('EIO')
+      lift()
+    }
+    const written = fixture.fs.peek(path)
+    fixture.kill()
+    const counts = countBytes(fixture)
+    const recovered = await fixture.log()
+    await fixture.settle()
+    expect(counts.written).toBe((rewritten * written.length) / 10)
+    expect(fixture.fs.peekDurable(path).equals(written)).toBe(true)
+    expect(append(recovered, 5).kind).toBe('duplicate')
+  },
+)
 
 test('recovery rewrites nothing below the recovery point', async () => {
   const fixture = new LogFixture()

@@ -1,13 +1,16 @@
 /**
- * Lets recovery read the tail of a log once. While the batches are verified, this class rewrites them (see
- * `write-again.ts`) and keeps their input for the producer state. The later steps read a segment again only if it has
- * corruption or too many batches.
+ * Lets recovery read the tail of a log once. Batches that are verified directly on the disk need no rewrite (see
+ * `write-again.ts`). The others are rewritten while they are verified. This class also keeps their input for the producer
+ * state, so the later steps read a segment again only if it has corruption or too many batches.
  */
-import type { File } from '@kavka/kernel'
+import type { DirectFile, DirectReads, File } from '@kavka/kernel'
 import { BatchView } from '../batches/batch-view.ts'
+import { walkBatches } from '../batches/walk-batches.ts'
+import type { WalkRange } from '../batches/walk-batches.ts'
 import type { ProducerBatch, TransactionMarker } from '../producers/producer-state.ts'
 import { producerBatchOf, transactionMarkerOf } from '../producers/transaction-markers.ts'
 import type { Segment } from '../segment/segment.ts'
+import type { BatchWalk } from './segment-recovery.ts'
 
 /** Limits the memory per log to a few tens of MB. A GiB of 16 KiB batches needs a third of it. */
 export const KEPT_BATCHES_MAX = 200_000
@@ -30,15 +33,34 @@ interface VerifiedRange {
 
 export class VerifiedTail {
   readonly #recoveryPoint: number
+  readonly #directReads: DirectReads | undefined
   readonly #ranges = new Map<Segment, VerifiedRange>()
   #keptBatches = 0
 
-  constructor(recoveryPoint: number) {
+  constructor(recoveryPoint: number, directReads?: DirectReads) {
+    this.#directReads = directReads
     this.#recoveryPoint = recoveryPoint
   }
 
-  /** `bytes` holds whole verified batches. They follow those of the previous call for this segment. */
-  add(segment: Segment, file: File, bytes: Buffer, position: number): void {
+  /** The walk continues in the page cache at the first batch that is invalid on the disk. */
+  walkOf(segment: Segment): BatchWalk {
+    return (file, range, visit) => {
+      const start = this.#withDirectPart(
+        segment,
+        range,
+        (direct, part) => walkBatches(direct, part, visit, (bytes, at) => this.add(segment, null, bytes, at)).position,
+      )
+      return walkBatches(file, { ...range, start }, visit, (bytes, at) => this.add(segment, file, bytes, at))
+    }
+  }
+
+  /** The part of an intact range that the walk reads through the page cache. */
+  cachedPartOf(segment: Segment, range: WalkRange): WalkRange {
+    return { ...range, start: this.#withDirectPart(segment, range, (_, { end }) => end) }
+  }
+
+  /** `bytes` holds the segment's next verified batches. `file` is null if they were read directly from the disk. */
+  add(segment: Segment, file: File | null, bytes: Buffer, position: number): void {
     const range: VerifiedRange = this.#ranges.get(segment) ?? { start: position, end: position, inputs: [] }
     this.#ranges.set(segment, range)
     let lastOffset = -1
@@ -50,7 +72,7 @@ export class VerifiedTail {
       if (++this.#keptBatches > KEPT_BATCHES_MAX) range.inputs = null
       range.inputs?.push(producerInputOf(batch))
     }
-    if (lastOffset >= this.#recoveryPoint) file.writevSync([bytes], position)
+    if (lastOffset >= this.#recoveryPoint) file?.writevSync([bytes], position)
     range.end += bytes.length
   }
 
@@ -67,5 +89,24 @@ export class VerifiedTail {
   /** Returns null if the segment must be read again. The result can begin before `start`. */
   producerInputs(segment: Segment, start: number): readonly ProducerInput[] | null {
     return this.covers(segment, start) ? this.#ranges.get(segment)!.inputs : null
+  }
+
+  /**
+   * Returns the result of `use`, or the start if no part can be read directly. That part excludes the last pages: after a
+   * truncation and a failed sync, the disk can have valid older batches there.
+   */
+  #withDirectPart(
+    { logPath }: Segment,
+    { start, end }: WalkRange,
+    use: (file: DirectFile, part: WalkRange) => number,
+  ): number {
+    const reads = this.#directReads
+    if (reads === undefined || end - start < 2 * reads.bytesMin) return start
+    const file = reads.open(logPath)
+    try {
+      return file === null ? start : use(file, { start, end: end - reads.bytesMin })
+    } finally {
+      file?.close()
+    }
   }
 }
