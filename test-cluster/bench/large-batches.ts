@@ -1,5 +1,6 @@
-// `npm run bench -- stalls [--seconds N --only TEXT --synced --log-dir DIR --kavka PATH]`: measures the longest
-// event-loop stall of a node and the latency of a bystander while large batches arrive. `--synced` syncs those batches.
+// `npm run bench -- stalls [--seconds N --only TEXT --synced --flush-messages N --log-dir DIR --kavka PATH]`:
+// measures the longest event-loop stall of a node and the latency of a bystander while large batches arrive.
+// `--synced` syncs every batch, and `--flush-messages` every N records.
 // DIR is an empty directory on the disk to test, and PATH is the `kavka.cjs` of another build.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -14,11 +15,13 @@ import { usageOf } from './process-usage.ts'
 import { produceLoad } from './produce-load.ts'
 import { StallProbe } from './stall-probe.ts'
 
+const UNSYNCED = { 'flush.messages': '9223372036854775807' }
 const { values } = parseArgs({
   options: {
     seconds: { type: 'string', default: '4' },
     only: { type: 'string', default: '' },
     synced: { type: 'boolean', default: false },
+    'flush-messages': { type: 'string', default: UNSYNCED['flush.messages'] },
     'log-dir': { type: 'string' },
     kavka: { type: 'string', default: kavkaCommand },
   },
@@ -26,7 +29,6 @@ const { values } = parseArgs({
 const seconds = Number(values.seconds)
 if (!(seconds > 0)) throw new Error('--seconds must be a positive number')
 const WARM_UP_SECONDS = 1
-const UNSYNCED = { 'flush.messages': '9223372036854775807' }
 
 interface Load {
   readonly name: string
@@ -63,7 +65,10 @@ const client = new ClusterClient(cluster.bootstrap)
 const node = cluster.nodes[0]!
 
 async function measure(load: Load, topic: string): Promise<void> {
-  const configs = { ...(values.synced ? {} : UNSYNCED), 'compression.type': load.topicCodec ?? 'producer' }
+  const configs = {
+    'flush.messages': values.synced ? '1' : values['flush-messages'],
+    'compression.type': load.topicCodec ?? 'producer',
+  }
   await client.createTopic(topic, { partitions: 2, replicationFactor: 1, configs })
   const options = { bootstrap: cluster.bootstrap, topic, batch: batchOf(load), acks: -1, inFlight: 5 } as const
   await produceLoad({ ...options, seconds: WARM_UP_SECONDS })

@@ -75,7 +75,7 @@ export const topicConfigKeys = {
     ...topic,
     default: 1,
     min: 1,
-    doc: 'Number of records after which the log is synced to disk. 1 syncs before a write is acknowledged. 9223372036854775807 relies on the page cache.',
+    doc: 'Number of records after which the log is synced to disk. 1 syncs before a write is acknowledged. Otherwise acknowledgments wait while twice as many records are unsynced. 9223372036854775807 relies on the page cache.',
   }),
   flushMs: long('flush.ms', {
     ...topic,

@@ -162,7 +162,7 @@ export class LogState {
   }
 
   get durableEndOffset(): number {
-    const end = this.isSyncedByRecord ? this.writer.syncedEndOffset : this.writer.writtenEndOffset
+    const end = this.isSyncedByRecord ? this.writer.syncedEndOffset : this.writer.pacedEndOffset
     return Math.min(end, this.logEndOffset)
   }
 

@@ -64,6 +64,7 @@ export class LogWriter implements SyncedLog {
   #stagedEndOffset: number
   #writtenEndOffset: number
   #syncedEndOffset: number
+  #pacedEndOffset: number
   /** Log files written since the last sync began. */
   #dirtySegments: Segment[] = []
   /** Sealed indexes and snapshots that the next sync must cover. */
@@ -83,6 +84,7 @@ export class LogWriter implements SyncedLog {
     this.#log = log
     this.#stagedEndOffset = options.endOffset
     this.#writtenEndOffset = options.endOffset
+    this.#pacedEndOffset = options.endOffset
     this.#syncedEndOffset = options.syncedEndOffset
     this.#ports = ports
     this.#lastSyncMs = ports.scheduler.monotonicMs()
@@ -91,6 +93,14 @@ export class LogWriter implements SyncedLog {
   /** The log is written to the page cache up to this offset. */
   get writtenEndOffset(): number {
     return this.#writtenEndOffset
+  }
+
+  /**
+   * Follows the written end, but waits while twice `flush.messages` records are unsynced. Producers then cannot outrun
+   * the disk, which would make the kernel block the writes of the event loop.
+   */
+  get pacedEndOffset(): number {
+    return Math.max(this.#pacedEndOffset, this.#syncedEndOffset)
   }
 
   /** The log is durable up to this offset, including the indexes and snapshots of all earlier segments. */
@@ -184,6 +194,7 @@ export class LogWriter implements SyncedLog {
       return false
     }
     this.#writtenEndOffset = this.#stagedEndOffset
+    this.#pace()
     this.#log.notifyDurable()
     return true
   }
@@ -227,6 +238,7 @@ export class LogWriter implements SyncedLog {
     this.#generation++
     this.#stagedEndOffset = endOffset
     this.#writtenEndOffset = endOffset
+    this.#pacedEndOffset = endOffset
     this.#syncedEndOffset = Math.min(this.#syncedEndOffset, endOffset)
     // An in-flight sync does not count after a truncation, and no further append may arrive to trigger another.
     if (this.#isSyncDue) this.requestSync()
@@ -277,10 +289,16 @@ export class LogWriter implements SyncedLog {
     const isSynced = this.#ports.logDirectory.failure === null
     if (isSynced) {
       if (generation === this.#generation && target > this.#syncedEndOffset) this.#syncedEndOffset = target
+      this.#pace()
       this.#log.notifyDurable()
       if (this.#syncAgain) this.requestSync()
     }
     for (const resolve of this.#onSyncEnded.splice(0)) resolve()
+  }
+
+  #pace(): void {
+    if (this.#writtenEndOffset - this.#syncedEndOffset < 2 * this.#log.config.flushMessages)
+      this.#pacedEndOffset = this.#writtenEndOffset
   }
 
   /** Syncs everything that is dirty. Later changes are left for the next sync. */

@@ -59,7 +59,7 @@ export class OwnedLog {
       config: {
         segmentBytes: random.below(3) > 0 ? 1_500 : 6_000,
         indexIntervalBytes: 200,
-        flushMessages: seed % 5 === 0 ? Number.MAX_SAFE_INTEGER : 1,
+        flushMessages: seed % 35 === 0 ? 2 : seed % 5 === 0 ? Number.MAX_SAFE_INTEGER : 1,
         fileDeleteDelayMs: 5,
         retentionMs: seed % 6 === 0 ? EXPIRED_MS : -1,
       },
