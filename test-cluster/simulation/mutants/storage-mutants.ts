@@ -20,13 +20,13 @@ export const storageMutants: readonly Mutant[] = [
   },
   {
     name: 'sequences are not checked',
-    file: `${storage}/log/producers/producer-state.ts`,
+    file: `${storage}/log/producers/producer-checks.ts`,
     find: 'if (batch.firstSequence === sequenceAfter(lastSequence, 1)) return null',
     replace: 'if (batch.firstSequence >= 0) return null',
   },
   {
     name: 'duplicates are not recognized',
-    file: `${storage}/log/producers/producer-state.ts`,
+    file: `${storage}/log/producers/producer-entry.ts`,
     find: 'return entry.batches.find(isSame) ?? null',
     replace: 'return entry.batches.find((kept) => isSame(kept) && kept.lastOffset < 0) ?? null',
   },
@@ -82,7 +82,7 @@ export const storageMutants: readonly Mutant[] = [
   {
     name: 'an older producer epoch is accepted',
     seed: 26,
-    file: `${storage}/log/producers/producer-state.ts`,
+    file: `${storage}/log/producers/producer-checks.ts`,
     find: '    if (entry === undefined || batch.producerEpoch >= entry.producerEpoch) return null\n',
     replace: '    if (entry === undefined || batch.producerEpoch >= 0) return null\n',
   },

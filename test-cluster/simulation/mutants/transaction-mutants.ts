@@ -147,7 +147,7 @@ export const transactionMutants: readonly Mutant[] = [
     name: 'a marker ends a transaction of its own epoch',
     seed: 150,
     takes,
-    file: `${storage}/producers/producer-state.ts`,
+    file: `${storage}/producers/producer-checks.ts`,
     find: '    if (\n      transactionVersion >= TRANSACTION_VERSION_EPOCH_BUMP &&\n      batch.producerEpoch <= entry.producerEpoch &&\n      !isRetry\n    ) {\n',
     replace:
       '    if (transactionVersion >= TRANSACTION_VERSION_EPOCH_BUMP && batch.producerEpoch < entry.producerEpoch && !isRetry) {\n',

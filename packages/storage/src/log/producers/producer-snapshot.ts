@@ -5,7 +5,7 @@
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { crc32c, int64At, writeInt64At } from '@kavka/protocol'
-import { NO_SEQUENCE } from './producer-state.ts'
+import { NO_SEQUENCE } from './producer-entry.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 
 const VERSION = 1

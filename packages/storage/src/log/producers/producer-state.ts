@@ -4,35 +4,15 @@
  * and the batches after it.
  */
 import { assert } from '@kavka/kernel'
-import { ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { AppendOrigin, ProducerStateView } from '../../partition-log.ts'
-import type { RememberedBatch, ProducerEntry } from './producer-entry.ts'
+import { ProducerChecks } from './producer-checks.ts'
+import type { ProducerVerdict } from './producer-checks.ts'
+import { NO_EPOCH, NO_SEQUENCE, rememberedBatch } from './producer-entry.ts'
+import type { ProducerBatch, ProducerEntry, RememberedBatch, TransactionMarker } from './producer-entry.ts'
 
 /** Duplicates are detected among this many batches per producer, which is the clients' limit of in-flight requests. */
 export const BATCHES_KEPT_MAX = 5
-const SEQUENCE_MAX = 0x7fff_ffff
-export const NO_SEQUENCE = -1
-export const NO_EPOCH = -1
-const TRANSACTION_VERSION_EPOCH_BUMP = 2
-
-/** The parts of a batch header that matter here. */
-export interface ProducerBatch {
-  readonly producerId: number
-  readonly producerEpoch: number
-  readonly firstSequence: number
-  readonly firstOffset: number
-  readonly lastOffset: number
-  /** Log-append time or the largest record timestamp. */
-  readonly timestampMs: number
-  readonly isTransactional: boolean
-}
-
-/** The content of a transaction marker batch, which has exactly one record. */
-export interface TransactionMarker {
-  readonly outcome: 'commit' | 'abort'
-  readonly coordinatorEpoch: number
-}
 
 export interface CompletedTransaction {
   readonly producerId: number
@@ -42,15 +22,8 @@ export interface CompletedTransaction {
   readonly outcome: 'commit' | 'abort'
 }
 
-export type ProducerVerdict =
-  | { readonly kind: 'next' }
-  | { readonly kind: 'duplicate'; readonly batch: RememberedBatch }
-  | { readonly kind: 'refused'; readonly errorCode: number; readonly message: string }
-
-const NEXT: ProducerVerdict = { kind: 'next' }
-
 export class ProducerState {
-  readonly #partition: string
+  readonly #checks: ProducerChecks
   readonly #producers = new Map<number, ProducerEntry>()
   /**
    * Maps each producer ID to the first offset of its open transaction. The entries are in ascending offset order,
@@ -75,7 +48,7 @@ export class ProducerState {
 
   /** `partition` only appears in messages. */
   constructor(partition: string) {
-    this.#partition = partition
+    this.#checks = new ProducerChecks(partition)
   }
 
   get endOffset(): Offset {
@@ -157,23 +130,7 @@ export class ProducerState {
     origin: AppendOrigin,
     transactionVersion: number,
   ): ProducerVerdict {
-    const entry = this.#producers.get(batch.producerId)
-    if (marker !== null) return this.#checkMarker(batch, marker, entry, transactionVersion)
-    if (origin === 'client') {
-      const duplicate = entry === undefined ? null : findDuplicate(entry, batch)
-      if (duplicate !== null) return { kind: 'duplicate', batch: duplicate }
-    }
-    const epochRejection = this.#checkDataEpoch(batch, entry)
-    if (epochRejection !== null) return epochRejection
-    const sequenceRejection = origin === 'client' ? this.#checkSequence(batch, entry, transactionVersion) : null
-    if (sequenceRejection !== null) return sequenceRejection
-    if (entry !== undefined && entry.transactionStartOffset !== null && !batch.isTransactional) {
-      return refused(
-        ErrorCode.INVALID_TXN_STATE,
-        `Expected transactional write from producer ${batch.producerId} at offset ${batch.firstOffset} in partition ${this.#partition}`,
-      )
-    }
-    return NEXT
+    return this.#checks.check(batch, marker, this.#producers.get(batch.producerId), origin, transactionVersion)
   }
 
   /** Applies an appended batch. Returns the completed transaction if the batch is a marker that ends one. */
@@ -277,79 +234,6 @@ export class ProducerState {
       if (transactionStartOffset === null) this.#producers.delete(producerId)
   }
 
-  #checkMarker(
-    batch: ProducerBatch,
-    marker: TransactionMarker,
-    entry: ProducerEntry | undefined,
-    transactionVersion: number,
-  ): ProducerVerdict {
-    if (entry === undefined) return NEXT
-    const where = `${batch.producerId} at offset ${batch.firstOffset} in ${this.#partition}`
-    const isRetry = entry.transactionStartOffset === null && batch.producerEpoch === entry.producerEpoch
-    if (
-      transactionVersion >= TRANSACTION_VERSION_EPOCH_BUMP &&
-      batch.producerEpoch <= entry.producerEpoch &&
-      !isRetry
-    ) {
-      return refused(
-        ErrorCode.INVALID_PRODUCER_EPOCH,
-        `Epoch of producer ${where} is ${batch.producerEpoch}, which is <= the last seen epoch ${entry.producerEpoch} (TV2)`,
-      )
-    }
-    if (batch.producerEpoch < entry.producerEpoch) {
-      return refused(
-        ErrorCode.INVALID_PRODUCER_EPOCH,
-        `Epoch of producer ${where} is ${batch.producerEpoch}, which is < the last seen epoch ${entry.producerEpoch} (TV${transactionVersion})`,
-      )
-    }
-    if (marker.coordinatorEpoch < entry.coordinatorEpoch) {
-      return refused(
-        ErrorCode.TRANSACTION_COORDINATOR_FENCED,
-        `Invalid coordinator epoch for producerId ${where}: ${marker.coordinatorEpoch} (zombie), ${entry.coordinatorEpoch} (current)`,
-      )
-    }
-    return NEXT
-  }
-
-  #checkDataEpoch(batch: ProducerBatch, entry: ProducerEntry | undefined): ProducerVerdict | null {
-    if (entry === undefined || batch.producerEpoch >= entry.producerEpoch) return null
-    return refused(
-      ErrorCode.INVALID_PRODUCER_EPOCH,
-      `Epoch of producer ${batch.producerId} at offset ${batch.firstOffset} in ${this.#partition} is ${batch.producerEpoch}, which is smaller than the last seen epoch ${entry.producerEpoch}`,
-    )
-  }
-
-  #checkSequence(
-    batch: ProducerBatch,
-    entry: ProducerEntry | undefined,
-    transactionVersion: number,
-  ): ProducerVerdict | null {
-    const where = `producer ${batch.producerId} at offset ${batch.firstOffset} in partition ${this.#partition}`
-    if (entry === undefined || entry.producerEpoch === NO_EPOCH) {
-      // KIP-890: a producer that bumps its epoch per transaction must start at sequence 0. Any other value indicates a
-      // lost batch.
-      const mustStartAtZero = batch.isTransactional && transactionVersion >= TRANSACTION_VERSION_EPOCH_BUMP
-      if (!mustStartAtZero || batch.firstSequence === 0) return null
-      return refused(
-        ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-        `Invalid sequence number for ${where}: ${batch.firstSequence} (incoming seq. number), expected 0 of a producer without state`,
-      )
-    }
-    if (batch.producerEpoch !== entry.producerEpoch) {
-      if (batch.firstSequence === 0) return null
-      return refused(
-        ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-        `Invalid sequence number for new epoch of ${where}: ${batch.producerEpoch} (request epoch), ${batch.firstSequence} (seq. number), ${entry.producerEpoch} (current producer epoch)`,
-      )
-    }
-    const lastSequence = entry.batches.at(-1)?.lastSequence ?? NO_SEQUENCE
-    if (batch.firstSequence === sequenceAfter(lastSequence, 1)) return null
-    return refused(
-      ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
-      `Out of order sequence number for ${where}: ${batch.firstSequence} (incoming seq. number), ${lastSequence} (current end sequence number)`,
-    )
-  }
-
   #applyMarker(entry: ProducerEntry, batch: ProducerBatch, marker: TransactionMarker): CompletedTransaction | null {
     this.#adoptEpoch(entry, batch.producerEpoch)
     entry.coordinatorEpoch = marker.coordinatorEpoch
@@ -397,36 +281,11 @@ export class ProducerState {
   }
 
   #earliestOpenExcept(producerId: number | null): number | null {
+    if (this.#openTransactions.size === 0) return null
     for (const [openProducerId, firstOffset] of this.#openTransactions)
       if (openProducerId !== producerId) return firstOffset
     return null
   }
-}
-
-export function rememberedBatch({
-  firstSequence,
-  firstOffset,
-  lastOffset,
-  timestampMs,
-}: ProducerBatch): RememberedBatch {
-  const offsetDelta = lastOffset - firstOffset
-  return { lastSequence: lastSequenceOf(firstSequence, offsetDelta), lastOffset, offsetDelta, timestampMs }
-}
-
-/** Sequences wrap from 2^31-1 to 0 (KIP-98); a coordinator's batches have none. */
-function lastSequenceOf(firstSequence: number, offsetDelta: number): number {
-  return firstSequence < 0 ? NO_SEQUENCE : sequenceAfter(firstSequence, offsetDelta)
-}
-
-function sequenceAfter(sequence: number, increment: number): number {
-  const next = sequence + increment
-  return next > SEQUENCE_MAX ? next - SEQUENCE_MAX - 1 : next
-}
-
-/** The inverse of `sequenceAfter`. Returns the first sequence number of a batch that ends at `lastSequence`. */
-function sequenceBefore(lastSequence: number, decrement: number): number {
-  const first = lastSequence - decrement
-  return first < 0 ? first + SEQUENCE_MAX + 1 : first
 }
 
 function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: number): boolean {
@@ -436,16 +295,4 @@ function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: number): b
 /** Returns the last offset that the producer wrote. */
 function lastWriteOf({ batches }: ProducerEntry): number {
   return batches.at(-1)?.lastOffset ?? -1
-}
-
-function findDuplicate(entry: ProducerEntry, batch: ProducerBatch): RememberedBatch | null {
-  if (entry.producerEpoch !== batch.producerEpoch) return null
-  const lastSequence = lastSequenceOf(batch.firstSequence, batch.lastOffset - batch.firstOffset)
-  const isSame = (kept: RememberedBatch): boolean =>
-    kept.lastSequence === lastSequence && sequenceBefore(kept.lastSequence, kept.offsetDelta) === batch.firstSequence
-  return entry.batches.find(isSame) ?? null
-}
-
-function refused(errorCode: number, message: string): ProducerVerdict {
-  return { kind: 'refused', errorCode, message }
 }

@@ -6,7 +6,8 @@
 import type { LogState } from '../log-state.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import type { Segment } from '../segment/segment.ts'
-import { BATCHES_KEPT_MAX, rememberedBatch } from './producer-state.ts'
+import { BATCHES_KEPT_MAX } from './producer-state.ts'
+import { rememberedBatch } from './producer-entry.ts'
 import type { ProducerEntry, RememberedBatch } from './producer-entry.ts'
 import { producerBatchOf } from './transaction-markers.ts'
 

@@ -1,7 +1,7 @@
 /** Extracts producer state input from a batch. Pure. */
 import { DecodeError, openRecords, readControlRecord } from '@kavka/protocol'
 import type { BatchView } from '../batches/batch-view.ts'
-import type { ProducerBatch, TransactionMarker } from './producer-state.ts'
+import type { ProducerBatch, TransactionMarker } from './producer-entry.ts'
 
 /** Pass `firstOffset` if the batch has not been assigned its offsets yet. */
 export function producerBatchOf(batch: BatchView, firstOffset: number = batch.baseOffset): ProducerBatch {

@@ -4,7 +4,7 @@
  */
 import type { BatchView } from '../../batches/batch-view.ts'
 import type { AbortedTransactionEntry } from '../../index/transaction-index.ts'
-import type { TransactionMarker } from '../../producers/producer-state.ts'
+import type { TransactionMarker } from '../../producers/producer-entry.ts'
 
 interface OngoingAborted {
   readonly entry: AbortedTransactionEntry

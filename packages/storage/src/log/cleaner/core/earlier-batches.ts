@@ -4,7 +4,8 @@
  * batches before compaction starts. Like `recall-batches.ts`, it scans the segments from newest to oldest.
  */
 import type { BatchView } from '../../batches/batch-view.ts'
-import { BATCHES_KEPT_MAX, rememberedBatch } from '../../producers/producer-state.ts'
+import { BATCHES_KEPT_MAX } from '../../producers/producer-state.ts'
+import { rememberedBatch } from '../../producers/producer-entry.ts'
 import type { RememberedBatch } from '../../producers/producer-entry.ts'
 import { LOOK_BACK_BYTES_MAX } from '../../producers/recall-batches.ts'
 import { producerBatchOf } from '../../producers/transaction-markers.ts'
