@@ -13,6 +13,8 @@ export interface FramingFailure {
 
 export interface FrameAssemblerOptions {
   readonly frameBytesMax: number
+  /** Replaces `TRUSTED_LENGTH_BYTES_MAX`. */
+  readonly trustedBytesMax?: number
 }
 
 const LENGTH_BYTES = 4
@@ -29,6 +31,7 @@ const TRUSTED_LENGTH_BYTES_MAX = 4 * 1024 * 1024
 
 export class FrameAssembler {
   #frameBytesMax: number
+  readonly #trustedBytesMax: number
   readonly #lengthBytes = Buffer.alloc(LENGTH_BYTES)
   #lengthFilled = 0
   #chunk: Buffer | null = null
@@ -40,6 +43,7 @@ export class FrameAssembler {
   constructor(options: FrameAssemblerOptions) {
     assert(options.frameBytesMax > 0, 'frameBytesMax must be positive', { ...options })
     this.#frameBytesMax = options.frameBytesMax
+    this.#trustedBytesMax = options.trustedBytesMax ?? TRUSTED_LENGTH_BYTES_MAX
   }
 
   /** True while a frame is partially received. */
@@ -125,7 +129,7 @@ export class FrameAssembler {
    */
   #fillFrame(): Buffer | null {
     const chunk = this.#chunk
-    this.#frame ??= Buffer.allocUnsafeSlow(Math.min(this.#frameLength, TRUSTED_LENGTH_BYTES_MAX))
+    this.#frame ??= Buffer.allocUnsafeSlow(Math.min(this.#frameLength, this.#trustedBytesMax))
     if (chunk === null) return null
     const count = Math.min(chunk.length - this.#chunkAt, this.#frameLength - this.#frameFilled)
     this.#ensureCapacity(this.#frameFilled + count)

@@ -38,6 +38,8 @@ import type { LoginMethod } from './security/login-methods.ts'
  * limit. Both protocols are therefore detected immediately.
  */
 const RESPONSE_BYTES_MAX = 320 * 2 ** 20
+/** A full fetch response has a little more than 8 MiB. Growing its buffer would allocate and copy it twice more. */
+const PREALLOCATED_BYTES_MAX = 16 * 1024 * 1024
 /** The client re-authenticates after this fraction of the session lifetime. */
 const REAUTHENTICATION_FRACTION = 0.85
 /** Sent in ApiVersions. Brokers report client counts by software name and version. */
@@ -72,7 +74,10 @@ export class BrokerConnection {
   readonly #options: ConnectionOptions
   readonly #socket: ConnectionSocket
   readonly #responses: ResponseQueue
-  readonly #assembler = new FrameAssembler({ frameBytesMax: RESPONSE_BYTES_MAX })
+  readonly #assembler = new FrameAssembler({
+    frameBytesMax: RESPONSE_BYTES_MAX,
+    trustedBytesMax: PREALLOCATED_BYTES_MAX,
+  })
   readonly #scheduler: Scheduler
   #versions: ApiVersions | null = null
   #ended: Error | null = null
