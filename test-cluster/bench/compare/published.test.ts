@@ -5,14 +5,14 @@ import { schedule } from './schedule.ts'
 
 const parse = (...args: string[]) => parseCompareOptions(args, allMeasurements, 'somewhere')
 
-test('--publish measures three rounds, and the recovery once', () => {
+test('--publish measures three rounds, the production load twice and the recovery once', () => {
   const { action, measurements, rounds } = parse('--publish')
   const names = schedule(measurements, rounds, new Set())
     .filter(({ side }) => side === 'kavka')
     .flatMap((pass) => pass.measurements.map(({ name }) => name))
   const countOf = (name: string): number => names.filter((one) => one === name).length
   expect([action, ...['produce', 'consume-cold', 'recovery'].map(countOf)]).toEqual(['publish', 3, 3, 1])
-  expect(['production', 'transactions', 'transactions-sync'].map(countOf)).toEqual([3, 3, 3])
+  expect(['production', 'transactions', 'transactions-sync'].map(countOf)).toEqual([2, 3, 3])
   expect(() => parse('--publish', '--only', 'produce')).toThrow('--publish cannot be combined with --only')
 })
 

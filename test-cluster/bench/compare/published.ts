@@ -18,14 +18,14 @@ const BEYOND_QUICK = [
   'recovery',
 ]
 
+/** One round of each takes about as long as a round of all other measurements. */
+const FEWER_ROUNDS: Readonly<Record<string, number>> = { recovery: 1, production: 2 }
+
 export function publishedMeasurements(all: readonly Measurement[]): Measurement[] {
   assert(BEYOND_QUICK.every((name) => all.some((one) => one.name === name)))
-  return (
-    all
-      .filter(({ name, profile }) => profile === 'quick' || BEYOND_QUICK.includes(name))
-      // One round of the recovery takes as long as a round of all other measurements.
-      .map((one) => (one.name === 'recovery' ? { ...one, roundsMax: 1 } : one))
-  )
+  return all
+    .filter(({ name, profile }) => profile === 'quick' || BEYOND_QUICK.includes(name))
+    .map((one) => (one.name in FEWER_ROUNDS ? { ...one, roundsMax: FEWER_ROUNDS[one.name]! } : one))
 }
 
 /** Returns why figures from these commits (`git describe --dirty`) cannot be published, or null. */
