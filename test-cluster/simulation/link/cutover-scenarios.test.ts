@@ -1,5 +1,5 @@
 /** Scripted scenarios of promotion, failover and reversal, on the virtual clock. */
-import { deleteGroup } from '@kavka/client'
+import { commitOffsets, deleteGroup, fetchCommitted } from '@kavka/client'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { FetchResponse, NodeId, OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { offsetsIn, range, TIERED } from '../tiering/tiered-cluster.ts'
@@ -199,6 +199,23 @@ describe('reversal', () => {
       expect(await original.consume('orders')).toEqual([0, 2])
     }))
 
+  test('a failover before a compacted partition is copied again moves its committed offsets back', () =>
+    withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
+      await original.createTopic('orders', { 'cleanup.policy': 'compact' })
+      await original.produce('orders', 1, { key: 'account' })
+      await original.commit('group', 'orders', 1)
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await original.produce('orders', 3, { key: 'account' })
+      await original.until(async () => !(await original.consume('orders')).includes(0))
+      const reversal = original.link('reverse', { from: standby })
+      while (original.hosts.image.links.topics.size === 0) await original.sleep(1)
+      original.disconnect(standby)
+      await reversal
+      expect((await original.link('failover')).partitions).toMatchObject([{ cutOffset: 0 }])
+      expect(await original.committed('group', 'orders')).toBe(0)
+    }))
+
   test.each(['restart', 'new replica'])('an empty log is not rewound a second time (%s)', (cause) =>
     withTwoClusters({ source: { nodeCount: 3 } }, async (original, standby) => {
       await original.fill('orders', 1, {}, [2, 3])
@@ -284,6 +301,21 @@ describe('reversal', () => {
       expect([await original.committed('copied', 'orders'), await original.committed('late', 'orders')]).toEqual([
         -1, 2,
       ])
+    }))
+
+  test('among the records from before the reversal, a copied offset shows no epoch and a local commit is kept', () =>
+    withTwoClusters({ source: { nodeCount: 3 } }, async (original, standby) => {
+      await original.fill('orders', 5)
+      await standby.follow(original, 'orders')
+      await original.commit('group', 'orders', 1)
+      await standby.link('promote')
+      await standby.commit('group', 'orders', 2)
+      await original.link('reverse', { from: standby })
+      await original.sleep(SYNC_MS)
+      expect(await fetchCommitted(original.kafka, 'group', null)).toMatchObject([{ offset: 2, leaderEpoch: -1 }])
+      await commitOffsets(original.kafka, 'group', [{ topic: 'orders', partition: 0, offset: 4, leaderEpoch: 0 }])
+      await original.sleep(SYNC_MS)
+      expect(await original.committed('group', 'orders')).toBe(4)
     }))
 
   test('it does not rewind below the end of a tier', () =>

@@ -85,6 +85,11 @@ export function linkedTopicRecord(
   return { kind: 'linked-topic', topicId, name, linkId, sourceClusterId, sourceTopicId, state } as const
 }
 
+/** Whether the source of `link` now decides on the ACLs and quotas that an ended link has copied. */
+export function succeedsLink(link: LinkRecord, ended: LinkRecord): boolean {
+  return link.isReversed || link.sourceClusterId === ended.sourceClusterId
+}
+
 /** True until every partition is writable. */
 export function isReadOnlyCopy({ state, partitions }: LinkedTopic): boolean {
   return (

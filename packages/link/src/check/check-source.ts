@@ -202,5 +202,12 @@ function isGranted(outcomes: readonly Outcome[]): boolean | null {
 }
 
 function errorOf(subject: LinkFinding['subject'], what: string, outcome: Outcome): LinkFinding[] {
-  return outcome.ok ? [] : [{ level: 'error', subject, message: `Failed to read ${what}: ${outcome.error.message}` }]
+  if (outcome.ok) return []
+  // Kafka's own message prints its whole request object.
+  const alternative = subject === 'groups' ? 'select other groups with --groups' : `use --no-${subject}`
+  const cause =
+    isGranted([outcome]) === false
+      ? `the source denied the request. Grant the missing permission, or ${alternative}`
+      : outcome.error.message
+  return [{ level: 'error', subject, message: `Failed to read ${what}: ${cause}` }]
 }

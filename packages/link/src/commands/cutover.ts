@@ -14,6 +14,7 @@ import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
+import { capOffsets } from './rewound-groups.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
 
@@ -73,6 +74,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       .flatMap(partitionsOf)
       .filter(({ stopReason }) => stopReason !== '')
       .map(stopText),
+    ...(await capOffsets(command, link, topics)),
   ]
   return {
     obstacles: [],

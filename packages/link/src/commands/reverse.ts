@@ -16,7 +16,7 @@ import type { Command } from './command.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { laterStarts, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf } from './reversal-plan.ts'
-import { rewindGroups } from './rewound-groups.ts'
+import { idleGroups, rewindGroups } from './rewound-groups.ts'
 
 export async function reverse(command: Command): Promise<LinkRewinds> {
   const link = await prepareLink(command)
@@ -49,6 +49,8 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const entries = await entriesDeletedInSource(ports, link, source)
   const warnings = [...entries.warnings, ...(await laterStarts(ports.local, source.client, rewinds))]
   await refuseWriters(command, rewinds)
+  // A refusal must come before the first change.
+  await idleGroups(command, rewinds, false)
   const aborted = await abortTransactions(
     command,
     plans.map(({ name }) => name),

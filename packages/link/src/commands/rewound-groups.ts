@@ -1,10 +1,13 @@
 /** Moves committed offsets back before a rewind, or groups would skip the records that get those offsets. */
 import { listed } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
+import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
-import { attemptEach } from '../attempts.ts'
+import type { LinkRecord, TopicPartition } from '@kavka/protocol'
+import { attempt, attemptEach } from '../attempts.ts'
+import { partitionsOf } from '../link-metadata.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
+import { clusterProgress } from '../status/cluster-progress.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 
@@ -17,11 +20,11 @@ export interface Rewind extends TopicPartition {
 }
 
 /** Returns the groups without members. Throws if another group reads a partition that loses records. */
-export async function idleGroups({ ports: { local } }: Command, rewinds: readonly Rewind[]) {
+export async function idleGroups({ ports: { local } }: Command, rewinds: readonly Rewind[], requireStable = true) {
   const byName = new Map(rewinds.map((one) => [topicPartitionName(one), one]))
   const results = await attemptEach(await groupsOf(local), async (group) => ({
     isActive: await hasMembers(local, group),
-    offsets: (await offsetsOf(local, group, true)).flatMap((committed) => {
+    offsets: (await offsetsOf(local, group, requireStable)).flatMap((committed) => {
       const rewind = byName.get(topicPartitionName(committed))
       return rewind === undefined ? [] : [{ committed, rewind }]
     }),
@@ -41,7 +44,7 @@ export async function idleGroups({ ports: { local } }: Command, rewinds: readonl
 
 /** Returns the groups without members that have offsets in these partitions. */
 export async function rewindGroups(command: Command, rewinds: readonly Rewind[]): Promise<ListedGroup[]> {
-  const groups = await idleGroups(command, rewinds)
+  const groups = await idleGroups(command, rewinds, !command.request.validateOnly)
   for (const { group, offsets } of command.request.validateOnly ? [] : groups) {
     const changed = offsets.flatMap(({ committed, rewind }) => {
       const { offset, leaderEpoch = committed.leaderEpoch } = rewind
@@ -53,4 +56,37 @@ export async function rewindGroups(command: Command, rewinds: readonly Rewind[])
     await writeOffsets(command.ports.local, group, changed)
   }
   return groups.filter(({ offsets }) => offsets.length > 0).map(({ group }) => group)
+}
+
+/**
+ * For a failover. A rewind can empty a compacted log, which then ends below its committed offsets until it is copied
+ * again. Returns warnings, because nothing may prevent a failover.
+ */
+export async function capOffsets(
+  command: Command,
+  link: LinkRecord,
+  topics: readonly LinkedTopic[],
+): Promise<string[]> {
+  const { ports } = command
+  const rewound = topics
+    .filter(({ name, state }) => state === 'linked' && ports.topicConfig(name).cleanupPolicy.includes('compact'))
+    .flatMap(partitionsOf)
+    .filter(({ isRewinding }) => isRewinding)
+  if (rewound.length === 0) return []
+  const progress = await clusterProgress(ports, link.linkId)
+  const short = rewound.filter((one) => (progress.of(one)?.endOffset ?? 0) < one.rewindOffset)
+  if (short.length === 0) return []
+  const ends = short.map(({ topic, partition }) => ({
+    topic,
+    partition,
+    offset: progress.of({ topic, partition })?.endOffset ?? 0,
+    records: 0,
+  }))
+  const capped = await attempt(() => rewindGroups(command, ends))
+  const groups = capped.ok
+    ? 'Groups without members move back to the end of the copy. Reset the offsets of all others'
+    : `Failed to move the committed offsets back (${capped.error.message}). Reset them`
+  return [
+    `The link may not have finished copying ${listed(short.map(topicPartitionName))} again after setting the records aside. ${groups}, or the groups can skip records`,
+  ]
 }

@@ -3,8 +3,9 @@ import { deleteGroupOffsets, deleteShareGroupOffsets, throwUnlessNone } from '@k
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
+import type { LinkRecord } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
 import { isShareGroup, offsetsOf } from '../source/group-offsets.ts'
-import { isLocalCommit } from './offset-rule.ts'
 
 /** `group` must be unused. `known` are its offsets in the source, if they have been read. */
 export async function offsetsDeletedInSource(
@@ -21,17 +22,17 @@ export async function offsetsDeletedInSource(
     const kept = new Set((await theirs()).map(({ topic }) => topic))
     return ours.filter(({ topic }) => !kept.has(topic))
   }
-  const firstEpochOf = ({ topic, partition }: CommittedOffset): number =>
-    topics.get(topic)?.partitions.get(partition)?.firstEpoch ?? 0
+  const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean =>
+    topics.get(topic)?.partitions.get(partition)?.firstEpoch === leaderEpoch + 1
   // Consumers that assign their own partitions commit without being members.
-  if (ours.some((one) => isLocalCommit({ local: one, firstEpoch: firstEpochOf(one) }))) return []
+  if (!ours.every(isCopy)) return []
   const kept = new Set((await theirs()).map(topicPartitionName))
-  // An offset with a lower epoch is from before a reversal, and the source may never have received it.
-  return ours.filter((one) => one.leaderEpoch === firstEpochOf(one) - 1 && !kept.has(topicPartitionName(one)))
+  return ours.filter((one) => !kept.has(topicPartitionName(one)))
 }
 
 export async function deleteOffsets(
-  local: KafkaClient,
+  { local, logger }: LinkPorts,
+  { name }: LinkRecord,
   group: ListedGroup,
   offsets: readonly CommittedOffset[],
 ): Promise<void> {
@@ -40,4 +41,12 @@ export async function deleteOffsets(
     const errors = await deleteShareGroupOffsets(local, group.groupId, [...new Set(offsets.map(({ topic }) => topic))])
     for (const error of errors.values()) if (error !== null) throw error
   } else for (const errorCode of await deleteGroupOffsets(local, group.groupId, offsets)) throwUnlessNone(errorCode)
+  logger.info(
+    {
+      link: name,
+      group: group.groupId,
+      offsets: Object.fromEntries(offsets.map((one) => [topicPartitionName(one), one.offset])),
+    },
+    `Cluster link ${name} deleted offsets of group ${group.groupId}, because its source has deleted them`,
+  )
 }

@@ -1,4 +1,5 @@
 /** The entries of one kind that a link owns, and may therefore delete. The metadata log stores them. */
+import { succeedsLink } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
@@ -11,7 +12,7 @@ export class Ledger<Entry> {
   readonly #link: LinkRecord
   readonly #prefix: string
 
-  constructor(ports: LinkPorts, link: LinkRecord, kind: 'acl' | 'quota' | 'group') {
+  constructor(ports: LinkPorts, link: LinkRecord, kind: 'acl' | 'quota' | 'group' | 'group-topic') {
     this.#ports = ports
     this.#link = link
     this.#prefix = `${kind} `
@@ -54,11 +55,12 @@ export class Ledger<Entry> {
     return this.#write(entries, true)
   }
 
-  /** The source of a reversed link has taken over the entries of this cluster's ended links. */
   #isShared(entry: Entry): boolean {
-    const { linkId, isReversed } = this.#link
     return [...this.#ports.image().links.byId.values()].some(
-      (other) => other.linkId !== linkId && !(isReversed && other.state === 'ended') && this.has(entry, other),
+      (other) =>
+        other.linkId !== this.#link.linkId &&
+        (other.state !== 'ended' || !succeedsLink(this.#link, other)) &&
+        this.has(entry, other),
     )
   }
 

@@ -7,13 +7,19 @@ export interface OffsetFacts {
   /** The local high watermark. */
   readonly endOffset: number
   readonly firstEpoch: number
+  /** The last local epoch before a reversal, once the link has replaced the group's offsets from that time. */
+  readonly formerEpoch?: number
   /** Whether the group has committed another offset in the source since the previous round. */
   readonly hasAdvanced: boolean
 }
 
 /** A local consumer commits a local leader epoch, or none. */
-export function isLocalCommit({ local, firstEpoch }: Pick<OffsetFacts, 'local' | 'firstEpoch'>): boolean {
-  return local !== undefined && (local.leaderEpoch < 0 || local.leaderEpoch >= firstEpoch)
+export function isLocalCommit({
+  local,
+  firstEpoch,
+  formerEpoch = -1,
+}: Pick<OffsetFacts, 'local' | 'firstEpoch' | 'formerEpoch'>): boolean {
+  return local !== undefined && (local.leaderEpoch <= formerEpoch || local.leaderEpoch >= firstEpoch)
 }
 
 /** Returns null if the local offset stays. */

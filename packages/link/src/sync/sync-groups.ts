@@ -70,12 +70,13 @@ export class GroupSync {
     const results = await attemptEach(relevant, (group) =>
       this.#copy(group, source, { topics, localGroups, unused, progress, readMs }),
     )
-    for (const { group, offsets } of deleted)
-      await deleteOffsets(
-        ports.local,
-        group,
-        offsets.filter((one) => this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs)),
+    for (const { group, offsets } of deleted) {
+      const confirmed = offsets.filter(
+        (one) => this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs),
       )
+      await deleteOffsets(ports, link, group, confirmed)
+      await unused.release(group, confirmed)
+    }
     this.groups = results.map(([{ groupId, offsets, hasSourceMembers }, result]) => {
       const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
       const linked = names.filter((name) => topics.has(name))
@@ -161,7 +162,9 @@ export class GroupSync {
       async (group) =>
         (await unused.check(group)) ? offsetsDeletedInSource(clients, group, known.get(group.groupId), topics) : [],
     )
-    return results.flatMap(([group, result]) => (result.ok ? [{ group, offsets: result.value }] : []))
+    return results.flatMap(([group, result]) =>
+      result.ok ? [{ group, offsets: unused.claimed(group, result.value) }] : [],
+    )
   }
 
   async #copy(
@@ -173,7 +176,7 @@ export class GroupSync {
     const own = localGroups.get(group.groupId)
     if (own !== undefined && (await hasMembers(client, own))) return { behind: [], ahead: [], isMoved: true }
     const locals = byPartition(await offsetsOf(client, group, true))
-    if (isShareGroup(group)) await unused.claim(group)
+    if (isShareGroup(group)) await unused.claim(group, group.offsets)
     const followsBack = isShareGroup(group) && own !== undefined && (await unused.check(own))
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
@@ -195,6 +198,7 @@ export class GroupSync {
         local: isReset ? undefined : locals.get(name),
         endOffset: copied.endOffset,
         firstEpoch: record.firstEpoch,
+        formerEpoch: unused.hasCopied(group.groupId, source.topic) ? record.formerEpoch : -1,
         hasAdvanced,
       }
       const commit = offsetToCommit(facts)
@@ -205,6 +209,11 @@ export class GroupSync {
       return commit ?? []
     })
     await writeOffsets(client, group, commits)
+    const reversed = group.offsets.filter((one) => (this.#recordOf(topics, one)?.formerEpoch ?? -1) >= 0)
+    await unused.noteCopied(
+      group.groupId,
+      reversed.filter(({ topic }) => !behind.has(topic)),
+    )
     if (isShareGroup(group) && !isMoved) await copyShareSettings(this.#ports, from.client, group.groupId)
     return { behind: [...behind], ahead: [...ahead], isMoved }
   }

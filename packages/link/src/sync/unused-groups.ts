@@ -3,7 +3,7 @@
  * deletion. The offsets of any other group must stay, because they expire in the source after the group has moved.
  */
 import { describeShareGroup } from '@kavka/client'
-import type { KafkaClient, ListedGroup } from '@kavka/client'
+import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { hasMembers, isShareGroup } from '../source/group-offsets.ts'
@@ -14,17 +14,24 @@ const FIRST_ASSIGNMENT_EPOCH = 1
 
 interface GroupEntry {
   readonly groupId: string
-  /** Null unless it is a share group. */
-  readonly assignmentEpoch: number | null
+  /**
+   * A share group's assignment epoch. Other groups do not reveal past members, so they have the link's version, which
+   * changes with a pause.
+   */
+  readonly epoch: number
 }
 
 export class UnusedGroups {
   readonly #local: KafkaClient
+  readonly #linkVersion: number
   readonly #ledger: Ledger<GroupEntry>
+  readonly #topics: Ledger<readonly [groupId: string, topic: string]>
 
   constructor(ports: LinkPorts, link: LinkRecord) {
     this.#local = ports.local
+    this.#linkVersion = link.version
     this.#ledger = new Ledger(ports, link, 'group')
+    this.#topics = new Ledger(ports, link, 'group-topic')
   }
 
   /** For a reversal: the earlier members of these groups do not count. */
@@ -34,10 +41,29 @@ export class UnusedGroups {
     await this.#ledger.add(entries)
   }
 
-  /** Lists a share group of the source. Its offsets have no leader epoch that marks them as copies. */
-  async claim({ groupId }: ListedGroup): Promise<void> {
-    const entry = { groupId, assignmentEpoch: FIRST_ASSIGNMENT_EPOCH }
+  /** Lists a share group of the source and its topics. Its offsets have no leader epoch that marks them as copies. */
+  async claim({ groupId }: ListedGroup, offsets: readonly CommittedOffset[]): Promise<void> {
+    const entry = { groupId, epoch: FIRST_ASSIGNMENT_EPOCH }
     if (!this.#ledger.has(entry)) await this.#ledger.add([entry])
+    await this.noteCopied(groupId, offsets)
+  }
+
+  hasCopied(groupId: string, topic: string): boolean {
+    return this.#topics.has([groupId, topic])
+  }
+
+  async noteCopied(groupId: string, offsets: readonly CommittedOffset[]): Promise<void> {
+    await this.#topics.add(topicEntries(groupId, offsets).filter((one) => !this.#topics.has(one)))
+  }
+
+  /** Omits the offsets that an operator has set for a topic that the share group does not read in the source. */
+  claimed(group: ListedGroup, offsets: readonly CommittedOffset[]): CommittedOffset[] {
+    return offsets.filter(({ topic }) => !isShareGroup(group) || this.hasCopied(group.groupId, topic))
+  }
+
+  /** Call it after the offsets have been deleted. */
+  async release(group: ListedGroup, offsets: readonly CommittedOffset[]): Promise<void> {
+    if (isShareGroup(group)) await this.#topics.remove(topicEntries(group.groupId, offsets))
   }
 
   /** A listed group that is seen with members counts as used from then on. */
@@ -53,6 +79,10 @@ export class UnusedGroups {
   async #entryOf(group: ListedGroup): Promise<GroupEntry> {
     const { groupId } = group
     const described = isShareGroup(group) ? await describeShareGroup(this.#local, groupId) : null
-    return { groupId, assignmentEpoch: described?.assignmentEpoch ?? null }
+    return { groupId, epoch: described?.assignmentEpoch ?? this.#linkVersion }
   }
+}
+
+function topicEntries(groupId: string, offsets: readonly CommittedOffset[]) {
+  return Array.from(new Set(offsets.map(({ topic }) => topic)), (topic) => [groupId, topic] as const)
 }

@@ -117,6 +117,20 @@ test('an ACL of two sources stays until both have deleted it', async () => {
   expect(await listAcls(client)).toEqual([])
 })
 
+test("the ACL of a deleted link stays when another link's source deletes it", async () => {
+  const [first, second, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER), start(AUTHORIZER)])
+  await createAcls(first.client, [acl('ann'), acl('bob')])
+  await createAcls(second.client, [acl('ann')])
+  await alterLink(client, 'create', { name, properties: first.properties() })
+  await alterLink(client, 'create', { name: 'second', properties: second.properties() })
+  await alterLink(client, 'delete', { name: 'second' })
+  await alterLink(client, 'create', { name: 'same-source', properties: first.properties() })
+  await alterLink(client, 'failover', { name: 'same-source' })
+  await deleteAcls(first.client, [{}])
+  await synchronize(client)
+  expect(await listAcls(client)).toEqual([acl('ann')])
+})
+
 test('an ACL that is revoked after a failover does not return with the reversal', async () => {
   const [east, west] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
   await createTopics(east.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
@@ -210,9 +224,12 @@ test('a share group gets its settings, and follows a seek during a pause and a d
   await alterLink(client, 'resume', { name })
   await synchronize(client)
   expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ startOffset: 1 }])
+  await createTopics(source.client, [{ name: 'later', partitions: 1, replicationFactor: 1 }])
+  await synchronize(client)
+  await alterShareGroupOffsets(client, 'workers', [{ topic: 'later', partition: 0, offset: 0 }])
   await deleteGroup(source.client, 'workers')
   await synchronize(client)
-  expect(await describeShareGroupOffsets(client, 'workers')).toEqual([])
+  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'later' }])
 })
 
 test('unsafe or invalid links are refused, and credentials are not returned', async () => {

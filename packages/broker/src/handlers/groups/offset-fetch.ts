@@ -15,6 +15,7 @@ import type { RequestContext } from '@kavka/network'
 import type { ApiHandler } from '../handler.ts'
 import type { MetadataCatchUp } from '../../lifecycle/metadata-catch-up.ts'
 import type { May } from '../../security/permission.ts'
+import { withoutLinkEpochs } from './link-epochs.ts'
 import { withoutDuplicates } from './without-duplicates.ts'
 import type { GroupServices } from './group-services.ts'
 
@@ -56,8 +57,10 @@ async function fetchGroup(
   const reader = { groupId, memberId, memberEpoch }
   if (!may('Describe Group', groupId)) return { groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, topics: [] }
   const stability = requireStable ? 'stable-only' : 'last-committed'
+  const shown = (result: OffsetFetchResult): OffsetFetchResult =>
+    context.principal.type === 'Node' ? result : withoutLinkEpochs(result, services.image())
   if (group.topics === null) {
-    const answer = await services.groups.read(fetchOffsets, { ...reader, topics: null, stability })
+    const answer = shown(await services.groups.read(fetchOffsets, { ...reader, topics: null, stability }))
     return { groupId, errorCode: answer.errorCode, topics: visibleTopics(answer, context, services, may) }
   }
   const { topics: requested } = group
@@ -71,7 +74,7 @@ async function fetchGroup(
       return { groupId, errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, topics: [] }
   }
   const topics = resolved.flatMap(({ asked }) => (asked === null ? [] : [asked]))
-  const answer = await services.groups.read(fetchOffsets, { ...reader, topics, stability })
+  const answer = shown(await services.groups.read(fetchOffsets, { ...reader, topics, stability }))
   if (answer.errorCode !== ErrorCode.NONE) return { groupId, errorCode: answer.errorCode, topics: [] }
   let next = 0
   return {

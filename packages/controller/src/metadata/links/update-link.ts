@@ -4,7 +4,7 @@ import type { LinkRecord, UpdateLinkRequest } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
-import { isReadOnlyCopy, linkedTopicRecord } from '../links-part.ts'
+import { isReadOnlyCopy, linkedTopicRecord, succeedsLink } from '../links-part.ts'
 import { PRODUCER_ID_GAP, producerIdBaseOf, producerIdsFrom } from '../producer-ids/allocate-producer-ids.ts'
 import type { MetadataRecord } from '../records.ts'
 import { rejected, runnerOf, updated } from '../runner-updates.ts'
@@ -75,7 +75,19 @@ function decidePut(image: MetadataImage, link: LinkRecord): Update {
     )
   // A running producer keeps the ID from the source when it moves here.
   const producerIds = image.nextProducerId < PRODUCER_ID_GAP ? [producerIdsFrom(producerIdBaseOf(image))] : []
-  return updated([{ ...link, kind: 'link' }, ...producerIds])
+  return updated([{ ...link, kind: 'link' }, ...producerIds, ...(state === 'removed' ? disowned(image, link) : [])])
+}
+
+/** The entries of a deleted link become local ones, which the link of another source must not delete. */
+function disowned({ links: { byId, entries } }: MetadataImage, deleted: LinkRecord): MetadataRecord[] {
+  const own = [...(entries.get(deleted.linkId)?.keys() ?? [])]
+  return [...byId.values()]
+    .filter((other) => !succeedsLink(other, deleted))
+    .flatMap(({ linkId }) =>
+      own
+        .filter((entry) => entries.get(linkId)?.has(entry) === true)
+        .map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved: true }) as const),
+    )
 }
 
 function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkChange & { kind: 'release' }): Update {
