@@ -1,12 +1,12 @@
 /** The `Net` implementation that uses real sockets. */
 import { lookup } from 'node:dns/promises'
 import { connect, createServer } from 'node:net'
-import type { Server, Socket } from 'node:net'
+import type { Server } from 'node:net'
 import { assert } from '@kavka/kernel'
 import { fetchText } from './fetch-text.ts'
 import { descriptorsMax } from './descriptor-limit.ts'
-import { flushedBytesOf } from './flushed-bytes.ts'
-import type { BindAddress, ClientSocket, Net, PortServer } from './net.ts'
+import { gathering } from './gathering.ts'
+import type { BindAddress, Net, PortServer } from './net.ts'
 import { createHttpServer } from './http-server.ts'
 import { terminateTls } from './tls-termination.ts'
 import { askForPort, offerPort } from './yielded-port.ts'
@@ -72,19 +72,4 @@ function portServerOf(server: Server, cutConnections: () => void): PortServer {
         cutConnections()
       }),
   }
-}
-
-function gathering(socket: Socket): ClientSocket {
-  let isCorked = false
-  const release = (): void => {
-    isCorked = false
-    socket.uncork()
-  }
-  const gather = (): void => {
-    if (isCorked) return
-    isCorked = true
-    socket.cork()
-    process.nextTick(release)
-  }
-  return Object.assign(socket, { gather, flushedBytes: () => flushedBytesOf(socket) })
 }

@@ -8,7 +8,7 @@ import type { SecureContext, Server, TLSSocket } from 'node:tls'
 import type { Socket } from 'node:net'
 import { assert } from '@kavka/kernel'
 import { certificateProblem } from '@kavka/security'
-import { flushedBytesOf } from './flushed-bytes.ts'
+import { gathering } from './gathering.ts'
 import type { ClientSocket, TlsOptions, TlsOutcome, TlsTermination } from './net.ts'
 
 export function terminateTls(options: TlsOptions): TlsTermination {
@@ -82,12 +82,10 @@ function allowPartialTrustChain(server: Server): void {
   context.setAllowPartialTrustChain()
 }
 
-/** Writes are not gathered, because TLS would first copy them into one buffer. */
 function asClientSocket(socket: TLSSocket): ClientSocket {
   // Node leaves the socket open, but unusable, after it receives invalid TLS data.
   socket.once('error', () => socket.destroy())
-  const accepted = acceptedSocketOf(socket)
-  return Object.assign(socket, { gather: () => {}, flushedBytes: () => flushedBytesOf(accepted) })
+  return gathering(socket, acceptedSocketOf(socket))
 }
 
 /** Node reports the handshake result on a TLSSocket that wraps the accepted socket. */

@@ -41,6 +41,7 @@ export interface SessionPartitionResult {
 }
 
 interface CachedPartition {
+  readonly key: string
   request: SessionFetchPartition
   /** The value in the last response that included the partition. -1 forces it into the next response. */
   highWatermark: number
@@ -59,6 +60,8 @@ export class FetchSession {
   epoch: number
   /** In read order. Partitions that returned data move to the end. */
   readonly #partitions = new Map<string, CachedPartition>()
+  /** Every response looks up every partition, and building its key would cost more than the rest of `tell`. */
+  readonly #byRequest = new Map<SessionFetchPartition, CachedPartition>()
 
   constructor(options: { id: number; naming: SessionNaming; isPrivileged: boolean; nowMs: number }) {
     this.id = options.id
@@ -76,34 +79,37 @@ export class FetchSession {
   /** Applies additions and changes before removals, as Kafka does. A partition in both lists is removed. */
   update(changed: readonly SessionFetchPartition[], forgotten: readonly SessionPartitionName[]): void {
     for (const partition of changed) {
-      const cached = this.#partitions.get(this.#key(partition))
-      if (cached !== undefined) cached.request = partition
-      else this.#add(partition)
+      const key = this.#key(partition)
+      const cached = this.#partitions.get(key) ?? { key, request: partition, highWatermark: -1, logStartOffset: -1 }
+      this.#byRequest.delete(cached.request)
+      cached.request = partition
+      this.#byRequest.set(partition, cached)
+      this.#partitions.set(key, cached)
     }
-    for (const partition of forgotten) this.#partitions.delete(this.#key(partition))
+    for (const partition of forgotten) {
+      const cached = this.#partitions.get(this.#key(partition))
+      if (cached === undefined) continue
+      this.#byRequest.delete(cached.request)
+      this.#partitions.delete(cached.key)
+    }
   }
 
   partitions(): SessionFetchPartition[] {
-    return Array.from(this.#partitions.values(), (cached) => cached.request)
+    return [...this.#partitions.values()].map((cached) => cached.request)
   }
 
   /** Records the result and returns true if it contains changes that the client has not seen. */
   tell(partition: SessionFetchPartition, result: SessionPartitionResult): boolean {
-    const key = this.#key(partition)
-    const cached = this.#partitions.get(key)
+    const cached = this.#byRequest.get(partition) ?? this.#partitions.get(this.#key(partition))
     if (cached === undefined) return true
     const hasChanged = hasUpdate(cached, result)
     cached.highWatermark = result.errorCode === ErrorCode.NONE ? result.highWatermark : -1
     cached.logStartOffset = result.logStartOffset
     if (result.recordsSizeBytes > 0) {
-      this.#partitions.delete(key)
-      this.#partitions.set(key, cached)
+      this.#partitions.delete(cached.key)
+      this.#partitions.set(cached.key, cached)
     }
     return hasChanged
-  }
-
-  #add(partition: SessionFetchPartition): void {
-    this.#partitions.set(this.#key(partition), { request: partition, highWatermark: -1, logStartOffset: -1 })
   }
 
   #key(partition: SessionPartitionName): string {

@@ -118,7 +118,8 @@ export class FetchPath {
     read.discard()
     const { scheduler } = this.#dependencies
     const restMs = Math.min(REST_MS_MAX, (scheduler.monotonicMs() - startedMs) * REST_PER_REVIEW * (this.#resting + 1))
-    if (restMs < 1) return this.#rested(fetch)
+    // A check for a single byte has read nothing. It takes long only if the process has waited for a core.
+    if (restMs < 1 || fetch.parameters.bytesMin <= 1) return this.#rested(fetch)
     this.#resting++
     scheduler.after(restMs, () => {
       this.#resting--

@@ -292,7 +292,7 @@ function offlineFailure({ current }: Partition): FetchPartitionResult | null {
 }
 
 function nothingRead(nextOffset: Offset): LogReadOutcome {
-  return { kind: 'read', ...NO_RECORD_BYTES, nextOffset }
+  return { kind: 'read', records: NO_RECORDS, sizeBytes: 0, nextOffset }
 }
 
 function settled(result: FetchPartitionResult): Settled {

@@ -4,7 +4,7 @@
  * v7 adds sessions, v9 leader epochs (KIP-320), v11 fetching from followers (KIP-392), v12 diverging epochs (KIP-595),
  * v13 topic IDs (KIP-516) and v16 the current leader in error responses (KIP-951).
  */
-import type { MetadataImage } from '@kavka/controller'
+import type { MetadataImage, TopicImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { Encodable, FetchRequest, FetchResponse, TopicPartition } from '@kavka/protocol'
 import type {
@@ -71,7 +71,24 @@ function sessionRequest(
 ): Parameters<BrokerServices['fetchSessions']['begin']>[0] {
   const partitions: SessionFetchPartition[] = []
   for (const { topic, topicId, partitions: asked } of request.topics) {
-    for (const one of asked) partitions.push({ topic, topicId, ...one, bytesMax: one.partitionMaxBytes })
+    for (const {
+      partition,
+      fetchOffset,
+      partitionMaxBytes: bytesMax,
+      currentLeaderEpoch,
+      lastFetchedEpoch,
+      logStartOffset,
+    } of asked)
+      partitions.push({
+        topic,
+        topicId,
+        partition,
+        fetchOffset,
+        bytesMax,
+        currentLeaderEpoch,
+        lastFetchedEpoch,
+        logStartOffset,
+      })
   }
   const hasSessions = apiVersion >= SESSION_VERSION_MIN
   return {
@@ -119,7 +136,15 @@ class Fetch {
   }
 
   run(): HandlerResult<FetchResponse> | Promise<HandlerResult<FetchResponse>> {
-    for (const partition of this.#asked) this.#sort(partition)
+    const { topics } = this.#image
+    let previous: SessionFetchPartition | undefined
+    let topic: TopicImage | undefined
+    for (const asked of this.#asked) {
+      if (asked.topicId !== previous?.topicId || asked.topic !== previous.topic)
+        topic = asked.topicId === ZERO_UUID ? topics.byName.get(asked.topic) : topics.byId.get(asked.topicId)
+      previous = asked
+      this.#sort(asked, topic)
+    }
     const bytesMax = Math.min(this.#services.config.fetchMaxBytes, RESPONSE_BYTES_MAX)
     const { maxWaitMs, minBytes, maxBytes, isolationLevel, rackId } = this.#request
     if (this.#wanted.length === 0) return this.#answer([])
@@ -141,10 +166,8 @@ class Fetch {
       .then((results) => this.#answer(this.#stillReadable(results)))
   }
 
-  #sort(partition: SessionFetchPartition): void {
+  #sort(partition: SessionFetchPartition, topic: TopicImage | undefined): void {
     const byId = partition.topicId !== ZERO_UUID
-    const { topics } = this.#image
-    const topic = byId ? topics.byId.get(partition.topicId) : topics.byName.get(partition.topic)
     const name = topic?.name ?? (byId ? null : partition.topic)
     const rejection = this.#rejectionOf(name, topic?.partitions.length ?? 0, partition, byId)
     this.#rejections.push(rejection)
