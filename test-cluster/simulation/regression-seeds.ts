@@ -20,6 +20,8 @@ export interface RegressionSeed {
   readonly hasTiering?: true
   /** Set if the run has a continuous backup. It chooses all options like a new seed. */
   readonly hasBackup?: true
+  /** Set if the run loads metadata snapshots in many time slices. */
+  readonly loadsSlowly?: true
 }
 
 export const regressionSeeds: readonly RegressionSeed[] = [

@@ -64,7 +64,10 @@ export function swarmOf(seed: number): SwarmOptions {
   // Probes and a bucket would change the course of the pinned seeds too.
   const isNew = mayLimitMemory && seed > FIRST_SEEDS
   const tiering = isNew ? chooseTiering(world.random('tiering')) : null
-  const tiered = { ...swarm, changesAddresses: isNew && seed % 2 === 1, tiering }
+  const withFastLoads = [...allMutants, ...allRegressionSeeds.filter((known) => known.loadsSlowly !== true)]
+  const maySlowLoads = seed > FIRST_SEEDS && withFastLoads.every((known) => known.seed !== seed)
+  const loadsSlowly = maySlowLoads && world.random('snapshot loads').below(4) > 0
+  const tiered = { ...swarm, changesAddresses: isNew && seed % 2 === 1, loadsSlowly, tiering }
   const mayBackUp = isNew && withoutBackup.every((known) => known.seed !== seed)
   return mayBackUp ? withBackup(tiered, world.random('backup')) : tiered
 }

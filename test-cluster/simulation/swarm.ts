@@ -23,6 +23,8 @@ export interface SwarmOptions {
   readonly changesVoters: boolean
   /** If set, the brokers probe each other, and a restart may change a node's IP address. */
   readonly changesAddresses: boolean
+  /** If set, loading a metadata snapshot takes many time slices, as in a large cluster. */
+  readonly loadsSlowly: boolean
   /** If set, producers compress their batches, and most of these batches wait for a simulated thread. */
   readonly compresses: boolean
   readonly replicationFactor: number
@@ -282,6 +284,7 @@ export function chooseSwarm(
     voterCount: voterCount === 2 ? pick(1, 2) : voterCount === 4 ? 3 : voterCount,
     changesVoters: mayChangeVoters && nodeCount > 1 && stream('voter changes').below(5) === 0,
     changesAddresses: false,
+    loadsSlowly: false,
     compresses,
     replicationFactor,
     minIsr: Math.min(replicationFactor, pick(1, 2, 2)),

@@ -64,6 +64,7 @@ export class NodeSurroundings {
       store,
       random,
       observer: this.#observer,
+      loadsSlowly: this.#cluster.swarm.loadsSlowly,
       hiddenFeatures: this.#cluster.hiddenFeatures,
       earlyFencing: this.#cluster.earlyFencing,
       onImage: tiering && ((image) => bucket.published(image)),

@@ -65,19 +65,21 @@ export function observedService(
 }
 
 const SNAPSHOT_CHUNK_BYTES = 512
+const RECORDS_PER_SLICE = 3
+const PAUSES_PER_SLICE = 30
 
 /** Patches the methods in place, so that calls through any existing reference are observed. */
 export function observeLoader(node: SimulatedNode, loader: MetadataLoader, observer: QuorumObserver): void {
-  const { onCommitted, onSnapshot, onRoleChange, snapshotState } = loader
+  const { onCommitted, loadSnapshot, onRoleChange, snapshotState } = loader
   const observed: QuorumStateMachine = {
     onCommitted: (entries) => {
       observer.committed(node, entries)
       onCommitted.call(loader, entries)
       observer.imageAdvanced(node, loader.image)
     },
-    onSnapshot: (bytes, offset, epoch) => {
+    *loadSnapshot(bytes, offset, epoch) {
+      yield* loadSnapshot.call(loader, bytes, offset, epoch)
       observer.snapshotLoaded(node, offset, epoch)
-      onSnapshot.call(loader, bytes, offset, epoch)
       observer.imageAdvanced(node, loader.image)
     },
     snapshotState: () => inSmallChunks(snapshotState.call(loader)),
@@ -93,6 +95,15 @@ export function observeLoader(node: SimulatedNode, loader: MetadataLoader, obser
 function* inSmallChunks(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
   for (const chunk of chunks)
     for (let at = 0; at < chunk.length; at += SNAPSHOT_CHUNK_BYTES) yield chunk.subarray(at, at + SNAPSHOT_CHUNK_BYTES)
+}
+
+/** Makes the load of a small snapshot last for hundreds of milliseconds, so that commits and faults happen during it. */
+export function slowDownLoads(loader: MetadataLoader): void {
+  const { loadSnapshot } = loader
+  loader.loadSnapshot = function* (bytes, offset, epoch) {
+    const slices = loadSnapshot.call(loader, bytes, offset, epoch, RECORDS_PER_SLICE)
+    while (slices.next().done !== true) for (let pause = 0; pause < PAUSES_PER_SLICE; pause++) yield
+  }
 }
 
 /** Patches the channel in place, like `observeLoader`. */

@@ -14,7 +14,7 @@ import type { World } from '../world/world.ts'
 import { hideFeatures } from './hidden-features.ts'
 import { ObservedLogs } from './observed-logs.ts'
 import type { ReplicaObserver, Rot } from './observed-logs.ts'
-import { observeChannel, observedService, observedStore, observeLoader } from './observed-quorum.ts'
+import { observeChannel, observedService, observedStore, observeLoader, slowDownLoads } from './observed-quorum.ts'
 import type { QuorumObserver } from './observed-quorum.ts'
 import { watchedLogger } from './watched-logger.ts'
 
@@ -33,6 +33,7 @@ export interface NodeDependencies {
   readonly earlyFencing: { probeDropped(from: NodeId, to: NodeId): void; fenced(brokerId: NodeId): void }
   /** Called when the node has applied metadata. Null if no checker needs that. */
   readonly onImage: ((image: MetadataImage) => void) | null
+  readonly loadsSlowly: boolean
   readonly hiddenFeatures: readonly string[]
   readonly congestionMs: () => number | null
   readonly isCleaned: (topic: string) => boolean
@@ -180,6 +181,7 @@ export class SimulatedNode {
     this.#parts = parts
     void parts.failed.then(onFatal)
     if (onImage !== null) parts.metadata.imageChanges.subscribe(() => onImage(parts.metadata.loader.image))
+    if (this.#deps.loadsSlowly) slowDownLoads(parts.metadata.loader)
     if (observer === null) return
     observeLoader(this, parts.metadata.loader, observer)
     const { broker } = parts

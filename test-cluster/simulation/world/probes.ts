@@ -26,6 +26,7 @@ export const probeNames = [
   'raft election',
   'raft leader deposed',
   'raft snapshot loaded',
+  'raft entries committed during a snapshot load',
   'controller failed over',
   'broker fenced',
   'broker registered again',

@@ -10,7 +10,7 @@ import type { Entry } from '../raft/messages.ts'
 import { contentOf, describeImage } from '../testing/describe-image.ts'
 import { jsonRecordCodec } from '../testing/json-record-codec.ts'
 import { TestCluster, testUuid } from '../testing/test-cluster.ts'
-import { RECORDS_PER_CHUNK } from '../metadata/snapshot.ts'
+import { RECORDS_PER_CHUNK, recordsOf } from '../metadata/snapshot.ts'
 import { MetadataLoader } from './metadata-loader.ts'
 
 interface Step {
@@ -62,7 +62,7 @@ test('the ID of a log counts once it is committed or followed by records, and it
   expect(loader.identify([])).toEqual({ ...used, hasTopics: false })
   loader.onCommitted(entries.slice(1))
   const restored = loaderUnderTest().loader
-  restored.onSnapshot(Buffer.concat([...loader.snapshotState()]), 2 as Offset, 1 as LeaderEpoch)
+  Array.from(restored.loadSnapshot(Buffer.concat([...loader.snapshotState()]), 2 as Offset, 1 as LeaderEpoch))
   expect(restored.identify([])).toEqual(used)
 })
 
@@ -142,7 +142,7 @@ test('a snapshot loads to an equal image and publishes the differences', () => {
   target.onCommitted([entry(0, topic(1))])
   scheduler.advanceSync(0)
   const end = cluster.batches.length
-  target.onSnapshot(Buffer.concat([...source.snapshotState()]), end as Offset, 1 as LeaderEpoch)
+  Array.from(target.loadSnapshot(Buffer.concat([...source.snapshotState()]), end as Offset, 1 as LeaderEpoch))
   scheduler.advanceSync(0)
   expect(contentOf(target.image)).toEqual(contentOf(source.image))
   expect(target.image.offset).toBe(end - 1)
@@ -204,6 +204,33 @@ test('a snapshot in several chunks excludes the entries that are committed while
   const chunks = [...pending]
   expect(chunks).toHaveLength(2)
   const { loader: target } = loaderUnderTest()
-  target.onSnapshot(Buffer.concat(chunks), 1 as Offset, 1 as LeaderEpoch)
+  Array.from(target.loadSnapshot(Buffer.concat(chunks), 1 as Offset, 1 as LeaderEpoch))
   expect(target.image.topics.byId.size).toBe(topics.length)
+})
+
+test.each([1, 2, 5])('a snapshot in slices of %i records becomes visible only in the last slice', (recordsPerSlice) => {
+  const cluster = new TestCluster().start(1, 2, 3)
+  for (const name of ['a', 'b'])
+    cluster.createTopic(
+      name,
+      [
+        [1, 2],
+        [2, 3],
+        [3, 1],
+      ],
+      { 'retention.ms': '1' },
+    )
+  const records = recordsOf(cluster.image)
+  const { loader, scheduler, recorder } = loaderUnderTest()
+  const before = loader.image
+  const slices = loader.loadSnapshot(jsonRecordCodec.encode(records), 99 as Offset, 1 as LeaderEpoch, recordsPerSlice)
+  let pauses = 0
+  for (; slices.next().done !== true; pauses++) {
+    scheduler.advanceSync(0)
+    expect(loader.image).toBe(before)
+  }
+  expect(pauses).toBe(Math.floor(records.length / recordsPerSlice))
+  scheduler.advanceSync(0)
+  expect(recorder.steps.map(({ changes }) => changes.topicsCreatedOrChanged.size)).toEqual([2])
+  expect(contentOf(loader.image)).toEqual(contentOf(cluster.image))
 })

@@ -11,12 +11,15 @@ import { emptyImage } from '../metadata/image.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import { emptyIndexedImage } from '../metadata/partition-index.ts'
 import type { RecordCodec } from '../metadata/record-codec.ts'
-import { imageOf, snapshotChunks } from '../metadata/snapshot.ts'
+import { imageInSlices, snapshotChunks } from '../metadata/snapshot.ts'
 import type { QuorumStateMachine } from '../quorum/driver-contract.ts'
 import type { Entry, LogIdentity } from '../raft/messages.ts'
 import type { RoleState } from '../raft/ready.ts'
 import { identifyLog } from './identify-log.ts'
 import { changesBetween, mergeChanges } from './image-changes.ts'
+
+/** Loading this many records takes 10 to 20 ms. Shorter slices would prolong the load on a busy node. */
+const RECORDS_PER_SLICE = 2_000
 
 export interface MetadataLoaderDependencies {
   readonly codec: RecordCodec
@@ -99,8 +102,13 @@ export class MetadataLoader implements QuorumStateMachine {
     this.#advance(image, changes)
   }
 
-  onSnapshot(bytes: Uint8Array, offset: Offset, epoch: LeaderEpoch): void {
-    const image = imageOf(this.#codec.decodeEach(bytes), offset - 1, epoch)
+  *loadSnapshot(
+    bytes: Uint8Array,
+    offset: Offset,
+    epoch: LeaderEpoch,
+    recordsPerSlice = RECORDS_PER_SLICE,
+  ): Generator<void> {
+    const image = yield* imageInSlices(this.#codec.decodeEach(bytes), offset - 1, epoch, recordsPerSlice)
     this.#log.info({ offset, epoch }, 'metadata snapshot loaded')
     this.#advance(image, changesBetween(this.#image, image))
   }

@@ -43,6 +43,24 @@ export function imageOf(records: Iterable<MetadataRecord>, offset: number, epoch
   return delta.finish(offset, epoch).image
 }
 
+/** Like `imageOf`, but yields between time slices. Each slice indexes its own records, so the last is no longer. */
+export function* imageInSlices(
+  records: Iterable<MetadataRecord>,
+  offset: number,
+  epoch: number,
+  recordsPerSlice: number,
+): Generator<void, IndexedImage> {
+  let delta = new MetadataDelta(emptyIndexedImage)
+  let count = 0
+  for (const record of records) {
+    delta.replay(record, offset)
+    if (++count % recordsPerSlice !== 0) continue
+    delta = new MetadataDelta(delta.finish(offset, epoch).image)
+    yield
+  }
+  return delta.finish(offset, epoch).image
+}
+
 function* featureRecords(image: MetadataImage): Generator<MetadataRecord> {
   for (const [name, level] of image.features) yield { kind: 'feature-level', name, level }
 }

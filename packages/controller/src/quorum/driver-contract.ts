@@ -15,11 +15,12 @@ export interface QuorumStateMachine {
   onCommitted(entries: readonly Entry[]): void
   /**
    * Replaces the state with a snapshot of all entries below `offset`. Called at startup and when this node is far
-   * behind.
+   * behind. The generator yields after each time slice and changes the state only in the last one, because the caller
+   * may abandon it. Only `onRoleChange` is called between the slices.
    */
-  onSnapshot(bytes: Uint8Array, offset: Offset, epoch: LeaderEpoch): void
+  loadSnapshot(bytes: Uint8Array, offset: Offset, epoch: LeaderEpoch): Generator<void>
   /**
-   * The state after the last entry passed to `onCommitted`, in chunks whose concatenation is the input of `onSnapshot`.
+   * The state after the last entry passed to `onCommitted`, in chunks whose concatenation `loadSnapshot` accepts.
    * The chunks are read over many event-loop ticks, and entries that are committed meanwhile must not affect them.
    */
   snapshotState(): Iterable<Uint8Array>

@@ -1,4 +1,4 @@
-import type { NodeId } from '@kavka/protocol'
+import type { LeaderEpoch, NodeId } from '@kavka/protocol'
 import type { Entry, LogIdentity } from '../raft/messages.ts'
 import { areDifferentLogs } from './log-identity.ts'
 import { DriverCluster, RememberingState } from './testing/driver-cluster.ts'
@@ -143,4 +143,24 @@ test('a log without an ID matches a log that got its ID in an upgrade, but not o
   expect(areDifferentLogs(log(null, '0-lost'), log('0-a'))).toBe(false)
   expect(areDifferentLogs(log('0-b'), log('0-a'))).toBe(true)
   expect(areDifferentLogs(log(null), log(NEW_ID))).toBe(true)
+})
+
+test('a new node follows its own log and rejects another while it loads a snapshot', async () => {
+  const cluster = new DriverCluster({ voterIds: ids(1), snapshotAfterBytes: 10, logRetainedBytes: 0 })
+  cluster.createState = () => Object.assign(new IdentifiedState(), { blocksLoads: true })
+  await cluster.start(1)
+  await cluster.untilLed()
+  await write(cluster, 1, OLD_ID, 'topic')
+  await cluster.start(4)
+  const { id, driver, state } = cluster.node(4)
+  expect(await cluster.scheduler.runUntil(() => state.loadsStarted === 1, 1_000)).toBe(true)
+  for (const text of ['a', 'b']) await write(cluster, 1, text)
+  expect(driver.logEndOffset).toBe(cluster.node(1).driver.logEndOffset)
+  const log = { id: NEW_ID, proposedId: null, hasMetadata: true, hasTopics: true }
+  const envelope = { clusterId: 'test-cluster', from: 1 as NodeId, to: id, epoch: 9 as LeaderEpoch }
+  driver.receive({ ...envelope, kind: 'begin-quorum-epoch', log })
+  expect(driver.role.epoch).toBe(1)
+  state.blocksLoads = false
+  await cluster.untilLed()
+  expect(state.texts).toEqual([OLD_ID, 'topic', 'a', 'b'])
 })

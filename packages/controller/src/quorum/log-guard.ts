@@ -46,7 +46,7 @@ export class LogGuard {
   readonly #reportedMs = new Map<NodeId, number>()
   #knowsOfLog: boolean
   #identity: LogIdentity | undefined
-  /** The log position that `#identity` was derived at. */
+  /** The log position that `#identity` was derived at. Empty if it was not derived from this node's state. */
   #position = ''
 
   constructor(options: LogGuardOptions, dependencies: LogGuardDependencies) {
@@ -61,10 +61,24 @@ export class LogGuard {
     return this.#identity
   }
 
+  /** Neither fact changes again, so a cluster in use does not derive its identity again. */
+  get #isFinal(): boolean {
+    return this.#position !== '' && this.#identity?.hasTopics === true && this.#identity.id !== null
+  }
+
+  /**
+   * Call when the leader's snapshot has replaced the log. The state machine cannot identify the log until it has loaded
+   * the snapshot, so the leader's identity applies until the next `refresh`. An earlier version sends none.
+   */
+  snapshotReceived(ofLeader: LogIdentity | undefined): void {
+    if (this.#isFinal) return
+    if (ofLeader !== undefined || this.#identity?.hasMetadata === false) this.#identity = ofLeader
+    this.#position = ''
+  }
+
   /** Call when the state machine has applied everything that the core has delivered. */
   refresh(): void {
-    // Neither fact changes again, so a cluster in use does no work here.
-    if (this.#identity?.hasTopics === true && this.#identity.id !== null) return
+    if (this.#isFinal) return
     const { log, appliedOffset } = this.#deps.core
     const position = `${appliedOffset} ${log.endOffset} ${log.lastEpoch}`
     if (position === this.#position) return

@@ -7,7 +7,7 @@ import { assert, DeadlineTimer, failure, success } from '@kavka/kernel'
 import type { Logger, Result } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset, Uuid } from '@kavka/protocol'
 import { describeRole } from '../raft/describe.ts'
-import type { Entry, RaftMessage } from '../raft/messages.ts'
+import type { RaftMessage } from '../raft/messages.ts'
 import { fetchTimesWithin, RAFT_DEFAULTS } from '../raft/options.ts'
 import type { RaftOptions } from '../raft/options.ts'
 import { VoterSet } from '../raft/quorum.ts'
@@ -21,12 +21,11 @@ import type { AcceptedProposals, ProposalError, Quorum, QuorumState } from './dr
 import { DRIVER_DEFAULTS } from './driver-options.ts'
 import type { QuorumDriverDependencies, QuorumDriverOptions } from './driver-options.ts'
 import { KnownEverywhereWaits } from './known-everywhere-waits.ts'
+import { LogApplier } from './log-applier.ts'
 import { LogGuard } from './log-guard.ts'
 import { Proposals } from './proposals.ts'
 import { quorumStateOf } from './quorum-state.ts'
 import { RaftStorage } from './raft-storage.ts'
-import { SnapshotSchedule } from './snapshot-schedule.ts'
-import { SnapshotWriter } from './snapshot-writer.ts'
 import { accepted, ignoredVotersAdvice } from './storage-advice.ts'
 import type { VoterDirectory } from './voter-directory.ts'
 
@@ -39,11 +38,10 @@ export class QuorumDriver implements Quorum {
   readonly #dependencies: QuorumDriverDependencies
   readonly #logger: Logger
   readonly #proposals: Proposals
-  readonly #snapshots: SnapshotSchedule
-  readonly #snapshotWriter: SnapshotWriter
   readonly #waits: KnownEverywhereWaits
   readonly #rejectedNodes = new Set<NodeId>()
   #core: RaftCore | null = null
+  #applier: LogApplier | null = null
   #guard: LogGuard | null = null
   #storage: RaftStorage | null = null
   #phase: 'new' | 'running' | 'stopping' | 'stopped' = 'new'
@@ -66,8 +64,6 @@ export class QuorumDriver implements Quorum {
     this.#timer = new DeadlineTimer(dependencies.scheduler, () => this.#pump())
     this.#logger = dependencies.logger.child({ logger: LOGGER_NAME })
     this.#proposals = new Proposals(this.#options)
-    this.#snapshots = new SnapshotSchedule(this.#options)
-    this.#snapshotWriter = new SnapshotWriter(dependencies.scheduler, (step) => this.#guarded(step))
     this.#waits = new KnownEverywhereWaits(dependencies.scheduler)
   }
 
@@ -86,13 +82,22 @@ export class QuorumDriver implements Quorum {
     }
     const persisted = accepted(await this.#storage.load(), this.#options)
     const { snapshot } = persisted
-    if (snapshot !== null) stateMachine.onSnapshot(snapshot.bytes, snapshot.offset, snapshot.epoch)
+    // A starting node has no session to keep alive, so it loads without pauses.
+    if (snapshot !== null) Array.from(stateMachine.loadSnapshot(snapshot.bytes, snapshot.offset, snapshot.epoch))
     this.#logStart(persisted)
-    this.#snapshots.restart(scheduler.monotonicMs())
     const core = new RaftCore(this.#options, { random }, persisted, scheduler.monotonicMs())
     if (core.votersRecord === null && core.voters.ids.length < voters.ids.length)
       this.#logger.warn({ event: 'quorum-membership' }, ignoredVotersAdvice(core.voters.ids, voters.ids))
     this.#core = core
+    this.#applier = new LogApplier(this.#options, {
+      core,
+      stateMachine,
+      scheduler,
+      proposals: this.#proposals,
+      logger: this.#logger,
+      guarded: (slice) => this.#guarded(slice),
+      schedulePump: () => this.#schedulePump(),
+    })
     this.#guard = new LogGuard(this.#options, { core, stateMachine, clock: scheduler, logger: this.#logger })
     this.#phase = 'running'
     this.#pump()
@@ -107,7 +112,7 @@ export class QuorumDriver implements Quorum {
     this.resign()
     if (this.#phase === 'running') this.#phase = 'stopping'
     this.#timer.cancel()
-    this.#snapshotWriter.cancel()
+    this.#applier?.stop()
     await this.#writing
     this.#phase = 'stopped'
     this.#proposals.failAll()
@@ -200,8 +205,11 @@ export class QuorumDriver implements Quorum {
       // The leader that this node follows may have been replaced by an empty node at the same address.
       if (admission.isForeign) core.peerUnreachable(message.from)
       if (admission.message === null) return
-      if (message.epoch - core.role.epoch > EPOCH_JUMP_MAX) this.#warnRejected(message, 'an implausibly high epoch')
-      else core.step(admission.message)
+      if (message.epoch - core.role.epoch > EPOCH_JUMP_MAX)
+        return this.#warnRejected(message, 'an implausibly high epoch')
+      const { snapshotOffset } = core
+      core.step(admission.message)
+      if (core.snapshotOffset !== snapshotOffset) this.#guard!.snapshotReceived(message.log)
     })
   }
 
@@ -249,8 +257,8 @@ export class QuorumDriver implements Quorum {
   #pump(): void {
     this.#guarded((core) => {
       core.advanceTo(this.#dependencies.scheduler.monotonicMs())
-      while (this.#perform(core, core.ready()));
-      this.#guard!.refresh()
+      while (this.#perform(core, core.ready({ withholdsCommitted: this.#applier!.isLoading })));
+      if (!this.#applier!.isLoading) this.#guard!.refresh()
       this.#directory.log = this.#guard!.identity
       if (!this.#waits.isEmpty) this.#waits.known(core.knownEverywhereUpTo)
       this.#armTimer(core)
@@ -259,25 +267,20 @@ export class QuorumDriver implements Quorum {
 
   /** Returns whether there was anything to do. */
   #perform(core: RaftCore, ready: Ready): boolean {
-    const { stateMachine } = this.#dependencies
     this.#publishVoters(core)
     this.#send(ready.messages)
     if (ready.write !== null) this.#writing = this.#write(ready.write, ready.messagesAfterSync)
     if (ready.roleChange !== null) this.#changeRole(ready.roleChange)
-    const snapshot = ready.snapshotToInstall
-    if (snapshot !== null) {
-      this.#logger.info({ offset: snapshot.offset, epoch: snapshot.epoch }, 'Loading a snapshot from the leader')
-      this.#snapshotWriter.cancel()
-      stateMachine.onSnapshot(snapshot.bytes, snapshot.offset, snapshot.epoch)
-      this.#snapshots.restart(this.#dependencies.scheduler.monotonicMs())
-    }
-    if (ready.committed.length > 0) this.#apply(core, ready.committed)
+    if (ready.snapshotToInstall !== null) this.#applier!.load(ready.snapshotToInstall)
+    this.#applier!.apply(ready.committed)
     if (core.role.kind !== 'leader') this.#proposals.failAll()
     return ready.messages.length > 0 || ready.write !== null || ready.committed.length > 0
   }
 
   #send(messages: readonly RaftMessage[]): void {
     for (const message of messages) {
+      // As the leader, this node could not act until its load ends. It still votes for other nodes.
+      if (message.kind === 'vote-request' && this.#applier!.isLoading) continue
       const outbound = this.#guard!.outbound(message)
       if (outbound !== null) this.#dependencies.peers.send(message.to, outbound)
     }
@@ -296,33 +299,6 @@ export class QuorumDriver implements Quorum {
       core.persisted(write.id)
     })
     this.#pump()
-  }
-
-  #apply(core: RaftCore, committed: readonly Entry[]): void {
-    const { stateMachine, scheduler } = this.#dependencies
-    const first = committed[0]!.offset
-    stateMachine.onCommitted(committed)
-    this.#proposals.settleBelow(
-      core.appliedOffset,
-      (offset) => committed[offset - first]?.epoch ?? null,
-      scheduler.monotonicMs(),
-    )
-    this.#snapshots.applied(committed)
-    if (core.appliedOffset < core.highWatermark || this.#snapshotWriter.isWriting) return
-    if (this.#snapshots.isDue(scheduler.monotonicMs())) this.#takeSnapshot(core)
-  }
-
-  #takeSnapshot(core: RaftCore): void {
-    const { stateMachine, scheduler } = this.#dependencies
-    const offset = core.appliedOffset
-    this.#snapshots.restart(scheduler.monotonicMs())
-    this.#snapshotWriter.start(stateMachine.snapshotState(), (bytes) => {
-      // The core may have just received a newer snapshot from the leader.
-      if (offset <= core.snapshotOffset) return
-      this.#logger.info({ offset, bytes: bytes.length }, 'Took a snapshot of the metadata')
-      core.snapshotTaken(offset, bytes)
-      this.#schedulePump()
-    })
   }
 
   #changeRole(role: RoleState): void {

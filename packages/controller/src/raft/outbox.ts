@@ -60,6 +60,10 @@ export class Outbox {
     this.#snapshotToInstall = snapshot
   }
 
+  get hasSnapshotToInstall(): boolean {
+    return this.#snapshotToInstall !== null
+  }
+
   takeSnapshotToInstall(): Snapshot | null {
     const snapshot = this.#snapshotToInstall
     this.#snapshotToInstall = null

@@ -268,8 +268,11 @@ export class RaftCore {
     if (role.kind === 'leader') resign(this.#context, role)
   }
 
-  /** Returns all output since the last call. After one or more inputs, call this method until the result is empty. */
-  ready(): Ready {
+  /**
+   * Returns all output since the last call. After one or more inputs, call this method until the result is empty.
+   * `withholdsCommitted` leaves the committed entries for a later call or for `takeCommitted`.
+   */
+  ready({ withholdsCommitted = false } = {}): Ready {
     const context = this.#context
     if (context.role.kind === 'leader' && context.role.hasNewData) completeParkedFetches(context, context.role)
     const snapshotToInstall = context.outbox.takeSnapshotToInstall()
@@ -277,20 +280,21 @@ export class RaftCore {
     return {
       ...context.outbox.take(context.log),
       snapshotToInstall,
-      committed: this.#takeCommitted(),
+      committed: withholdsCommitted || snapshotToInstall !== null ? [] : this.takeCommitted(COMMITTED_BYTES_MAX),
       roleChange: this.#takeRoleChange(),
     }
   }
 
-  #takeCommitted(): readonly Entry[] {
+  /** Delivers the next committed entries, or none if `ready` has to deliver a snapshot first. */
+  takeCommitted(bytesMax: number): readonly Entry[] {
     const { log, highWatermark } = this.#context
     assert(highWatermark <= log.endOffset, 'committed beyond the log', { highWatermark, end: log.endOffset })
     assert(this.#applied <= highWatermark, 'an uncommitted entry was applied', {
       applied: this.#applied,
       highWatermark,
     })
-    if (this.#applied === highWatermark) return []
-    const entries = log.slice(this.#applied, highWatermark, COMMITTED_BYTES_MAX)
+    if (this.#applied === highWatermark || this.#context.outbox.hasSnapshotToInstall) return []
+    const entries = log.slice(this.#applied, highWatermark, bytesMax)
     this.#applied = offsetAfter(this.#applied, entries.length)
     return entries
   }

@@ -67,7 +67,7 @@ export interface Ready {
   readonly write: Write | null
   /** Send these after `write` is durable and before calling `persisted`. Empty if there is no write. */
   readonly messagesAfterSync: readonly RaftMessage[]
-  /** Install this in the state machine before applying `committed`. */
+  /** Install this in the state machine before applying further entries. If it is set, `committed` is empty. */
   readonly snapshotToInstall: Snapshot | null
   /** Apply these in order. Each committed offset appears exactly once, unless an installed snapshot covers it. */
   readonly committed: readonly Entry[]

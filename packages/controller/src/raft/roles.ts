@@ -110,8 +110,8 @@ export type Pull =
       readonly from: NodeId
       readonly retryMs: number
       readonly id: SnapshotId
-      /** The chunks received so far, in order. */
-      readonly pieces: readonly Uint8Array[]
+      /** The snapshot, filled up to `position`. Null before the first chunk, which states the size. */
+      readonly bytes: Uint8Array | null
       readonly position: number
     }
 

@@ -4,6 +4,7 @@ import { envelope, epochOf } from './context.ts'
 import type { RaftContext } from './context.ts'
 import type { FetchSnapshotResponse, FetchSnapshotResult, SnapshotId } from './messages.ts'
 import { growFetchSize, handleFetchError, isReplica, noteLeaderResponded, sendFetch } from './pull-requests.ts'
+import type { Snapshot } from './ready.ts'
 import type { Pull, ReplicaRole } from './roles.ts'
 
 type Download = Extract<Pull, { kind: 'downloading' }>
@@ -16,7 +17,7 @@ export function startDownload(context: RaftContext, role: ReplicaRole, id: Snaps
     kind: 'downloading',
     from: role.leaderId,
     id,
-    pieces: [],
+    bytes: null,
     position: 0,
     sequence: 0,
     retryMs: 0,
@@ -65,30 +66,27 @@ function takePiece(
   const advances = piece.bytes.length > 0 || position === piece.totalBytes
   // An invalid chunk is ignored, and the request is retried after its timeout.
   if (!fits || !advances || piece.totalBytes > context.options.snapshotBytesMax) return
-  const next = { ...download, pieces: [...download.pieces, piece.bytes], position }
-  if (position < piece.totalBytes) continueDownload(context, role, next)
-  else install(context, role, next, piece)
+  // Joining all chunks at the end would stall the event loop.
+  const bytes = download.bytes ?? new Uint8Array(piece.totalBytes)
+  if (bytes.length !== piece.totalBytes) return sendFetch(context, role)
+  bytes.set(piece.bytes, piece.position)
+  if (position < piece.totalBytes) continueDownload(context, role, { ...download, bytes, position })
+  else install(context, role, download.id, { bytes, ...(piece.voters && { voters: piece.voters }) })
 }
 
-function install(context: RaftContext, role: ReplicaRole, download: Download, { voters }: Piece): void {
-  const { id } = download
+function install(
+  context: RaftContext,
+  role: ReplicaRole,
+  id: SnapshotId,
+  content: Pick<Snapshot, 'bytes' | 'voters'>,
+): void {
   assert(context.role.kind !== 'leader', 'a leader never loads a snapshot')
   assert(id.offset > context.highWatermark, 'a snapshot must not roll back state')
-  const snapshot = { ...id, bytes: join(download.pieces, download.position), ...(voters && { voters }) }
-  context.history.resetTo(id.offset, voters)
+  const snapshot = { ...id, ...content }
+  context.history.resetTo(id.offset, content.voters)
   context.log.resetTo(id)
   context.snapshot = snapshot
   context.highWatermark = id.offset
   context.outbox.installSnapshot(snapshot)
   sendFetch(context, role)
-}
-
-function join(pieces: readonly Uint8Array[], totalBytes: number): Uint8Array {
-  const bytes = new Uint8Array(totalBytes)
-  let at = 0
-  for (const piece of pieces) {
-    bytes.set(piece, at)
-    at += piece.length
-  }
-  return bytes
 }

@@ -298,7 +298,7 @@ function asError(cause: unknown): Error {
 function withRoleListener(loader: MetadataLoader, onRole: (role: RoleState) => void): QuorumStateMachine {
   return {
     onCommitted: (entries) => loader.onCommitted(entries),
-    onSnapshot: (bytes, offset, epoch) => loader.onSnapshot(bytes, offset, epoch),
+    loadSnapshot: (bytes, offset, epoch) => loader.loadSnapshot(bytes, offset, epoch),
     snapshotState: () => loader.snapshotState(),
     identify: (later) => loader.identify(later),
     onRoleChange: (role) => {

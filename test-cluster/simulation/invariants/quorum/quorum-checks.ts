@@ -182,6 +182,8 @@ export class QuorumChecks {
     })
     this.#applied.set(node, offset)
     if (node.isListening) this.#world.probes.hit('raft snapshot loaded')
+    if (node.driver!.known.highWatermark > offset)
+      this.#world.probes.hit('raft entries committed during a snapshot load')
   }
 
   /** R2, checked whenever a process opens or abandons a store. */

@@ -17,6 +17,9 @@ export class RememberingState implements QuorumStateMachine {
   applied = 0
   readonly roles: RoleState[] = []
   snapshotsLoaded = 0
+  loadsStarted = 0
+  /** While this is set, a load needs another time slice. */
+  blocksLoads = false
   /** Each chunk prolongs a snapshot by one time slice. */
   emptyChunks = 0
 
@@ -28,7 +31,9 @@ export class RememberingState implements QuorumStateMachine {
     }
   }
 
-  onSnapshot(bytes: Uint8Array, offset: Offset): void {
+  *loadSnapshot(bytes: Uint8Array, offset: Offset): Generator<void> {
+    this.loadsStarted++
+    while (this.blocksLoads) yield
     this.texts = JSON.parse(Buffer.from(bytes).toString()) as string[]
     this.applied = offset
     this.snapshotsLoaded++
