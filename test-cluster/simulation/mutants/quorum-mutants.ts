@@ -90,7 +90,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     name: 'entries count as synced when the write begins',
     file: `${quorum}/quorum-driver.ts`,
-    find: '      await this.#storage.write(write)\n',
+    find: '      await this.#storage.write(write, this.#dependencies.scheduler)\n',
     replace: '      void this.#storage.write(write)\n      await Promise.resolve()\n',
   },
   {

@@ -18,8 +18,8 @@ import type { RoleState } from '../raft/ready.ts'
 import { identifyLog } from './identify-log.ts'
 import { changesBetween, mergeChanges } from './image-changes.ts'
 
-/** Loading this many records takes 10 to 20 ms. Shorter slices would prolong the load on a busy node. */
-const RECORDS_PER_SLICE = 2_000
+/** Loading this many records takes about 5 ms, and many times longer while the garbage collector marks a large heap. */
+const RECORDS_PER_SLICE = 500
 
 export interface MetadataLoaderDependencies {
   readonly codec: RecordCodec

@@ -1,5 +1,6 @@
 import type { NodeId } from '@kavka/protocol'
 import { BACKLOG_BYTES_PER_SLICE } from './log-applier.ts'
+import { keys } from './storage-codec.ts'
 import { DriverCluster } from './testing/driver-cluster.ts'
 import type { DriverNode } from './testing/driver-cluster.ts'
 
@@ -128,4 +129,16 @@ test('an error in a later time slice stops the node', async () => {
   await commit('after the snapshot')
   await until(() => loading.fatal.length > 0)
   expect(loading).toMatchObject({ fatal: [error], state: { texts: [] } })
+})
+
+test('a snapshot that is joined and stored in several time slices survives a restart', async () => {
+  const { id, state, store } = cluster.leader!
+  const large = 'abcdefg'.repeat(1_000_000)
+  const bytes = Buffer.from(JSON.stringify([large]))
+  state.snapshotState = () => [bytes.subarray(0, 5_000_000), bytes.subarray(5_000_000)]
+  await commit('s'.repeat(SNAPSHOT_AFTER_BYTES))
+  await until(() => store.content.has(keys.snapshotPiece(1)))
+  cluster.kill(id, { reported: true })
+  await cluster.start(id)
+  expect(cluster.node(id).state.texts[0] === large).toBe(true)
 })

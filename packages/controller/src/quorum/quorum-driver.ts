@@ -289,7 +289,7 @@ export class QuorumDriver implements Quorum {
   async #write(write: Write, messagesAfterSync: readonly RaftMessage[]): Promise<void> {
     assert(this.#storage !== null, 'writing before the store is open')
     try {
-      await this.#storage.write(write)
+      await this.#storage.write(write, this.#dependencies.scheduler)
     } catch (error) {
       return this.#fail(error)
     }

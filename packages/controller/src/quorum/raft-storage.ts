@@ -1,7 +1,7 @@
 /** Keeps the core's durable state in a KeyValueStore: one `Write` is one atomic, synced batch. */
 import { isDeepStrictEqual } from 'node:util'
 import { failure, success } from '@kavka/kernel'
-import type { KeyValueStore, KeyValueWrite, Result } from '@kavka/kernel'
+import type { KeyValueStore, KeyValueWrite, Result, Scheduler } from '@kavka/kernel'
 import type { Offset } from '@kavka/protocol'
 import type { Entry } from '../raft/messages.ts'
 import { BLANK_STATE } from '../raft/raft-core.ts'
@@ -20,6 +20,9 @@ import {
   unsealed,
 } from './storage-codec.ts'
 import type { Identity } from './storage-codec.ts'
+
+/** Each value of a snapshot is copied and checksummed. */
+const SNAPSHOT_VALUES_PER_SLICE = 4
 
 /** Why the stored state cannot be used. All of these are permanent, and the node must not join the quorum. */
 export type StorageProblem =
@@ -108,10 +111,20 @@ export class RaftStorage {
 
   /**
    * The write is durable when the promise resolves. After a failure the state on disk is unknown, and the node must
-   * stop.
+   * stop. With a scheduler, a large snapshot is prepared in time slices. It is still stored in one batch.
    */
-  write(write: Write): Promise<void> {
-    return this.#store.write(this.#writesOf(write))
+  write(write: Write, scheduler?: Scheduler): Promise<void> {
+    const isLarge = (write.snapshot?.bytes.length ?? 0) > SNAPSHOT_VALUES_PER_SLICE * SNAPSHOT_VALUE_BYTES
+    return isLarge && scheduler ? this.#writeInSlices(write, scheduler) : this.#store.write(this.#writesOf(write))
+  }
+
+  async #writeInSlices(write: Write, scheduler: Scheduler): Promise<void> {
+    const ofSnapshot: KeyValueWrite[] = []
+    for (const value of snapshotWrites(write.snapshot)) {
+      if (ofSnapshot.push(value) % SNAPSHOT_VALUES_PER_SLICE === 0)
+        await new Promise<void>((resolve) => scheduler.soon(resolve))
+    }
+    await this.#store.write(this.#writesOf(write, ofSnapshot))
   }
 
   /** Atomically replaces everything but the identity. */
@@ -122,10 +135,10 @@ export class RaftStorage {
     ])
   }
 
-  #writesOf(write: Write): KeyValueWrite[] {
+  #writesOf(write: Write, ofSnapshot: Iterable<KeyValueWrite> = snapshotWrites(write.snapshot)): KeyValueWrite[] {
     const writes: KeyValueWrite[] = []
     if (write.hardState !== null) writes.push(sealed(keys.hardState, encodeObject(write.hardState)))
-    if (write.snapshot !== null) writes.push(...snapshotWrites(write.snapshot))
+    writes.push(...ofSnapshot)
     if (write.snapshot?.voters !== undefined) {
       // A version without a dynamic quorum would ignore the voters of the snapshot. This makes it reject the store.
       this.#identity = { ...this.#identity, voterIds: [] }
@@ -178,15 +191,13 @@ export class RaftStorage {
   }
 }
 
-function snapshotWrites(snapshot: Snapshot): KeyValueWrite[] {
+function* snapshotWrites(snapshot: Snapshot | null): Generator<KeyValueWrite> {
+  if (snapshot === null) return
   const { offset, epoch, bytes, voters } = snapshot
-  const writes: KeyValueWrite[] = [
-    { kind: 'delete-range', from: keys.snapshotPiece(0), to: keys.snapshotPiecesEnd },
-    sealed(keys.snapshot, encodeObject({ offset, epoch, totalBytes: bytes.length, ...(voters && { voters }) })),
-  ]
+  yield { kind: 'delete-range', from: keys.snapshotPiece(0), to: keys.snapshotPiecesEnd }
+  yield sealed(keys.snapshot, encodeObject({ offset, epoch, totalBytes: bytes.length, ...(voters && { voters }) }))
   for (let at = 0; at < bytes.length; at += SNAPSHOT_VALUE_BYTES) {
     const piece = bytes.subarray(at, at + SNAPSHOT_VALUE_BYTES)
-    writes.push(sealed(keys.snapshotPiece(at / SNAPSHOT_VALUE_BYTES), piece))
+    yield sealed(keys.snapshotPiece(at / SNAPSHOT_VALUE_BYTES), piece)
   }
-  return writes
 }
