@@ -97,7 +97,7 @@ function* inSmallChunks(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
     for (let at = 0; at < chunk.length; at += SNAPSHOT_CHUNK_BYTES) yield chunk.subarray(at, at + SNAPSHOT_CHUNK_BYTES)
 }
 
-/** Makes the load of a small snapshot last for hundreds of milliseconds, so that commits and faults happen during it. */
+/** Stretches the load of a small snapshot to hundreds of milliseconds, so that commits and faults happen during it. */
 export function slowDownLoads(loader: MetadataLoader): void {
   const { loadSnapshot } = loader
   loader.loadSnapshot = function* (bytes, offset, epoch) {
