@@ -1,6 +1,9 @@
 /** The JSON documents in the responses to AlterLink, DescribeLinks and LinkProgress. Null stands for unknown. */
 import type { TopicPartition, Uuid } from './ids.ts'
 
+/** Identifies the requests of links to their own cluster, also where nodes do not authenticate. It grants nothing. */
+export const LINK_CLIENT_ID = 'kavka-link'
+
 export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' | 'tombstones' | 'unreadable'
 
 /**

@@ -79,12 +79,12 @@ export async function capOffsets(
   const ends = short.map(({ topic, partition }) => ({
     topic,
     partition,
-    offset: progress.of({ topic, partition })?.endOffset ?? 0,
+    offset: progress.of({ topic, partition })?.endOffset ?? Infinity,
     records: 0,
   }))
   const capped = await attempt(() => rewindGroups(command, ends))
   const groups = capped.ok
-    ? 'Groups without members move back to the end of the copy. Reset the offsets of all others'
+    ? 'Groups without members move back to the end of the copy, if its leader responds. Reset all other offsets'
     : `Failed to move the committed offsets back (${capped.error.message}). Reset them`
   return [
     `The link may not have finished copying ${listed(short.map(topicPartitionName))} again after setting the records aside. ${groups}, or the groups can skip records`,

@@ -12,7 +12,7 @@ export class Ledger<Entry> {
   readonly #link: LinkRecord
   readonly #prefix: string
 
-  constructor(ports: LinkPorts, link: LinkRecord, kind: 'acl' | 'quota' | 'group' | 'group-topic') {
+  constructor(ports: LinkPorts, link: LinkRecord, kind: 'acl' | 'quota' | 'group' | 'group-topic' | 'old-offset') {
     this.#ports = ports
     this.#link = link
     this.#prefix = `${kind} `

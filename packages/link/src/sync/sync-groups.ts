@@ -12,6 +12,7 @@ import type { Source } from '../source/source.ts'
 import { awaitProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { deleteOffsets, offsetsDeletedInSource } from './deleted-offsets.ts'
+import { Ledger } from './ledger.ts'
 import { isLocalCommit, offsetToCommit } from './offset-rule.ts'
 import { copyShareSettings } from './share-settings.ts'
 import { UnusedGroups } from './unused-groups.ts'
@@ -32,6 +33,8 @@ interface Round {
   readonly topics: ReadonlyMap<string, LinkedTopic>
   readonly localGroups: ReadonlyMap<string, ListedGroup>
   readonly unused: UnusedGroups
+  /** The groups and partitions whose copied offset has been among the records from before a reversal. */
+  readonly oldOffsets: Ledger<readonly string[]>
   readonly progress: ClusterProgress
   readonly readMs: number
 }
@@ -67,8 +70,9 @@ export class GroupSync {
     const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
       partitions.every((one) => now.isConfirmedSince(one, readMs)),
     )
+    const oldOffsets: Round['oldOffsets'] = new Ledger(ports, link, 'old-offset')
     const results = await attemptEach(relevant, (group) =>
-      this.#copy(group, source, { topics, localGroups, unused, progress, readMs }),
+      this.#copy(group, source, { topics, localGroups, unused, oldOffsets, progress, readMs }),
     )
     for (const { group, offsets } of deleted) {
       const confirmed = offsets.filter(
@@ -170,7 +174,7 @@ export class GroupSync {
   async #copy(
     group: SourceGroup,
     from: Source,
-    { topics, localGroups, unused, progress, readMs }: Round,
+    { topics, localGroups, unused, oldOffsets, progress, readMs }: Round,
   ): Promise<{ behind: string[]; ahead: string[]; isMoved: boolean }> {
     const client = this.#ports.local
     const own = localGroups.get(group.groupId)
@@ -181,6 +185,7 @@ export class GroupSync {
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
     const ahead = new Set<string>()
+    const old: string[][] = []
     let isMoved = false
     const commits = group.offsets.flatMap((source) => {
       const record = this.#recordOf(topics, source)
@@ -193,12 +198,14 @@ export class GroupSync {
       }
       const hasAdvanced = isShareGroup(group) || previous.get(name)?.offset !== source.offset
       const isReset = followsBack && source.offset < (locals.get(name)?.offset ?? 0)
+      const key = [group.groupId, name]
+      if (source.offset < record.formerEndOffset && !oldOffsets.has(key)) old.push(key)
       const facts = {
         source,
         local: isReset ? undefined : locals.get(name),
         endOffset: copied.endOffset,
         firstEpoch: record.firstEpoch,
-        formerEpoch: unused.hasCopied(group.groupId, source.topic) ? record.formerEpoch : -1,
+        formerEpoch: oldOffsets.has(key) ? record.formerEpoch : -1,
         hasAdvanced,
       }
       const commit = offsetToCommit(facts)
@@ -209,11 +216,7 @@ export class GroupSync {
       return commit ?? []
     })
     await writeOffsets(client, group, commits)
-    const reversed = group.offsets.filter((one) => (this.#recordOf(topics, one)?.formerEpoch ?? -1) >= 0)
-    await unused.noteCopied(
-      group.groupId,
-      reversed.filter(({ topic }) => !behind.has(topic)),
-    )
+    await oldOffsets.add(old)
     if (isShareGroup(group) && !isMoved) await copyShareSettings(this.#ports, from.client, group.groupId)
     return { behind: [...behind], ahead: [...ahead], isMoved }
   }

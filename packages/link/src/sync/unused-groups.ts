@@ -45,20 +45,12 @@ export class UnusedGroups {
   async claim({ groupId }: ListedGroup, offsets: readonly CommittedOffset[]): Promise<void> {
     const entry = { groupId, epoch: FIRST_ASSIGNMENT_EPOCH }
     if (!this.#ledger.has(entry)) await this.#ledger.add([entry])
-    await this.noteCopied(groupId, offsets)
-  }
-
-  hasCopied(groupId: string, topic: string): boolean {
-    return this.#topics.has([groupId, topic])
-  }
-
-  async noteCopied(groupId: string, offsets: readonly CommittedOffset[]): Promise<void> {
     await this.#topics.add(topicEntries(groupId, offsets).filter((one) => !this.#topics.has(one)))
   }
 
   /** Omits the offsets that an operator has set for a topic that the share group does not read in the source. */
   claimed(group: ListedGroup, offsets: readonly CommittedOffset[]): CommittedOffset[] {
-    return offsets.filter(({ topic }) => !isShareGroup(group) || this.hasCopied(group.groupId, topic))
+    return offsets.filter(({ topic }) => !isShareGroup(group) || this.#topics.has([group.groupId, topic]))
   }
 
   /** Call it after the offsets have been deleted. */

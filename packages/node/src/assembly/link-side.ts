@@ -6,7 +6,7 @@ import type { ControllerChannel, MetadataImage } from '@kavka/controller'
 import { assertPresent, roomForCopies, Signal } from '@kavka/kernel'
 import type { LinkPorts, Links } from '@kavka/link'
 import { NODE_ITSELF } from '@kavka/network'
-import { nodeId } from '@kavka/protocol'
+import { LINK_CLIENT_ID, nodeId } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
 import type { LogManager } from '@kavka/storage'
 import type { Tiering } from '@kavka/tiering'
@@ -95,7 +95,7 @@ function ownClient(
   const listener = layout.listeners.find(({ name }) => name === interBrokerListener)!
   const connector = createBrokerConnector({ nodeId: nodeId(config.nodeId), listener, interBrokerListener }, deps)
   return new KafkaClient(
-    { 'bootstrap.servers': connector.bootstrap, 'client.id': 'kavka-link', 'default.api.timeout.ms': 10_000 },
+    { 'bootstrap.servers': connector.bootstrap, 'client.id': LINK_CLIENT_ID, 'default.api.timeout.ms': 10_000 },
     {
       scheduler: deps.scheduler,
       random: deps.random,
