@@ -1,3 +1,4 @@
+/** Adjusts the leader epochs that OffsetFetch returns for reversed topics. */
 import type { MetadataImage } from '@kavka/controller'
 import type { OffsetFetchResult } from '@kavka/coordinator'
 

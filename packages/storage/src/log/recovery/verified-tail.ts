@@ -1,7 +1,7 @@
 /**
  * Lets recovery read the tail of a log once. Batches that are verified directly on the disk need no rewrite (see
- * `write-again.ts`). The others are rewritten while they are verified. This class also keeps their input for the producer
- * state, so the later steps read a segment again only if it has corruption or too many batches.
+ * `write-again.ts`). The others are rewritten while they are verified. This class also keeps their input for the
+ * producer state, so the later steps read a segment again only if it has corruption or too many batches.
  */
 import type { DirectFile, DirectReads, File } from '@kavka/kernel'
 import { BatchView } from '../batches/batch-view.ts'
@@ -92,8 +92,8 @@ export class VerifiedTail {
   }
 
   /**
-   * Returns the result of `use`, or the start if no part can be read directly. That part excludes the last pages: after a
-   * truncation and a failed sync, the disk can have valid older batches there.
+   * Returns the result of `use`, or the start if no part can be read directly. That part excludes the last pages: after
+   * a truncation and a failed sync, the disk can have valid older batches there.
    */
   #withDirectPart(
     { logPath }: Segment,

@@ -55,7 +55,7 @@ export function planRetention(
   return plan.count === 0 ? null : plan
 }
 
-/** Without a time limit, as in a linked topic, nothing else would erase the deleted records of an idle active segment. */
+/** Without a time limit, as in a linked topic, nothing else erases the deleted records of an idle active segment. */
 function countBelowStart(
   segments: readonly RetentionSegment[],
   limits: RetentionLimits,
