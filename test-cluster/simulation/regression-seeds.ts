@@ -492,6 +492,7 @@ export const regressionSeeds: readonly RegressionSeed[] = [
     hasBackup: true,
     found: 'B11: a stale leader of a deleted topic merged two transactions, and both were aborted',
   },
+  { seed: 50062, hasBackup: true, loadsSlowly: true, found: 'P3: an empty log in the last known ELR was moved back' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   {
     seed: 549,

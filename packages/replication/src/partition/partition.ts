@@ -125,10 +125,11 @@ export class Partition extends PartitionStatus implements PartitionView {
     return isLost ? this.#verification.state(this.log, this.leaderEpoch) : 'not-needed'
   }
 
-  /** On a leader: true if the follower is in the ELR, or is in the ISR or proposed for it. */
+  /** On a leader: true if the follower is in the ELR or the last known ELR, or is in the ISR or proposed for it. */
   isElectable(follower: NodeId): boolean {
     const state = this.leaderState
-    return this.registration.elr.includes(follower) || (state !== null && inMaximalIsr(state.isrState, follower))
+    const { elr, lastKnownElr } = this.registration
+    return [...elr, ...lastKnownElr].includes(follower) || (state !== null && inMaximalIsr(state.isrState, follower))
   }
 
   /** Returns the offset up to which consumers can read at this isolation level. */
