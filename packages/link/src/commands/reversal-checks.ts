@@ -43,3 +43,16 @@ export async function laterStarts(
         `This cluster has deleted old records of ${listed(later.map(topicPartitionName))} that the source still has. They are copied back only if you delete the topic here before the reversal`,
       ]
 }
+
+/** Only each replica knows whether compaction has replaced shared records by diverged ones. */
+export function possibleRecopies({ ports }: Command, rewinds: readonly Rewind[]): string[] {
+  const compacted = rewinds.filter(
+    ({ topic, offset, records }) =>
+      offset > 0 && records > 0 && ports.topicConfig(topic).cleanupPolicy.includes('compact'),
+  )
+  return compacted.length === 0
+    ? []
+    : [
+        `The link may set these compacted partitions aside completely and copy them again: ${listed(compacted.map(topicPartitionName))}. Keep their consumers stopped until \`kavka link status\` shows no lag`,
+      ]
+}

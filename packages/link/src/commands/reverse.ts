@@ -14,7 +14,7 @@ import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
-import { laterStarts, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
+import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf } from './reversal-plan.ts'
 import { idleGroups, rewindGroups } from './rewound-groups.ts'
 
@@ -47,7 +47,11 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
   const rewinds = plans.flatMap(({ partitions }) => partitions)
   const entries = await entriesDeletedInSource(ports, link, source)
-  const warnings = [...entries.warnings, ...(await laterStarts(ports.local, source.client, rewinds))]
+  const warnings = [
+    ...entries.warnings,
+    ...(await laterStarts(ports.local, source.client, rewinds)),
+    ...possibleRecopies(command, rewinds),
+  ]
   await refuseWriters(command, rewinds)
   // A refusal must come before the first change.
   await idleGroups(command, rewinds, false)

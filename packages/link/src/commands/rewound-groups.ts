@@ -19,8 +19,8 @@ export interface Rewind extends TopicPartition {
   readonly leaderEpoch?: number
 }
 
-/** Returns the groups without members. Throws if another group reads a partition that loses records. */
-export async function idleGroups({ ports: { local } }: Command, rewinds: readonly Rewind[], requireStable = true) {
+/** Returns all local groups, with their offsets in these partitions. */
+async function localGroups({ ports: { local } }: Command, rewinds: readonly Rewind[], requireStable: boolean) {
   const byName = new Map(rewinds.map((one) => [topicPartitionName(one), one]))
   const results = await attemptEach(await groupsOf(local), async (group) => ({
     isActive: await hasMembers(local, group),
@@ -29,11 +29,16 @@ export async function idleGroups({ ports: { local } }: Command, rewinds: readonl
       return rewind === undefined ? [] : [{ committed, rewind }]
     }),
   }))
-  const groups = results.map(([group, result]) => {
+  return results.map(([group, result]) => {
     if (!result.ok)
       throw invalid(`Failed to read the offsets of group ${group.groupId}: ${result.error.message}. Repeat the command`)
     return { group, ...result.value }
   })
+}
+
+/** Returns the groups without members. Throws if another group reads a partition that loses records. */
+export async function idleGroups(command: Command, rewinds: readonly Rewind[], requireStable = true) {
+  const groups = await localGroups(command, rewinds, requireStable)
   const reading = groups.filter(({ isActive, offsets }) => isActive && offsets.some(({ rewind }) => rewind.records > 0))
   if (reading.length > 0)
     throw invalid(
@@ -82,11 +87,24 @@ export async function capOffsets(
     offset: progress.of({ topic, partition })?.endOffset ?? Infinity,
     records: 0,
   }))
-  const capped = await attempt(() => rewindGroups(command, ends))
+  const capped = await attempt(() => rewindGroups(command, ends).then(() => activeGroupsBeyond(command, ends)))
   const groups = capped.ok
     ? 'Groups without members move back to the end of the copy, if its leader responds. Reset all other offsets'
     : `Failed to move the committed offsets back (${capped.error.message}). Reset them`
   return [
     `The link may not have finished copying ${listed(short.map(topicPartitionName))} again after setting the records aside. ${groups}, or the groups can skip records`,
+    ...(capped.ok && capped.value.length > 0
+      ? [
+          `These groups have members and offsets beyond the end of the copy: ${listed(capped.value)}. Stop them and reset their offsets before producers start`,
+        ]
+      : []),
   ]
+}
+
+async function activeGroupsBeyond(command: Command, ends: readonly Rewind[]): Promise<string[]> {
+  return (await localGroups(command, ends, false))
+    .filter(
+      ({ isActive, offsets }) => isActive && offsets.some(({ committed, rewind }) => committed.offset > rewind.offset),
+    )
+    .map(({ group }) => group.groupId)
 }
