@@ -60,6 +60,25 @@ describe('promotion', () => {
 })
 
 describe('failover', () => {
+  test('copied offsets outlast an outage of the source, and their retention counts from the cutover', () => {
+    const properties = { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '1000' }
+    return withTwoClusters({ target: { properties } }, async (source, target) => {
+      await source.fill('orders', 2)
+      await source.commit('group', 'orders', 1)
+      await target.follow(source, 'orders')
+      await target.sleep(SYNC_MS)
+      target.disconnect(source)
+      await target.sleep(65_000)
+      await target.link('failover')
+      await target.link('delete')
+      await target.restart('clean')
+      await target.sleep(5_000)
+      expect(await target.committed('group', 'orders')).toBe(1)
+      await target.sleep(60_000)
+      expect(await target.committed('group', 'orders')).toBe(-1)
+    })
+  })
+
   test('it aborts open transactions, and ignores a source that returns', () =>
     withLinkedOrders(1, async (source, target) => {
       const end = await source.beginTransaction('orders', 'open')
@@ -203,7 +222,7 @@ describe('reversal', () => {
     withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
       await original.createTopic('orders', { 'cleanup.policy': 'compact' })
       await original.produce('orders', 1, { key: 'account' })
-      await original.commit('group', 'orders', 1)
+      for (const group of ['group', 'running']) await original.commit(group, 'orders', 1)
       await standby.follow(original, 'orders')
       await standby.link('failover')
       await original.produce('orders', 3, { key: 'account' })
@@ -211,8 +230,11 @@ describe('reversal', () => {
       const reversal = original.link('reverse', { from: standby })
       while (original.hosts.image.links.topics.size === 0) await original.sleep(1)
       original.disconnect(standby)
-      await reversal
-      expect((await original.link('failover')).partitions).toMatchObject([{ cutOffset: 0 }])
+      expect((await reversal).warnings.join()).toContain('copy them again: orders-0')
+      await original.heartbeat('running', 0)
+      const { partitions, warnings } = await original.link('failover')
+      expect(partitions).toMatchObject([{ cutOffset: 0 }])
+      expect(warnings.join()).toContain('beyond the end of the copy: running.')
       expect(await original.committed('group', 'orders')).toBe(0)
     }))
 

@@ -115,6 +115,11 @@ export class LinkedCluster extends BackedUpCluster {
 
   /** Makes it an empty consumer group that has had a member. */
   async joinAndLeave(groupId: string): Promise<void> {
+    for (const memberEpoch of [0, -1]) await this.heartbeat(groupId, memberEpoch)
+  }
+
+  /** The group's only member joins with epoch 0, and leaves with -1. */
+  async heartbeat(groupId: string, memberEpoch: number): Promise<void> {
     const member = {
       groupId,
       memberId: 'member',
@@ -122,7 +127,7 @@ export class LinkedCluster extends BackedUpCluster {
       subscribedTopicNames: ['orders'],
       topicPartitions: [],
     }
-    for (const memberEpoch of [0, -1]) await this.succeed('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch })
+    await this.succeed('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch })
   }
 
   async restart(how: 'clean' | 'kill' | 'power'): Promise<void> {

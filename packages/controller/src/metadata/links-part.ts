@@ -70,7 +70,7 @@ export const linksPart: ImagePart<
   *snapshot({ byId, topics, entries }) {
     for (const link of byId.values()) yield { ...link, kind: 'link' }
     for (const topic of topics.values()) {
-      yield linkedTopicRecord(topic, topic.state)
+      yield linkedTopicRecord(topic, topic.state, topic.cutoverMs)
       for (const record of topic.partitions.values()) yield { ...record, kind: 'linked-partition' }
     }
     for (const [linkId, ofLink] of entries)
@@ -79,10 +79,11 @@ export const linksPart: ImagePart<
 }
 
 export function linkedTopicRecord(
-  { topicId, name, linkId, sourceClusterId, sourceTopicId }: Omit<LinkedTopicRecord, 'state'>,
+  { topicId, name, linkId, sourceClusterId, sourceTopicId }: Omit<LinkedTopicRecord, 'state' | 'cutoverMs'>,
   state: string,
+  cutoverMs = -1,
 ) {
-  return { kind: 'linked-topic', topicId, name, linkId, sourceClusterId, sourceTopicId, state } as const
+  return { kind: 'linked-topic', topicId, name, linkId, sourceClusterId, sourceTopicId, state, cutoverMs } as const
 }
 
 /** Whether the source of `link` now decides on the ACLs and quotas that an ended link has copied. */

@@ -43,7 +43,7 @@ export function imageOf(records: Iterable<MetadataRecord>, offset: number, epoch
   return delta.finish(offset, epoch).image
 }
 
-/** Like `imageOf`, but yields between time slices. Each slice indexes its own records, so the last is no longer. */
+/** Like `imageOf`, but yields between time slices. Each slice indexes its records, which keeps the last one short. */
 export function* imageInSlices(
   records: Iterable<MetadataRecord>,
   offset: number,

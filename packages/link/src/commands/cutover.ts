@@ -176,6 +176,7 @@ async function release(
       topicIds: topics.map(({ topicId }) => topicId),
       state,
       endsLink: request.topics.length === 0,
+      nowMs: Math.floor(ports.calendar.wallMs()),
     })
     for (const topic of topics)
       if (topic.state === 'linked')

@@ -1419,6 +1419,7 @@ export interface LinkedTopicRecord {
   readonly sourceClusterId: string
   readonly sourceTopicId: Uuid
   readonly state: string
+  readonly cutoverMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1436,6 +1437,7 @@ export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCod
         sourceClusterId: '',
         sourceTopicId: ZERO_UUID,
         state: '',
+        cutoverMs: -1,
       }
     }
 
@@ -1446,11 +1448,24 @@ export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCod
       const sourceClusterId: string = r.compactString()
       const sourceTopicId: Uuid = r.uuid()
       const state: string = r.compactString()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { topicId, name, linkId, sourceClusterId, sourceTopicId, state, unknownTags }
+      let cutoverMs: number = -1
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            cutoverMs = r.int64()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { topicId, name, linkId, sourceClusterId, sourceTopicId, state }
+      if (unknownTags !== undefined) {
+        return { topicId, name, linkId, sourceClusterId, sourceTopicId, state, cutoverMs, unknownTags }
+      }
+      return { topicId, name, linkId, sourceClusterId, sourceTopicId, state, cutoverMs }
     }
 
     function writeLinkedTopicRecord(w: Writer, x: Encodable<LinkedTopicRecord>, _v: number): void {
@@ -1466,7 +1481,19 @@ export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCod
       w.uuid(sourceTopicId)
       const state = x.state ?? ''
       w.compactString(state)
-      w.unknownTagsOnly(x.unknownTags)
+      const cutoverMs = x.cutoverMs ?? -1
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (cutoverMs !== -1) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (cutoverMs !== -1) {
+        const start = w.beginTag(0)
+        w.int64(cutoverMs)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     return { read: readLinkedTopicRecord, write: writeLinkedTopicRecord, defaults: defaultLinkedTopicRecord }

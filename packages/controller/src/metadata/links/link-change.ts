@@ -11,6 +11,7 @@ export type LinkChange =
       readonly topicIds: readonly Uuid[]
       readonly state: 'promoted' | 'failed-over'
       readonly endsLink: boolean
+      readonly nowMs: number
     }
   | { readonly kind: 'entries'; readonly entries: readonly string[]; readonly isRemoved: boolean }
   | { readonly kind: 'partitions'; readonly updates: readonly PartitionUpdate[] }

@@ -101,7 +101,7 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
       `Link ${link.name} has got a new topic meanwhile. Repeat the command`,
     )
   return updated([
-    ...released.map((topic) => linkedTopicRecord(topic, change.state)),
+    ...released.map((topic) => linkedTopicRecord(topic, change.state, change.nowMs)),
     ...(change.state === 'failed-over' ? released.flatMap(({ name }) => schemaIdGap(context, name)) : []),
     ...(change.endsLink ? [{ ...link, kind: 'link', version: link.version + 1, state: 'ended' } as const] : []),
   ])

@@ -273,7 +273,7 @@ export class GroupPartitionCore implements CoordinatorCore {
 
   expire(now: Now): void {
     for (let timer = this.#timers.pop(now.monotonicMs); timer !== null; timer = this.#timers.pop(now.monotonicMs)) {
-      if (timer.kind === 'offset-expiry') this.#context.removals.expireOffsets(now)
+      if (timer.kind === 'offset-expiry') this.#context.removals.expireOffsets(now, this.#context.image())
       else if (timer.kind === 'offset-moves') this.#offsetMover.retry(now)
       else if (timer.kind === 'unused-groups') this.#context.removals.eraseUnused(now)
       else if (timer.kind === 'member' || timer.kind === 'assignment' || timer.kind === 'matching')

@@ -1,3 +1,4 @@
+import type { MetadataImage } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import { coordinatorErrorOf } from '../../runtime/append-errors.ts'
 import type {
@@ -148,12 +149,12 @@ export class GroupRemovals {
     this.#scheduleUnusedCheck(now)
   }
 
-  expireOffsets(now: Now): void {
+  expireOffsets(now: Now, image: MetadataImage): void {
     const retentionMs = this.#options.offsetsRetentionMinutes * 60_000
     for (const group of this.#table.all()) {
       if (group.isDead || this.#writes.isWriting(group.groupId)) continue
       const offsets = this.#table.offsets(group.groupId)
-      const expired = offsets === null ? [] : expiredOffsets(group, offsets, now.wallMs, retentionMs)
+      const expired = offsets === null ? [] : expiredOffsets(group, offsets, now.wallMs, retentionMs, image)
       const erasable = group.isAbandoned && offsets?.knowsMoreThan(expired.length) !== true
       if (erasable && expired.length <= EXPIRED_PARTITIONS_PER_APPEND_MAX) this.#eraseGroup(group, now, () => {})
       else this.#appendOffsetTombstones(group.groupId, expired, (count) => this.#reportExpired(group.groupId, count))

@@ -1,3 +1,4 @@
+import { emptyImage } from '@kavka/controller'
 import { ClassicGroup } from '../classic/classic-group.ts'
 import type { CommittedOffset, GroupOffsets } from './committed-offsets.ts'
 import { expiredOffsets } from './offset-expiry.ts'
@@ -13,5 +14,7 @@ test('the progress of a redrive does not expire, unlike the other offsets of its
     hasPendingTransaction: () => false,
     isInFlight: () => false,
   } as unknown as GroupOffsets
-  expect(expiredOffsets(new ClassicGroup('redrive.dlq.jobs', 0), offsets, 2_000, 1_000)).toEqual([['jobs', 0]])
+  expect(expiredOffsets(new ClassicGroup('redrive.dlq.jobs', 0), offsets, 2_000, 1_000, emptyImage)).toEqual([
+    ['jobs', 0],
+  ])
 })

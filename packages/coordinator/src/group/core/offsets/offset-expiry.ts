@@ -1,3 +1,4 @@
+import type { MetadataImage } from '@kavka/controller'
 import { redriveGroupOf } from '@kavka/protocol'
 import type { GroupRules } from '../group-rules.ts'
 import type { CommittedOffset, GroupOffsets } from './committed-offsets.ts'
@@ -9,6 +10,7 @@ export function expiredOffsets(
   offsets: GroupOffsets,
   wallMs: number,
   retentionMs: number,
+  image: MetadataImage,
 ): (readonly [topic: string, partition: number])[] {
   const expired: (readonly [string, number])[] = []
   for (const [topic, partitions] of offsets.topics()) {
@@ -16,6 +18,7 @@ export function expiredOffsets(
     // Without these offsets, the next redrive would send the whole DLQ again. The offsets are deleted together with the
     // topic.
     if (group.groupId === redriveGroupOf(topic)) continue
+    if (wallMs - linkedUntilMs(image, topic) < retentionMs) continue
     for (const [partition, committed] of partitions) {
       if (!isExpired(group, committed, wallMs, retentionMs)) continue
       if (offsets.hasPendingTransaction(topic, partition) || offsets.isInFlight(topic, partition)) continue
@@ -23,6 +26,17 @@ export function expiredOffsets(
     }
   }
   return expired
+}
+
+/**
+ * A group can be active in the source of a cluster link without changing its offset. The copy of that offset must last
+ * until the group moves here, so its retention counts from the cutover.
+ */
+function linkedUntilMs({ links, topics }: MetadataImage, name: string): number {
+  const topicId = topics.byName.get(name)?.id
+  const linked = topicId === undefined ? undefined : links.topics.get(topicId)
+  if (linked === undefined) return -Infinity
+  return linked.state === 'linked' ? Infinity : linked.cutoverMs
 }
 
 function isExpired(group: GroupRules, committed: CommittedOffset, wallMs: number, retentionMs: number): boolean {
