@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const linkMutants: readonly Mutant[] = [
   {
     name: 'a link overlooks a truncation of its source',
-    seed: 10_000_000_039,
+    seed: 10_000_000_054,
     takes: 'source-unclean',
     file: 'packages/link/src/copy/source-checks.ts',
     find: '  if (common < led.position) return stopTruncated(led, common)\n',
@@ -31,7 +31,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over without aborting transactions',
-    seed: 10_000_000_008,
+    seed: 10_000_000_015,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
     find: 'if (open.length === 0)',
