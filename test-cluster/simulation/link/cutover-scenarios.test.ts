@@ -218,26 +218,6 @@ describe('reversal', () => {
       expect(await original.consume('orders')).toEqual([0, 2])
     }))
 
-  test('a failover before a compacted partition is copied again moves its committed offsets back', () =>
-    withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
-      await original.createTopic('orders', { 'cleanup.policy': 'compact' })
-      await original.produce('orders', 1, { key: 'account' })
-      for (const group of ['group', 'running']) await original.commit(group, 'orders', 1)
-      await standby.follow(original, 'orders')
-      await standby.link('failover')
-      await original.produce('orders', 3, { key: 'account' })
-      await original.until(async () => !(await original.consume('orders')).includes(0))
-      const reversal = original.link('reverse', { from: standby })
-      while (original.hosts.image.links.topics.size === 0) await original.sleep(1)
-      original.disconnect(standby)
-      expect((await reversal).warnings.join()).toContain('copy them again: orders-0')
-      await original.heartbeat('running', 0)
-      const { partitions, warnings } = await original.link('failover')
-      expect(partitions).toMatchObject([{ cutOffset: 0 }])
-      expect(warnings.join()).toContain('beyond the end of the copy: running.')
-      expect(await original.committed('group', 'orders')).toBe(0)
-    }))
-
   test.each(['restart', 'new replica'])('an empty log is not rewound a second time (%s)', (cause) =>
     withTwoClusters({ source: { nodeCount: 3 } }, async (original, standby) => {
       await original.fill('orders', 1, {}, [2, 3])

@@ -32,7 +32,10 @@ export function watchLinks(target: Site, source: Site): void {
     if (record.nextOffset >= 0 && before?.nextOffset === -1) {
       world.note(`${name} is ${topic.state} at ${record.cutOffset}`)
       world.judge('P6 NoCommittedLoss', record.nextOffset >= highWatermark, { name, highWatermark })
-      if (record.nextOffset > record.cutOffset) world.probes.hit('link: transaction aborted by a cutover')
+      // Consumers keep their offsets up to the last rewind, even if it has emptied the log.
+      world.judge('X6 OffsetSkipsNothing', record.nextOffset >= (rewinds.at(-1)?.offset ?? 0), { name, rewinds })
+      if (record.nextOffset > Math.max(record.cutOffset, record.gapEndOffset))
+        world.probes.hit('link: transaction aborted by a cutover')
     }
     const tierEnd = tierOf(cluster.image, record.topicId)?.partitions.get(partition)?.endOffset
     if (tierEnd !== undefined && record.startOffset !== before?.startOffset) {

@@ -34,8 +34,8 @@ export const linkMutants: readonly Mutant[] = [
     seed: 10_000_000_015,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
-    find: 'if (open.length === 0)',
-    replace: 'if (true)',
+    find: 'if (open.length === 0 &&',
+    replace: 'if (',
   },
   {
     name: 'a link keeps the producers of its source',

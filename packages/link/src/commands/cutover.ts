@@ -5,6 +5,7 @@ import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
+import { gapEndOf } from '../copy/release.ts'
 import { changeLink, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
@@ -14,7 +15,6 @@ import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
-import { capOffsets } from './rewound-groups.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
 
@@ -74,13 +74,24 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       .flatMap(partitionsOf)
       .filter(({ stopReason }) => stopReason !== '')
       .map(stopText),
-    ...(await capOffsets(command, link, topics)),
   ]
-  return {
-    obstacles: [],
-    warnings: shortened(warnings),
-    partitions: await release(command, link, topics, 'failed-over'),
-  }
+  const partitions = await release(command, link, topics, 'failed-over')
+  return { obstacles: [], warnings: shortened([...unfinishedRecopies(topics, partitions), ...warnings]), partitions }
+}
+
+function unfinishedRecopies(topics: readonly LinkedTopic[], partitions: LinkCutover['partitions']): string[] {
+  const cuts = new Map(partitions.map((one) => [topicPartitionName(one), one.cutOffset]))
+  const gaps = topics.flatMap(partitionsOf).flatMap((record) => {
+    const name = topicPartitionName(record)
+    const cutOffset = cuts.get(name) ?? Infinity
+    const endOffset = gapEndOf(record, cutOffset)
+    return cutOffset < endOffset ? `${name} (offsets ${cutOffset} to ${endOffset - 1})` : []
+  })
+  return gaps.length === 0
+    ? []
+    : [
+        `The link has set these records aside and has not copied them again: ${listed(gaps)}. New records get higher offsets`,
+      ]
 }
 
 function cutoverTopics(command: Command, link: LinkRecord): LinkedTopic[] {
@@ -196,7 +207,9 @@ async function release(
       missingRecords: known?.sourceEndOffset == null ? null : Math.max(0, known.sourceEndOffset - cutOffset!),
       lagMs: state === 'promoted' ? 0 : known?.lagMs == null ? null : Math.max(known.lagMs, known.lastFetchAgeMs ?? 0),
       abortedTransactions:
-        record.nextOffset < 0 ? (known?.openTransactions ?? null) : record.nextOffset - record.cutOffset,
+        record.nextOffset < 0
+          ? (known?.openTransactions ?? null)
+          : record.nextOffset - Math.max(record.cutOffset, record.gapEndOffset),
     }
   })
 }

@@ -1,13 +1,10 @@
 /** Moves committed offsets back before a rewind, or groups would skip the records that get those offsets. */
 import { listed } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
-import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkRecord, TopicPartition } from '@kavka/protocol'
-import { attempt, attemptEach } from '../attempts.ts'
-import { partitionsOf } from '../link-metadata.ts'
+import type { TopicPartition } from '@kavka/protocol'
+import { attemptEach } from '../attempts.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
-import { clusterProgress } from '../status/cluster-progress.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 
@@ -61,50 +58,4 @@ export async function rewindGroups(command: Command, rewinds: readonly Rewind[])
     await writeOffsets(command.ports.local, group, changed)
   }
   return groups.filter(({ offsets }) => offsets.length > 0).map(({ group }) => group)
-}
-
-/**
- * For a failover. A rewind can empty a compacted log, which then ends below its committed offsets until it is copied
- * again. Returns warnings, because nothing may prevent a failover.
- */
-export async function capOffsets(
-  command: Command,
-  link: LinkRecord,
-  topics: readonly LinkedTopic[],
-): Promise<string[]> {
-  const { ports } = command
-  const rewound = topics
-    .filter(({ name, state }) => state === 'linked' && ports.topicConfig(name).cleanupPolicy.includes('compact'))
-    .flatMap(partitionsOf)
-    .filter(({ isRewinding }) => isRewinding)
-  if (rewound.length === 0) return []
-  const progress = await clusterProgress(ports, link.linkId)
-  const short = rewound.filter((one) => (progress.of(one)?.endOffset ?? 0) < one.rewindOffset)
-  if (short.length === 0) return []
-  const ends = short.map(({ topic, partition }) => ({
-    topic,
-    partition,
-    offset: progress.of({ topic, partition })?.endOffset ?? Infinity,
-    records: 0,
-  }))
-  const capped = await attempt(() => rewindGroups(command, ends).then(() => activeGroupsBeyond(command, ends)))
-  const groups = capped.ok
-    ? 'Groups without members move back to the end of the copy, if its leader responds. Reset all other offsets'
-    : `Failed to move the committed offsets back (${capped.error.message}). Reset them`
-  return [
-    `The link may not have finished copying ${listed(short.map(topicPartitionName))} again after setting the records aside. ${groups}, or the groups can skip records`,
-    ...(capped.ok && capped.value.length > 0
-      ? [
-          `These groups have members and offsets beyond the end of the copy: ${listed(capped.value)}. Stop them and reset their offsets before producers start`,
-        ]
-      : []),
-  ]
-}
-
-async function activeGroupsBeyond(command: Command, ends: readonly Rewind[]): Promise<string[]> {
-  return (await localGroups(command, ends, false))
-    .filter(
-      ({ isActive, offsets }) => isActive && offsets.some(({ committed, rewind }) => committed.offset > rewind.offset),
-    )
-    .map(({ group }) => group.groupId)
 }

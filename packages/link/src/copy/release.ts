@@ -1,6 +1,17 @@
 /** Makes a partition writable after a promotion or failover. A new leader continues from the metadata and its log. */
 import { buildEndTransactionMarker } from '@kavka/protocol'
+import type { LinkedPartitionRecord } from '@kavka/protocol'
+import { emptyBatches } from '@kavka/replication'
 import type { LedPartition } from './led-partition.ts'
+
+/**
+ * A rewind can empty a compacted log, while its consumers keep their offsets. They would skip new records that got
+ * lower offsets. Returns the first offset that is safe after a cut at `cutOffset`, or -1 if the cut itself is safe.
+ */
+export function gapEndOf(record: LinkedPartitionRecord, cutOffset: number): number {
+  if (record.cutOffset >= 0) return record.gapEndOffset
+  return record.isRewinding && cutOffset < record.rewindOffset ? record.rewindOffset : -1
+}
 
 /** Takes the next step, if the ISR has the results of the previous one. */
 export async function advanceRelease(led: LedPartition): Promise<void> {
@@ -10,20 +21,23 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   const open = view.log.activeProducers.filter(
     ({ currentTransactionStartOffset }) => currentTransactionStartOffset >= 0,
   )
+  const gapEndOffset = gapEndOf(record, position)
+  const markersOffset = Math.max(position, gapEndOffset)
   // A follower can still have further batches from an earlier leader, and must drop them before it leads.
   const cut = {
     cutOffset: record.cutOffset < 0 ? position : Math.min(record.cutOffset, position),
     rewindEpoch: leaderEpoch,
     rewindOffset: position,
     tombstonesMs: timestamp,
+    gapEndOffset,
   }
-  if (open.length === 0) return void (await led.update({ ...cut, nextOffset: position }))
-  // A reversal must know where the source's records end, so the cut is stored before any marker.
+  if (open.length === 0 && markersOffset === position) return void (await led.update({ ...cut, nextOffset: position }))
+  // A reversal must know where the source's records end, so the cut is stored before any other batch.
   if (cut.cutOffset !== record.cutOffset && !(await led.update(cut))) return
   const markers = open.map(({ producerId, producerEpoch, coordinatorEpoch }, index) =>
     buildEndTransactionMarker({
       outcome: 'abort',
-      baseOffset: position + index,
+      baseOffset: markersOffset + index,
       partitionLeaderEpoch: leaderEpoch,
       timestamp,
       producerId,
@@ -31,5 +45,6 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
       coordinatorEpoch: Math.max(0, coordinatorEpoch),
     }),
   )
-  view.appendCopied(Buffer.concat(markers))
+  const gap = emptyBatches(position, markersOffset, { partitionLeaderEpoch: leaderEpoch, timestamp: -1 })
+  view.appendCopied(Buffer.concat([...gap, ...markers]))
 }

@@ -1236,6 +1236,7 @@ export interface LinkedPartitionRecord {
   readonly stopOffset: number
   readonly cutOffset: number
   readonly nextOffset: number
+  readonly gapEndOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1271,6 +1272,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         stopOffset: 0,
         cutOffset: 0,
         nextOffset: 0,
+        gapEndOffset: -1,
       }
     }
 
@@ -1293,7 +1295,20 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const stopOffset: number = r.int64()
       const cutOffset: number = r.int64()
       const nextOffset: number = r.int64()
-      const unknownTags = r.unknownTags()
+      let gapEndOffset: number = -1
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            gapEndOffset = r.int64()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           topicId,
@@ -1314,6 +1329,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           stopOffset,
           cutOffset,
           nextOffset,
+          gapEndOffset,
           unknownTags,
         }
       }
@@ -1336,6 +1352,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         stopOffset,
         cutOffset,
         nextOffset,
+        gapEndOffset,
       }
     }
 
@@ -1377,7 +1394,19 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       w.int64(cutOffset)
       const nextOffset = x.nextOffset ?? 0
       w.int64(nextOffset)
-      w.unknownTagsOnly(x.unknownTags)
+      const gapEndOffset = x.gapEndOffset ?? -1
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (gapEndOffset !== -1) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (gapEndOffset !== -1) {
+        const start = w.beginTag(0)
+        w.int64(gapEndOffset)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readLinkedPartitionRecordSourceEpoch(r: Reader, _v: number): LinkedPartitionRecordSourceEpoch {

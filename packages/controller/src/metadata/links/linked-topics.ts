@@ -146,5 +146,6 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,
+    gapEndOffset: -1,
   }
 }
