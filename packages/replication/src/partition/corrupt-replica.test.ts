@@ -145,6 +145,28 @@ test('a follower that detects corruption re-replicates from the same leader in a
   expect(cluster.log(3)).toMatchObject({ corruption: null, logEndOffset: 5 })
 })
 
+test.each([
+  ['at-start', 5],
+  ['missing-tail', 3],
+] as const)('after a divergence at offset 3, a follower with %s corruption ends at %d', async (found, endOffset) => {
+  const { cluster } = await start(2)
+  reportCorruption(cluster.log(2), found)
+  const follower = cluster.broker(2).manager.partition(orders) as Partition
+  follower.applyLeaderFrame({
+    topicId: TOPIC_ID,
+    partition: 0,
+    leaderEpoch: follower.leaderEpoch,
+    errorCode: ErrorCode.NONE,
+    baseOffset: 5,
+    highWatermark: 3,
+    logStartOffset: 0,
+    logEndOffset: 5,
+    divergingEpoch: { epoch: 0, endOffset: 3 },
+    records: [],
+  })
+  expect(cluster.log(2).logEndOffset).toBe(endOffset)
+})
+
 test('a corrupt leader without a successor keeps leading until another replica joins the ISR', async () => {
   const { scheduler, cluster, read } = await start(2)
   cluster.controller.fence(nodeId(2))

@@ -102,7 +102,10 @@ function append(
 
 /** Backs off if nothing changed, because the same position would get the same response in a busy loop. */
 function truncate(endOffset: Offset, state: FollowerState, log: PartitionLog, logger: Logger): FollowOutcome {
-  const { logEndOffset, latestEpoch } = log
+  const { logEndOffset, latestEpoch, corruption } = log
+  // The epoch of a corrupt batch can be unknown, so the divergence may be false. The truncation would also remove the
+  // corruption, and the replica could be elected without committed records. It waits for its re-replication instead.
+  if (corruption !== null && corruption.found !== 'missing-tail') return 'back-off'
   if (endOffset < logEndOffset) noteTruncation(endOffset, 'diverged', state, log, logger)
   log.truncateTo(endOffset)
   return log.logEndOffset === logEndOffset && log.latestEpoch === latestEpoch ? 'back-off' : 'restarted'
