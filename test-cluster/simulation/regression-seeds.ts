@@ -493,6 +493,9 @@ export const regressionSeeds: readonly RegressionSeed[] = [
     found: 'B11: a stale leader of a deleted topic merged two transactions, and both were aborted',
   },
   { seed: 50062, hasBackup: true, loadsSlowly: true, found: 'P3: an empty log in the last known ELR was moved back' },
+  { seed: 8858, hasBackup: true, loadsSlowly: true, found: 'T1: local retention deleted batches that were retried' },
+  { seed: 8233, hasBackup: true, loadsSlowly: true, found: 'T1: as before, with a snapshot from before the metadata' },
+  { seed: 8101, hasBackup: true, loadsSlowly: true, found: 'P10: a follower truncated its corrupt, committed batch' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   {
     seed: 549,

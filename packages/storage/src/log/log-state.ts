@@ -85,6 +85,8 @@ export class LogState {
   #directory: string
   #topicId: Uuid
   #config: LogConfig
+  /** A loaded log has default settings until the metadata arrives. */
+  #mayBeTiered: boolean
   #isClosed = false
   #durableListener: () => void = () => {}
   #durableNotified: number
@@ -98,6 +100,7 @@ export class LogState {
     this.#directory = options.directory
     this.#topicId = options.topicId
     this.#config = options.config
+    this.#mayBeTiered = options.config.remoteStorageEnable === true || loaded.logEndOffset > 0
     this.segments = loaded.segments
     this.bounds = new LogBounds(this.name, loaded, checkpoints.highWatermark, () => this.ports.recordBounds())
     this.recovery = new RecoveryPoints(loaded, () => this.ports.recordRecoveryPoints())
@@ -226,6 +229,7 @@ export class LogState {
 
   reconfigure(config: LogConfig): void {
     this.#config = config
+    this.#mayBeTiered = config.remoteStorageEnable === true
   }
 
   /** Durably sets the topic ID of a directory whose `partition.metadata` file is missing or corrupt. */
@@ -279,8 +283,14 @@ export class LogState {
     return this.producers.endOffset > this.segments.first.baseOffset
   }
 
+  /** Returns the path of the new snapshot, which is not synced, or null if none is needed. */
+  writeSnapshot(): string | null {
+    if (!this.hasProducersToKeep) return null
+    return this.snapshots.take(this.producers, this.#mayBeTiered ? 'all' : 'latest')
+  }
+
   takeSnapshot(): void {
-    const path = this.hasProducersToKeep ? this.snapshots.take(this.producers) : null
+    const path = this.writeSnapshot()
     if (path === null) return
     this.writer.coverPath(path)
     this.writer.coverDirectory(this.directory)

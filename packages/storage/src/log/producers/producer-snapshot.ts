@@ -1,12 +1,13 @@
 /**
  * The `.snapshot` format (Kafka's ProducerSnapshot v1): version, CRC-32C of the rest, entry count, then 46 bytes per
- * producer.
+ * entry. A producer can have several entries, one for each batch and the oldest first. Kafka and earlier releases keep
+ * only the last one.
  */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { crc32c, int64At, writeInt64At } from '@kavka/protocol'
 import { NO_SEQUENCE } from './producer-entry.ts'
-import type { ProducerEntry } from './producer-entry.ts'
+import type { ProducerEntry, RememberedBatch } from './producer-entry.ts'
 
 const VERSION = 1
 const CRC_POSITION = 2
@@ -14,13 +15,25 @@ const CONTENT_POSITION = 6
 const ENTRIES_POSITION = 10
 const ENTRY_BYTES = 46
 
-/** Stores only the latest batch of each producer, as Kafka does. `recall-batches.ts` finds earlier ones on demand. */
-export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer {
+/**
+ * `latest` stores one batch of each producer, as Kafka does, and `recall-batches.ts` finds earlier ones on demand. A
+ * tiered log needs `all`, because those batches can be only in the bucket when their producer retries them.
+ */
+export type SnapshotBatches = 'latest' | 'all'
+
+export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>, kept: SnapshotBatches = 'latest'): Buffer {
   const sorted = [...entries].toSorted((a, b) => a.producerId - b.producerId)
-  const buffer = Buffer.alloc(ENTRIES_POSITION + sorted.length * ENTRY_BYTES)
+  const countOf = ({ batches }: ProducerEntry): number => (kept === 'all' ? Math.max(1, batches.length) : 1)
+  const count = sorted.reduce((sum, entry) => sum + countOf(entry), 0)
+  const buffer = Buffer.alloc(ENTRIES_POSITION + count * ENTRY_BYTES)
   buffer.writeInt16BE(VERSION, 0)
-  buffer.writeInt32BE(sorted.length, CONTENT_POSITION)
-  sorted.forEach((entry, index) => encodeEntry(buffer, ENTRIES_POSITION + index * ENTRY_BYTES, entry))
+  buffer.writeInt32BE(count, CONTENT_POSITION)
+  let at = ENTRIES_POSITION
+  for (const entry of sorted)
+    for (let left = countOf(entry); left > 0; left--, at += ENTRY_BYTES) {
+      const batch = entry.batches.at(-left)
+      encodeEntry(buffer, at, left === 1 ? entry : { ...entry, lastTimestampMs: batch!.timestampMs }, batch)
+    }
   buffer.writeUInt32BE(crc32c(buffer.subarray(CONTENT_POSITION)), CRC_POSITION)
   return buffer
 }
@@ -35,13 +48,16 @@ export function decodeProducerSnapshot(buffer: Buffer): Result<ProducerEntry[], 
   const count = buffer.readInt32BE(CONTENT_POSITION)
   if (buffer.length !== ENTRIES_POSITION + count * ENTRY_BYTES)
     return failure(`it declares ${count} producers in ${buffer.length} bytes`)
-  return success(
-    Array.from({ length: count }, (_, index) => decodeEntry(buffer, ENTRIES_POSITION + index * ENTRY_BYTES)),
-  )
+  const entries: ProducerEntry[] = []
+  for (let at = ENTRIES_POSITION; at < buffer.length; at += ENTRY_BYTES) {
+    const entry = decodeEntry(buffer, at)
+    if (entries.at(-1)?.producerId === entry.producerId) entry.batches.unshift(...entries.pop()!.batches)
+    entries.push(entry)
+  }
+  return success(entries)
 }
 
-function encodeEntry(buffer: Buffer, at: number, entry: ProducerEntry): void {
-  const last = entry.batches.at(-1)
+function encodeEntry(buffer: Buffer, at: number, entry: ProducerEntry, last: RememberedBatch | undefined): void {
   writeInt64At(buffer, at, entry.producerId)
   buffer.writeInt16BE(entry.producerEpoch, at + 8)
   buffer.writeInt32BE(last?.lastSequence ?? NO_SEQUENCE, at + 10)

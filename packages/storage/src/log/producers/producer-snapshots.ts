@@ -3,6 +3,7 @@ import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger } from '@kavka/kernel'
 import { offsetFileName, parseSegmentFile } from '../../files/log-directory-names.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
+import type { SnapshotBatches } from './producer-snapshot.ts'
 import type { ProducerState } from './producer-state.ts'
 import type { ProducerEntry } from './producer-entry.ts'
 import { removeAuxiliaryFile } from '../../files/auxiliary-files.ts'
@@ -46,18 +47,18 @@ export class ProducerSnapshots {
    * offset. A state with a gap is not written, because the next startup would trust the snapshot and miss the
    * corruption.
    */
-  take(state: ProducerState): string | null {
+  take(state: ProducerState, kept: SnapshotBatches): string | null {
     const offset = state.endOffset
     if (state.hasGap || this.#offsets.includes(offset)) return null
     const path = this.path(offset)
-    this.#fs.writeFile(path, encodeProducerSnapshot(state.entries))
+    this.#fs.writeFile(path, encodeProducerSnapshot(state.entries, kept))
     this.#offsets = [...this.#offsets, offset].toSorted((a, b) => a - b)
     return path
   }
 
   /** Durably writes the snapshot at the start of a log. No replay could rebuild this state. */
   store(entries: readonly ProducerEntry[], offset: number): void {
-    replaceFileDurably(this.#fs, this.path(offset), encodeProducerSnapshot(entries))
+    replaceFileDurably(this.#fs, this.path(offset), encodeProducerSnapshot(entries, 'all'))
     if (!this.has(offset)) this.#offsets = [...this.#offsets, offset].toSorted((a, b) => a - b)
   }
 

@@ -49,7 +49,7 @@ export async function closeCleanly(log: LogState): Promise<boolean> {
     if (written.length > 0) writer.coverDirectory(log.directory)
     // Not synced: the next startup scans from the last offset entry and recreates this time entry.
     log.segments.active.seal()
-    if (log.hasProducersToKeep) log.snapshots.take(log.producers)
+    log.writeSnapshot()
   })
   try {
     const isSynced = !writer.hasUnsynced || (await writer.sync())
@@ -78,6 +78,6 @@ function writeDerivedFiles(log: LogState, target: number): string[] {
     log.hasProducersToKeep &&
     log.recovery.claimProducerSnapshot(log.ports.scheduler.monotonicMs(), log.producers.count)
   )
-    log.snapshots.take(log.producers)
+    log.writeSnapshot()
   return log.segments.active.writeIndexes()
 }

@@ -74,3 +74,27 @@ test('retention deletes only the segments below the log start offset of a tiered
   log.applyRetention()
   expect(log.tiering.segments().map(({ baseOffset }) => baseOffset)).toEqual([1, 2, 3])
 })
+
+test.each(['local retention and a crash', 'a start from the bucket'])(
+  'a tiered log detects retries of the last five batches after %s',
+  async (cause) => {
+    const [first, second] = [new LogFixture(), new LogFixture()]
+    const source = await first.log()
+    source.reconfigure({ ...source.config, remoteStorageEnable: true })
+    for (let sequence = 0; sequence < 6; sequence++) append(source, sequence)
+    source.tiering.roll()
+    await first.settle()
+    source.updateHighWatermark(source.logEndOffset)
+    source.advanceLogStartOffset(source.logEndOffset)
+    expect(source.applyRetention()).not.toEqual([])
+    const replica = await second.log()
+    replica.truncateFullyAndStartAt(source.logEndOffset, 'out-of-range')
+    replica.tiering.loadProducers(source.tiering.producersAt(source.logEndOffset))
+    first.crash()
+    const log = cause === 'a start from the bucket' ? replica : await first.log()
+    for (const sequence of [1, 2, 3, 4, 5])
+      expect(append(log, sequence)).toMatchObject({ kind: 'duplicate', firstOffset: sequence })
+    expect(append(log, 0)).toMatchObject({ errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER })
+    expect(append(log, 6)).toMatchObject({ kind: 'appended', firstOffset: 6 })
+  },
+)

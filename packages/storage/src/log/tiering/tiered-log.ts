@@ -54,7 +54,10 @@ export class TieredLog implements LogTiering {
       const producers = new ProducerState(log.name)
       if (!log.snapshots.peek(producers, baseOffset)) producers.load([], log.segments.first.baseOffset)
       if (replayProducers(log.segments, log.ports.files, producers, baseOffset) !== null) return null
-      return encodeProducerSnapshot(Array.from(producers.entries, (one) => ({ ...one, transactionStartOffset: null })))
+      return encodeProducerSnapshot(
+        Array.from(producers.entries, (one) => ({ ...one, transactionStartOffset: null })),
+        'all',
+      )
     })
   }
 

@@ -8,7 +8,7 @@ const ENTRY_BYTES = 46
 const ABORTED_BYTES = 34
 const SEQUENCES = 2 ** 31
 
-/** Dumps a `.snapshot` file, which holds the last batch of each producer. */
+/** Dumps a `.snapshot` file, which holds the last batch of each producer, or up to five in a tiered log. */
 export function dumpProducerSnapshot(path: string, terminal: Terminal): void {
   const bytes = readFileSync(path)
   const isValid = bytes.length >= ENTRIES_POSITION && crc32c(bytes.subarray(CONTENT_POSITION)) === bytes.readUInt32BE(2)
