@@ -85,7 +85,7 @@ export class LogState {
   #directory: string
   #topicId: Uuid
   #config: LogConfig
-  /** A loaded log has default settings until the metadata arrives. */
+  /** A loaded log has default settings until the metadata arrives. Its first records may be in the bucket. */
   #mayBeTiered: boolean
   #isClosed = false
   #durableListener: () => void = () => {}
@@ -100,7 +100,7 @@ export class LogState {
     this.#directory = options.directory
     this.#topicId = options.topicId
     this.#config = options.config
-    this.#mayBeTiered = options.config.remoteStorageEnable === true || loaded.logEndOffset > 0
+    this.#mayBeTiered = options.config.remoteStorageEnable === true || loaded.logStartOffset > 0
     this.segments = loaded.segments
     this.bounds = new LogBounds(this.name, loaded, checkpoints.highWatermark, () => this.ports.recordBounds())
     this.recovery = new RecoveryPoints(loaded, () => this.ports.recordRecoveryPoints())
