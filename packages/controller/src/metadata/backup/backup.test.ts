@@ -7,6 +7,7 @@ import { registeredFeatures } from '../features/readable-parts.ts'
 import { decodePartRecord, encodePartRecord, isEmptyPart, isPartRecord } from '../part-records.ts'
 import { isLoadingFromBackup } from '../restores-part.ts'
 import { imageOf, recordsOf } from '../snapshot.ts'
+import { producerIdsFrom } from '../producer-ids/allocate-producer-ids.ts'
 import { BUCKET_FEATURE } from '../tiers/tier-settings.ts'
 import { decideCreateTopics } from '../topics/create-topics.ts'
 
@@ -116,10 +117,11 @@ describe('a restore', () => {
   })
 
   test.each([
-    [[BUCKET_FEATURE], 'NONE'],
-    [[], 'INVALID_REQUEST'],
-  ])('follows earlier producers only if their IDs did not start at 0 (%#)', (features, result) => {
-    const cluster = new BackupCluster([...registeredFeatures, ...features])
+    [false, 'NONE'],
+    [true, 'INVALID_REQUEST'],
+  ])('follows earlier producers only if their IDs did not start at 0 (%#)', (startedAtZero, result) => {
+    const cluster = new BackupCluster()
+    if (startedAtZero) cluster.commit([producerIdsFrom(1_000)])
     const [broker] = cluster.image.brokers.values()
     cluster.send(ApiKey.AllocateProducerIds, { brokerId: broker!.id, brokerEpoch: broker!.epoch })
     expect(cluster.restore()).toBe(result)

@@ -69,7 +69,7 @@ function checkEmpty(image: MetadataImage): ApiError | null {
     return hasLowProducerIds
       ? apiError(
           ErrorCode.INVALID_REQUEST,
-          'Producers have used this cluster, and their producer IDs can collide with those of the old one. Start with empty nodes that have kavka.bucket.url set.',
+          'Producers have used this cluster, and their producer IDs can collide with those of the old one. Start with empty nodes.',
         )
       : null
   const shown = names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ', …' : '')

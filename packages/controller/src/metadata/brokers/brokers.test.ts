@@ -2,6 +2,7 @@ import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { BrokerRegistrationResponse, NodeId } from '@kavka/protocol'
 import { CLUSTER_ID, TestCluster, testUuid } from '../../testing/test-cluster.ts'
 import { wireFeatures } from '../../testing/wire-features.ts'
+import { producerIdBaseOf } from '../producer-ids/allocate-producer-ids.ts'
 
 function registration(overrides: Readonly<Record<string, unknown>> = {}): unknown {
   return {
@@ -183,8 +184,9 @@ test('producer ID blocks never overlap', () => {
   const allocate = (epoch: number): object =>
     cluster.request(ApiKey.AllocateProducerIds, 0, { brokerId: 1, brokerEpoch: epoch })
   const { epoch } = cluster.image.brokers.get(1 as NodeId)!
-  expect(allocate(epoch)).toMatchObject({ errorCode: 0, producerIdStart: 0, producerIdLen: 1000 })
-  expect(allocate(epoch)).toMatchObject({ errorCode: 0, producerIdStart: 1000, producerIdLen: 1000 })
+  const base = producerIdBaseOf(cluster.image)
+  expect(allocate(epoch)).toMatchObject({ errorCode: 0, producerIdStart: base, producerIdLen: 1000 })
+  expect(allocate(epoch)).toMatchObject({ errorCode: 0, producerIdStart: base + 1000, producerIdLen: 1000 })
   expect(allocate(epoch + 1)).toMatchObject({ errorCode: ErrorCode.STALE_BROKER_EPOCH })
   expect(cluster.request(ApiKey.AllocateProducerIds, 0, { brokerId: 5, brokerEpoch: 0 })).toMatchObject({
     errorCode: ErrorCode.BROKER_ID_NOT_REGISTERED,

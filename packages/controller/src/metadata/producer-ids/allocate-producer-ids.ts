@@ -6,7 +6,6 @@ import { decided } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
 import { logIdOf } from '../log-id.ts'
 import type { ProducerIdsRecord } from '../records.ts'
-import { BUCKET_FEATURE } from '../tiers/tier-settings.ts'
 
 const PRODUCER_ID_BLOCK_SIZE = 1000
 /** A cluster with older metadata skips this many IDs, because running producers may have IDs from the lost part. */
@@ -15,7 +14,7 @@ export const PRODUCER_ID_GAP = 100_000_000
 const PRODUCER_ID_BASES = 100_000
 
 /**
- * A cluster with a bucket starts its producer IDs here, and a restore skips this many. Producers that move between
+ * A new cluster starts its producer IDs here, and a restore skips this many. Producers that move between
  * clusters keep their IDs, and a log would drop the batches of a second producer with the same ID as duplicates.
  */
 export function producerIdBaseOf(image: MetadataImage): number {
@@ -35,10 +34,7 @@ export function decideAllocateProducerIds(
   const broker = image.brokers.get(brokerId)
   if (broker === undefined) return decided([], { errorCode: ErrorCode.BROKER_ID_NOT_REGISTERED })
   if (broker.epoch !== request.brokerEpoch) return decided([], { errorCode: ErrorCode.STALE_BROKER_EPOCH })
-  const producerIdStart =
-    image.nextProducerId === 0 && broker.features.has(BUCKET_FEATURE.name)
-      ? producerIdBaseOf(image)
-      : image.nextProducerId
+  const producerIdStart = image.nextProducerId === 0 ? producerIdBaseOf(image) : image.nextProducerId
   const nextProducerId = producerIdStart + PRODUCER_ID_BLOCK_SIZE
   if (!Number.isSafeInteger(nextProducerId)) return decided([], { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR })
   const record = { kind: 'producer-ids', brokerId, brokerEpoch: broker.epoch, nextProducerId } as const
