@@ -82,7 +82,8 @@ export class Links {
       if (!this.#copiers.has(linkId)) this.#copiers.set(linkId, new LinkCopier(ports, linkId))
       this.#copiers.get(linkId)!.tick(link, byLink.get(linkId) ?? [])
       if (isRunner && !this.#runners.has(linkId)) this.#runners.set(linkId, new LinkRunner(ports, link))
-      this.#runners.get(linkId)?.tick()
+      // The runner would report the topics that are not reversed yet as conflicts, and advise deleting them.
+      if (!this.commands.isReversing(link.name)) this.#runners.get(linkId)?.tick()
     }
     if ([...byId.values()].some(({ state }) => state !== 'ended') || [...topics.values()].some(isReadOnlyCopy))
       this.#timer = ports.scheduler.after(TICK_MS, () => this.#tick())

@@ -21,6 +21,7 @@ import { reverse } from './reverse.ts'
 type Response = Encodable<AlterLinkResponse>
 
 interface Job {
+  readonly request: Pick<AlterLinkRequest, 'action' | 'name'>
   response: Response | null
   askedMs: number
 }
@@ -62,13 +63,19 @@ export class LinkCommands {
     this.#runnerOf = findRunner
   }
 
+  isReversing(name: string): boolean {
+    return [...this.#jobs.values()].some(
+      ({ request, response }) => response === null && request.action === 'reverse' && request.name === name,
+    )
+  }
+
   async serve(request: AlterLinkRequest, audit: (change: string) => void): Promise<Response> {
     const { scheduler, image, nodeId } = this.#ports
-    const { commandId } = request
+    const { commandId, action, name } = request
     const nowMs = scheduler.monotonicMs()
     for (const [id, { response, askedMs }] of this.#jobs)
       if (response !== null && nowMs - askedMs > KEPT_MS) this.#jobs.delete(id)
-    const job = this.#jobs.get(commandId) ?? { response: null, askedMs: nowMs }
+    const job = this.#jobs.get(commandId) ?? { request: { action, name }, response: null, askedMs: nowMs }
     job.askedMs = nowMs
     if (!this.#jobs.has(commandId)) {
       if (runnerOf(image()) !== nodeId) return { errorCode: ErrorCode.NOT_COORDINATOR, runnerId: runnerOf(image()) }
