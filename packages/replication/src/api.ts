@@ -193,6 +193,8 @@ export interface PartitionView {
   readonly backupOrigin: { readonly endOffset: number; readonly nextOffset: number } | null
   /** The error message for writers while a cluster link copies the partition, or else null. */
   readonly readOnlyReason: string | null
+  /** Set if a cluster link copies the partition, or has done so. */
+  readonly linkOrigin: { readonly cutOffset: number; readonly nextOffset: number } | null
   /** True on a leader whose high watermark covers everything that earlier leaders have committed. */
   readonly knowsCommitted: boolean
   /** On a leader: appends batches that already have their offsets and this leader's epoch. */

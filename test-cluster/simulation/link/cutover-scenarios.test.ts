@@ -112,6 +112,29 @@ describe('failover', () => {
       }),
   )
 
+  test('the producer IDs of two clusters differ before they are linked', () =>
+    withTwoClusters({}, async (source, target) => {
+      const [theirs, ours] = [await source.initProducer(null), await target.initProducer(null)]
+      expect(Math.abs(theirs.producerId - ours.producerId)).toBeGreaterThan(1_000_000)
+      expect(ours.producerId).toBeGreaterThan(1_000_000)
+    }))
+
+  test.each([null, 'power'] as const)(
+    'a second producer with the same ID is not taken for a retry (restart: %s)',
+    (how) =>
+      withLinkedOrders(0, async (_source, target) => {
+        await target.link('failover')
+        const redirected = { producerId: 0, producerEpoch: 0, baseSequence: 0 }
+        await target.produce('orders', 1, { ...redirected, key: 'first' })
+        if (how !== null) await target.restart(how)
+        await expect(target.produce('orders', 1, { ...redirected, key: 'second' })).rejects.toThrow(
+          'Producer ID 0 has written other records',
+        )
+        await target.produce('orders', 1, { ...redirected, key: 'first' })
+        expect(await target.records('orders')).toMatchObject([{ key: 'first' }])
+      }),
+  )
+
   test('the leader epochs of the source end nowhere while the topic is linked, and then at the cut', () =>
     withLinkedOrders(2, async (source, target) => {
       await source.restart('clean')

@@ -1,4 +1,6 @@
 /** Scripted scenarios of a failover while a reversal copies a compacted partition again. */
+import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
+import { offsetsIn } from '../tiering/tiered-cluster.ts'
 import { withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -7,7 +9,7 @@ function withEmptiedLog(
   scenario: (original: LinkedCluster, standby: LinkedCluster, reconnect: () => void) => Promise<void>,
 ): Promise<void> {
   return withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
-    await original.createTopic('orders', { 'cleanup.policy': 'compact' })
+    await original.createTopic('orders', { 'cleanup.policy': 'compact,delete' })
     for (const key of ['account', 'second', 'third']) await original.produce('orders', 1, { key })
     await original.commit('group', 'orders', 3)
     await standby.follow(original, 'orders')
@@ -20,6 +22,10 @@ function withEmptiedLog(
     expect((await reversal).warnings.join()).toContain('copy them again: orders-0')
     await scenario(original, standby, reconnect)
   })
+}
+
+function recordOf({ hosts }: LinkedCluster) {
+  return [...hosts.image.links.topics.values()][0]!.partitions.get(0)!
 }
 
 describe('a failover before a compacted partition is copied again', () => {
@@ -38,15 +44,36 @@ describe('a failover before a compacted partition is copied again', () => {
 
   test('keeps the gap if the power fails after the cut is stored', () =>
     withEmptiedLog(async (original) => {
-      const record = () => [...original.hosts.image.links.topics.values()][0]!.partitions.get(0)!
       const failover = Promise.allSettled([original.link('failover')])
-      while (record().cutOffset < 0) await original.sleep(0.1)
-      expect(record().nextOffset).toBe(-1)
+      while (recordOf(original).cutOffset < 0) await original.sleep(0.1)
+      expect(recordOf(original).nextOffset).toBe(-1)
       await original.restart('power')
       await failover
       await original.link('failover')
       await original.produce('orders', 1, { key: 'new' })
       expect(await original.records('orders')).toMatchObject([{ offset: 3, key: 'new' }])
+    }))
+
+  test('serves the next record to a fetch in the gap, also after the gap is deleted', () =>
+    withEmptiedLog(async (original) => {
+      await original.link('failover')
+      await original.produce('orders', 1, { key: 'new' })
+      const fetchOneBatch = async () => offsetsIn((await original.fetch({ orders: 1 }, { maxBytes: 1 }))[0]!)
+      expect(await fetchOneBatch()).toEqual([3])
+      await original.trim('orders', 3)
+      expect(await fetchOneBatch()).toEqual([3])
+    }))
+
+  test('ends the former local epochs at the cut, and the epochs of the source after the gap', () =>
+    withEmptiedLog(async (original) => {
+      await original.link('failover')
+      const { formerEpoch, firstEpoch } = recordOf(original)
+      const endOf = async (leaderEpoch: number): Promise<number> => {
+        const body = { replicaId: -1, topics: [{ topic: 'orders', partitions: [{ partition: 0, leaderEpoch }] }] }
+        const { topics } = await original.succeed<OffsetForLeaderEpochResponse>('OffsetForLeaderEpoch', 4, body)
+        return topics[0]!.partitions[0]!.endOffset
+      }
+      expect([await endOf(formerEpoch), await endOf(firstEpoch - 1)]).toEqual([0, 3])
     }))
 
   test('can be reversed, which sets aside the records that were not copied', () =>

@@ -90,7 +90,7 @@ function unfinishedRecopies(topics: readonly LinkedTopic[], partitions: LinkCuto
   return gaps.length === 0
     ? []
     : [
-        `The link has set these records aside and has not copied them again: ${listed(gaps)}. New records get higher offsets`,
+        `The link has set these records aside and has not copied them again: ${listed(gaps)}. Transactions that ended among them are aborted. New records get higher offsets`,
       ]
 }
 

@@ -4,7 +4,7 @@ import type { CommittedOffset } from '@kavka/client'
 export interface OffsetFacts {
   readonly source: CommittedOffset
   readonly local: CommittedOffset | undefined
-  /** The local high watermark. */
+  /** No new record would get a lower offset after a failover. It is usually the local high watermark. */
   readonly endOffset: number
   readonly firstEpoch: number
   /** The last local epoch before a reversal, once the link has replaced the group's offsets from that time. */

@@ -4,6 +4,7 @@ import type { LinkedTopic } from '@kavka/controller'
 import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { LinkGroupStatus, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
+import { gapEndOf } from '../copy/release.ts'
 import { topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
@@ -203,7 +204,7 @@ export class GroupSync {
       const facts = {
         source,
         local: isReset ? undefined : locals.get(name),
-        endOffset: copied.endOffset,
+        endOffset: Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)),
         firstEpoch: record.firstEpoch,
         formerEpoch: oldOffsets.has(key) ? record.formerEpoch : -1,
         hasAdvanced,

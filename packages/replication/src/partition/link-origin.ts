@@ -1,6 +1,7 @@
 /** What a replica must know if a cluster link copies its topic, or has done so. */
-import { formerTopicIds, readOnlyReason } from '@kavka/controller'
+import { formerTopicIds, PRODUCER_ID_GAP, readOnlyReason } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
+import { batchProducerId } from '@kavka/protocol'
 import type { LinkedPartitionRecord, Offset, Uuid } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 
@@ -43,6 +44,18 @@ function rewind(log: PartitionLog, { rewindOffset, isRewinding, cutOffset }: Lin
 /** Returns the end offset of an epoch from before the link or from its source, or null for any other epoch. */
 export function linkEpochEnd(origin: LinkOrigin | null, epoch: number): number | null {
   if (origin === null || epoch < 0 || epoch >= origin.firstEpoch) return null
-  if (epoch <= origin.formerEpoch) return origin.formerEndOffset
-  return origin.cutOffset < 0 ? Number.MAX_SAFE_INTEGER : origin.cutOffset
+  const { formerEpoch, formerEndOffset, cutOffset, gapEndOffset } = origin
+  // Another standby must learn that a gap has replaced records that it has copied from this cluster.
+  if (epoch <= formerEpoch) return cutOffset < 0 ? formerEndOffset : Math.min(formerEndOffset, cutOffset)
+  return cutOffset < 0 ? Number.MAX_SAFE_INTEGER : Math.max(cutOffset, gapEndOffset)
+}
+
+/**
+ * A producer that is redirected from the source keeps its ID, and every Kafka cluster counts its IDs from 0. Returns an
+ * error message if `batch` has the sequence numbers of the batch at `offset`, but is not its retry.
+ */
+export function producerIdCollision(log: PartitionLog, offset: Offset, batch: Buffer): string | null {
+  const producerId = batchProducerId(batch, 0)
+  if (producerId >= PRODUCER_ID_GAP || !log.hasOtherRecords(offset, batch)) return null
+  return `Producer ID ${producerId} has written other records with these sequence numbers at offset ${offset}. Two producers may have this ID. Restart the producers that have moved from the source of the cluster link`
 }

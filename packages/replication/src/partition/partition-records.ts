@@ -49,17 +49,27 @@ export class PartitionRecords implements RecordSource {
 
   /** A reader at such an offset is below the log start offset, but has missed no record, so it must not be reset. */
   isInDeletedGap(offset: number): boolean {
-    const origin = this.#partition.backupOrigin
+    const { backupOrigin, linkOrigin } = this.#partition
+    const { startOffset } = this
+    if (offset >= startOffset) return false
     return (
-      origin != null && origin.endOffset <= offset && offset < this.startOffset && this.startOffset <= origin.nextOffset
+      (backupOrigin != null && backupOrigin.endOffset <= offset && startOffset <= backupOrigin.nextOffset) ||
+      (linkOrigin != null && linkOrigin.cutOffset <= offset && startOffset <= linkOrigin.nextOffset)
     )
   }
 
   read(request: LogReadRequest): Reading {
-    if (request.startOffset < (this.#partition.backupOrigin?.nextOffset ?? -Infinity)) {
-      if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
-      if (this.#partition.log.cleaner.isCompacted) return this.#readPastEmptyBatches(request)
-    }
+    const { backupOrigin, linkOrigin, log } = this.#partition
+    if (linkOrigin == null && request.startOffset >= (backupOrigin?.nextOffset ?? -Infinity)) return this.#read(request)
+    if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
+    const reading = this.#read(request)
+    if (linkOrigin == null && !log.cleaner.isCompacted) return reading
+    return reading instanceof Promise
+      ? reading.then((read) => this.#pastEmptyBatches(request, read))
+      : this.#pastEmptyBatches(request, reading)
+  }
+
+  #read(request: LogReadRequest): Reading {
     const { tier } = this
     const { log } = this.#partition
     if (tier === null) return log.read(request)
@@ -103,15 +113,15 @@ export class PartitionRecords implements RecordSource {
   }
 
   /**
-   * The cleaner cannot merge segments across a large offset gap, so it can leave some with only empty batches. kafkajs
-   * never advances past such a response.
+   * The cleaner cannot merge segments across a large offset gap, so it can leave some with only empty batches. The
+   * empty batches of a link can also end a segment. kafkajs never advances past such a response.
    */
-  async #readPastEmptyBatches(request: LogReadRequest): Promise<LogReadOutcome> {
-    const read = await this.#partition.log.read(request)
+  #pastEmptyBatches(request: LogReadRequest, read: LogReadOutcome): Reading {
     if (read.kind !== 'read' || read.sizeBytes === 0 || read.nextOffset >= request.endOffsetMax) return read
     if (read.records.some(hasRecords)) return read
     read.memory?.giveBack()
-    return this.read({ ...request, startOffset: read.nextOffset })
+    // A small fetch reads one batch at a time, so a direct call could overflow the stack.
+    return Promise.resolve().then(() => this.read({ ...request, startOffset: read.nextOffset }))
   }
 
   #readTier(tier: PartitionTier, request: LogReadRequest): Reading {

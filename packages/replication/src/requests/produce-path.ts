@@ -6,6 +6,7 @@ import { Purgatory } from '../core/purgatory.ts'
 import { HeldWrites } from './held-writes.ts'
 import { findLed, hasOtherTopicId } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
+import { producerIdCollision } from '../partition/link-origin.ts'
 import type { Partition } from '../partition/partition.ts'
 import { PendingRequest } from './pending-request.ts'
 import { PurgatoryTimer } from './purgatory-timer.ts'
@@ -135,6 +136,10 @@ export class ProducePath {
         logStartOffset,
         recordErrors: outcome.recordErrors,
       }
+    }
+    if (outcome.kind === 'duplicate' && partition.linkOrigin !== null) {
+      const collision = producerIdCollision(partition.log, outcome.firstOffset, entry.records)
+      if (collision !== null) return refusal(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, collision, null)
     }
     const endOffset = outcome.lastOffset + 1
     this.#wait(request.acks, partition, endOffset, index, pending)

@@ -29,6 +29,7 @@ import { emptyRead, isOutOfRange, readStored } from './read/log-file-reads.ts'
 import { abortedBetween } from './read/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp } from './read/timestamp-lookup.ts'
 import { deleteOldSegments } from './retention/log-retention.ts'
+import { hasOtherRecords } from './producers/other-records.ts'
 import { LogState } from './log-state.ts'
 import type { DiskLogOptions, DiskLogPorts } from './log-state.ts'
 import { abortedIn } from './recovery/aborted-rebuild.ts'
@@ -134,6 +135,10 @@ export class DiskLog implements PartitionLog {
 
   knowsProducer(producerId: number): boolean {
     return this.#state.producers.knows(producerId)
+  }
+
+  hasOtherRecords(baseOffset: Offset, batch: Buffer): boolean {
+    return this.#state.guarded(() => hasOtherRecords(this.#state, baseOffset, batch)) === true
   }
 
   forgetProducersBelow(offset: Offset): void {
