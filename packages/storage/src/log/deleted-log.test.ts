@@ -24,6 +24,18 @@ test('records appended in the tick of a deletion are not written', async () => {
   expect(fixture.manager.directories).toMatchObject([{ state: 'online' }])
 })
 
+test('a pending sync does not report the records of a log in the trash as durable', async () => {
+  const fixture = new LogFixture({ config: { flushMessages: 1 } })
+  const log = await fixture.log()
+  await fixture.settle()
+  log.appendAsLeader(batch(), EPOCH, 'client')
+  const checkpointed = log.checkpoint()
+  fixture.manager.trash.put(new Set([log.topicId]))
+  await fixture.settle()
+  await checkpointed
+  expect(log.durableEndOffset).toBe(0)
+})
+
 test('staged records of a deleted log are not written to a new topic with the same name', async () => {
   const fixture = new LogFixture()
   const log = await fixture.log()

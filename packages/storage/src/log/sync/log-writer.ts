@@ -79,6 +79,8 @@ export class LogWriter implements SyncedLog {
   /** Incremented by truncations. A sync that started before a truncation does not cover the data written after it. */
   #generation = 0
   #lastSyncMs: number
+  /** The syncs of an abandoned log cover no files, so they make nothing durable. */
+  #isAbandoned = false
 
   constructor(options: LogWriterOptions, ports: LogWriterPorts, log: WrittenLog) {
     this.#log = log
@@ -211,22 +213,23 @@ export class LogWriter implements SyncedLog {
     else syncQueue.requestBackground(this)
   }
 
-  /** Resolves when all earlier appends are durable, or with false if the log directory has failed. */
+  /** Resolves when all earlier appends are durable, or with false if the log has failed or is abandoned. */
   async sync(): Promise<boolean> {
     if (!this.write()) return false
     const target = this.#writtenEndOffset
     const { logDirectory } = this.#ports
+    const canSync = (): boolean => logDirectory.failure === null && !this.#isAbandoned
     // Wait only for the target offset, because ongoing appends keep segments dirty. A concurrent truncation can lower
     // the target.
     const isBehind = (): boolean => this.#syncedEndOffset < Math.min(target, this.#writtenEndOffset)
     const hasNames = (): boolean => this.hasDirtyNames || this.#syncInFlight?.coversNames === true
-    while (logDirectory.failure === null && (isBehind() || hasNames())) {
+    while (canSync() && (isBehind() || hasNames())) {
       await new Promise<void>((resolve) => {
         this.#onSyncEnded.push(resolve)
         this.requestSync()
       })
     }
-    return logDirectory.failure === null
+    return canSync()
   }
 
   /**
@@ -246,6 +249,11 @@ export class LogWriter implements SyncedLog {
 
   /** Discards staged writes of a deleted log, because its files are gone or belong to a new log. */
   abandon(): void {
+    this.#isAbandoned = true
+    this.#discardPending()
+  }
+
+  #discardPending(): void {
     this.#staged = []
     this.#dirtySegments = []
     this.#dirtyPaths = []
@@ -255,7 +263,7 @@ export class LogWriter implements SyncedLog {
   /** Continues in another log directory, where everything that has been written is already durable. */
   relocate(ports: LogWriterPorts): void {
     assert(this.#staged.length === 0, 'moved with staged writes')
-    this.abandon()
+    this.#discardPending()
     this.#ports = ports
     this.#syncedEndOffset = this.#writtenEndOffset
   }
@@ -286,7 +294,7 @@ export class LogWriter implements SyncedLog {
     const { generation, target } = this.#syncInFlight
     this.#syncInFlight = null
     this.#isSyncRequested = false
-    const isSynced = this.#ports.logDirectory.failure === null
+    const isSynced = this.#ports.logDirectory.failure === null && !this.#isAbandoned
     if (isSynced) {
       if (generation === this.#generation && target > this.#syncedEndOffset) this.#syncedEndOffset = target
       this.#pace()
