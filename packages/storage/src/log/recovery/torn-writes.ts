@@ -4,7 +4,13 @@
  * batches, because disks reorder unsynced writes. Neither changes a byte of a batch that was written completely.
  */
 import type { File } from '@kavka/kernel'
-import { BATCH_HEADER_BYTES, batchLastOffsetDelta, batchRecordCount, batchSizeBytes } from '@kavka/protocol'
+import {
+  BATCH_HEADER_BYTES,
+  batchCodecId,
+  batchLastOffsetDelta,
+  batchRecordCount,
+  batchSizeBytes,
+} from '@kavka/protocol'
 import { bytesAt, isIntactAt, MAGIC, MAGIC_AT } from '../corruption/segment-survey.ts'
 import type { CorruptRange } from '../corruption/segment-survey.ts'
 import { singleByteError } from '../corruption/single-byte-error.ts'
@@ -12,6 +18,8 @@ import { singleByteError } from '../corruption/single-byte-error.ts'
 const EMPTY_SECTOR = Buffer.alloc(512)
 /** Limits how far a corrupt record count can move the log end offset. */
 const RECORDS_MAX = 1 << 20
+/** An uncompressed record has seven fields of at least one byte. */
+const RECORD_BYTES_MIN = 7
 
 export interface RecoveredRanges {
   /** Corrupt ranges, which stay in the file. */
@@ -76,8 +84,20 @@ function hasZeros(bytes: Buffer): boolean {
   return (bytes.at(-1) === 0 && bytes.at(-2) === 0) || bytes.includes(EMPTY_SECTOR)
 }
 
-/** Either field may be the corrupt one. The larger count ensures that no offset is reused. */
-function offsetCountOf(batch: Buffer): number {
-  const counts = [batchLastOffsetDelta(batch, 0) + 1, batchRecordCount(batch, 0)]
+/** Either field may be the corrupt one. The larger possible count ensures that no offset is reused. */
+function offsetCountOf(corrupt: Buffer): number {
+  const batch = withCorrectedCounts(corrupt)
+  const recordCount = batchRecordCount(batch, 0)
+  const isPossible = batchCodecId(batch, 0) !== 0 || recordCount * RECORD_BYTES_MIN <= batch.length - BATCH_HEADER_BYTES
+  const counts = [batchLastOffsetDelta(batch, 0) + 1, isPossible ? recordCount : 0]
   return Math.max(1, ...counts.filter((count) => count <= RECORDS_MAX))
+}
+
+/** Corrects one byte if the checksum then matches and both counts agree. */
+function withCorrectedCounts(batch: Buffer): Buffer {
+  const error = singleByteError(batch)
+  if (error === null) return batch
+  const corrected = Buffer.from(batch)
+  corrected[error.position]! ^= error.bits
+  return batchLastOffsetDelta(corrected, 0) + 1 === batchRecordCount(corrected, 0) ? corrected : batch
 }

@@ -110,6 +110,29 @@ describe.each([
   })
 })
 
+test('a record count that cannot fit in the corrupt last batch does not move the log end offset', async () => {
+  const { fixture, batches } = await written(2, 'synced')
+  fixture.kill()
+  fixture.fs.corrupt(SEGMENT, batches[0]!.length + 57, Buffer.of(0, 0, 0, 242, 9, 9))
+  const log = await fixture.log()
+  expect([await served(fixture, log), log.logEndOffset, log.repair.lostOffsetCount]).toEqual([[0], 4, 2])
+})
+
+test.each([
+  ['last offset delta', 26],
+  ['record count', 60],
+])('a corrupt %s of a transaction marker at the log end is corrected', async (_, at) => {
+  const { fixture, log: before, batches } = await written(1, 'synced')
+  const producer = { producerId: 7, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 1_700_000_500_000 }
+  const place = { baseOffset: 2, partitionLeaderEpoch: EPOCH }
+  before.appendAsFollower(buildEndTransactionMarker({ ...producer, ...place, outcome: 'abort' }), EPOCH)
+  await fixture.settle()
+  fixture.kill()
+  flip(fixture, batches[0]!.length + at, SEGMENT, 0x03)
+  const log = await fixture.log()
+  expect([await served(fixture, log), log.logEndOffset, log.repair.lostOffsetCount]).toEqual([[0, 2], 3, 0])
+})
+
 test('recovery keeps the intact batches after a corrupt one, and changes no byte', async () => {
   const { fixture } = await written(9, 'synced')
   fixture.kill()
