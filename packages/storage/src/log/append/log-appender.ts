@@ -159,6 +159,7 @@ export class LogAppender {
     const log = this.#log
     const { baseOffset, lastOffset, leaderEpoch, producerId } = batch
     assert(baseOffset >= log.logEndOffset, 'append below the log end', { baseOffset, logEndOffset: log.logEndOffset })
+    if (baseOffset > log.logEndOffset) log.guarded(() => log.compaction.noteGap())
     const segment = log.segments.active
     segment.note(batch, batch.sizeBytes, log.config.indexIntervalBytes)
     if (leaderEpoch >= 0) log.epochs.assign(leaderEpoch, baseOffset)

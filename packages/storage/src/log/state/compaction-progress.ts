@@ -42,6 +42,16 @@ export class CompactionProgress {
     return this.#removableEndOffset
   }
 
+  /**
+   * Call it before a copied batch that follows an offset gap is written. In a log without a cleaner checkpoint,
+   * recovery takes a gap before the last batch for a corrupt base offset.
+   */
+  noteGap(): void {
+    if (this.#cleanedEndOffset !== null) return
+    this.#cleanedEndOffset = 0
+    this.#record()
+  }
+
   passStarted(endOffset: number): void {
     this.#replacedEndOffset = Math.max(this.#replacedEndOffset, endOffset)
   }
@@ -65,7 +75,7 @@ export class CompactionProgress {
 
   /** All records of the log have been removed. */
   emptied(): void {
-    if (this.#replacedEndOffset > 0) {
+    if (this.#replacedEndOffset > 0 || this.#cleanedEndOffset !== null) {
       this.#cleanedEndOffset = null
       this.#replacedEndOffset = 0
       this.#record()
