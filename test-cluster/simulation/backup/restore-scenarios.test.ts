@@ -309,3 +309,22 @@ describe('single topics', () => {
       expect((await cluster.createPoint()).logs).toMatchObject([{ startOffset: 3 }, { startOffset: 3 }])
     }))
 })
+
+test('the followers of a restored tiered topic do not wait for an upload of trimmed records', () =>
+  withBackedUpCluster({ nodeCount: 2 }, async (cluster) => {
+    await cluster.fill('orders', 2, {}, [1, 2])
+    await cluster.trim('orders', 1)
+    await cluster.createPoint()
+    const configs = [
+      { name: 'remote.storage.enable', value: 'true' },
+      { name: 'min.insync.replicas', value: '2' },
+    ]
+    await cluster.beginRestore({ ...AS_COPY, configs })
+    // After the restart, the follower knows the topic's tier before it announces its position.
+    cluster.hosts.crashAll('power')
+    const startMs = cluster.world.nowMs
+    await cluster.heal()
+    await cluster.untilRestored()
+    expect(cluster.world.nowMs - startMs).toBeLessThan(20_000)
+    expect(await cluster.consume('copy')).toEqual([1])
+  }))

@@ -43,6 +43,8 @@ export class PartitionRecords implements RecordSource {
   awaitsProducers(): boolean {
     const { tier } = this
     if (tier === null || this.#partition.log.tiering?.lacksProducers !== true) return false
+    // A restore keeps no producers of its source, and its leader uploads nothing until the followers have the records.
+    if (this.#partition.log.logEndOffset <= (this.#partition.backupOrigin?.endOffset ?? -1)) return false
     tier.loadProducers()
     return true
   }
