@@ -496,6 +496,10 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 8858, hasBackup: true, loadsSlowly: true, found: 'T1: local retention deleted batches that were retried' },
   { seed: 8233, hasBackup: true, loadsSlowly: true, found: 'T1: as before, with a snapshot from before the metadata' },
   { seed: 8101, hasBackup: true, loadsSlowly: true, found: 'P10: a follower truncated its corrupt, committed batch' },
+  { seed: 60278, hasBackup: true, found: 'L1: the followers of a restored tiered topic waited for an upload' },
+  { seed: 61025, hasBackup: true, loadsSlowly: true, found: 'S2: a deleted log reported unsynced records as durable' },
+  { seed: 62012, hasBackup: true, loadsSlowly: true, found: 'P13: an impossible record count moved the log end' },
+  { seed: 62222, hasBackup: true, loadsSlowly: true, found: 'B15: recovery took a copied gap for a corrupt offset' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   {
     seed: 549,
