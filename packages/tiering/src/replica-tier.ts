@@ -159,6 +159,7 @@ export class ReplicaTier implements PartitionTier {
         clock: context.calendar,
         config: () => context.topicConfig(this.view.topicPartition.topic),
         state: () => this.state,
+        isFromTrash: context.image().tiers.byId.get(this.tierId)!.topicId !== topicId,
         isInheriting: () => isInheriting(context.image(), topicId, topicPartition.partition),
         hasBackup: () => context.image().backup.current?.state === 'active',
         isLeading,

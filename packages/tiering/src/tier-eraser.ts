@@ -6,7 +6,7 @@
 import { BUCKET_FEATURE, nodeRequest } from '@kavka/controller'
 import { ApiKey } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import { tierPrefix } from './bucket/layout.ts'
+import { OUTDATED_VERSION_GAP, tierPrefix } from './bucket/layout.ts'
 import { listManifests } from './manifest/newest-manifest.ts'
 import type { ListedManifest } from './manifest/newest-manifest.ts'
 import type { TieringContext } from './tiering-context.ts'
@@ -70,10 +70,9 @@ export class TierEraser {
     await controller.request(nodeRequest(nodeId, message), REQUEST_TIMEOUT_MS)
   }
 
-  /** An upload that was in flight at the deletion is one version ahead. */
   #isUnknown(tierId: Uuid, { partition, attempt }: ListedManifest): boolean {
     const known = this.#context.image().tiers.byId.get(tierId)?.partitions.get(partition)
-    return attempt.manifestVersion > (known?.manifestVersion ?? 0) + 1
+    return attempt.manifestVersion >= (known?.manifestVersion ?? 0) + OUTDATED_VERSION_GAP
   }
 
   #isResponsible(): boolean {

@@ -74,6 +74,13 @@ export const backupMutants: readonly Mutant[] = [
     file: 'packages/tiering/src/upload/tier-leader.ts',
     find: '(local?.endOffset ?? 0) < (nodes.at(-1)?.endOffset ?? 0)',
     replace: 'false',
+    also: [
+      {
+        file: 'packages/tiering/src/upload/tier-leader.ts',
+        find: 'isFromTrash && topicId',
+        replace: 'false && topicId',
+      },
+    ],
     takes,
     seed: 1107,
   },

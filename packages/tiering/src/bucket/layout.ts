@@ -13,6 +13,8 @@ export const LAYOUT_PREFIX = `v${LAYOUT_VERSION}/`
 export const BACKUPS_PREFIX = `${LAYOUT_PREFIX}kavka.backups/`
 /** The cluster that wrote an adopted manifest may still run, so the two must not compete for a version. */
 export const ADOPTION_VERSION_STEP = 1_000_000_000
+/** A manifest this far ahead proves that the metadata is outdated. An upload in flight is only one version ahead. */
+export const OUTDATED_VERSION_GAP = 2
 export const MANIFEST_FILE = 'manifest.json'
 
 const HISTORY_LENGTH = 8

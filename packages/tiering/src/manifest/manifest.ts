@@ -67,6 +67,8 @@ export interface ManifestContent extends PageContent {
   readonly ancestors: readonly Ancestor[]
   /** The objects that earlier versions used and this one does not. A new leader deletes them again. */
   readonly obsolete: readonly string[]
+  /** How many more manifests must follow this one to record a restore from the trash. */
+  readonly restoreMarksDue?: number
 }
 
 /** The other fields of the stored manifest. They describe the bucket to a reader without the cluster. */

@@ -12,7 +12,14 @@ import type { PartitionView } from '@kavka/replication'
 import { isLost } from '../bucket/bucket.ts'
 import type { Outcome, TierError } from '../bucket/bucket.ts'
 import { encodeChecked } from '../bucket/checked-json.ts'
-import { ADOPTION_VERSION_STEP, LAYOUT_VERSION, manifestName, newAttempt, versionPrefix } from '../bucket/layout.ts'
+import {
+  ADOPTION_VERSION_STEP,
+  LAYOUT_VERSION,
+  manifestName,
+  newAttempt,
+  OUTDATED_VERSION_GAP,
+  versionPrefix,
+} from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
 import type { TransferLimits } from '../bucket/transfer-limits.ts'
 import { ManifestDraft } from '../manifest/manifest-draft.ts'
@@ -48,6 +55,8 @@ export interface TierLeaderDependencies {
   readonly logger: Logger
   readonly config: () => TopicConfig
   readonly state: () => TierPartition | null
+  /** The topic was restored from the trash with this tier. */
+  readonly isFromTrash: boolean
   /** A restore still copies objects of the first manifest, so none of them may expire or be deleted. */
   readonly isInheriting: () => boolean
   /** Restore points use earlier manifests. The backup deletes the obsolete objects when those points expire. */
@@ -58,7 +67,7 @@ export interface TierLeaderDependencies {
   readonly commit: (change: TierChange) => Promise<boolean>
 }
 
-interface CommittedManifest extends Omit<ManifestContent, 'obsolete'> {
+interface CommittedManifest extends Required<Omit<ManifestContent, 'obsolete'>> {
   readonly attempt: string
   readonly logStartOffset: number
 }
@@ -167,7 +176,7 @@ export class TierLeader {
       stored: { bucket, prefix },
     } = this.#dependencies
     if (tier.manifestVersion === 0) return null
-    const later = await listManifests(bucket, prefix + versionPrefix(tier.manifestVersion + 2))
+    const later = await listManifests(bucket, prefix + versionPrefix(tier.manifestVersion + OUTDATED_VERSION_GAP))
     if (!later.ok) return later
     if (later.value.length > 0) return this.#adoptNewerManifest(tier)
     const next = await listManifests(bucket, prefix + versionPrefix(tier.manifestVersion + 1))
@@ -197,7 +206,7 @@ export class TierLeader {
   }
 
   async #loadManifest(tier: TierPartition): Outcome<readonly ManifestNode[]> {
-    const { stored } = this.#dependencies
+    const { view, stored, isFromTrash } = this.#dependencies
     if (this.#manifest?.attempt === tier.manifestAttempt) return success(this.#manifest.nodes)
     if (tier.manifestVersion === 0) {
       // A cluster that was restored to a time before the first upload must not take the later uploads for failed ones.
@@ -209,10 +218,13 @@ export class TierLeader {
     const read = await stored.manifest(tier)
     // Deleting all uploaded records is the way out for a partition whose manifest is lost.
     if (!read.ok && !(isLost(read.error) && tier.startOffset >= tier.endOffset)) return read
-    const { nodes, ancestors, obsolete } = read.ok ? read.value : EMPTY_MANIFEST
+    const { nodes, ancestors, obsolete, restoreMarksDue: storedMarksDue = 0 } = read.ok ? read.value : EMPTY_MANIFEST
     if (tier.manifestVersion > 0) this.#obsolete.committed(tier, obsolete, true)
-    const { logStartOffset = 0 } = (read.ok ? read.value : {}) as Partial<ManifestOrigin>
-    this.#manifest = { attempt: tier.manifestAttempt, nodes, ancestors, logStartOffset }
+    const { logStartOffset = 0, topicId } = (read.ok ? read.value : {}) as Partial<ManifestOrigin>
+    // An older metadata log still has the topic in the trash, and erases its tier unless the bucket is clearly ahead.
+    // The leader therefore marks the restore with manifests that add no records.
+    const restoreMarksDue = isFromTrash && topicId !== view.topicId ? OUTDATED_VERSION_GAP : storedMarksDue
+    this.#manifest = { attempt: tier.manifestAttempt, nodes, ancestors, logStartOffset, restoreMarksDue }
     return success(nodes)
   }
 
@@ -250,6 +262,8 @@ export class TierLeader {
     const tier = state()
     if (tier === null || tier.manifestAttempt !== this.#manifest?.attempt) return MORE
     const { ancestors, logStartOffset } = this.#manifest
+    const isRestoreMark = this.#manifest.restoreMarksDue > 0
+    const restoreMarksDue = Math.max(0, this.#manifest.restoreMarksDue - 1)
     const attempt =
       tier.manifestVersion === 0
         ? newAttempt(this.#firstVersion, random)
@@ -260,22 +274,29 @@ export class TierLeader {
     const expired = this.#dependencies.isInheriting() ? IDLE : await draft.expire(expiry, stored.readPage)
     if (!expired.ok) return expired
     const wasContested = this.#isContested
-    const uploaded = await this.#uploadChunks(draft, attempt, tier.endOffset)
+    const uploaded = isRestoreMark ? success({}) : await this.#uploadChunks(draft, attempt, tier.endOffset)
     if (!uploaded.ok) return uploaded
     // The manifest records DeleteRecords too, or a restore of older metadata would bring the records back.
     const hasNewStart = nodes.length > 0 && tier.startOffset > logStartOffset
-    if (!(draft.isChanged || hasNewStart) || !isLeading()) return IDLE
+    if (!(draft.isChanged || hasNewStart || isRestoreMark) || !isLeading()) return IDLE
     const startOffset = Math.max(tier.startOffset, draft.expiredEndOffset)
     const previous = tier.manifestVersion > 0 ? [manifestName(tier)] : []
     const content = {
       nodes: draft.nodes,
       ancestors,
       obsolete: [...this.#obsolete.remaining, ...previous, ...draft.obsolete],
+      ...(restoreMarksDue > 0 && { restoreMarksDue }),
     }
     const written = await this.#putManifest(draft, attempt, content, startOffset)
     if (!written.ok) return written
     if (!(await commit({ ...attempt, ...uploaded.value, ...totalsOf(draft), startOffset }))) return IDLE
-    this.#manifest = { attempt: attempt.manifestAttempt, nodes: draft.nodes, ancestors, logStartOffset: startOffset }
+    this.#manifest = {
+      attempt: attempt.manifestAttempt,
+      nodes: draft.nodes,
+      ancestors,
+      logStartOffset: startOffset,
+      restoreMarksDue,
+    }
     this.#isContested = false
     this.#obsolete.committed(attempt, content.obsolete, wasContested)
     return MORE
