@@ -21,6 +21,10 @@ type Target = TopicPartition & PartitionInfo
 export interface ReadResult {
   /** The keys of the batches that were read to their end. */
   readonly batches: ReadonlySet<string>
+  /**
+   * The position after the last successful fetch, or -1. ListOffsets has no topic ID, so its result alone is not a
+   * position: a broker with stale metadata returns the log start offset of an earlier topic with the same name.
+   */
   readonly nextOffset: number
   /** Why the read stopped before the high watermark, or null. */
   readonly problem: string | null
@@ -81,7 +85,8 @@ export class Reader {
     const lineage = ledger.lineageOf(topicId, this.#scene.image)
     const batches = new Set<string>()
     let offset = from ?? (await this.#logStart(target))
-    const stopped = (problem: string | null): ReadResult => ({ batches, nextOffset: offset ?? -1, problem })
+    let position = -1
+    const stopped = (problem: string | null): ReadResult => ({ batches, nextOffset: position, problem })
     if (offset === null || leader === null || lineage === null) {
       this.client.stale(target)
       return stopped('no leader')
@@ -107,6 +112,7 @@ export class Reader {
       }
       const isStuck = nextOffset === offset
       offset = nextOffset
+      position = nextOffset
       if (offset >= found.highWatermark) return stopped(null)
       if (isStuck)
         return stopped(`nothing at offset ${offset} of ${found.highWatermark}, LSO ${found.lastStableOffset}`)
