@@ -28,10 +28,13 @@ export async function deliver(
   client: Client,
   batch: Batch,
   options: { readonly usesIds: boolean; readonly transactionalId: string | null },
+  formerIds: readonly Uuid[] = [],
 ): Promise<boolean> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX && !scene.ledger.isPaused; attempt++) {
     const info = await client.infoOf(batch)
     if (info?.leader != null) {
+      // Stale metadata can lead back to a topic in which another batch has this sequence, so it would be deduplicated.
+      if (formerIds.includes(info.topicId)) return false
       const errorCode = await send(scene, client, batch, { ...options, ...info })
       if (errorCode === ErrorCode.NONE) return true
       if (errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER) return false
@@ -81,7 +84,7 @@ export async function runWriter(scene: Scene, name: string, address: number, pau
   const { ledger, world } = scene
   const client = new Client(name, address, scene.cluster)
   const usesIds = client.random.below(4) > 0
-  const sequences = new Map<string, { readonly topicId: Uuid; next: number }>()
+  const sequences = new Map<string, { readonly topicId: Uuid; readonly formerIds: readonly Uuid[]; next: number }>()
   let producerId: number | null = null
   let producerEpoch = 0
   for (; ledger.isWriting; await client.process.sleep(pauseMsMax * client.random.unit())) {
@@ -90,14 +93,15 @@ export async function runWriter(scene: Scene, name: string, address: number, pau
     const target = await anyKnownPartition(client)
     if (producerId === null || target === null) continue
     const key = `${target.topic}-${target.partition}`
-    if (!sequences.has(key) || (usesIds && sequences.get(key)!.topicId !== target.topicId))
-      sequences.set(key, { topicId: target.topicId, next: 0 })
+    const last = sequences.get(key)
+    if (last === undefined || (usesIds && last.topicId !== target.topicId))
+      sequences.set(key, { topicId: target.topicId, formerIds: last ? [...last.formerIds, last.topicId] : [], next: 0 })
     const sequence = sequences.get(key)!
     const identity = { producerId, producerEpoch, baseSequence: sequence.next }
     const options = { ...identity, transaction: null, timestamp: client.process.wallMs() }
     const batch = ledger.newBatch(target, 1 + client.random.below(2), options, world.nowMs)
     sequence.next += batch.count
-    const isDelivered = await deliver(scene, client, batch, { usesIds, transactionalId: null })
+    const isDelivered = await deliver(scene, client, batch, { usesIds, transactionalId: null }, sequence.formerIds)
     // Without a new epoch, the first batch for a new topic ID could repeat the sequence of a batch that went there.
     if (isDelivered && client.partitions.get(key)?.topicId === target.topicId) continue
     producerEpoch++
