@@ -500,6 +500,9 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 61025, hasBackup: true, loadsSlowly: true, found: 'S2: a deleted log reported unsynced records as durable' },
   { seed: 62012, hasBackup: true, loadsSlowly: true, found: 'P13: an impossible record count moved the log end' },
   { seed: 62222, hasBackup: true, loadsSlowly: true, found: 'B15: recovery took a copied gap for a corrupt offset' },
+  { seed: 60144, hasBackup: true, loadsSlowly: true, found: 'D1: older metadata erased the tier of a restored topic' },
+  { seed: 60762, hasBackup: true, found: 'D6, a false alarm: the reader committed an offset of a deleted topic' },
+  { seed: 60936, hasBackup: true, loadsSlowly: true, found: 'D1, a false alarm: the writer reused a sequence number' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   {
     seed: 549,
