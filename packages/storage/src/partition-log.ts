@@ -130,7 +130,7 @@ export interface PartitionLog {
   knowsProducer(producerId: number): boolean
   /** The batches below `offset` are copies and leave no producer state. Call it whenever the log is opened. */
   forgetProducersBelow(offset: Offset): void
-  /** True if the batch at `baseOffset` is readable and has a record that differs from `batch`. It blocks on the disk. */
+  /** True if the batch at `baseOffset` is readable and has a record that differs from `batch`. Synchronous. */
   hasOtherRecords(baseOffset: Offset, batch: Buffer): boolean
   /** The oldest last-write timestamp among the open transactions, or null if none is open. */
   readonly quietestTransactionMs: number | null
