@@ -15,7 +15,7 @@ export const trashMutants: readonly Mutant[] = [
   },
   {
     name: 'a restored log keeps its producer sequences',
-    seed: 93,
+    seed: 120,
     takes,
     file: RESTORED_LOG,
     find: 'log.forgetProducersBelow(nextOffset as Offset)',
@@ -23,7 +23,7 @@ export const trashMutants: readonly Mutant[] = [
   },
   {
     name: 'a restore aborts a committed transaction',
-    seed: 120,
+    seed: 192,
     takes,
     file: RESTORED_LOG,
     find: "marker.isCommitted ? 'commit' : 'abort'",
@@ -31,11 +31,18 @@ export const trashMutants: readonly Mutant[] = [
   },
   {
     name: 'a restore with data loss reuses offsets',
-    seed: 462,
+    seed: 144,
     takes,
     file: 'packages/controller/src/metadata/trash/restored-offsets.ts',
     find: 'complete === null ? lostEnd : keptEnd',
     replace: 'Math.min(lostEnd, keptEnd)',
+    also: [
+      {
+        file: 'packages/coordinator/src/group/core/offsets/trashed-offsets.ts',
+        find: 'Math.min(committed.offset, restored.partitions[partition]?.nextOffset ?? 0)',
+        replace: 'committed.offset',
+      },
+    ],
   },
   {
     name: 'the trash does not yield to writes',
