@@ -16,16 +16,6 @@ const openFindings: readonly OpenFinding[] = [
     seeds: [123240],
     what: 'Older metadata erases a restored tier if the cluster stopped before a leader recorded the restore in the bucket',
   },
-  {
-    predicate: 'D3 IntactRecordIsServed',
-    seeds: [65016],
-    what: 'A committed transactional record is not served after a restore with --allow-data-loss',
-  },
-  {
-    predicate: 'B15 RestoreEqualsPoint',
-    seeds: [118584],
-    what: 'A restored cluster serves an extra record, in a run with quorum recover and older metadata',
-  },
 ]
 
 export function isOpen(seed: number, { name }: Violation): boolean {

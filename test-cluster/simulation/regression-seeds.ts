@@ -503,6 +503,8 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 60144, hasBackup: true, loadsSlowly: true, found: 'D1: older metadata erased the tier of a restored topic' },
   { seed: 60762, hasBackup: true, found: 'D6, a false alarm: the reader committed an offset of a deleted topic' },
   { seed: 60936, hasBackup: true, loadsSlowly: true, found: 'D1, a false alarm: the writer reused a sequence number' },
+  { seed: 65016, hasBackup: true, loadsSlowly: true, found: 'D3, a false alarm: a restore gave up the only marker' },
+  { seed: 118584, hasBackup: true, loadsSlowly: true, found: 'B15, a false alarm: a later abort replaced a marker' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   {
     seed: 549,

@@ -12,7 +12,7 @@ import { PointChecks } from './point-checks.ts'
 import type { JudgePoint } from './point-history.ts'
 import { withOutcomes } from './record-history.ts'
 import { KEEP_RECORDS, RestoreClient } from './restore-client.ts'
-import type { StoredPoint } from './stored-point.ts'
+import type { MayLoseMarkers, StoredPoint } from './stored-point.ts'
 
 const WRITER_ADDRESS = 94
 const RESTORER_ADDRESS = 95
@@ -34,10 +34,10 @@ export class BackupRun {
   #disaster: (Disaster & { readonly rank: number }) | null = null
   #isRestoring = false
 
-  constructor(load: BackupLoad, cluster: Cluster, judge: JudgePoint) {
+  constructor(load: BackupLoad, cluster: Cluster, judge: JudgePoint, mayLoseMarkers?: MayLoseMarkers) {
     this.#load = load
     this.#cluster = cluster
-    this.#checks = new PointChecks(cluster)
+    this.#checks = new PointChecks(cluster, mayLoseMarkers)
     this.#client = new Client('restorer', RESTORER_ADDRESS, cluster)
     this.#restorer = new RestoreClient(this.#client)
     const writer = new KeyedWriter(new Client('keyed-writer', WRITER_ADDRESS, cluster))

@@ -3,10 +3,11 @@ import type { BackupState } from '@kavka/controller'
 import type { Cluster } from '../cluster.ts'
 import { contentOf } from '../tiering/stored-tier.ts'
 import { BACKUPS, readPoint, SUMMARIES } from './stored-point.ts'
-import type { StoredPoint, Summary } from './stored-point.ts'
+import type { MayLoseMarkers, StoredPoint, Summary } from './stored-point.ts'
 
 export class PointChecks {
   readonly #cluster: Cluster
+  readonly #mayLoseMarkers: MayLoseMarkers
   /** By the key of the summary. */
   readonly #published = new Map<string, StoredPoint>()
   readonly #withdrawn = new Set<string>()
@@ -15,7 +16,8 @@ export class PointChecks {
   readonly #late = new Set<string>()
   onPublished: (point: StoredPoint) => void = () => {}
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, mayLoseMarkers: MayLoseMarkers = () => false) {
+    this.#mayLoseMarkers = mayLoseMarkers
     this.#cluster = cluster
     cluster.world.bucketWatchers.push((operation, key) =>
       queueMicrotask(() => (operation === 'put' ? this.#put(key) : this.#deleted(key))),
@@ -74,7 +76,7 @@ export class PointChecks {
 
   #read(summaryKey: string, summary: Summary): StoredPoint {
     const { world, bucket } = this.#cluster
-    const point = readPoint(world.bucket, summary)
+    const point = readPoint(world.bucket, summary, this.#mayLoseMarkers)
     this.#published.set(summaryKey, point)
     for (const key of point.keys) this.#used.add(key)
     const missing = [...point.keys].find((key) => world.bucket.peek(key) === undefined)

@@ -8,6 +8,8 @@ export interface StoredBatch extends ShadowBatch {
   readonly bytes: Buffer
   /** A tier knows the outcome of a transaction even if its marker was lost with the local log. */
   readonly tieredOutcome?: Outcome
+  /** Set for a tiered batch if its producer's next marker may belong to a later transaction. */
+  readonly mayLackMarker?: boolean
 }
 
 /** The key and the value are in Latin-1, which keeps every byte. */
@@ -38,11 +40,10 @@ export function withOutcomes(batches: readonly StoredBatch[]): (readonly [Stored
   const found: (readonly [StoredBatch, Outcome])[] = []
   for (const batch of batches.toReversed()) {
     if (batch.marker !== undefined) markers.set(batch.producerId, batch.marker)
-    else if (batch.count > 0)
-      found.push([
-        batch,
-        batch.isTransactional ? (markers.get(batch.producerId) ?? batch.tieredOutcome ?? 'open') : 'commit',
-      ])
+    else if (batch.count > 0) {
+      const marker = batch.mayLackMarker === true ? undefined : markers.get(batch.producerId)
+      found.push([batch, batch.isTransactional ? (marker ?? batch.tieredOutcome ?? 'open') : 'commit'])
+    }
   }
   return found.toReversed()
 }

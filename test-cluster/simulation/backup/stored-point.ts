@@ -4,7 +4,7 @@ import type { Uuid } from '@kavka/protocol'
 import type { MemoryObjectStore } from '@kavka/testkit'
 import { attemptNameOf, contentOf, readManifest, tierPrefixOf } from '../tiering/stored-tier.ts'
 import type { ManifestName } from '../tiering/stored-tier.ts'
-import { committedRecords, liveRecords, storedBatchesOf } from './record-history.ts'
+import { committedRecords, liveRecords, storedBatchesOf, withOutcomes } from './record-history.ts'
 import type { StoredBatch } from './record-history.ts'
 
 export const BACKUPS = 'v1/kavka.backups/'
@@ -38,6 +38,9 @@ export interface StoredPoint extends Summary {
   readonly keys: ReadonlySet<string>
 }
 
+/** True once a fault may have destroyed a transaction marker of the topic on all replicas. */
+export type MayLoseMarkers = (topicId: Uuid) => boolean
+
 interface Content {
   readonly topics: readonly {
     readonly name: string
@@ -51,16 +54,18 @@ interface Content {
     })[]
 }
 
-export function readPoint(bucket: MemoryObjectStore, summary: Summary): StoredPoint {
+export function readPoint(bucket: MemoryObjectStore, summary: Summary, mayLoseMarkers: MayLoseMarkers): StoredPoint {
   const prefix = `${BACKUPS}data/${summary.backupId}/`
   const pointKey = `${prefix}${attemptNameOf({ manifestVersion: summary.sequence, manifestAttempt: summary.attempt })}point.json`
   const content = contentOf<Content>(bucket, pointKey) ?? { topics: [], logs: [] }
   const keys = new Set([pointKey])
-  const read = (manifest: ManifestName, keyOf: (name: string) => string, isTier = false): StoredBatch[] => {
+  const read = (manifest: ManifestName, keyOf: (name: string) => string, tieredTopicId?: Uuid): StoredBatch[] => {
     const stored = readManifest(bucket, manifest, keyOf)
     for (const key of stored.keys) keys.add(key)
-    const batches = stored.chunks.flatMap(({ key }) => storedBatchesOf(bucket.peek(key) ?? Buffer.alloc(0)))
-    return isTier ? withTieredOutcomes(batches, bucket, stored.keys) : batches
+    const chunks = stored.chunks.map(({ key }) => storedBatchesOf(bucket.peek(key) ?? Buffer.alloc(0)))
+    if (tieredTopicId === undefined) return chunks.flat()
+    const batches = mayLoseMarkers(tieredTopicId) ? chunks.flatMap(flagUnfinished) : chunks.flat()
+    return withTieredOutcomes(batches, bucket, stored.keys)
   }
   const logs = content.logs.map(({ tier, ...log }): PointLog => {
     const { topicId, partition, endOffset } = log
@@ -71,7 +76,7 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary): StoredPo
       return places.find((key) => bucket.peek(key) !== undefined) ?? places[0]!
     }
     const startOffset = Math.min(log.startOffset, tier?.startOffset ?? Infinity)
-    const tiered = startOffset < log.startOffset ? read(tier!, tierKeyOf, true) : []
+    const tiered = startOffset < log.startOffset ? read(tier!, tierKeyOf, topicId) : []
     const own = read(log, (name) => prefix + name.replace('/', `/${topicId}-${partition}/`))
     const batches = [
       ...tiered.filter(({ last }) => last >= startOffset),
@@ -81,6 +86,12 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary): StoredPo
     return { topic, topicId, partition, startOffset, endOffset, isCompacted, batches }
   })
   return { ...summary, logs, keys }
+}
+
+/** A marker can be lost only if it was not uploaded together with its records. */
+function flagUnfinished(chunk: readonly StoredBatch[]): StoredBatch[] {
+  const open = new Set(withOutcomes(chunk).flatMap(([batch, outcome]) => (outcome === 'open' ? [batch] : [])))
+  return chunk.map((batch) => (open.has(batch) ? { ...batch, mayLackMarker: true } : batch))
 }
 
 function withTieredOutcomes(batches: StoredBatch[], bucket: MemoryObjectStore, keys: Iterable<string>): StoredBatch[] {

@@ -2,7 +2,7 @@
 import type { MetadataImage } from '@kavka/controller'
 import type { Cluster } from '../cluster.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
-import { BUCKET, copiesIn, copiesOn, isOfReplica, isUploaded } from './disk-copies.ts'
+import { BUCKET, copiesIn, copiesOn, hasMarker, isOfReplica, isUploaded } from './disk-copies.ts'
 import type { Copy } from './disk-copies.ts'
 import { describeAck, keyOf } from './ledger.ts'
 import type { Ack, Ledger, Lineage, LiveTopic } from './ledger.ts'
@@ -35,6 +35,14 @@ export class CopyChecks {
   /** The copies at the last audit. */
   copiesOf(ack: Ack): readonly Copy[] {
     return this.#copies.get(keyOf(ack)) ?? []
+  }
+
+  /** The copies of a transactional batch that a marker follows. A tier stores the outcome with the records. */
+  copiesWithOutcome(ack: Ack): Copy[] {
+    if (ack.batch.transaction === null) return []
+    return this.copiesOf(ack).filter(
+      (copy) => isUploaded(copy) || hasMarker(this.#cluster.machine(copy.node).disk, copy),
+    )
   }
 
   placesOf(ack: Ack): string[] {

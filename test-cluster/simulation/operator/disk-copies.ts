@@ -1,7 +1,10 @@
 /** Finds the intact copies of the clients' batches by their bytes, in any file of any host. */
+import { dirname } from 'node:path/posix'
+import { batchProducerId } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import type { MemoryFileSystem } from '@kavka/testkit'
 import { COPY_PREFIX } from '../backup/backup-load.ts'
+import { validBatchesOf } from '../node/shadow-log.ts'
 import { BATCH_MARK } from './ledger.ts'
 import type { Batch } from './ledger.ts'
 
@@ -44,6 +47,14 @@ export function isDiscarded(path: string): boolean {
 /** False for a stray directory, for records that were set aside, and for an unfinished move. */
 export function isOfReplica({ path }: Copy): boolean {
   return /-(\d+|trash)\/[^/]+$/.test(path)
+}
+
+/** True if the copy's log has a later transaction marker of the same producer. */
+export function hasMarker(disk: MemoryFileSystem, { path, batch, base }: Copy): boolean {
+  const producerId = batchProducerId(batch.bytes, 0)
+  return [...filesIn(disk, dirname(path))]
+    .flatMap((file) => (file.endsWith('.log') ? validBatchesOf(disk.peek(file)) : []))
+    .some((one) => one.marker !== undefined && one.producerId === producerId && one.base > base)
 }
 
 export function* copiesOn(node: NodeId, disk: MemoryFileSystem, batches: readonly Batch[]): Iterable<Copy> {

@@ -100,8 +100,8 @@ export class HistoryChecks {
   }
 
   /** True if a `read_committed` consumer must get the batch. */
-  isOwed({ claim, isTrimmed, lineage, batch: { transaction } }: Ack): boolean {
-    if (claim !== 'served' || isTrimmed) return false
+  isOwed({ claim, isTrimmed, isMarkerLost, lineage, batch: { transaction } }: Ack): boolean {
+    if (claim !== 'served' || isTrimmed || isMarkerLost === true) return false
     return transaction === null || (transaction.state === 'committed' && this.areOutcomesKept(lineage))
   }
 

@@ -83,6 +83,8 @@ export interface Ack {
   isTrimmed: boolean
   /** Set if a trim ended inside the batch. */
   firstUntrimmed?: number
+  /** Set if a restore with data loss gave up every replica that had the marker of the batch's transaction. */
+  isMarkerLost?: true
 }
 
 /** A restore brings the settings back, so this harmless setting tells the lineage of a topic. */

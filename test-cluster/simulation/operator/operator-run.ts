@@ -103,7 +103,14 @@ export class OperatorRun {
     const scene = this.#scene
     const { world, ledger, copies, hosts, cluster } = scene
     world.judge('L1 ClusterComesUp', await scene.heal(), () => ({ problem: hosts.problem() }))
-    this.#backup = cluster.swarm.backup && new BackupRun(cluster.swarm.backup, cluster, byLedger(scene))
+    this.#backup =
+      cluster.swarm.backup &&
+      new BackupRun(
+        cluster.swarm.backup,
+        cluster,
+        byLedger(scene),
+        (id) => scene.ledger.lineageOf(id, scene.image)?.mayLoseMarkers === true,
+      )
     for (const name of TOPIC_NAMES.slice(0, 2)) await create(scene, name)
     const reader = new Reader(scene, 101)
     const pipeline = new TransactionalWriter(scene, 'pipeline', 102, true)

@@ -67,8 +67,11 @@ export async function restoreTopic(scene: Scene, topic: Trashed, name: string, m
     // The flag gives up the replicas that the controller cannot reach, and no others.
     const absent = hosts.members.filter((id) => hosts.down.includes(id) || !hosts.isCurrent(id))
     copies.audit()
-    for (const ack of lineage.acks)
+    for (const ack of lineage.acks) {
       if (copies.copiesOf(ack).every(({ node }) => absent.includes(node))) ack.claim = 'nothing'
+      const decided = copies.copiesWithOutcome(ack)
+      if (decided.length > 0 && decided.every(({ node }) => absent.includes(node))) ack.isMarkerLost = true
+    }
     lineage.isExact = false
     output = await commands.kavka(`${line} --allow-data-loss`)
     if (output !== null) world.probes.hit('topic restored with data loss')
