@@ -31,7 +31,9 @@ export function batchesOf(
       const { at, sizeBytes } = step
       // An empty batch can cover a billion lost offsets, which a consumer would have to acknowledge one by one.
       const isEmpty = batchRecordCount(buffer, at) === 0
-      const isHidden = batchIsControl(buffer, at) || transactions?.hides(buffer, at) === true || isEmpty
+      // A read can start at an abort marker, so the tracker must see every batch.
+      const isAborted = transactions?.hides(buffer, at) === true
+      const isHidden = isAborted || batchIsControl(buffer, at) || isEmpty
       transactions?.passed(buffer, at)
       batches.push({
         firstOffset: batchBaseOffset(buffer, at),
