@@ -152,6 +152,8 @@ test('a manifest that fails to load is reported, with the lag that it causes (KA
   await cluster.start(1)
   await produce()
   await produce()
+  // The lag comes from the local segments, so it can appear before the manifest has been read.
+  await reaches('kavka_remote_failing_partitions{cause="corrupt"}', 1)
   const text = await reaches(`${REMOTE}copylagsegments{topic="orders"}`, 1)
   expect(text).toContain('kavka_remote_failing_partitions{cause="corrupt"} 1\n')
   expect(await verdicts()).toMatchObject([{ kind: 'tiering-failed', reason: 'bucket-object' }])
