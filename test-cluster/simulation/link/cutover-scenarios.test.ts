@@ -241,6 +241,35 @@ describe('reversal', () => {
       expect(await original.consume('orders')).toEqual([0, 2])
     }))
 
+  test('a leader epoch keeps its end offset after a second reversal', () =>
+    withLinkedOrders(2, async (original, standby) => {
+      const { leaderEpoch } = original.hosts.image.topics.byName.get('orders')!.partitions[0]!
+      const swap = async (primary: LinkedCluster, next: LinkedCluster): Promise<void> => {
+        await next.link('failover')
+        await next.link('delete')
+        await next.produce('orders', 2)
+        await primary.link('reverse', { from: next })
+        await primary.untilCopied(next, 'orders')
+      }
+      await swap(original, standby)
+      await swap(standby, original)
+      await swap(original, standby)
+      const body = { replicaId: -1, topics: [{ topic: 'orders', partitions: [{ partition: 0, leaderEpoch }] }] }
+      const { topics } = await original.succeed<OffsetForLeaderEpochResponse>('OffsetForLeaderEpoch', 4, body)
+      expect(topics[0]!.partitions[0]!.endOffset).toBe(2)
+    }))
+
+  test('an empty partition stops if the source has deleted the abort marker of its failover', () =>
+    withLinkedOrders(0, async (original, standby) => {
+      await original.beginTransaction('orders', 'open')
+      await standby.untilCopied(original, 'orders')
+      await standby.link('failover')
+      await original.trim('orders', 1)
+      await standby.trim('orders', 2)
+      await original.link('reverse', { from: standby })
+      expect(await original.untilStopped('orders')).toMatchObject({ reason: 'expired' })
+    }))
+
   test.each(['restart', 'new replica'])('an empty log is not rewound a second time (%s)', (cause) =>
     withTwoClusters({ source: { nodeCount: 3 } }, async (original, standby) => {
       await original.fill('orders', 1, {}, [2, 3])

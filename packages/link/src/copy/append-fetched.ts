@@ -6,7 +6,7 @@ import { emptyBatches } from '@kavka/replication'
 import { conflictBetween, inspectFetched, stamped } from './fetched-run.ts'
 import type { FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
-import { PATIENCE_MS, stopTruncated } from './source-checks.ts'
+import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 
 export interface Fetched {
   readonly data: FetchResponsePartitionData
@@ -28,6 +28,9 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (!inspected.ok) return unreadable(led, inspected.error)
   const run = inspected.value
   if (run.overlap !== null && !(await hasSameLastBatch(led, run.overlap))) return
+  // Kavka lets readers pass deleted offsets that had no records, but a copy needs the abort markers among them.
+  if (data.logStartOffset > position && (run.batches.length === 0 || batchBaseOffset(run.batches, 0) > position))
+    return expired(led, data.logStartOffset)
   if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
   if (run.batches.length > 0 && !(await append(led, run, data.highWatermark))) return

@@ -84,7 +84,7 @@ export async function checkRange(led: LedPartition, route: Route, { client }: So
 }
 
 /** Kafka Streams deletes the records of a repartition topic as soon as it has processed them. */
-async function expired(led: LedPartition, startOffset: number): Promise<void> {
+export async function expired(led: LedPartition, startOffset: number): Promise<void> {
   const { position, record, topic } = led
   const message = `The source deleted offsets ${position} to ${startOffset - 1} before they were copied`
   const isUnstarted =

@@ -2,7 +2,7 @@
 import { formerTopicIds, PRODUCER_ID_GAP, readOnlyReason } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { batchProducerId } from '@kavka/protocol'
-import type { LinkedPartitionRecord, Offset, Uuid } from '@kavka/protocol'
+import type { LeaderEpoch, LinkedPartitionRecord, Offset, Uuid } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 
 export interface LinkOrigin extends LinkedPartitionRecord {
@@ -42,12 +42,14 @@ function rewind(log: PartitionLog, { rewindOffset, isRewinding, cutOffset }: Lin
 }
 
 /** Returns the end offset of an epoch from before the link or from its source, or null for any other epoch. */
-export function linkEpochEnd(origin: LinkOrigin | null, epoch: number): number | null {
+export function linkEpochEnd(origin: LinkOrigin | null, epoch: number, log: PartitionLog): number | null {
   if (origin === null || epoch < 0 || epoch >= origin.firstEpoch) return null
   const { formerEpoch, formerEndOffset, cutOffset, gapEndOffset } = origin
-  // Another standby must learn that a gap has replaced records that it has copied from this cluster.
-  if (epoch <= formerEpoch) return cutOffset < 0 ? formerEndOffset : Math.min(formerEndOffset, cutOffset)
-  return cutOffset < 0 ? Number.MAX_SAFE_INTEGER : Math.max(cutOffset, gapEndOffset)
+  if (epoch > formerEpoch) return cutOffset < 0 ? Number.MAX_SAFE_INTEGER : Math.max(cutOffset, gapEndOffset)
+  // Another standby must learn that a gap or an earlier reversal has replaced records that it has copied from here.
+  const own = epoch < formerEpoch ? log.endOffsetForEpoch(epoch as LeaderEpoch) : null
+  const isKnown = own?.epoch === epoch && own.endOffset > log.logStartOffset
+  return Math.min(formerEndOffset, cutOffset < 0 ? Infinity : cutOffset, isKnown ? own.endOffset : Infinity)
 }
 
 /**

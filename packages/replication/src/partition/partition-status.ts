@@ -1,6 +1,7 @@
 /** The identity, the metadata and the role of a replica, and the facts that follow from them without its log. */
 import type { PartitionRegistration } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
+import type { PartitionLog } from '@kavka/storage'
 import type { LeaderEpoch, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CurrentLeader } from '../api.ts'
 import type { LeaderState } from '../core/leader-state.ts'
@@ -11,7 +12,7 @@ import type { LinkOrigin } from './link-origin.ts'
 import type { PartitionOptions } from './partition-dependencies.ts'
 import type { PartitionRole } from './partition-role.ts'
 
-export class PartitionStatus {
+export abstract class PartitionStatus {
   readonly topicPartition: TopicPartition
   readonly name: string
   readonly topicId: Uuid
@@ -67,6 +68,8 @@ export class PartitionStatus {
     return this.#registration.isr
   }
 
+  abstract get log(): PartitionLog
+
   /** The error message for writers while a cluster link copies the partition, or else null. */
   get readOnlyReason(): string | null {
     return this.linkOrigin?.readOnlyReason ?? null
@@ -74,7 +77,7 @@ export class PartitionStatus {
 
   /** Returns the end offset of a leader epoch that clients know from another cluster, or null for any other epoch. */
   foreignEpochEnd(epoch: number): number | null {
-    return sourceEpochEnd(this.backupOrigin, epoch) ?? linkEpochEnd(this.linkOrigin, epoch)
+    return sourceEpochEnd(this.backupOrigin, epoch) ?? linkEpochEnd(this.linkOrigin, epoch, this.log)
   }
 
   get isLoading(): boolean {
