@@ -81,6 +81,19 @@ describe('records', () => {
       expect(elapsedMs).toBeLessThan(14_000)
     }))
 
+  test('committed offsets are copied while the throttle allows only rare fetches', () =>
+    withTwoClusters({}, async (source, target) => {
+      await source.createTopic('orders', { 'segment.bytes': '10000000' })
+      await source.produce('orders', 20, { valueBytes: 100_000 })
+      await target.link('create', { from: source, throttle: 7_100 })
+      await target.sleep(SYNC_MS)
+      for (const offset of [1, 2, 3]) {
+        await source.commit('group', 'orders', offset)
+        await target.sleep(45_000)
+        expect(await target.committed('group', 'orders')).toBe(offset)
+      }
+    }))
+
   test('a paused link copies nothing, also after a restart', () =>
     withLinkedOrders(2, async (source, target) => {
       await target.link('pause')

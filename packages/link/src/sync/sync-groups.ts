@@ -12,6 +12,7 @@ import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { awaitProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { ConfirmedOffsets } from './confirmed-offsets.ts'
 import { deleteOffsets, offsetsDeletedInSource } from './deleted-offsets.ts'
 import { Ledger } from './ledger.ts'
 import { isLocalCommit, offsetToCommit } from './offset-rule.ts'
@@ -46,6 +47,7 @@ export class GroupSync {
   groups: readonly SyncedGroup[] = []
   readMs: number | null = null
   readonly #ports: LinkPorts
+  readonly #confirmed = new ConfirmedOffsets()
   #previous = new Map<string, SourceGroup>()
 
   constructor(ports: LinkPorts) {
@@ -67,11 +69,11 @@ export class GroupSync {
     const partitions = [...relevant, ...deleted]
       .flatMap(({ offsets }) => offsets)
       .filter((one) => this.#recordOf(topics, one)?.stopReason === '')
-    // A later fetch shows that the offsets refer to the copied records, and not to a truncated or recreated log.
     const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
       partitions.every((one) => now.isConfirmedSince(one, readMs)),
     )
     const oldOffsets: Round['oldOffsets'] = new Ledger(ports, link, 'old-offset')
+    this.#confirmed.beginRound()
     const results = await attemptEach(relevant, (group) =>
       this.#copy(group, source, { topics, localGroups, unused, oldOffsets, progress, readMs }),
     )
@@ -188,15 +190,15 @@ export class GroupSync {
     const ahead = new Set<string>()
     const old: string[][] = []
     let isMoved = false
-    const commits = group.offsets.flatMap((source) => {
-      const record = this.#recordOf(topics, source)
+    const commits = group.offsets.flatMap((read) => {
+      const record = this.#recordOf(topics, read)
       if (record === undefined) return []
-      const name = topicPartitionName(source)
-      const copied = progress.isConfirmedSince(source, readMs) ? progress.of(source) : null
-      if (copied?.topicId !== record.topicId) {
-        behind.add(source.topic)
-        return []
-      }
+      const name = topicPartitionName(read)
+      const source = this.#confirmed.latest(group.groupId, record, { source: read, readMs }, progress)
+      const copied = progress.of(read)
+      if (source !== read || copied?.topicId !== record.topicId) behind.add(read.topic)
+      // An older offset could move a group past the one that it has been reset to.
+      if (source === null || source.offset > read.offset || copied?.topicId !== record.topicId) return []
       const hasAdvanced = isShareGroup(group) || previous.get(name)?.offset !== source.offset
       const isReset = followsBack && source.offset < (locals.get(name)?.offset ?? 0)
       const key = [group.groupId, name]
