@@ -134,7 +134,8 @@ export class ReplicaManagerShell implements ReplicaManager {
     }
     this.#directory = directory
     const { parkedMax, fetchBytesMax: bytesMax } = options
-    this.#produce = new ProducePath({ ...dependencies, directory })
+    const hasHadLink = (): boolean => this.#brokers.image.links.topics.size > 0
+    this.#produce = new ProducePath({ ...dependencies, directory, hasHadLink })
     this.#deletions = new DeleteRecordsPath({ parkedMax }, { directory, scheduler })
     this.#fetch = new FetchPath(
       { bytesMax, parkedMax },

@@ -130,8 +130,8 @@ export interface PartitionLog {
   knowsProducer(producerId: number): boolean
   /** The batches below `offset` are copies and leave no producer state. Call it whenever the log is opened. */
   forgetProducersBelow(offset: Offset): void
-  /** True if the batch at `baseOffset` is readable and has a record that differs from `batch`. Synchronous. */
-  hasOtherRecords(baseOffset: Offset, batch: Buffer): boolean
+  /** True if the batch at `baseOffset` is readable and has the records of `batch`. Synchronous. */
+  hasBatch(baseOffset: Offset, batch: Buffer): boolean
   /** The oldest last-write timestamp among the open transactions, or null if none is open. */
   readonly quietestTransactionMs: number | null
   /**

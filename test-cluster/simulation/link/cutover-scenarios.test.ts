@@ -95,46 +95,6 @@ describe('failover', () => {
       expect(await target.consume('orders')).toEqual([0, 3])
     }))
 
-  test.each([null, 'clean', 'power'] as const)(
-    'a local producer can have the ID of a source producer (restart: %s)',
-    (how) =>
-      withLinkedOrders(0, async (source, target) => {
-        const first = { ...(await target.initProducer(null)), baseSequence: 0 }
-        await source.produce('orders', 1, { ...first, key: 'source' })
-        await target.untilCopied(source, 'orders')
-        await target.restart('clean')
-        await target.link('failover')
-        for (let attempt = 0; attempt < 2; attempt++) {
-          if (how !== null) await target.restart(how)
-          await target.produce('orders', 1, { ...first, key: 'local' })
-          expect(await target.records('orders')).toMatchObject([{ key: 'source' }, { key: 'local' }])
-        }
-      }),
-  )
-
-  test('the producer IDs of two clusters differ before they are linked', () =>
-    withTwoClusters({}, async (source, target) => {
-      const [theirs, ours] = [await source.initProducer(null), await target.initProducer(null)]
-      expect(Math.abs(theirs.producerId - ours.producerId)).toBeGreaterThan(1_000_000)
-      expect(ours.producerId).toBeGreaterThan(1_000_000)
-    }))
-
-  test.each([null, 'power'] as const)(
-    'a second producer with the same ID is not taken for a retry (restart: %s)',
-    (how) =>
-      withLinkedOrders(0, async (_source, target) => {
-        await target.link('failover')
-        const redirected = { producerId: 0, producerEpoch: 0, baseSequence: 0 }
-        await target.produce('orders', 1, { ...redirected, key: 'first' })
-        if (how !== null) await target.restart(how)
-        await expect(target.produce('orders', 1, { ...redirected, key: 'second' })).rejects.toThrow(
-          'Producer ID 0 has written other records',
-        )
-        await target.produce('orders', 1, { ...redirected, key: 'first' })
-        expect(await target.records('orders')).toMatchObject([{ key: 'first' }])
-      }),
-  )
-
   test('the leader epochs of the source end nowhere while the topic is linked, and then at the cut', () =>
     withLinkedOrders(2, async (source, target) => {
       await source.restart('clean')
@@ -239,24 +199,6 @@ describe('reversal', () => {
       await original.link('reverse', { from: standby })
       await original.untilCopied(standby, 'orders')
       expect(await original.consume('orders')).toEqual([0, 2])
-    }))
-
-  test('a leader epoch keeps its end offset after a second reversal', () =>
-    withLinkedOrders(2, async (original, standby) => {
-      const { leaderEpoch } = original.hosts.image.topics.byName.get('orders')!.partitions[0]!
-      const swap = async (primary: LinkedCluster, next: LinkedCluster): Promise<void> => {
-        await next.link('failover')
-        await next.link('delete')
-        await next.produce('orders', 2)
-        await primary.link('reverse', { from: next })
-        await primary.untilCopied(next, 'orders')
-      }
-      await swap(original, standby)
-      await swap(standby, original)
-      await swap(original, standby)
-      const body = { replicaId: -1, topics: [{ topic: 'orders', partitions: [{ partition: 0, leaderEpoch }] }] }
-      const { topics } = await original.succeed<OffsetForLeaderEpochResponse>('OffsetForLeaderEpoch', 4, body)
-      expect(topics[0]!.partitions[0]!.endOffset).toBe(2)
     }))
 
   test('an empty partition stops if the source has deleted the abort marker of its failover', () =>

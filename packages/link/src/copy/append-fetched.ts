@@ -2,7 +2,7 @@
 import { ClientError } from '@kavka/client'
 import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
 import type { FetchResponsePartitionData, Offset } from '@kavka/protocol'
-import { emptyBatches } from '@kavka/replication'
+import { emptyBatches, openTransactionsOf } from '@kavka/replication'
 import { conflictBetween, inspectFetched, stamped } from './fetched-run.ts'
 import type { FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
@@ -67,9 +67,9 @@ function orphanedTransaction(
     lastStableOffset <= logStartOffset
   )
     return undefined
-  return log.activeProducers
+  return openTransactionsOf(log)
     .map(({ currentTransactionStartOffset }) => currentTransactionStartOffset)
-    .find((offset) => offset >= 0 && offset < Math.min(logStartOffset, record.formerEndOffset))
+    .find((offset) => offset < Math.min(logStartOffset, record.formerEndOffset))
 }
 
 async function hasSameLastBatch(led: LedPartition, overlap: Buffer): Promise<boolean> {

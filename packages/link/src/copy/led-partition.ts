@@ -3,6 +3,7 @@ import type { LinkedTopic, PartitionUpdate } from '@kavka/controller'
 import { exponentialBackoffMs } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkedPartitionRecord, LinkPartitionProgress, LinkStopReason, Uuid } from '@kavka/protocol'
+import { openTransactionsOf } from '@kavka/replication'
 import type { PartitionView } from '@kavka/replication'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -183,10 +184,7 @@ export class LedPartition {
       lagMs: isCurrent ? 0 : completeMs < 0 ? null : Math.max(0, Math.round(ports.calendar.wallMs() - completeMs)),
       lastFetchAgeMs,
       catchUpPerSecond: route === null || lagRecords === 0 ? 0 : lag.catchUpPerSecond,
-      openTransactions:
-        log.quietestTransactionMs === null
-          ? 0
-          : log.activeProducers.filter((one) => one.currentTransactionStartOffset >= 0).length,
+      openTransactions: log.quietestTransactionMs === null ? 0 : openTransactionsOf(log).length,
       problem: this.problem,
     }
   }

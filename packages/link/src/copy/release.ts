@@ -1,7 +1,6 @@
 /** Makes a partition writable after a promotion or failover. A new leader continues from the metadata and its log. */
-import { buildEndTransactionMarker } from '@kavka/protocol'
 import type { LinkedPartitionRecord } from '@kavka/protocol'
-import { emptyBatches } from '@kavka/replication'
+import { gapAndAborts, openTransactionsOf } from '@kavka/replication'
 import type { LedPartition } from './led-partition.ts'
 
 /**
@@ -9,6 +8,8 @@ import type { LedPartition } from './led-partition.ts'
  * lower offsets. Returns the first offset that is safe after a cut at `cutOffset`, or -1 if the cut itself is safe.
  */
 export function gapEndOf(record: LinkedPartitionRecord, cutOffset: number): number {
+  // After an unclean election, the log can end below a cut that is already stored.
+  if (cutOffset < record.cutOffset) return Math.max(record.cutOffset, record.gapEndOffset)
   if (record.cutOffset >= 0) return record.gapEndOffset
   return record.isRewinding && cutOffset < record.rewindOffset ? record.rewindOffset : -1
 }
@@ -18,9 +19,7 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   const { view, position, leaderEpoch, record } = led
   if (view.highWatermark < position) return
   const timestamp = Math.floor(led.ports.calendar.wallMs())
-  const open = view.log.activeProducers.filter(
-    ({ currentTransactionStartOffset }) => currentTransactionStartOffset >= 0,
-  )
+  const open = openTransactionsOf(view.log)
   const gapEndOffset = gapEndOf(record, position)
   const markersOffset = Math.max(position, gapEndOffset)
   // A follower can still have further batches from an earlier leader, and must drop them before it leads.
@@ -34,17 +33,5 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   if (open.length === 0 && markersOffset === position) return void (await led.update({ ...cut, nextOffset: position }))
   // A reversal must know where the source's records end, so the cut is stored before any other batch.
   if (cut.cutOffset !== record.cutOffset && !(await led.update(cut))) return
-  const markers = open.map(({ producerId, producerEpoch, coordinatorEpoch }, index) =>
-    buildEndTransactionMarker({
-      outcome: 'abort',
-      baseOffset: markersOffset + index,
-      partitionLeaderEpoch: leaderEpoch,
-      timestamp,
-      producerId,
-      producerEpoch,
-      coordinatorEpoch: Math.max(0, coordinatorEpoch),
-    }),
-  )
-  const gap = emptyBatches(position, markersOffset, { partitionLeaderEpoch: leaderEpoch, timestamp: -1 })
-  view.appendCopied(Buffer.concat([...gap, ...markers]))
+  view.appendCopied(gapAndAborts(view.log, markersOffset, { partitionLeaderEpoch: leaderEpoch, timestamp }))
 }

@@ -631,6 +631,7 @@ export type {
   LinkRecordConfig,
   LinkedPartitionRecord,
   LinkedPartitionRecordSourceEpoch,
+  LinkedPartitionRecordEarlierEnd,
   LinkedTopicRecord,
   NoOpRecord,
   PartitionChangeRecord,

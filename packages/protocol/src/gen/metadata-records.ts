@@ -1237,12 +1237,19 @@ export interface LinkedPartitionRecord {
   readonly cutOffset: number
   readonly nextOffset: number
   readonly gapEndOffset: number
+  readonly earlierEnds: readonly LinkedPartitionRecordEarlierEnd[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
 export interface LinkedPartitionRecordSourceEpoch {
   readonly epoch: number
   readonly startOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkedPartitionRecordEarlierEnd {
+  readonly epoch: number
+  readonly endOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1273,6 +1280,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         cutOffset: 0,
         nextOffset: 0,
         gapEndOffset: -1,
+        earlierEnds: [],
       }
     }
 
@@ -1296,6 +1304,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const cutOffset: number = r.int64()
       const nextOffset: number = r.int64()
       let gapEndOffset: number = -1
+      let earlierEnds: readonly LinkedPartitionRecordEarlierEnd[] = []
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1303,6 +1312,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         switch (tag) {
           case 0:
             gapEndOffset = r.int64()
+            break
+          case 1:
+            earlierEnds = readLinkedPartitionRecordEarlierEndList(r, v, r.compactArrayCount(13))
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1330,6 +1342,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           cutOffset,
           nextOffset,
           gapEndOffset,
+          earlierEnds,
           unknownTags,
         }
       }
@@ -1353,6 +1366,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         cutOffset,
         nextOffset,
         gapEndOffset,
+        earlierEnds,
       }
     }
 
@@ -1395,15 +1409,24 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const nextOffset = x.nextOffset ?? 0
       w.int64(nextOffset)
       const gapEndOffset = x.gapEndOffset ?? -1
+      const earlierEnds = x.earlierEnds ?? []
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
+      if (earlierEnds.length !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
       if (gapEndOffset !== -1) {
         const start = w.beginTag(0)
         w.int64(gapEndOffset)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (earlierEnds.length !== 0) {
+        const start = w.beginTag(1)
+        w.unsignedVarint(earlierEnds.length + 1)
+        writeLinkedPartitionRecordEarlierEndList(w, earlierEnds, v)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
@@ -1435,6 +1458,34 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
 
     function writeLinkedPartitionRecordSourceEpochList(w: Writer, list: readonly Encodable<LinkedPartitionRecordSourceEpoch>[], v: number): void {
       for (const item of list) writeLinkedPartitionRecordSourceEpoch(w, item, v)
+    }
+
+    function readLinkedPartitionRecordEarlierEnd(r: Reader, _v: number): LinkedPartitionRecordEarlierEnd {
+      const epoch: number = r.int32()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { epoch, endOffset, unknownTags }
+      }
+      return { epoch, endOffset }
+    }
+
+    function readLinkedPartitionRecordEarlierEndList(r: Reader, v: number, count: number): LinkedPartitionRecordEarlierEnd[] {
+      const list: LinkedPartitionRecordEarlierEnd[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkedPartitionRecordEarlierEnd(r, v))
+      return list
+    }
+
+    function writeLinkedPartitionRecordEarlierEnd(w: Writer, x: Encodable<LinkedPartitionRecordEarlierEnd>, _v: number): void {
+      const epoch = x.epoch ?? 0
+      w.int32(epoch)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkedPartitionRecordEarlierEndList(w: Writer, list: readonly Encodable<LinkedPartitionRecordEarlierEnd>[], v: number): void {
+      for (const item of list) writeLinkedPartitionRecordEarlierEnd(w, item, v)
     }
 
     return { read: readLinkedPartitionRecord, write: writeLinkedPartitionRecord, defaults: defaultLinkedPartitionRecord }

@@ -4,12 +4,10 @@
  * replicas fetch the batches from the leader.
  */
 import type { MetadataImage, RestoredPartition } from '@kavka/controller'
-import { buildBatch, buildEndTransactionMarker } from '@kavka/protocol'
+import { buildEndTransactionMarker } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
-
-/** The offset delta of a batch is a 32-bit integer. */
-const OFFSETS_PER_BATCH_MAX = 2 ** 30
+import { emptyBatches } from '../partition/filler-batches.ts'
 
 export function completeRestore(log: PartitionLog, image: MetadataImage): void {
   const topic = image.restoredTopics.byId.get(log.topicId)
@@ -51,18 +49,4 @@ function restoreBatches(
     }),
   )
   return [...batches, ...emptyBatches(endOffset + markers.length, nextOffset, { partitionLeaderEpoch, timestamp })]
-}
-
-/** Batches without records that cover the offsets in [startOffset, nextOffset). */
-export function emptyBatches(
-  startOffset: number,
-  nextOffset: number,
-  { partitionLeaderEpoch, timestamp }: { readonly partitionLeaderEpoch: number; readonly timestamp: number },
-): Buffer[] {
-  const batches: Buffer[] = []
-  for (let baseOffset = startOffset; baseOffset < nextOffset; baseOffset += OFFSETS_PER_BATCH_MAX) {
-    const lastOffsetDelta = Math.min(OFFSETS_PER_BATCH_MAX, nextOffset - baseOffset) - 1
-    batches.push(buildBatch([], { baseOffset, partitionLeaderEpoch, lastOffsetDelta, maxTimestamp: timestamp }))
-  }
-  return batches
 }

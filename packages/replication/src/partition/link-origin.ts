@@ -1,7 +1,6 @@
 /** What a replica must know if a cluster link copies its topic, or has done so. */
-import { formerTopicIds, PRODUCER_ID_GAP, readOnlyReason } from '@kavka/controller'
+import { formerTopicIds, readOnlyReason } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
-import { batchProducerId } from '@kavka/protocol'
 import type { LeaderEpoch, LinkedPartitionRecord, Offset, Uuid } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 
@@ -32,32 +31,31 @@ export function applyLinkBounds(log: PartitionLog, origin: LinkOrigin): void {
   if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset as Offset, 'out-of-range')
 }
 
-function rewind(log: PartitionLog, { rewindOffset, isRewinding, cutOffset }: LinkOrigin): void {
+function rewind(log: PartitionLog, origin: LinkOrigin): void {
+  const { isRewinding, cutOffset } = origin
+  // A replica that was down can have missed several rewinds, and the record has only the offset of the last.
+  const rewindOffset = Math.min(origin.rewindOffset, reversedEnd(origin, log.latestEpoch ?? Infinity))
   // A cutover drops only uncommitted copies.
-  const reason = cutOffset < 0 ? 'link-rewind' : 'divergence'
+  const reason = cutOffset < 0 || rewindOffset < origin.rewindOffset ? 'link-rewind' : 'divergence'
   if (rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, reason)
   else if (rewindOffset <= log.logEndOffset) log.truncateTo(rewindOffset as Offset, reason)
   // A replica that has compacted further may have emptied its log, so the ISR must confirm all records again.
   if (isRewinding && cutOffset < 0 && log.cleaner.isCompacted) log.updateHighWatermark(log.logStartOffset)
 }
 
+/** Reversals have replaced the records of this local leader epoch from the returned offset on. */
+function reversedEnd({ formerEpoch, formerEndOffset, earlierEnds }: LinkOrigin, epoch: number): number {
+  if (epoch > formerEpoch) return Infinity
+  return Math.min(formerEndOffset, earlierEnds.find((end) => epoch <= end.epoch)?.endOffset ?? Infinity)
+}
+
 /** Returns the end offset of an epoch from before the link or from its source, or null for any other epoch. */
 export function linkEpochEnd(origin: LinkOrigin | null, epoch: number, log: PartitionLog): number | null {
   if (origin === null || epoch < 0 || epoch >= origin.firstEpoch) return null
-  const { formerEpoch, formerEndOffset, cutOffset, gapEndOffset } = origin
+  const { formerEpoch, cutOffset, gapEndOffset } = origin
   if (epoch > formerEpoch) return cutOffset < 0 ? Number.MAX_SAFE_INTEGER : Math.max(cutOffset, gapEndOffset)
-  // Another standby must learn that a gap or an earlier reversal has replaced records that it has copied from here.
+  // Another standby must learn that a gap, a reversal or an election has replaced records that it has copied from here.
   const own = epoch < formerEpoch ? log.endOffsetForEpoch(epoch as LeaderEpoch) : null
   const isKnown = own?.epoch === epoch && own.endOffset > log.logStartOffset
-  return Math.min(formerEndOffset, cutOffset < 0 ? Infinity : cutOffset, isKnown ? own.endOffset : Infinity)
-}
-
-/**
- * A producer that is redirected from the source keeps its ID, and every Kafka cluster counts its IDs from 0. Returns an
- * error message if `batch` has the sequence numbers of the batch at `offset`, but is not its retry.
- */
-export function producerIdCollision(log: PartitionLog, offset: Offset, batch: Buffer): string | null {
-  const producerId = batchProducerId(batch, 0)
-  if (producerId >= PRODUCER_ID_GAP || !log.hasOtherRecords(offset, batch)) return null
-  return `Producer ID ${producerId} has written other records with these sequence numbers at offset ${offset}. Two producers may have this ID. Restart the producers that have moved from the source of the cluster link`
+  return Math.min(reversedEnd(origin, epoch), cutOffset < 0 ? Infinity : cutOffset, isKnown ? own.endOffset : Infinity)
 }

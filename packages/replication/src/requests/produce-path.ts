@@ -6,9 +6,9 @@ import { Purgatory } from '../core/purgatory.ts'
 import { HeldWrites } from './held-writes.ts'
 import { findLed, hasOtherTopicId } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
-import { producerIdCollision } from '../partition/link-origin.ts'
 import type { Partition } from '../partition/partition.ts'
 import { PendingRequest } from './pending-request.ts'
+import { producerIdCollision } from './producer-id-collision.ts'
 import { PurgatoryTimer } from './purgatory-timer.ts'
 
 /**
@@ -35,12 +35,14 @@ export class ProducePath {
   readonly #directory: PartitionDirectory
   readonly #scheduler: Scheduler
   readonly #mayBeFencedEarly: () => boolean
+  readonly #hasHadLink: () => boolean
   readonly #held: HeldWrites
 
   constructor(dependencies: {
     readonly directory: PartitionDirectory
     readonly scheduler: Scheduler
     readonly mayBeFencedEarly?: () => boolean
+    readonly hasHadLink?: () => boolean
   }) {
     // The per-connection limit on in-flight requests already bounds this purgatory. Rejecting a batch here would
     // reorder records.
@@ -49,6 +51,7 @@ export class ProducePath {
     this.#directory = dependencies.directory
     this.#scheduler = dependencies.scheduler
     this.#mayBeFencedEarly = dependencies.mayBeFencedEarly ?? (() => false)
+    this.#hasHadLink = dependencies.hasHadLink ?? (() => false)
     this.#held = new HeldWrites({ scheduler: this.#scheduler, mustHold: this.#mayBeFencedEarly })
   }
 
@@ -137,7 +140,7 @@ export class ProducePath {
         recordErrors: outcome.recordErrors,
       }
     }
-    if (outcome.kind === 'duplicate' && partition.linkOrigin !== null) {
+    if (outcome.kind === 'duplicate' && this.#hasHadLink()) {
       const collision = producerIdCollision(partition.log, outcome.firstOffset, entry.records)
       if (collision !== null) return refusal(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, collision, null)
     }

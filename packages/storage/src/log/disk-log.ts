@@ -29,7 +29,7 @@ import { emptyRead, isOutOfRange, readStored } from './read/log-file-reads.ts'
 import { abortedBetween } from './read/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp } from './read/timestamp-lookup.ts'
 import { deleteOldSegments } from './retention/log-retention.ts'
-import { hasOtherRecords } from './producers/other-records.ts'
+import { hasBatch } from './producers/stored-batch.ts'
 import { LogState } from './log-state.ts'
 import type { DiskLogOptions, DiskLogPorts } from './log-state.ts'
 import { abortedIn } from './recovery/aborted-rebuild.ts'
@@ -137,8 +137,8 @@ export class DiskLog implements PartitionLog {
     return this.#state.producers.knows(producerId)
   }
 
-  hasOtherRecords(baseOffset: Offset, batch: Buffer): boolean {
-    return this.#state.guarded(() => hasOtherRecords(this.#state, baseOffset, batch)) === true
+  hasBatch(baseOffset: Offset, batch: Buffer): boolean {
+    return this.#state.guarded(() => hasBatch(this.#state, baseOffset, batch)) === true
   }
 
   forgetProducersBelow(offset: Offset): void {

@@ -22,6 +22,7 @@ const EPOCH_GAP = 1_000_000
 /** Leaves room for the gap and for elections in a 32-bit integer. */
 const EPOCH_MAX = 2 ** 31 - 10 * EPOCH_GAP
 const EPOCH_TOO_HIGH = `The source has a leader epoch above ${EPOCH_MAX}`
+const EARLIER_ENDS_MAX = 32
 const CHANGED = 'The topic has changed meanwhile'
 
 export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, wanted: FollowedTopic): Update {
@@ -113,19 +114,30 @@ export function decideReversedTopic(
     ...schemaIdGap(context, topic.name),
     ...partitions.flatMap(({ leaderEpoch, offset, sourceEpoch, tombstonesMs }, partition) => {
       const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
-      const version = image.links.topics.get(topicId)?.partitions.get(partition)?.version ?? 0
+      const previous = image.links.topics.get(topicId)?.partitions.get(partition) ?? newRecord(topicId, partition)
       const fields = {
         firstEpoch,
         formerEpoch: leaderEpoch,
         formerEndOffset: offset,
+        earlierEnds: earlierEndsOf(previous, offset),
         rewindEpoch: firstEpoch,
         rewindOffset: offset,
         isRewinding: true,
         tombstonesMs,
       }
-      return changedInEpoch(image, { ...newRecord(topicId, partition), version }, fields, firstEpoch)
+      return changedInEpoch(image, { ...newRecord(topicId, partition), version: previous.version }, fields, firstEpoch)
     }),
   ])
+}
+
+/** The log cannot show where an epoch ended once a reversal has copied it again. The new end covers higher ones. */
+function earlierEndsOf(previous: LinkedPartitionRecord, formerEndOffset: number): LinkedPartitionRecord['earlierEnds'] {
+  const { earlierEnds, formerEpoch, cutOffset } = previous
+  if (formerEpoch < 0) return []
+  const latest = { epoch: formerEpoch, endOffset: Math.min(previous.formerEndOffset, cutOffset) }
+  return [...earlierEnds.filter(({ endOffset }) => endOffset < latest.endOffset), latest]
+    .filter(({ endOffset }) => endOffset < formerEndOffset)
+    .slice(-EARLIER_ENDS_MAX)
 }
 
 function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
@@ -147,5 +159,6 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     cutOffset: -1,
     nextOffset: -1,
     gapEndOffset: -1,
+    earlierEnds: [],
   }
 }

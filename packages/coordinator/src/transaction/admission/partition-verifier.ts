@@ -62,8 +62,7 @@ export class PartitionVerifier {
 
   async #ask({ producer, topic, partition, intent }: PartitionVerification): Promise<number> {
     const { nodeId, coordinator, image } = this.#deps
-    // A restore point can predate the transaction log, and a running producer may never look for its coordinator.
-    if (!image().topics.byName.has(TRANSACTION_STATE_TOPIC) && wholeClusterRestore(image()) !== null)
+    if (!image().topics.byName.has(TRANSACTION_STATE_TOPIC) && mayHaveForeignProducers(image()))
       this.#deps.createTransactionLog?.()
     const leader =
       image().topics.byName.get(TRANSACTION_STATE_TOPIC)?.partitions[coordinator.partitionOf(producer.transactionalId)]
@@ -97,6 +96,11 @@ export class PartitionVerifier {
       return results.get(transactionalId)?.[0]?.resultsByPartition[0]?.partitionErrorCode ?? ErrorCode.NETWORK_EXCEPTION
     })
   }
+}
+
+/** A producer that keeps running across a restore or the cutover of a link may never look for its coordinator. */
+function mayHaveForeignProducers(image: MetadataImage): boolean {
+  return wholeClusterRestore(image) !== null || image.links.topics.size > 0
 }
 
 /**

@@ -5,21 +5,21 @@ import { batchChecker } from '../batches/batch-checker.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import type { LogState } from '../log-state.ts'
 
-/** See `PartitionLog.hasOtherRecords`. */
-export function hasOtherRecords({ segments, ports, writer }: LogState, baseOffset: number, sent: Buffer): boolean {
+/** See `PartitionLog.hasBatch`. */
+export function hasBatch({ segments, ports, writer }: LogState, baseOffset: number, sent: Buffer): boolean {
   if (baseOffset < segments.first.baseOffset || !writer.write()) return false
   const segment = segments.all[segments.indexFor(baseOffset)]!
   const range = { start: segment.indexes.offsets.positionFor(baseOffset), end: segment.sizeBytes }
-  let differs = false
+  let isSame = false
   walkBatches(ports.files.file(segment.logPath), range, (batch) => {
     if (batch.baseOffset < baseOffset) return null
     if (batch.baseOffset > baseOffset || batchChecker(segment.baseOffset)(batch) !== null) return 'stop'
     const [stored, expected] = [contentOf(batch.buffer, batch.position), contentOf(sent, 0)]
     // Compaction may have removed some of the stored records.
-    differs = [...expected].some(([delta, one]) => !isDeepStrictEqual(stored.get(delta) ?? one, one))
+    isSame = stored.size > 0 && [...stored].every(([delta, one]) => isDeepStrictEqual(one, expected.get(delta)))
     return 'stop'
   })
-  return differs
+  return isSame
 }
 
 /** By offset delta. It omits the timestamps, because kafkajs sets new ones when it retries. */

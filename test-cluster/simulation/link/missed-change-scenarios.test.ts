@@ -1,0 +1,84 @@
+/** Scripted scenarios of replicas and standbys that are down during a cutover or a reversal. */
+import { nodeId } from '@kavka/protocol'
+import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
+import { Position } from '../tiering/tiered-cluster.ts'
+import { withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+/** `next` becomes the primary and writes two records, and `primary` follows it. */
+async function swap(primary: LinkedCluster, next: LinkedCluster): Promise<void> {
+  await next.link('failover')
+  await next.link('delete')
+  await next.produce('orders', 2, { key: 'later' })
+  await primary.link('reverse', { from: next })
+  await primary.untilCopied(next, 'orders')
+}
+
+function leaderEpochOf({ hosts }: LinkedCluster): number {
+  return hosts.image.topics.byName.get('orders')!.partitions[0]!.leaderEpoch
+}
+
+async function epochEnd(cluster: LinkedCluster, leaderEpoch: number): Promise<number> {
+  const body = { replicaId: -1, topics: [{ topic: 'orders', partitions: [{ partition: 0, leaderEpoch }] }] }
+  const { topics } = await cluster.succeed<OffsetForLeaderEpochResponse>('OffsetForLeaderEpoch', 4, body)
+  return topics[0]!.partitions[0]!.endOffset
+}
+
+/** The original cluster has `orders` on the brokers 2 and 3, with one record that the standby has copied. */
+function withTwoReplicas(scenario: (original: LinkedCluster, standby: LinkedCluster) => Promise<void>): Promise<void> {
+  return withTwoClusters({ source: { nodeCount: 3 } }, async (original, standby) => {
+    await original.fill('orders', 1, {}, [2, 3])
+    await standby.follow(original, 'orders', { replicationFactor: 1 })
+    await scenario(original, standby)
+  })
+}
+
+describe('the unclean election of a replica that has missed the cutover', () => {
+  test('aborts the transactions of the source, and reuses no copied offset', () =>
+    withTwoReplicas(async (original, standby) => {
+      await swap(original, standby)
+      const end = await standby.beginTransaction('orders', 'aborted')
+      await original.untilCopied(standby, 'orders')
+      await original.hosts.stop(nodeId(3), 'clean')
+      await end(false)
+      await standby.produce('orders', 3)
+      await original.link('promote')
+      await original.electUnclean('orders', 3)
+      await original.produce('orders', 1)
+      expect(await original.consume('orders')).toEqual([0, 1, 2, 8])
+      await original.heal()
+      expect(original.filesWith('key').filter((path) => path.includes('-aside/'))).not.toEqual([])
+    }))
+
+  test('sets aside the records that a reversal has replaced', () =>
+    withTwoReplicas(async (original, standby) => {
+      await standby.link('failover')
+      await original.produce('orders', 1, { key: 'diverged' })
+      await original.hosts.stop(nodeId(3), 'clean')
+      await swap(original, standby)
+      await original.link('promote')
+      await original.electUnclean('orders', 3)
+      await original.produce('orders', 1)
+      expect(await original.consume('orders')).toEqual([0, 3])
+    }))
+})
+
+describe('a second standby learns where its records have diverged', () => {
+  test.each(['delete', 'compact'])('after two reversals (cleanup.policy=%s)', (policy) =>
+    withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
+      await original.createTopic('orders', { 'cleanup.policy': policy })
+      for (const key of ['account', 'second']) await original.produce('orders', 1, { key })
+      await standby.follow(original, 'orders')
+      const leaderEpoch = leaderEpochOf(original)
+      await standby.link('failover')
+      await original.produce('orders', 6, { key: 'account' })
+      await original.until(async () => policy === 'delete' || !(await original.consume('orders')).includes(0))
+      await swap(original, standby)
+      await swap(standby, original)
+      await swap(original, standby)
+      await original.restart('clean')
+      expect(await original.offsetAt('orders', Position.latest)).toBe(8)
+      expect(await epochEnd(original, leaderEpoch)).toBe(2)
+    }),
+  )
+})
