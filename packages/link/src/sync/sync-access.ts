@@ -5,7 +5,7 @@
 import { alterQuotas, ClientError, counted, createAcls, deleteAcls, listed, throwFirstError } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
-import { attemptEach, chunksOf } from '../attempts.ts'
+import { attempt, attemptEach, chunksOf } from '../attempts.ts'
 import { topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access-entries.ts'
@@ -27,8 +27,12 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
     !(acl.resourceType === 'TOPIC' && acl.patternType === 'LITERAL' && released.has(acl.resourceName))
   const ledger = new Ledger<Acl>(ports, link, 'acl')
   const { missing, obsolete } = await ledger.compare(theirs.filter(isFollowed), ours)
-  if (obsolete.some(isFollowed)) await checkIntact(ports, link, source)
-  const dropped = await ledger.releaseShared(obsolete.filter(isFollowed))
+  const own = new Set(ours.map((acl) => JSON.stringify(acl)))
+  const uncopiedDenials = theirs.filter(
+    (acl) => acl.permission === 'DENY' && !isFollowed(acl) && !own.has(JSON.stringify(acl)),
+  )
+  const allowed = missing.filter(({ permission }) => permission === 'ALLOW')
+  const withheld = allowed.filter((acl) => uncopiedDenials.some((denial) => isLimitedBy(acl, denial)))
   const create = async (acls: readonly Acl[]): Promise<void> => {
     const outcomes = []
     for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) outcomes.push(...(await createAcls(ports.local, chunk)))
@@ -39,12 +43,33 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
     logDeletions(ports, link, acls)
     await ledger.remove(acls)
   }
-  // This order never allows more than the source does.
+  // This order allows only what the source has allowed before or after its change, and leaves no resource without ACLs.
+  const created = await attempt(async () => {
+    await create(missing.filter(({ permission }) => permission === 'DENY'))
+    await create(allowed.filter((acl) => !withheld.includes(acl)))
+  })
+  if (obsolete.some(isFollowed)) await checkIntact(ports, link, source)
+  const dropped = await ledger.releaseShared(obsolete.filter(isFollowed))
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
-  await create(missing.filter(({ permission }) => permission === 'DENY'))
-  await create(missing.filter(({ permission }) => permission === 'ALLOW'))
+  if (!created.ok) throw created.error
   await remove(dropped.filter(({ permission }) => permission === 'DENY'))
-  return []
+  if (withheld.length === 0) return []
+  const message = `These ACLs are not copied, because only the source denies their access to a promoted topic: ${listed(withheld.map(textOf))}. Create the DENY in this cluster too, or create these ACLs yourself`
+  return [{ subject: 'acls', name: null, message }]
+}
+
+/** Whether `denial`, which names one topic, can deny a request that `allowance` allows. */
+function isLimitedBy(allowance: Acl, denial: Acl): boolean {
+  const overlap = (key: 'principal' | 'operation', wildcard: string): boolean =>
+    allowance[key] === denial[key] || allowance[key] === wildcard || denial[key] === wildcard
+  const { resourceType, resourceName, patternType } = allowance
+  return (
+    resourceType === 'TOPIC' &&
+    (patternType === 'PREFIXED' ? denial.resourceName.startsWith(resourceName) : resourceName === '*') &&
+    overlap('principal', 'User:*') &&
+    // Other operations imply Describe and DescribeConfigs.
+    (overlap('operation', 'ALL') || denial.operation.startsWith('DESCRIBE'))
+  )
 }
 
 export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
@@ -94,7 +119,7 @@ async function checkIntact(ports: LinkPorts, link: LinkRecord, source: Source): 
   const lost = linked.find((topic) => !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId))
   if (lost !== undefined)
     throw new ClientError(
-      'the source lacks a linked topic, so it may have lost its data. Nothing is changed until you resolve or fail over that topic',
+      'the source lacks a linked topic, so it may have lost its data. Nothing is deleted until you resolve or fail over that topic',
     )
 }
 
