@@ -167,6 +167,8 @@ export interface LogCompaction {
 
 /** The ways to clear `PartitionLog.corruption` without emptying the log. */
 export interface LogRepair {
+  /** The number of offsets that were given up since the log was opened. */
+  readonly lostOffsetCount: number
   /**
    * Replaces the corrupt bytes of one segment with batches from `source`, or with an empty batch if the records are
    * lost. The corrupt bytes are set aside.

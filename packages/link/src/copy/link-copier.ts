@@ -9,6 +9,7 @@ import { Source } from '../source/source.ts'
 import { skipEmptyEnd } from './append-fetched.ts'
 import { CopyRate } from './copy-rate.ts'
 import { LedPartition } from './led-partition.ts'
+import { stopsForLocalLoss } from './local-loss.ts'
 import { PartitionUpdates } from './partition-updates.ts'
 import { advanceRelease } from './release.ts'
 import { findRoute } from './source-checks.ts'
@@ -46,7 +47,7 @@ export class LinkCopier {
     const unrouted: LedPartition[] = []
     for (const led of this.#led.values()) {
       if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
-      if (!led.isCopying) continue
+      if (!led.isCopying || stopsForLocalLoss(led)) continue
       const directory = dirname(led.view.log.directory)
       if (!isFull.has(directory)) isFull.set(directory, this.#ports.isDiskFull(led.view))
       if (isFull.get(directory)!)
