@@ -28,6 +28,26 @@ describe('promotion', () => {
       await expect(target.produce('jobs', 1)).rejects.toThrow(LINK_NAME)
     }))
 
+  test('it warns of offsets that a group with members here does not get', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await source.commit('group', 'orders', 2)
+      await target.sleep(SYNC_MS)
+      await target.heartbeat('group', 0)
+      await source.produce('orders', 1)
+      await source.commit('group', 'orders', 3)
+      expect((await target.link('promote')).warnings.join()).toContain('later offsets in orders are not copied')
+    }))
+
+  test('a moved consumer that commits the leader epoch from OffsetFetch keeps its offset', () =>
+    withLinkedOrders(3, async (source, target) => {
+      await source.commit('group', 'orders', 1)
+      await target.sleep(SYNC_MS)
+      const [copied] = await fetchCommitted(target.kafka, 'group', null)
+      await commitOffsets(target.kafka, 'group', [{ ...copied!, offset: 3 }])
+      await target.link('promote')
+      expect(await target.committed('group', 'orders')).toBe(3)
+    }))
+
   test('an active producer prevents it', () =>
     withLinkedOrders(1, async (source, target) => {
       const producer = await source.initProducer(null)

@@ -132,7 +132,7 @@ export class LinkRun {
         return this.#enqueue(() => (dice[1]! < 0.7 ? electAcrossCutover(operator.target, random, cutOver) : cutOver()))
       }
       case 'reverse':
-        return this.#enqueue(() => operator.reverse())
+        return this.#enqueue(() => operator[kind]())
       default: {
         const { name, injector } = this.#sites[dice[4]! < 0.5 ? 0 : 1]
         this.#world.note(`next fault in the ${name} cluster`)

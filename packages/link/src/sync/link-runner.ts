@@ -48,7 +48,7 @@ export class LinkRunner {
     const problems = [...this.#tasks.values()].flatMap((task) => task.problems.slice(0, PROBLEMS_MAX))
     const unreachable = problems.find(({ subject }) => subject === 'source')
     return {
-      groups: groups.map(({ behind: _behind, ahead: _ahead, ...group }) => group),
+      groups: groups.map(({ behind: _behind, ahead: _ahead, withheld: _withheld, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
       missingUsers: this.#missingUsers,
       problems: problems.filter((one) => one.subject !== 'source' || one === unreachable),

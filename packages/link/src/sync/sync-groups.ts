@@ -24,6 +24,8 @@ export interface SyncedGroup extends LinkGroupStatus {
   readonly behind: readonly string[]
   /** The topics in which this idle group would start after its offsets in the source. */
   readonly ahead: readonly string[]
+  /** The topics in which the source has later offsets, which are not copied because the group has members here. */
+  readonly withheld: readonly string[]
 }
 
 interface SourceGroup extends ListedGroup {
@@ -65,7 +67,12 @@ export class GroupSync {
     const unused = new UnusedGroups(ports, link)
     const deleted = await this.#deleted(link, source, { topics, localGroups, unused }, groups)
     const readMs = ports.scheduler.monotonicMs()
-    const relevant = groups.filter(({ offsets }) => offsets.some(({ topic }) => topics.get(topic)?.state === 'linked'))
+    // The settings of a share group decide where it starts, so they matter before it has an offset.
+    const relevant = groups.filter(
+      (group) =>
+        group.offsets.some(({ topic }) => topics.get(topic)?.state === 'linked') ||
+        (isShareGroup(group) && group.offsets.length === 0),
+    )
     const partitions = [...relevant, ...deleted]
       .flatMap(({ offsets }) => offsets)
       .filter((one) => this.#recordOf(topics, one)?.stopReason === '')
@@ -93,7 +100,8 @@ export class GroupSync {
           name: groupId,
           message: `Failed to copy the group: ${result.error.message}`,
         })
-      const { behind, ahead, isMoved } = result.ok ? result.value : { behind: linked, ahead: [], isMoved: false }
+      const failed = { behind: linked, ahead: [], withheld: [], isMoved: false }
+      const { behind, ahead, withheld, isMoved } = result.ok ? result.value : failed
       const state = isMoved ? 'moved' : behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
       return {
         groupId,
@@ -101,6 +109,7 @@ export class GroupSync {
         hasSourceMembers,
         behind,
         ahead,
+        withheld,
         topics: linked,
         unlinkedTopics: names.filter((name) => !topics.has(name)),
       }
@@ -178,10 +187,14 @@ export class GroupSync {
     group: SourceGroup,
     from: Source,
     { topics, localGroups, unused, oldOffsets, progress, readMs }: Round,
-  ): Promise<{ behind: string[]; ahead: string[]; isMoved: boolean }> {
+  ): Promise<{ behind: string[]; ahead: string[]; withheld: string[]; isMoved: boolean }> {
     const client = this.#ports.local
     const own = localGroups.get(group.groupId)
-    if (own !== undefined && (await hasMembers(client, own))) return { behind: [], ahead: [], isMoved: true }
+    if (own !== undefined && (await hasMembers(client, own))) {
+      const current = byPartition(await offsetsOf(client, group, false))
+      const later = group.offsets.filter((one) => one.offset > (current.get(topicPartitionName(one))?.offset ?? -1))
+      return { behind: [], ahead: [], withheld: [...new Set(later.map(({ topic }) => topic))], isMoved: true }
+    }
     const locals = byPartition(await offsetsOf(client, group, true))
     if (isShareGroup(group)) await unused.claim(group, group.offsets)
     const followsBack = isShareGroup(group) && own !== undefined && (await unused.check(own))
@@ -189,7 +202,7 @@ export class GroupSync {
     const behind = new Set<string>()
     const ahead = new Set<string>()
     const old: string[][] = []
-    let isMoved = false
+    let isMoved = group.offsets.length === 0 && locals.size > 0
     const commits = group.offsets.flatMap((read) => {
       const record = this.#recordOf(topics, read)
       if (record === undefined) return []
@@ -221,7 +234,7 @@ export class GroupSync {
     await writeOffsets(client, group, commits)
     await oldOffsets.add(old)
     if (isShareGroup(group) && !isMoved) await copyShareSettings(this.#ports, from.client, group.groupId)
-    return { behind: [...behind], ahead: [...ahead], isMoved }
+    return { behind: [...behind], ahead: [...ahead], withheld: [], isMoved }
   }
 
   /** Uses the latest metadata, because a failover does not wait for a round. */

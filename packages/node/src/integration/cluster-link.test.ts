@@ -103,6 +103,21 @@ test('ACLs and quotas follow the source, except for local ones and those of a pr
   expect(await describeQuotas(client, [])).toEqual([{ entity: ann, values: { producer_byte_rate: 300 } }])
 })
 
+test('a wildcard ACL is not copied while only the source denies its access to a promoted topic', async () => {
+  const [source, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
+  await createTopics(source.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  await alterLink(client, 'promote', { name, quietMs: 0, topics: ['orders'] })
+  const denial: Acl = { ...acl('ann'), permission: 'DENY' }
+  await createAcls(source.client, [denial, acl('ann', '*'), acl('bob', '*')])
+  const { obstacles } = await alterLink(client, 'promote', { name, quietMs: 0, validateOnly: true })
+  expect(obstacles.join()).toContain('User:ann WRITE *')
+  expect(await listAcls(client)).toEqual([acl('bob', '*')])
+  await createAcls(client, [denial])
+  await synchronize(client)
+  expect(await listAcls(client)).toHaveLength(3)
+})
+
 test('an ACL of two sources stays until both have deleted it', async () => {
   const [first, second, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER), start(AUTHORIZER)])
   for (const source of [first, second]) await createAcls(source.client, [acl('ann')])
@@ -165,10 +180,30 @@ test('a deleted group loses its copied offsets, but a source that lacks a linked
   await synchronize(client)
   await deleteTopics(source.client, ['orders'])
   await deleteAcls(source.client, [{}])
+  const denial: Acl = { ...acl('bob', 'later'), permission: 'DENY' }
+  await createAcls(source.client, [denial])
   expect((await alterLink(client, 'promote', { name })).obstacles).toEqual([
     expect.stringContaining('may have lost its data'),
   ])
-  expect(await listAcls(client)).toEqual([acl('ann')])
+  expect(new Set(await listAcls(client))).toEqual(new Set([acl('ann'), denial]))
+})
+
+test('a share group without a start offset gets its settings', async () => {
+  const [source, { client }] = await Promise.all([start(), start()])
+  const resource = { type: ConfigResourceType.GROUP, name: 'workers' }
+  await createTopics(source.client, [{ name: 'jobs', partitions: 1, replicationFactor: 1 }])
+  await alterConfigs(source.client, resource, [['share.auto.offset.reset', 'earliest']])
+  const member = { groupId: 'workers', memberId: 'member', subscribedTopicNames: ['absent'] }
+  for (const memberEpoch of [0, -1])
+    await source.client.toCoordinator({ type: 'group', key: 'workers' }, 'ShareGroupHeartbeat', {
+      ...member,
+      memberEpoch,
+    })
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  await synchronize(client)
+  expect(await describeConfigs(client, resource)).toContainEqual(
+    expect.objectContaining({ name: 'share.auto.offset.reset', value: 'earliest' }),
+  )
 })
 
 test('schemas keep their IDs, and the registry accepts changes only after the promotion', async () => {
