@@ -2,6 +2,7 @@
 import { deleteTopics, KafkaClient } from '@kavka/client'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
+import { filesIn } from '../operator/disk-copies.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -180,3 +181,21 @@ describe('a source without topic IDs', () => {
     }),
   )
 })
+
+test.each(['recopy', 'retry'] as const)('a partition that has lost copied records stops (choice: %s)', (choice) =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 6)
+    await target.follow(source, 'orders')
+    await target.restart('clean')
+    const { disk } = target.cluster.machine(1 as NodeId)
+    const [first] = [...filesIn(disk)].filter((path) => /orders-0.*\.log$/.test(path)).toSorted()
+    disk.corrupt(first!, 500, Buffer.of(1))
+    await target.fetch({ orders: 0 })
+    expect(await target.untilStopped('orders')).toMatchObject({ reason: 'unreadable' })
+    expect((await target.link('promote')).obstacles.join()).toContain('to corruption')
+    await target.link('resolve', { choice })
+    await target.untilCopied(source, 'orders')
+    expect((await target.link('promote')).obstacles).toEqual([])
+    expect(await target.consume('orders')).toHaveLength(choice === 'recopy' ? 6 : 5)
+  }),
+)
