@@ -36,10 +36,7 @@ export async function untilQuiet(site: Site): Promise<void> {
     if (site.linkedTopics.some(({ topicId }) => topicId === id.topicId)) return false
     if (readOnlyReason(cluster.image.links, id.topicId) !== null) return true
     const log = site.leaderView(id)?.log
-    if (log === undefined) return true
-    // An unclean election can lose the marker of a local transaction, but none of the source's may stay open.
-    const cutoverEnd = site.leaderView(id)!.linkOrigin?.nextOffset ?? 0
-    return log.lastStableOffset < (history.of(id).lineage.hadUncleanElection ? cutoverEnd : log.logEndOffset)
+    return log === undefined || (log.lastStableOffset < log.logEndOffset && !history.of(id).lineage.hadUncleanElection)
   }
   await eventually(
     site,
