@@ -100,6 +100,9 @@ export class LinkHistory {
     Object.assign(log, {
       appendAsLeader: (...args) => {
         cluster.world.judge('X3 LinkedTopicIsReadOnly', !isLinked(), { nodeId, ...topicPartition, origin: args[2] })
+        const { logEndOffset } = log
+        const nextOffset = node?.replicas?.partition(topicPartition)?.linkOrigin?.nextOffset ?? -1
+        cluster.world.judge('X6 OffsetSkipsNothing', logEndOffset >= nextOffset, { nodeId, logEndOffset, nextOffset })
         const outcome = appendAsLeader.apply(log, args)
         if (outcome.kind === 'appended')
           for (const batch of storedBatchesOf(Buffer.from(args[0]))) history().uncommitted.add(batch)

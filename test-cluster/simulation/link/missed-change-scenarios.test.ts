@@ -34,6 +34,39 @@ function withTwoReplicas(scenario: (original: LinkedCluster, standby: LinkedClus
 }
 
 describe('the unclean election of a replica that has missed the cutover', () => {
+  test('aborts the transactions of the source, and reuses no copied offset', () =>
+    withTwoReplicas(async (original, standby) => {
+      await swap(original, standby)
+      const end = await standby.beginTransaction('orders', 'aborted')
+      await original.untilCopied(standby, 'orders')
+      await original.hosts.stop(nodeId(3), 'clean')
+      await end(false)
+      await standby.produce('orders', 3)
+      await original.link('promote')
+      await original.electUnclean('orders', 3)
+      await original.produce('orders', 1)
+      expect(await original.consume('orders')).toEqual([0, 1, 2, 8])
+      await original.heal()
+      expect(original.filesWith('key').filter((path) => path.includes('-aside/'))).not.toEqual([])
+    }))
+
+  test.each(['before', 'after'])('stops the former source, if the election comes %s the reversal', (order) =>
+    withTwoReplicas(async (original, standby) => {
+      await swap(original, standby)
+      await original.hosts.stop(nodeId(3), 'clean')
+      await standby.produce('orders', 3)
+      await original.link('promote')
+      const steps = [() => original.electUnclean('orders', 3), () => standby.link('reverse', { from: original })]
+      for (const step of order === 'before' ? steps : steps.toReversed()) await step()
+      await original.produce('orders', 1)
+      expect(await standby.untilStopped('orders')).toMatchObject({ reason: 'truncated' })
+      expect(await standby.consume('orders')).toEqual([0, 1, 2, 3, 4, 5])
+      await standby.link('resolve', { choice: 'rewind' })
+      await standby.untilEqual(original, 'orders')
+      expect(await standby.consume('orders')).toEqual([0, 1, 2, 6])
+    }),
+  )
+
   test('sets aside the records that a reversal has replaced', () =>
     withTwoReplicas(async (original, standby) => {
       await standby.link('failover')
@@ -42,7 +75,8 @@ describe('the unclean election of a replica that has missed the cutover', () => 
       await swap(original, standby)
       await original.link('promote')
       await original.electUnclean('orders', 3)
-      expect(await original.consume('orders')).toEqual([0])
+      await original.produce('orders', 1)
+      expect(await original.consume('orders')).toEqual([0, 3])
     }))
 })
 

@@ -36,7 +36,10 @@ export async function untilQuiet(site: Site): Promise<void> {
     if (site.linkedTopics.some(({ topicId }) => topicId === id.topicId)) return false
     if (readOnlyReason(cluster.image.links, id.topicId) !== null) return true
     const log = site.leaderView(id)?.log
-    return log === undefined || (log.lastStableOffset < log.logEndOffset && !history.of(id).lineage.hadUncleanElection)
+    if (log === undefined) return true
+    // An unclean election can lose the marker of a local transaction, but none of the source's may stay open.
+    const cutoverEnd = site.leaderView(id)!.linkOrigin?.nextOffset ?? 0
+    return log.lastStableOffset < (history.of(id).lineage.hadUncleanElection ? cutoverEnd : log.logEndOffset)
   }
   await eventually(
     site,

@@ -40,8 +40,18 @@ export async function trim(site: Site, random: Random): Promise<void> {
   await site.commands.withClient(`trim ${id.topic}`, (client) => deleteRecords(client, [{ ...id, beforeOffset }]))
 }
 
-/** Stops a follower, lets the leader commit records alone, and then elects the follower. */
-export async function electUnclean(site: Site, random: Random): Promise<void> {
+/** A standby's replica misses the last copied records and the cutover, and is then elected. */
+export async function electAcrossCutover(site: Site, random: Random, cutOver: () => Promise<void>): Promise<void> {
+  const replicas = site.cluster.image.topics.byName.get(FRAGILE_TOPIC)?.partitions[0]!.replicas
+  let isCutOver = false
+  const once = (): Promise<void> => (isCutOver ? Promise.resolve() : ((isCutOver = true), cutOver()))
+  // The leader must be able to commit alone.
+  if (replicas?.length === 2 && site.cluster.swarm.minIsr === 1) await electUnclean(site, random, once)
+  await once()
+}
+
+/** Stops a follower, lets the leader commit records alone, runs `meanwhile`, and then elects the follower. */
+export async function electUnclean(site: Site, random: Random, meanwhile?: () => Promise<void>): Promise<void> {
   const { cluster, injector, history, commands } = site
   const { processes, world, voterIds } = cluster
   const topic = cluster.image.topics.byName.get(FRAGILE_TOPIC)
@@ -55,6 +65,7 @@ export async function electUnclean(site: Site, random: Random): Promise<void> {
   processes.kill(follower, 'kill')
   const endOffset = partition.highWatermark + random.below(6)
   await site.until(() => partition.highWatermark > endOffset || !mayBreak(), ELECTION_MS_MAX)
+  if (meanwhile !== undefined) await meanwhile()
   await site.sleep(300 * random.unit())
   processes.restartLater(follower, 0)
   if (!mayBreak()) return

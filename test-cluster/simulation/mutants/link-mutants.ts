@@ -53,6 +53,13 @@ export const linkMutants: readonly Mutant[] = [
     replace: 'if (false)',
   },
   {
+    name: 'an unclean election reuses the offsets that a link has copied',
+    seed: 10_000_000_030,
+    file: 'packages/replication/src/partition/leader-start.ts',
+    find: 'log.logEndOffset < linkOrigin.nextOffset',
+    replace: 'false',
+  },
+  {
     name: 'a link erases diverged records',
     seed: 10_000_000_007,
     takes: 'reverse',

@@ -49,6 +49,7 @@ export async function planOf(
       offset,
       records: ends[partition]! - offset,
       sourceEpoch: source.partitions[partition]!.leaderEpoch,
+      sharedEpoch: copied.firstEpoch - 1,
       tombstonesMs: copied.tombstonesMs,
     })
   }

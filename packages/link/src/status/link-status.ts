@@ -70,9 +70,10 @@ export function linkOrigins({ links, topics }: MetadataImage, visible: LinkScope
       topicId: topic.topicId,
       sourceClusterId: topic.sourceClusterId,
       sourceTopicId: topic.sourceTopicId,
-      partitions: partitionsOf(topic).map(({ firstEpoch, cutOffset, tombstonesMs, sourceEpochs }) => ({
+      partitions: partitionsOf(topic).map(({ firstEpoch, cutOffset, nextOffset, tombstonesMs, sourceEpochs }) => ({
         firstEpoch,
-        cutOffset,
+        // An unclean election can lower the cut until the partition is writable.
+        cutOffset: nextOffset < 0 ? -1 : cutOffset,
         tombstonesMs,
         sourceEpochs,
       })),

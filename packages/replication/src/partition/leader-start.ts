@@ -1,19 +1,59 @@
 /** Prepares the log of a new leader. */
-import type { Logger } from '@kavka/kernel'
+import type { Logger, Scheduler } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import { epochBefore } from '../core/followed-log.ts'
 import type { PartitionTier } from '../tier-port.ts'
+import { gapAndAborts, openTransactionsOf } from './filler-batches.ts'
+import type { LinkOrigin } from './link-origin.ts'
 
-export function startLeading(log: PartitionLog, epoch: LeaderEpoch, tier: PartitionTier | null, logger: Logger): void {
+interface ElectedReplica {
+  readonly log: PartitionLog
+  readonly records: { readonly tier: PartitionTier | null }
+  readonly linkOrigin: LinkOrigin | null
+}
+
+export function startLeading(
+  { log, records: { tier }, linkOrigin }: ElectedReplica,
+  epoch: LeaderEpoch,
+  { logger, scheduler }: { readonly logger: Logger; readonly scheduler: Scheduler },
+): void {
   log.assignEpochStart(epoch)
   log.repair?.skipMissingTail(epoch)
   tier?.elected()
-  if (tier?.state == null || !continueTier(log, tier.state, logger)) return
-  log.assignEpochStart(epoch)
-  if (log.tiering?.lacksProducers === true) tier.loadProducers()
+  if (tier?.state != null && continueTier(log, tier.state, logger)) {
+    log.assignEpochStart(epoch)
+    if (log.tiering?.lacksProducers === true) tier.loadProducers()
+  }
+  if (linkOrigin !== null && log.logEndOffset < linkOrigin.nextOffset)
+    continueAfterCutover(log, epoch, linkOrigin.nextOffset, Math.floor(scheduler.wallMs()), logger)
+}
+
+/**
+ * Only an unclean election gives a partition a log that ends before its cutover. No coordinator of this cluster would
+ * end the source's transactions, and groups and the source's own log still refer to the copied offsets.
+ */
+function continueAfterCutover(
+  log: PartitionLog,
+  epoch: LeaderEpoch,
+  nextOffset: number,
+  timestamp: number,
+  logger: Logger,
+): void {
+  const { logEndOffset } = log
+  const aborted = openTransactionsOf(log).length
+  const batches = gapAndAborts(log, Math.max(logEndOffset, nextOffset - aborted), {
+    partitionLeaderEpoch: epoch,
+    timestamp,
+  })
+  if (log.appendAsFollower(batches, epoch).kind !== 'appended') return
+  const partition = topicPartitionName(log.topicPartition)
+  logger.warn(
+    { event: 'leader-behind-cutover', partition, logEndOffset, nextOffset, aborted },
+    `The new leader of partition ${partition} lacks offsets ${logEndOffset} to ${nextOffset - 1}, which a cluster link had copied. It has aborted the transactions that end among them, and new records get higher offsets`,
+  )
 }
 
 /**

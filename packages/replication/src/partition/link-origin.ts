@@ -52,10 +52,16 @@ function reversedEnd({ formerEpoch, formerEndOffset, earlierEnds }: LinkOrigin, 
 /** Returns the end offset of an epoch from before the link or from its source, or null for any other epoch. */
 export function linkEpochEnd(origin: LinkOrigin | null, epoch: number, log: PartitionLog): number | null {
   if (origin === null || epoch < 0 || epoch >= origin.firstEpoch) return null
-  const { formerEpoch, cutOffset, gapEndOffset } = origin
-  if (epoch > formerEpoch) return cutOffset < 0 ? Number.MAX_SAFE_INTEGER : Math.max(cutOffset, gapEndOffset)
+  const { formerEpoch, cutOffset } = origin
+  if (epoch > formerEpoch) return cutOffset < 0 ? Number.MAX_SAFE_INTEGER : copiedEnd(origin, log)
   // Another standby must learn that a gap, a reversal or an election has replaced records that it has copied from here.
   const own = epoch < formerEpoch ? log.endOffsetForEpoch(epoch as LeaderEpoch) : null
   const isKnown = own?.epoch === epoch && own.endOffset > log.logStartOffset
   return Math.min(reversedEnd(origin, epoch), cutOffset < 0 ? Infinity : cutOffset, isKnown ? own.endOffset : Infinity)
+}
+
+/** `rewindEpoch` has completed the cutover. A later epoch starts below the cut only if its leader lacked copied records. */
+function copiedEnd({ cutOffset, gapEndOffset, nextOffset, rewindEpoch }: LinkOrigin, log: PartitionLog): number {
+  const kept = nextOffset < 0 ? null : log.endOffsetForEpoch(rewindEpoch as LeaderEpoch)
+  return Math.min(Math.max(cutOffset, gapEndOffset), kept?.endOffset ?? Infinity)
 }

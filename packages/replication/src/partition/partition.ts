@@ -359,7 +359,7 @@ export class Partition extends PartitionStatus implements PartitionView {
 
   #becomeLeader(registration: PartitionRegistration): void {
     const log = this.log
-    startLeading(log, registration.leaderEpoch, this.records.tier, this.#dependencies.logger)
+    startLeading(this, registration.leaderEpoch, this.#dependencies)
     const { localId, lagMsMax } = this.#options
     const state = leaderStateAt(
       { localId, lagMsMax, nowMs: this.#nowMs(), log },

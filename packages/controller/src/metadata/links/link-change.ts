@@ -41,6 +41,8 @@ export interface ReversedTopic {
     readonly leaderEpoch: number
     readonly offset: number
     readonly sourceEpoch: number
+    /** The source reports the end of the shared records for this epoch, also after it has lost some of them. */
+    readonly sharedEpoch: number
     readonly tombstonesMs: number
   }[]
 }

@@ -112,7 +112,7 @@ export function decideReversedTopic(
   return updated([
     linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId }, 'linked'),
     ...schemaIdGap(context, topic.name),
-    ...partitions.flatMap(({ leaderEpoch, offset, sourceEpoch, tombstonesMs }, partition) => {
+    ...partitions.flatMap(({ leaderEpoch, offset, sourceEpoch, sharedEpoch, tombstonesMs }, partition) => {
       const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
       const previous = image.links.topics.get(topicId)?.partitions.get(partition) ?? newRecord(topicId, partition)
       const fields = {
@@ -123,6 +123,7 @@ export function decideReversedTopic(
         rewindEpoch: firstEpoch,
         rewindOffset: offset,
         isRewinding: true,
+        sourceEpochs: offset > 0 ? [{ epoch: sharedEpoch, startOffset: 0 }] : [],
         tombstonesMs,
       }
       return changedInEpoch(image, { ...newRecord(topicId, partition), version: previous.version }, fields, firstEpoch)
