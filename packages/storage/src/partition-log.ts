@@ -161,6 +161,8 @@ export interface LogCompaction {
    * tombstones and markers.
    */
   allowRemovalBelow(offset: number): void
+  /** Tells the cleaner that this follower has the successors of all records that were removed before it copied them. */
+  caughtUp(): void
   /** Called after each completed compaction. One listener. */
   onCleaned(listener: () => void): void
 }

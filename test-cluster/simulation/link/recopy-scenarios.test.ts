@@ -1,4 +1,6 @@
-/** Scripted scenarios of a failover while a reversal copies a compacted partition again. */
+/** Scripted scenarios of a link that copies a compacted partition again. */
+import { alterReassignments } from '@kavka/client'
+import { nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { offsetsIn } from '../tiering/tiered-cluster.ts'
 import { withTwoClusters } from './linked-cluster.ts'
@@ -85,5 +87,65 @@ describe('a failover before a compacted partition is copied again', () => {
       expect((await standby.link('reverse', { from: original })).partitions).toMatchObject([{ offset: 0, records: 3 }])
       await standby.untilEqual(original, 'orders')
       expect(standby.filesWith('second').filter((path) => path.includes('-aside/'))).not.toEqual([])
+    }))
+})
+
+describe('a replica that has copied a compacted log', () => {
+  const source = { nodeCount: 3, properties: { 'log.cleaner.backoff.ms': '500' } }
+
+  /** Removes offset 0 in favor of later records. No replica compacts afterwards. */
+  async function replaceFirstRecord(cluster: LinkedCluster): Promise<void> {
+    await cluster.produce('orders', 6, { key: 'account' })
+    await cluster.until(async () => !(await cluster.consume('orders')).includes(0))
+    await cluster.configure('orders', { 'min.compaction.lag.ms': '86400000' })
+  }
+
+  async function moveTo(cluster: LinkedCluster, id: number): Promise<void> {
+    await alterReassignments(cluster.kafka, [{ topic: 'orders', partition: 0, replicas: [id] }])
+    await cluster.until(() => cluster.leaderOf('orders') === id)
+    await cluster.restart('kill')
+  }
+
+  async function createOrders(cluster: LinkedCluster, replicas: readonly number[]): Promise<void> {
+    await cluster.createTopic('orders', { 'cleanup.policy': 'compact' }, replicas)
+    for (const key of ['account', 'second']) await cluster.produce('orders', 1, { key })
+  }
+
+  test('gets the keys back that diverged records have replaced', () =>
+    withTwoClusters({ source }, async (original, standby) => {
+      await createOrders(original, [2])
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await replaceFirstRecord(original)
+      await moveTo(original, 3)
+      await original.link('reverse', { from: standby })
+      await original.untilCopied(standby, 'orders')
+      expect(await original.consume('orders')).toEqual([0, 1])
+    }))
+
+  test('keeps its log if it had caught up before the records diverged', () =>
+    withTwoClusters({ source }, async (original, standby) => {
+      await createOrders(original, [2])
+      await replaceFirstRecord(original)
+      await moveTo(original, 3)
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await original.produce('orders', 1, { key: 'diverged' })
+      await original.link('reverse', { from: standby })
+      await original.untilEqual(standby, 'orders')
+      expect(original.filesWith('second').filter((path) => path.includes('-aside/'))).toEqual([])
+    }))
+
+  test('gets the keys back whose later records its source has lost', () =>
+    withTwoClusters({ source }, async (original, standby) => {
+      await createOrders(original, [2, 3])
+      await original.hosts.stop(nodeId(3), 'clean')
+      await replaceFirstRecord(original)
+      await standby.follow(original, 'orders', { replicationFactor: 1 })
+      await original.electUnclean('orders', 3)
+      expect(await standby.untilStopped('orders')).toMatchObject({ reason: 'truncated' })
+      await standby.link('resolve', { choice: 'rewind' })
+      await standby.untilCopied(original, 'orders')
+      expect(await standby.consume('orders')).toEqual([0, 1])
     }))
 })

@@ -18,6 +18,8 @@ interface FollowerParts {
   readonly logger: Logger
   readonly tombstones: TombstoneGuard
   readonly records: { readonly tier: PartitionTier | null }
+  /** The leader copies from another cluster, so its log can still lack the successor of a removed record. */
+  readonly isLinked: boolean
 }
 
 /** Applies one partition of a leader frame to the follower's log, as decided by `FollowerState`. */
@@ -115,12 +117,13 @@ function observe(
   frame: LeaderPartitionFrame,
   state: FollowerState,
   log: PartitionLog,
-  { records }: FollowerParts,
+  { records, isLinked }: FollowerParts,
 ): void {
   const highWatermark = state.highWatermarkAfter(frame, log)
   if (highWatermark !== null) log.updateHighWatermark(highWatermark)
   const logStart = state.logStartAfter(frame, log)
   if (logStart !== null && records.tier?.mayDeleteLocallyBefore(logStart) !== false) log.advanceLogStartOffset(logStart)
+  if (!isLinked && log.logEndOffset >= frame.logEndOffset) log.cleaner.caughtUp()
   if (frame.cleanedByAllOffset !== undefined) log.cleaner.allowRemovalBelow(frame.cleanedByAllOffset)
 }
 

@@ -279,6 +279,7 @@ export class Partition extends PartitionStatus implements PartitionView {
       logger: this.#dependencies.logger,
       tombstones: this.#tombstones,
       records: this.records,
+      isLinked: this.readOnlyReason !== null,
     })
     if (this.log.highWatermark !== before) this.waiters.wakeFetches()
     return outcome

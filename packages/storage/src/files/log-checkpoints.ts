@@ -13,6 +13,8 @@ export interface LogCheckpoints {
   readonly cleanedEndOffset: number | null
   /** `replaced-offset-checkpoint`: compaction removed records only in favor of newer ones below this offset. */
   readonly replacedEndOffset: number
+  /** `inherited-offset-checkpoint`: the same for compaction elsewhere. The files of version 0.3.0 lack it. */
+  readonly inheritedEndOffset?: number
   /** `cleaned-by-all-offset-checkpoint`: all replicas are compacted below this offset. */
   readonly cleanedByAllOffset: number
 }

@@ -81,6 +81,7 @@ export class LogDirectoryStore {
   readonly cleanedOffsets: Map<string, Offset>
   /** The `replacedEndOffset` of each log (see `CompactionProgress`). */
   readonly replacedOffsets: Map<string, Offset>
+  readonly inheritedOffsets: Map<string, Offset>
   /** The offset up to which all replicas of each partition are compacted. */
   readonly cleanedByAllOffsets: Map<string, Offset>
   /** The values read at startup. */
@@ -103,6 +104,8 @@ export class LogDirectoryStore {
   readonly #replacedFile: PartitionCheckpointFile<Offset>
   /** Kafka has no such file. */
   readonly #cleanedByAllFile: PartitionCheckpointFile<Offset>
+  /** Kafka has no such file. */
+  readonly #inheritedFile: PartitionCheckpointFile<Offset>
   readonly #unlock: () => void
   readonly #unsaved: UnsavedBounds
 
@@ -128,6 +131,8 @@ export class LogDirectoryStore {
     this.#cleanedByAllFile = new PartitionCheckpointFile(`${path}/cleaned-by-all-offset-checkpoint`, parseOffset, {
       fs,
     })
+    this.#inheritedFile = new PartitionCheckpointFile(`${path}/inherited-offset-checkpoint`, parseOffset, { fs })
+    this.inheritedOffsets = readOrEmpty(this.#inheritedFile, logger)
     this.cleanedByAllOffsets = readOrEmpty(this.#cleanedByAllFile, logger)
     this.cleanedOffsets = readOrEmpty(this.#cleanedFile, logger)
     this.replacedOffsets = readOrEmpty(this.#replacedFile, logger)
@@ -231,9 +236,12 @@ export class LogDirectoryStore {
     return this.#replacedFile.replaceInBackground(this.#replacedEnds())
   }
 
-  async checkpointCleanedByAllOffsets(): Promise<void> {
+  /** Writes the compaction checkpoints whose older values are safe after a crash. */
+  async checkpointCompaction(): Promise<void> {
     const ends = this.#cleanedByAllEnds()
     if (ends.length > 0) await this.#cleanedByAllFile.replaceInBackground(ends)
+    const inherited = this.#inheritedEnds()
+    if (inherited.length > 0) await this.#inheritedFile.replaceInBackground(inherited)
   }
 
   get isCheckpointing(): boolean {
@@ -295,7 +303,7 @@ export class LogDirectoryStore {
       if (highWatermark > 0 && !found.has(name)) this.#vanished.set(name, highWatermark)
     if (this.#vanished.size > 0 || [...this.logs].some((log) => log.needsRecovery))
       this.#previousBrokerEpoch = UNCLEAN_BROKER_EPOCH
-    const ofCleaner = [this.cleanedOffsets, this.replacedOffsets, this.cleanedByAllOffsets]
+    const ofCleaner = [this.cleanedOffsets, this.replacedOffsets, this.inheritedOffsets, this.cleanedByAllOffsets]
     for (const file of [this.recoveryPoints, this.highWatermarks, this.logStartOffsets, this.topicIds, ...ofCleaner]) {
       for (const name of file.keys()) if (!found.has(name)) this.noteDeparted(name)
     }
@@ -341,19 +349,21 @@ export class LogDirectoryStore {
       highWatermark: this.highWatermarks.get(name) ?? 0,
       cleanedEndOffset: this.cleanedOffsets.get(name) ?? null,
       replacedEndOffset: this.replacedOffsets.get(name) ?? 0,
+      inheritedEndOffset: this.inheritedOffsets.get(name) ?? 0,
       cleanedByAllOffset: this.cleanedByAllOffsets.get(name) ?? 0,
     }
   }
 
   /** Returns the entries that a checkpoint would write now. */
   currentCheckpoints(log: DiskLog): LogCheckpoints {
-    const { cleanedEndOffset, replacedEndOffset, cleanedByAllOffset } = log.cleaner
+    const { cleanedEndOffset, replacedEndOffset, inheritedEndOffset, cleanedByAllOffset } = log.cleaner
     return {
       recoveryPoint: log.recordedPoint,
       logStartOffset: log.logStartOffset,
       highWatermark: this.highWatermarkOf(log),
       cleanedEndOffset,
       replacedEndOffset,
+      inheritedEndOffset,
       cleanedByAllOffset,
     }
   }
@@ -390,6 +400,7 @@ export class LogDirectoryStore {
       [this.#cleanedByAllFile, this.#cleanedByAllEnds()],
       [this.#cleanedFile, this.#cleanedEnds()],
       [this.#replacedFile, this.#replacedEnds()],
+      [this.#inheritedFile, this.#inheritedEnds()],
     ] as const
     for (const [file, ends] of files) {
       if (ends.length > 0 || file.exists) file.replace(ends)
@@ -402,6 +413,10 @@ export class LogDirectoryStore {
 
   #replacedEnds(): PartitionValue<Offset>[] {
     return this.#entries((log) => log.cleaner.replacedEndOffset as Offset).filter(({ value }) => value > 0)
+  }
+
+  #inheritedEnds(): PartitionValue<Offset>[] {
+    return this.#entries((log) => log.cleaner.inheritedEndOffset as Offset).filter(({ value }) => value > 0)
   }
 
   #cleanedEnds(): PartitionValue<Offset>[] {

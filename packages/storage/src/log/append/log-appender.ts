@@ -55,6 +55,7 @@ export class LogAppender {
       setBaseOffsetAndLeaderEpoch(batch.buffer, batch.position, nextOffset, leaderEpoch)
       nextOffset += batch.lastOffsetDelta + 1
     }
+    log.compaction.caughtUp(firstOffset)
     this.#append(batches, 'cached')
     // The log may have failed during a segment roll. The records would then never become durable.
     const failed = log.unavailable()
@@ -82,6 +83,8 @@ export class LogAppender {
       this.#truncation.startAt(first.baseOffset, log.logStartOffset, 'out-of-range')
       if (log.unavailable() !== null) return refusedByDisk(log)
     }
+    if (log.config.cleanupPolicy.includes('compact') && lacksRecords(batches, log.logEndOffset))
+      log.guarded(() => log.compaction.noteRemovedRecords())
     if (batches.length > 0) this.#append(batches, caching)
     return { kind: 'appended', logEndOffset: log.logEndOffset as Offset }
   }
@@ -215,4 +218,9 @@ function totalBytes(batches: readonly BatchView[]): number {
 
 function isBehind(first: BatchView, second: BatchView): boolean {
   return first.buffer === second.buffer && first.position + first.sizeBytes === second.position
+}
+
+function lacksRecords(batches: readonly BatchView[], startOffset: number): boolean {
+  const recordCount = batches.reduce((sum, batch) => sum + batch.recordCount, 0)
+  return recordCount < (batches.at(-1)?.lastOffset ?? -1) + 1 - startOffset
 }

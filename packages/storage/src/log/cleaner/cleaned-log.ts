@@ -83,6 +83,14 @@ export class CleanedLog implements LogCompaction {
     return this.#log.replacedEndOffset
   }
 
+  get inheritedEndOffset(): number {
+    return this.#log.compaction.inheritedEndOffset
+  }
+
+  caughtUp(): void {
+    this.#log.compaction.caughtUp(this.#log.logEndOffset)
+  }
+
   /** True for the internal topics that store coordinator state. */
   get isCoordinatorLog(): boolean {
     return this.isCompacted && isInternalTopic(this.#log.options.topicPartition.topic)

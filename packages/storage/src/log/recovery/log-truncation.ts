@@ -27,13 +27,16 @@ export class LogTruncation {
   truncateTo(endOffset: number, reason: TruncationReason): void {
     const log = this.#log
     const dropsCommitted = reason === 'link-rewind' || endOffset < log.bounds.committedEndOffset
-    if (endOffset < log.logEndOffset) log.guarded(() => this.#truncate(endOffset, reason))
+    // Only committed records replace others, and the inherited end can be above them.
+    const replacedEndOffset = Math.max(log.replacedEndOffset, dropsCommitted ? log.compaction.inheritedEndOffset : 0)
+    const isShortened = endOffset < log.logEndOffset
+    if (isShortened) log.guarded(() => this.#truncate(endOffset, reason, replacedEndOffset))
     // A leader that wrote nothing still recorded its epoch at the log end. As a follower it must drop that epoch
     // (KAFKA-10706).
     else log.epochs.dropFrom(endOffset)
     // A transaction that has lost its commit marker may now be aborted, although its records have replaced others.
     const hasReplaced = ({ transactionStartOffset }: ProducerEntry): boolean =>
-      (transactionStartOffset ?? Infinity) < log.replacedEndOffset
+      (transactionStartOffset ?? Infinity) < (isShortened ? replacedEndOffset : log.replacedEndOffset)
     if (dropsCommitted && log.unavailable() === null && [...log.producers.entries].some(hasReplaced))
       this.startAt(log.logStartOffset, log.logStartOffset, reason)
   }
@@ -91,7 +94,7 @@ export class LogTruncation {
     })
   }
 
-  #truncate(endOffset: number, reason: TruncationReason): void {
+  #truncate(endOffset: number, reason: TruncationReason, replacedEndOffset: number): void {
     const log = this.#log
     if (!log.writer.write()) return
     log.access.finishSwap()
@@ -102,7 +105,7 @@ export class LogTruncation {
     // Empty the log if the removed batch contains the log start offset, or if the truncation is below
     // `replacedEndOffset`. In the second case (after an unclean election), compaction may have removed records whose
     // replacements are now truncated.
-    if (cut.endOffset < log.logStartOffset || cut.endOffset < log.replacedEndOffset)
+    if (cut.endOffset < log.logStartOffset || cut.endOffset < replacedEndOffset)
       return this.startAt(log.logStartOffset, log.logStartOffset, reason)
     // Corrupt indexes of a sealed segment were rebuilt only in memory. Write them now, or recovery would trust a prefix
     // of the corrupt files.

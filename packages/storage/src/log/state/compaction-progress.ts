@@ -1,11 +1,15 @@
 /** Owns the offsets that describe how far one log has been compacted. */
 import type { LogCheckpoints } from '../../files/log-checkpoints.ts'
 
+/** The inherited end of a log that is still copying. */
+const UNKNOWN_END = Number.MAX_SAFE_INTEGER
+
 export class CompactionProgress {
   /** Synchronously and durably writes the compaction checkpoints. */
   readonly #record: () => void
   #cleanedEndOffset: number | null
   #replacedEndOffset: number
+  #inheritedEndOffset: number
   #cleanedByAllOffset: number
   #removableEndOffset = 0
 
@@ -14,6 +18,7 @@ export class CompactionProgress {
     // A checkpoint beyond the log end means that compacted data was lost.
     this.#cleanedEndOffset = (cleanedEndOffset ?? Infinity) <= logEndOffset ? cleanedEndOffset : null
     this.#replacedEndOffset = Math.max(replacedEndOffset, this.#cleanedEndOffset ?? 0)
+    this.#inheritedEndOffset = checkpoints.inheritedEndOffset ?? 0
     this.#cleanedByAllOffset = cleanedByAllOffset
     this.#record = record
   }
@@ -30,6 +35,11 @@ export class CompactionProgress {
    */
   get replacedEndOffset(): number {
     return this.#replacedEndOffset
+  }
+
+  /** Like `replacedEndOffset`, for records that a leader or the source of a link had removed before they were copied. */
+  get inheritedEndOffset(): number {
+    return this.#inheritedEndOffset
   }
 
   /** See `LogCompaction`. */
@@ -50,6 +60,18 @@ export class CompactionProgress {
     if (this.#cleanedEndOffset !== null) return
     this.#cleanedEndOffset = 0
     this.#record()
+  }
+
+  /** Call it before a copied batch is written that lacks records. Their successors can have any later offset. */
+  noteRemovedRecords(): void {
+    if (this.#inheritedEndOffset === UNKNOWN_END) return
+    this.#inheritedEndOffset = UNKNOWN_END
+    this.#record()
+  }
+
+  /** The log has every record that was committed when it copied its batches. */
+  caughtUp(logEndOffset: number): void {
+    if (this.#inheritedEndOffset === UNKNOWN_END) this.#inheritedEndOffset = logEndOffset
   }
 
   passStarted(endOffset: number): void {
@@ -75,9 +97,10 @@ export class CompactionProgress {
 
   /** All records of the log have been removed. */
   emptied(): void {
-    if (this.#replacedEndOffset > 0 || this.#cleanedEndOffset !== null) {
+    if (this.#replacedEndOffset > 0 || this.#inheritedEndOffset > 0 || this.#cleanedEndOffset !== null) {
       this.#cleanedEndOffset = null
       this.#replacedEndOffset = 0
+      this.#inheritedEndOffset = 0
       this.#record()
     }
     this.lowerCleanedByAll(0)

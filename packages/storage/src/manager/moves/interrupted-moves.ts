@@ -114,6 +114,7 @@ function complete(
     ['log-start-offset-checkpoint', store.logStartOffsets, checkpoint.logStartOffset],
     ['cleaner-offset-checkpoint', store.cleanedOffsets, checkpoint.cleanedEndOffset],
     ['replaced-offset-checkpoint', store.replacedOffsets, checkpoint.replacedEndOffset],
+    ['inherited-offset-checkpoint', store.inheritedOffsets, checkpoint.inheritedEndOffset ?? null],
     ['cleaned-by-all-offset-checkpoint', store.cleanedByAllOffsets, checkpoint.cleanedByAllOffset],
   ] as const
   for (const [file, values, value] of entries) {

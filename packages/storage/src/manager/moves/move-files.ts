@@ -33,7 +33,7 @@ export function readMoveTarget(fs: FileSystem, directory: string): MoveTarget | 
 }
 
 export function readMoveCheckpoint(fs: FileSystem, directory: string): MoveCheckpoint | null {
-  const stored = read<MoveCheckpoint>(fs, `${directory}/${MOVE_CHECKPOINT_FILE}`, {
+  const stored = read<Omit<MoveCheckpoint, 'inheritedEndOffset'>>(fs, `${directory}/${MOVE_CHECKPOINT_FILE}`, {
     ...PARTITION,
     source: 'string',
     recoveryPoint: 'number',
