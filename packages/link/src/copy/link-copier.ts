@@ -47,7 +47,7 @@ export class LinkCopier {
     const unrouted: LedPartition[] = []
     for (const led of this.#led.values()) {
       if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
-      if (!led.isCopying || stopsForLocalLoss(led)) continue
+      if (stopsForLocalLoss(led) || !led.isCopying) continue
       const directory = dirname(led.view.log.directory)
       if (!isFull.has(directory)) isFull.set(directory, this.#ports.isDiskFull(led.view))
       if (isFull.get(directory)!)

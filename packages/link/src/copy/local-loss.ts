@@ -5,7 +5,9 @@ import type { LedPartition } from './led-partition.ts'
 /** The lost offsets of each open log that a stop has already reported. */
 const reported = new WeakMap<PartitionView['log'], number>()
 
+/** A paused link stops the partition too, because a restart forgets the count. */
 export function stopsForLocalLoss(led: LedPartition): boolean {
+  if (!led.isLeading || led.topic.state !== 'linked' || led.record.stopReason !== '') return false
   const { log } = led.view
   const lostCount = log.repair?.lostOffsetCount ?? 0
   const newCount = lostCount - (reported.get(log) ?? 0)
