@@ -73,6 +73,8 @@ export interface LinkGroupStatus {
   readonly topics: readonly string[]
   /** The source topics with offsets of this group that the link does not have. */
   readonly unlinkedTopics: readonly string[]
+  /** The linked topics in which the source has later offsets, which are not copied while the group has members here. */
+  readonly withheldTopics: readonly string[]
 }
 
 export interface LinkProblem {

@@ -1,10 +1,16 @@
 /** Scripted scenarios of a link that copies, on the virtual clock. */
-import { createPartitions, deleteTopics } from '@kavka/client'
+import { createAcls, createPartitions, deleteTopics } from '@kavka/client'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import { Position, range, TIERED } from '../tiering/tiered-cluster.ts'
 import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 
 const BACKED_UP = { properties: { 'kavka.backup.enable': 'true' } }
+const SECURED = {
+  properties: {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  },
+}
 
 describe('records', () => {
   test('transactions keep their outcomes, also when the leader of the target fails', () =>
@@ -185,4 +191,16 @@ test('the records of an idle topic leave the disk when the source has deleted al
     await target.restart('power')
     await source.produce('orders', 1)
     await target.untilEqual(source, 'orders')
+  }))
+
+test('a new topic arrives after the ACL that denies access to it', () =>
+  withTwoClusters({ source: SECURED, target: SECURED }, async (source, target) => {
+    await target.link('create', { from: source })
+    const resource = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+    await createAcls(source.kafka, [
+      { ...resource, principal: 'User:ann', host: '*', operation: 'READ', permission: 'DENY' },
+    ])
+    await source.fill('orders', 1)
+    while (!target.hosts.image.topics.byName.has('orders')) await target.sleep(0.1)
+    expect(target.hosts.image.acls.byId.size).toBe(1)
   }))

@@ -35,6 +35,8 @@ describe('promotion', () => {
       await target.heartbeat('group', 0)
       await source.produce('orders', 1)
       await source.commit('group', 'orders', 3)
+      await target.sleep(SYNC_MS)
+      expect((await target.linkStatus()).sync?.groups).toMatchObject([{ withheldTopics: ['orders'] }])
       expect((await target.link('promote')).warnings.join()).toContain('later offsets in orders are not copied')
     }))
 

@@ -54,8 +54,8 @@ export function promote(command: Command): Promise<LinkCutover> {
       warnings.push(
         `Group ${groupId} has higher offsets here than in the source. If it has not moved yet, reset them before you start it, or it skips records`,
       )
-    for (const { groupId, withheld } of runner.groups.groups) {
-      const affected = withheld.filter((name) => names.has(name))
+    for (const { groupId, withheldTopics } of runner.groups.groups) {
+      const affected = withheldTopics.filter((name) => names.has(name))
       if (affected.length > 0)
         warnings.push(
           `Group ${groupId} has members in this cluster, so its later offsets in ${listed(affected)} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,

@@ -114,7 +114,12 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
     ...sync,
     groups: sync.groups
       .filter(({ groupId }) => visible.group(groupId))
-      .map((group) => ({ ...group, topics: shown(group.topics), unlinkedTopics: shown(group.unlinkedTopics) })),
+      .map((group) => ({
+        ...group,
+        topics: shown(group.topics),
+        unlinkedTopics: shown(group.unlinkedTopics),
+        withheldTopics: shown(group.withheldTopics),
+      })),
     problems: sync.problems.filter(
       ({ subject, name }) => name === null || (subject === 'groups' ? visible.group(name) : visible.topic(name)),
     ),

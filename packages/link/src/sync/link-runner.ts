@@ -1,4 +1,4 @@
-/** The runner's periodic work for one version of a link. A slow subject does not delay the others. */
+/** The runner's periodic work for one version of a link. Only new topics wait for another subject. */
 import { BrokerError } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
@@ -48,7 +48,7 @@ export class LinkRunner {
     const problems = [...this.#tasks.values()].flatMap((task) => task.problems.slice(0, PROBLEMS_MAX))
     const unreachable = problems.find(({ subject }) => subject === 'source')
     return {
-      groups: groups.map(({ behind: _behind, ahead: _ahead, withheld: _withheld, ...group }) => group),
+      groups: groups.map(({ behind: _behind, ahead: _ahead, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
       missingUsers: this.#missingUsers,
       problems: problems.filter((one) => one.subject !== 'source' || one === unreachable),
@@ -99,7 +99,7 @@ export class LinkRunner {
 
   async #round(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
     const { link, source } = this
-    if (subject === 'topics') return syncTopics(this.#ports, link, source)
+    if (subject === 'topics') return syncTopics(this.#ports, link, source, () => this.sync('acls'))
     if (subject === 'groups') return this.groups.run(link, source, promoting)
     if (subject === 'quotas') return syncQuotas(this.#ports, link, source)
     const users = await attempt(() => missingUsersOf(this.#ports, source.client))

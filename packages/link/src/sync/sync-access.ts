@@ -13,26 +13,29 @@ import type { QuotaValue } from '../source/access-entries.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-survey.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
+import { coversTopic, PromotedAccess } from './promoted-access.ts'
 
 export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
   if (!link.copiesAcls) return []
   const [theirs, ours] = await Promise.all([aclsOf(source.client), aclsOf(ports.local)])
   if (theirs === null || (ours === null && theirs.length === 0)) return []
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
-  // Operators lock a topic in the source after its promotion.
-  const released = new Set(
-    topicsOf(ports.image(), link).flatMap(({ name, state }) => (state === 'linked' ? [] : [name])),
+  const topics = topicsOf(ports.image(), link)
+  const promoted = new PromotedAccess(
+    topics.flatMap(({ name, state }) => (state === 'linked' ? [] : [name])),
+    theirs,
+    ours,
   )
-  const isFollowed = (acl: Acl): boolean =>
-    !(acl.resourceType === 'TOPIC' && acl.patternType === 'LITERAL' && released.has(acl.resourceName))
   const ledger = new Ledger<Acl>(ports, link, 'acl')
-  const { missing, obsolete } = await ledger.compare(theirs.filter(isFollowed), ours)
-  const own = new Set(ours.map((acl) => JSON.stringify(acl)))
-  const uncopiedDenials = theirs.filter(
-    (acl) => acl.permission === 'DENY' && !isFollowed(acl) && !own.has(JSON.stringify(acl)),
+  const { missing, obsolete } = await ledger.compare(
+    theirs.filter((acl) => promoted.isFollowed(acl)),
+    ours,
   )
   const allowed = missing.filter(({ permission }) => permission === 'ALLOW')
-  const withheld = allowed.filter((acl) => uncopiedDenials.some((denial) => isLimitedBy(acl, denial)))
+  const withheld = promoted.withheld(allowed)
+  const deleted = obsolete.filter((acl) => promoted.isFollowed(acl))
+  const kept = promoted.kept(deleted, ports.config().allowEveryoneIfNoAclFound)
+  const revoked = deleted.filter((acl) => !kept.includes(acl))
   const create = async (acls: readonly Acl[]): Promise<void> => {
     const outcomes = []
     for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) outcomes.push(...(await createAcls(ports.local, chunk)))
@@ -48,28 +51,28 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
     await create(missing.filter(({ permission }) => permission === 'DENY'))
     await create(allowed.filter((acl) => !withheld.includes(acl)))
   })
-  if (obsolete.some(isFollowed)) await checkIntact(ports, link, source)
-  const dropped = await ledger.releaseShared(obsolete.filter(isFollowed))
+  if (revoked.length > 0) await checkIntact(ports, link, source)
+  const dropped = await ledger.releaseShared(revoked)
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
   if (!created.ok) throw created.error
   await remove(dropped.filter(({ permission }) => permission === 'DENY'))
-  if (withheld.length === 0) return []
-  const message = `These ACLs are not copied, because only the source denies their access to a promoted topic: ${listed(withheld.map(textOf))}. Create the DENY in this cluster too, or create these ACLs yourself`
-  return [{ subject: 'acls', name: null, message }]
+  const outdated = kept.filter((acl) => topics.some(({ name, state }) => state === 'linked' && coversTopic(acl, name)))
+  return [
+    ...problemOf(
+      withheld,
+      (names) =>
+        `These ACLs are not copied, because only the source denies their access to a promoted topic: ${names}. Create the DENY in this cluster too, or create these ACLs yourself`,
+    ),
+    ...problemOf(
+      outdated,
+      (names) =>
+        `The source has deleted these ACLs, but they stay here because they protect a promoted topic: ${names}. Give that topic its own ACLs, and then delete these`,
+    ),
+  ]
 }
 
-/** Whether `denial`, which names one topic, can deny a request that `allowance` allows. */
-function isLimitedBy(allowance: Acl, denial: Acl): boolean {
-  const overlap = (key: 'principal' | 'operation', wildcard: string): boolean =>
-    allowance[key] === denial[key] || allowance[key] === wildcard || denial[key] === wildcard
-  const { resourceType, resourceName, patternType } = allowance
-  return (
-    resourceType === 'TOPIC' &&
-    (patternType === 'PREFIXED' ? denial.resourceName.startsWith(resourceName) : resourceName === '*') &&
-    overlap('principal', 'User:*') &&
-    // Other operations imply Describe and DescribeConfigs.
-    (overlap('operation', 'ALL') || denial.operation.startsWith('DESCRIBE'))
-  )
+function problemOf(acls: readonly Acl[], messageOf: (names: string) => string): LinkProblem[] {
+  return acls.length === 0 ? [] : [{ subject: 'acls', name: null, message: messageOf(listed(acls.map(textOf))) }]
 }
 
 export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {

@@ -24,8 +24,6 @@ export interface SyncedGroup extends LinkGroupStatus {
   readonly behind: readonly string[]
   /** The topics in which this idle group would start after its offsets in the source. */
   readonly ahead: readonly string[]
-  /** The topics in which the source has later offsets, which are not copied because the group has members here. */
-  readonly withheld: readonly string[]
 }
 
 interface SourceGroup extends ListedGroup {
@@ -109,7 +107,7 @@ export class GroupSync {
         hasSourceMembers,
         behind,
         ahead,
-        withheld,
+        withheldTopics: withheld,
         topics: linked,
         unlinkedTopics: names.filter((name) => !topics.has(name)),
       }
@@ -192,7 +190,11 @@ export class GroupSync {
     const own = localGroups.get(group.groupId)
     if (own !== undefined && (await hasMembers(client, own))) {
       const current = byPartition(await offsetsOf(client, group, false))
-      const later = group.offsets.filter((one) => one.offset > (current.get(topicPartitionName(one))?.offset ?? -1))
+      const later = group.offsets.filter(
+        (one) =>
+          this.#recordOf(topics, one) !== undefined &&
+          one.offset > (current.get(topicPartitionName(one))?.offset ?? -1),
+      )
       return { behind: [], ahead: [], withheld: [...new Set(later.map(({ topic }) => topic))], isMoved: true }
     }
     const locals = byPartition(await offsetsOf(client, group, true))

@@ -10,9 +10,16 @@ import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
 
-export async function syncTopics(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
+export async function syncTopics(
+  ports: LinkPorts,
+  link: LinkRecord,
+  source: Source,
+  copyAcls: () => Promise<unknown>,
+): Promise<LinkProblem[]> {
   const topics = await surveyTopics(ports, link, source)
   const due = topics.filter((topic) => topic.obstacle === null && !isCurrent(ports.image(), topic))
+  // A wildcard ACL could otherwise give access to a new topic that the source denies.
+  if (link.copiesAcls && due.some(({ linked }) => linked === null)) await copyAcls()
   const results = await attemptEach(due, (topic) => follow(ports, link, source, topic))
   return [
     ...topics,

@@ -118,6 +118,22 @@ test('a wildcard ACL is not copied while only the source denies its access to a 
   expect(await listAcls(client)).toHaveLength(3)
 })
 
+test('a DENY that protects a promoted topic stays when the source deletes it', async () => {
+  const [source, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
+  const topics = ['hr.payroll', 'hr.leave'].map((topic) => ({ name: topic, partitions: 1, replicationFactor: 1 }))
+  await createTopics(source.client, topics)
+  const denial: Acl = { ...acl('ann', 'hr.'), patternType: 'PREFIXED', permission: 'DENY' }
+  await createAcls(source.client, [denial, acl('ann', '*')])
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  await alterLink(client, 'promote', { name, quietMs: 0, topics: ['hr.payroll'] })
+  await deleteAcls(source.client, [denial])
+  const { obstacles } = await alterLink(client, 'promote', { name, quietMs: 0, validateOnly: true })
+  expect(obstacles.join()).toContain('protect a promoted topic: User:ann WRITE hr.')
+  expect(await listAcls(client)).toContainEqual(denial)
+  await deleteAcls(client, [denial])
+  await synchronize(client)
+})
+
 test('an ACL of two sources stays until both have deleted it', async () => {
   const [first, second, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER), start(AUTHORIZER)])
   for (const source of [first, second]) await createAcls(source.client, [acl('ann')])

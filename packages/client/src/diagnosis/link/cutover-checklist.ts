@@ -108,6 +108,12 @@ function groupSteps({ sync, groupPattern }: LinkStatus): CutoverStep[] {
 function offsets(groups: readonly LinkGroupStatus[]): Finding {
   const behind = groups.filter(({ state }) => state === 'behind')
   if (behind.length > 0) return todo(`Wait for the committed offsets of ${groupsText(behind)}.`)
+  const withheld = groups.filter(({ withheldTopics }) => withheldTopics.length > 0)
+  if (withheld.length > 0)
+    return todo(
+      `The source has later offsets for ${groupsText(withheld)}. They are not copied while a group has members here, so stop those members or set the offsets.`,
+      'kavka group seek GROUP',
+    )
   const partial = groups.filter(({ state, unlinkedTopics }) => state !== 'moved' && unlinkedTopics.length > 0)
   if (partial.length === 0) return done(`This cluster has the committed offsets of ${counted(groups.length, 'group')}.`)
   const topics = [...new Set(partial.flatMap(({ unlinkedTopics }) => unlinkedTopics))]

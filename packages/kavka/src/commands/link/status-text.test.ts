@@ -30,6 +30,7 @@ const GROUP: LinkGroupStatus = {
   hasSourceMembers: false,
   topics: ['orders'],
   unlinkedTopics: [],
+  withheldTopics: [],
 }
 const SYNC: LinkSync = { groups: [GROUP], groupsAgeMs: 1_000, missingUsers: [], problems: [] }
 const LINK: LinkStatus = {
@@ -71,6 +72,7 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ['a missing user', sync({ missingUsers: ['alice'] }), '[ ] Create 1 SCRAM user: alice'],
   ['a group in both clusters', group({ state: 'moved', hasSourceMembers: true }), '[ ] Stop the consumers'],
   ['a group with other topics', group({ unlinkedTopics: ['audit'] }), 'outside the link: audit'],
+  ['withheld offsets', group({ state: 'moved', withheldTopics: ['orders'] }), '[ ] The source has later offsets'],
   ['an incomplete promotion', partition({ state: 'releasing' }, 'promoted'), '[ ] Wait for 1 partition'],
 ])('the checklist for %s', (_, changes, line) => {
   expect(statusText({ ...LINK, ...changes }, {})).toContain(line)

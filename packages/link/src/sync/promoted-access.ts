@@ -1,0 +1,63 @@
+/** Finds the ACL changes of the source that must not reach promoted topics, which it no longer governs. Pure. */
+import type { Acl } from '@kavka/client'
+
+export class PromotedAccess {
+  readonly #topics: ReadonlySet<string>
+  readonly #theirs: readonly Acl[]
+  readonly #ours: readonly Acl[]
+  readonly #own: ReadonlySet<string>
+
+  constructor(topics: readonly string[], theirs: readonly Acl[], ours: readonly Acl[]) {
+    this.#topics = new Set(topics)
+    this.#theirs = theirs
+    this.#ours = ours
+    this.#own = new Set(ours.map((acl) => JSON.stringify(acl)))
+  }
+
+  /** Operators lock a topic in the source after its promotion. */
+  isFollowed({ resourceType, patternType, resourceName }: Acl): boolean {
+    return !(resourceType === 'TOPIC' && patternType === 'LITERAL' && this.#topics.has(resourceName))
+  }
+
+  /** Returns the new ALLOW entries that the source limits with a DENY that this cluster lacks. */
+  withheld(allowances: readonly Acl[]): Acl[] {
+    const denials = this.#theirs.filter((acl) => acl.permission === 'DENY' && !this.isFollowed(acl) && !this.#has(acl))
+    return allowances.filter((acl) => denials.some((denial) => isLimitedBy(acl, denial)))
+  }
+
+  /** Returns the entries whose deletion could open a promoted topic. */
+  kept(obsolete: readonly Acl[], allowsEveryoneWithoutAcl: boolean): Acl[] {
+    const present = obsolete.filter((acl) => this.#has(acl))
+    if (present.length === 0) return []
+    const topics = [...this.#topics]
+    const gone = new Set(present.map((acl) => JSON.stringify(acl)))
+    const remaining = [...this.#ours, ...this.#theirs.filter((acl) => this.isFollowed(acl))].filter(
+      (acl) => !gone.has(JSON.stringify(acl)),
+    )
+    const opened = allowsEveryoneWithoutAcl
+      ? topics.filter((topic) => !remaining.some((acl) => coversTopic(acl, topic)))
+      : []
+    return present.filter((acl) => (acl.permission === 'DENY' ? topics : opened).some((one) => coversTopic(acl, one)))
+  }
+
+  #has(acl: Acl): boolean {
+    return this.#own.has(JSON.stringify(acl))
+  }
+}
+
+export function coversTopic({ resourceType, resourceName, patternType }: Acl, topic: string): boolean {
+  if (resourceType !== 'TOPIC') return false
+  return patternType === 'PREFIXED' ? topic.startsWith(resourceName) : resourceName === '*' || resourceName === topic
+}
+
+/** Whether `denial`, which names one topic, can deny a request that `allowance` allows. */
+function isLimitedBy(allowance: Acl, denial: Acl): boolean {
+  const overlap = (key: 'principal' | 'operation', wildcard: string): boolean =>
+    allowance[key] === denial[key] || allowance[key] === wildcard || denial[key] === wildcard
+  return (
+    coversTopic(allowance, denial.resourceName) &&
+    overlap('principal', 'User:*') &&
+    // Other operations imply Describe and DescribeConfigs.
+    (overlap('operation', 'ALL') || denial.operation.startsWith('DESCRIBE'))
+  )
+}
