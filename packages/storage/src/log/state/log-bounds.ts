@@ -99,7 +99,7 @@ export class LogBounds {
 
   /**
    * Lower values are checkpointed immediately. With stale values, startup would empty a log that ends below its
-   * recorded start, and treat newer records as committed.
+   * recorded start, and treat newer records as committed. It would also miss a start inside the first batch.
    */
   #replace(logStartOffset: number, highWatermark: number, logEndOffset: number): void {
     const isLower = logStartOffset < this.#logStartOffset || highWatermark < this.#highWatermark
@@ -108,6 +108,6 @@ export class LogBounds {
     this.#logEndOffset = logEndOffset
     this.#isHighWatermarkKnown = true
     this.#checkpointedLogStart = Math.min(this.#checkpointedLogStart, logStartOffset)
-    if (isLower) this.#record()
+    if (isLower || logEndOffset < logStartOffset) this.#record()
   }
 }
