@@ -251,6 +251,19 @@ test('the IDs of schemas that a failover loses are not reused, and a reversal re
   expect(await eastern.register('returned', avro('Invoice'))).toBeGreaterThan(lostId)
 })
 
+test('a registry that is enabled after the failover does not reuse the IDs of lost schemas', async () => {
+  const [east, west] = await Promise.all([start(ANONYMOUS_REGISTRY), start()])
+  const eastern = new RegistryClient(east.nodes)
+  await eastern.send('PUT /mode/copied', { mode: 'IMPORT' })
+  await eastern.register('copied', { ...avro('Order'), id: 2_000_000, version: 1 })
+  await alterLink(west.client, 'create', { name, properties: east.properties() })
+  await synchronize(west.client)
+  await alterLink(west.client, 'failover', { name })
+  const lostId = await eastern.register('lost', avro('Refund'))
+  await west.nodes.restartWith(1, ANONYMOUS_REGISTRY)
+  expect(await new RegistryClient(west.nodes).register('new', avro('Payment'))).toBeGreaterThan(lostId)
+})
+
 test('a share group gets its settings, and follows a seek during a pause and a deletion', async () => {
   const settings = {
     'share.coordinator.state.topic.num.partitions': '1',

@@ -28,7 +28,7 @@ export function nodeDependencies(logger: Logger = silentLogger): Parameters<type
 
 export class TestNodes {
   readonly #directory = mkdtempSync(join(tmpdir(), 'kavka-broker-test-'))
-  readonly #overrides: ReadonlyMap<string, string>
+  readonly #overrides: Map<string, string>
   readonly #directoryCount: number
   readonly #rolesOf: (nodeId: number) => string
   readonly #controllerPorts: number[] = []
@@ -73,6 +73,13 @@ export class TestNodes {
     secretWatch.look(await this.#metrics.get(nodeId)!.text(), `the metrics of node ${nodeId}`)
     await this.nodes.get(nodeId)!.node.stop()
     this.nodes.delete(nodeId)
+  }
+
+  /** Restarts a node. All nodes that start from now on have these settings too. */
+  async restartWith(nodeId: number, overrides: Readonly<Record<string, string>>): Promise<void> {
+    await this.stop(nodeId)
+    for (const [key, value] of Object.entries(overrides)) this.#overrides.set(key, value)
+    await this.start(nodeId)
   }
 
   metricsText(nodeId: number): Promise<string> {

@@ -13,6 +13,8 @@ import type { LogFollower } from './log-follower.ts'
 const SETTING = 'kavka.schema.registry.reserved.ids'
 /** Only one registration in this many needs the controller. */
 const BLOCK_SIZE = 1_000
+/** A failover or reversal of a cluster link writes this owner, followed by the number of IDs to skip. */
+const AFTER_LINK = 'linked+'
 const ALL_BROKERS = { type: ConfigResourceType.BROKER, name: '' }
 const TIMEOUT_MS = 5_000
 const RETRY_MS = 30_000
@@ -79,8 +81,13 @@ export class IdReservation {
   #rangeOf(topicId: string): Range {
     const [, owner, floor = 0, ceiling = 0] = /^(.*):(\d+):(\d+)$/.exec(this.#node.reservedIds()) ?? []
     const isRecorded = owner === topicId
-    // A topic gets a new topic ID when it is restored from the trash. It continues if it has reached the last block.
     const { hasOwnRecords, state } = this.#follower.current
+    if (owner?.startsWith(AFTER_LINK) === true) {
+      const skipped = state.highestIdOfAllContexts() + Number(owner.slice(AFTER_LINK.length))
+      const start = Math.max(Number(ceiling), Math.ceil(skipped / BLOCK_SIZE) * BLOCK_SIZE)
+      return { floor: start, ceiling: start, isRecorded }
+    }
+    // A topic gets a new topic ID when it is restored from the trash. It continues if it has reached the last block.
     const isRestored = !isRecorded && hasOwnRecords && state.highestIdOfAllContexts() > Number(ceiling) - BLOCK_SIZE
     return { floor: Number(isRecorded || isRestored ? floor : ceiling), ceiling: Number(ceiling), isRecorded }
   }

@@ -10,21 +10,23 @@ const RANDOM_BLOCKS_MAX = 1_000
 
 /**
  * A failover or a reversal of the schemas topic can lose registrations whose IDs are in records and in the caches of
- * clients. The registry continues above a reservation (`OWNER:FLOOR:CEILING`) that its topic does not own.
+ * clients. The registry continues above a reservation (`OWNER:FLOOR:CEILING`) that its topic does not own. The
+ * ceiling is stale if the registry has not run, so the owner `linked+GAP` also has it skip from the topic's highest ID.
  */
 export function schemaIdGap({ image, settings, random }: DecisionContext, topic: string): MetadataRecord[] {
   if (topic !== settings.config.kavkaSchemaRegistryTopic) return []
   const { name } = brokerConfigKeys.kavkaSchemaRegistryReservedIds
   // The source may have skipped IDs in the same way, which its topic does not show.
   const gap = SCHEMA_ID_GAP + random.below(RANDOM_BLOCKS_MAX) * BLOCK_SIZE
-  const ceiling = Number(/\d+$/.exec(clusterOverrides(image).get(name) ?? '')?.[0] ?? 0) + gap
+  const reservation = clusterOverrides(image).get(name) ?? ''
+  const ceiling = Number(/\d+$/.exec(reservation)?.[0] ?? 0) + gap
   return [
     {
       kind: 'config',
       resourceType: ConfigResourceType.BROKER,
       resourceName: '',
       name,
-      value: `linked:${ceiling}:${ceiling}`,
+      value: `linked+${gap}:${ceiling}:${ceiling}`,
     },
   ]
 }
