@@ -1,8 +1,9 @@
 /** Scripted scenarios of a link that copies, on the virtual clock. */
 import { createAcls, createPartitions, deleteTopics } from '@kavka/client'
-import { ApiKey, ErrorCode } from '@kavka/protocol'
+import { ApiKey, batchDeleteHorizonMs, buildBatch, ErrorCode } from '@kavka/protocol'
 import { Position, range, TIERED } from '../tiering/tiered-cluster.ts'
 import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
 
 const BACKED_UP = { properties: { 'kavka.backup.enable': 'true' } }
 const SECURED = {
@@ -10,6 +11,15 @@ const SECURED = {
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:ANONYMOUS',
   },
+}
+
+async function produceBatch(cluster: LinkedCluster, values: readonly (string | null)[]): Promise<void> {
+  const [timestamp, key] = [Math.floor(cluster.client.process.wallMs()), Buffer.from('key')]
+  const records = buildBatch(
+    values.map((value) => ({ timestamp, key, value: value === null ? null : Buffer.from(value) })),
+  )
+  const topicData = [{ name: 'orders', partitionData: [{ index: 0, records }] }]
+  await cluster.succeed('Produce', 12, { acks: -1, timeoutMs: 5_000, topicData })
 }
 
 describe('records', () => {
@@ -203,4 +213,28 @@ test('a new topic arrives after the ACL that denies access to it', () =>
     await source.fill('orders', 1)
     while (!target.hosts.image.topics.byName.has('orders')) await target.sleep(0.1)
     expect(target.hosts.image.acls.byId.size).toBe(1)
+  }))
+
+test('a log start offset inside a batch survives a crash after the failover', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', {})
+    await produceBatch(source, ['first', 'second', 'third'])
+    await source.trim('orders', 2)
+    await target.follow(source, 'orders')
+    await target.link('failover')
+    await target.restart('kill')
+    expect(await target.offsetAt('orders', Position.earliest)).toBe(2)
+  }))
+
+test('a copied tombstone does not expire at the time that the source has set', () =>
+  withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (source, target) => {
+    const horizonIn = async (cluster: LinkedCluster) =>
+      batchDeleteHorizonMs((await cluster.fetch({ orders: 0 }))[0]!.records!, 0)
+    await source.createTopic('orders', { 'cleanup.policy': 'compact' })
+    await produceBatch(source, [null])
+    await source.produce('orders', 6, { key: 'other' })
+    await source.until(async () => (await horizonIn(source)) !== null)
+    await target.follow(source, 'orders')
+    expect(await horizonIn(target)).toBeNull()
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
   }))

@@ -115,7 +115,8 @@ async function readInto(scan: Scan, { log, records: source }: Source, end: numbe
 function timestampAt(buffer: Buffer, at: number, offset: number): number {
   const lastMs = batchMaxTimestamp(buffer, at)
   const hasBase = batchTimestampType(buffer, at) === 'CreateTime' && batchDeleteHorizonMs(buffer, at) === null
-  const firstMs = hasBase ? batchBaseTimestamp(buffer, at) : lastMs
+  // A cluster link leaves a former delete horizon in this field.
+  const firstMs = hasBase ? Math.min(batchBaseTimestamp(buffer, at), lastMs) : lastMs
   const share = (offset - batchBaseOffset(buffer, at)) / Math.max(1, batchLastOffsetDelta(buffer, at))
   return Math.round(firstMs + (lastMs - firstMs) * share)
 }

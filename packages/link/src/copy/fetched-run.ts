@@ -3,6 +3,7 @@ import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import {
   BATCH_HEADER_BYTES,
+  batchAttributes,
   batchBaseOffset,
   batchesIn,
   batchLastOffset,
@@ -10,8 +11,12 @@ import {
   batchMaxTimestamp,
   batchRecordCount,
   batchSizeBytes,
+  DELETE_HORIZON_BIT,
   recordsOf,
+  sealBatchCrc,
+  setAttributes,
   setBaseOffsetAndLeaderEpoch,
+  verifyBatchCrc,
 } from '@kavka/protocol'
 import { emptyBatches } from '@kavka/replication'
 import { isSameRecord } from '../same-record.ts'
@@ -82,6 +87,7 @@ export function stamped(batches: Buffer, position: number, partitionLeaderEpoch:
   for (let at = 0, nextOffset = position; at < batches.length; at += batchSizeBytes(batches, at)) {
     const baseOffset = batchBaseOffset(batches, at)
     setBaseOffsetAndLeaderEpoch(batches, at, baseOffset, partitionLeaderEpoch)
+    clearDeleteHorizon(batches, at)
     const isLast = at + batchSizeBytes(batches, at) === batches.length
     if (baseOffset > nextOffset && baseOffset - nextOffset < FILLED_OFFSETS_MAX && (isLast || !isCompacted)) {
       pieces.push(
@@ -93,6 +99,17 @@ export function stamped(batches: Buffer, position: number, partitionLeaderEpoch:
     nextOffset = batchLastOffset(batches, at) + 1
   }
   return pieces.length === 0 ? batches : Buffer.concat([...pieces, batches.subarray(start)])
+}
+
+/**
+ * Readers of this cluster need all of `delete.retention.ms` to see a tombstone or marker, so the local cleaner sets a
+ * new horizon. A corrupt batch keeps its wrong checksum.
+ */
+function clearDeleteHorizon(batches: Buffer, at: number): void {
+  const attributes = batchAttributes(batches, at)
+  if ((attributes & DELETE_HORIZON_BIT) === 0 || !verifyBatchCrc(batches, at)) return
+  setAttributes(batches, at, attributes & ~DELETE_HORIZON_BIT)
+  sealBatchCrc(batches, at)
 }
 
 /** Returns an offset at which the two batches have different records, or null. */
