@@ -19,7 +19,7 @@ import { judgeBatches } from './link-reader.ts'
 import { LinkWriter } from './link-writer.ts'
 import { eventually, judgeCopies, judgeOwed, judgeReplicas, untilQuiet } from './settled-checks.ts'
 import { Site } from './site.ts'
-import { createTopic, electAcrossCutover, electUnclean, grow, recreate, trim } from './source-steps.ts'
+import { createTopic, electAcrossCutover, electUnclean, grow, moveCompacted, recreate, trim } from './source-steps.ts'
 import { watchLinks } from './stop-checks.ts'
 
 /** Long enough for a tombstone to be written, compacted and removed. */
@@ -132,7 +132,10 @@ export class LinkRun {
         return this.#enqueue(() => (dice[1]! < 0.7 ? electAcrossCutover(operator.target, random, cutOver) : cutOver()))
       }
       case 'reverse':
-        return this.#enqueue(() => operator[kind]())
+        return this.#enqueue(async () => {
+          if (dice[1]! < 0.7) await moveCompacted(operator.source)
+          await operator.reverse()
+        })
       default: {
         const { name, injector } = this.#sites[dice[4]! < 0.5 ? 0 : 1]
         this.#world.note(`next fault in the ${name} cluster`)

@@ -1,5 +1,5 @@
 /** The changes that an operator makes to the topics of the writable cluster. */
-import { createPartitions, createTopics, deleteRecords, deleteTopics } from '@kavka/client'
+import { alterReassignments, createPartitions, createTopics, deleteRecords, deleteTopics } from '@kavka/client'
 import type { Random } from '@kavka/kernel'
 import { pickFrom, pickIfAny } from '../operator/operator-load.ts'
 import { COMPACTED_TOPIC, FRAGILE_TOPIC, LINKED_TOPICS, settingsOfTopic } from './link-load.ts'
@@ -7,6 +7,7 @@ import type { Site } from './site.ts'
 
 const UNCLEAN_ELECTION = 1
 const ELECTION_MS_MAX = 12_000
+const MOVE_MS_MAX = 4_000
 
 export async function createTopic({ cluster: { swarm }, commands }: Site, name: string): Promise<void> {
   const { replicationFactor, nodeCount } = swarm
@@ -38,6 +39,19 @@ export async function trim(site: Site, random: Random): Promise<void> {
   if (id === undefined) return
   const beforeOffset = pickFrom(random, [-1, random.below(site.history.of(id).highWatermark + 1)])
   await site.commands.withClient(`trim ${id.topic}`, (client) => deleteRecords(client, [{ ...id, beforeOffset }]))
+}
+
+/** Replaces the leader of the compacted topic with a new replica, which copies a log that is already compacted. */
+export async function moveCompacted(site: Site): Promise<void> {
+  const { cluster, commands } = site
+  const id = { topic: COMPACTED_TOPIC, partition: 0 }
+  const current = () => cluster.image.topics.byName.get(id.topic)?.partitions[0]
+  const { leader, replicas: before } = current() ?? { replicas: cluster.nodeIds }
+  const spare = cluster.nodeIds.find((one) => !before.includes(one))
+  if (spare === undefined) return
+  const replicas = [spare, ...before.filter((one) => one !== leader)].slice(0, cluster.swarm.replicationFactor)
+  await commands.withClient(`move ${id.topic}`, (client) => alterReassignments(client, [{ ...id, replicas }]))
+  await site.until(() => current()?.leader === spare, MOVE_MS_MAX)
 }
 
 /** A standby's replica misses the last copied records and the cutover, and is then elected. */
