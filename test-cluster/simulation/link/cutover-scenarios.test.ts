@@ -336,6 +336,18 @@ describe('reversal', () => {
       expect(await original.committed('group', 'orders')).toBe(4)
     }))
 
+  test('a group that has moved back and replays old records keeps its commit', () =>
+    withLinkedOrders(3, async (original, standby) => {
+      await standby.link('promote')
+      await standby.produce('orders', 2)
+      await standby.commit('group', 'orders', 5)
+      await original.link('reverse', { from: standby })
+      await original.sleep(SYNC_MS)
+      await commitOffsets(original.kafka, 'group', [{ topic: 'orders', partition: 0, offset: 1, leaderEpoch: 0 }])
+      await original.sleep(SYNC_MS)
+      expect(await original.committed('group', 'orders')).toBe(1)
+    }))
+
   test('it does not rewind below the end of a tier', () =>
     withTwoClusters({}, async (original, standby) => {
       await original.fill('orders', 2, TIERED)

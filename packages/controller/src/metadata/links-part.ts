@@ -107,3 +107,8 @@ export function readOnlyReason({ byId, topics }: Links, topicId: Uuid): string |
     ? `Topic ${topic.name} is read-only, because cluster link ${link} copies it. Use the source cluster, or run \`kavka link promote ${link}\` or \`kavka link failover ${link}\`.`
     : `Topic ${topic.name} is read-only until cluster link ${link} has completed the cutover. See \`kavka link status ${link}\`.`
 }
+
+/** The leader epoch that marks a committed offset as a copy. All local epochs since the link began are above it. */
+export function copyEpochOf({ copyEpoch, firstEpoch }: LinkedPartitionRecord): number {
+  return copyEpoch < 0 ? firstEpoch - 1 : copyEpoch
+}

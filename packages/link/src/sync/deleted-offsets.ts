@@ -1,6 +1,7 @@
 /** Deletes copied offsets that the source no longer has. Users delete a group so that it reads its topics again. */
 import { deleteGroupOffsets, deleteShareGroupOffsets, throwUnlessNone } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
+import { copyEpochOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
@@ -22,8 +23,10 @@ export async function offsetsDeletedInSource(
     const kept = new Set((await theirs()).map(({ topic }) => topic))
     return ours.filter(({ topic }) => !kept.has(topic))
   }
-  const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean =>
-    topics.get(topic)?.partitions.get(partition)?.firstEpoch === leaderEpoch + 1
+  const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean => {
+    const record = topics.get(topic)?.partitions.get(partition)
+    return record !== undefined && copyEpochOf(record) === leaderEpoch
+  }
   // Consumers that assign their own partitions commit without being members.
   if (!ours.every(isCopy)) return []
   const kept = new Set((await theirs()).map(topicPartitionName))

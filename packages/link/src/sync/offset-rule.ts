@@ -6,7 +6,7 @@ export interface OffsetFacts {
   readonly local: CommittedOffset | undefined
   /** No new record would get a lower offset after a failover. It is usually the local high watermark. */
   readonly endOffset: number
-  readonly firstEpoch: number
+  readonly copyEpoch: number
   /** The last local epoch before a reversal, once the link has replaced the group's offsets from that time. */
   readonly formerEpoch?: number
   /** Whether the group has committed another offset in the source since the previous round. */
@@ -16,20 +16,20 @@ export interface OffsetFacts {
 /** A local consumer commits a local leader epoch, or none. */
 export function isLocalCommit({
   local,
-  firstEpoch,
+  copyEpoch,
   formerEpoch = -1,
-}: Pick<OffsetFacts, 'local' | 'firstEpoch' | 'formerEpoch'>): boolean {
-  return local !== undefined && (local.leaderEpoch <= formerEpoch || local.leaderEpoch >= firstEpoch)
+}: Pick<OffsetFacts, 'local' | 'copyEpoch' | 'formerEpoch'>): boolean {
+  return local !== undefined && (local.leaderEpoch <= formerEpoch || local.leaderEpoch > copyEpoch)
 }
 
 /** Returns null if the local offset stays. */
 export function offsetToCommit(facts: OffsetFacts): CommittedOffset | null {
-  const { source, local, endOffset, firstEpoch, hasAdvanced } = facts
+  const { source, local, endOffset, copyEpoch, hasAdvanced } = facts
   const offset = Math.min(source.offset, endOffset)
   // Metadata, such as the stream time of Kafka Streams, describes one offset.
   const metadata = offset === source.offset ? source.metadata : ''
   const isKept = isLocalCommit(facts)
     ? !hasAdvanced || offset <= local!.offset
-    : local?.offset === offset && local.metadata === metadata && local.leaderEpoch === firstEpoch - 1
-  return isKept ? null : { ...source, offset, metadata, leaderEpoch: firstEpoch - 1 }
+    : local?.offset === offset && local.metadata === metadata && local.leaderEpoch === copyEpoch
+  return isKept ? null : { ...source, offset, metadata, leaderEpoch: copyEpoch }
 }

@@ -1,5 +1,6 @@
 /** Copies the committed offsets of groups. */
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
+import { copyEpochOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { LinkGroupStatus, LinkProblem, LinkRecord } from '@kavka/protocol'
@@ -35,7 +36,7 @@ interface Round {
   readonly topics: ReadonlyMap<string, LinkedTopic>
   readonly localGroups: ReadonlyMap<string, ListedGroup>
   readonly unused: UnusedGroups
-  /** The groups and partitions whose copied offset has been among the records from before a reversal. */
+  /** The groups and partitions whose offset from before a reversal has been replaced by a copy. */
   readonly oldOffsets: Ledger<readonly string[]>
   readonly progress: ClusterProgress
   readonly readMs: number
@@ -217,12 +218,12 @@ export class GroupSync {
       const hasAdvanced = isShareGroup(group) || previous.get(name)?.offset !== source.offset
       const isReset = followsBack && source.offset < (locals.get(name)?.offset ?? 0)
       const key = [group.groupId, name]
-      if (source.offset < record.formerEndOffset && !oldOffsets.has(key)) old.push(key)
+      if (record.formerEndOffset > 0 && !oldOffsets.has(key)) old.push(key)
       const facts = {
         source,
         local: isReset ? undefined : locals.get(name),
         endOffset: Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)),
-        firstEpoch: record.firstEpoch,
+        copyEpoch: copyEpochOf(record),
         formerEpoch: oldOffsets.has(key) ? record.formerEpoch : -1,
         hasAdvanced,
       }

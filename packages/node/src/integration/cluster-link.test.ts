@@ -14,6 +14,7 @@ import {
   createAcls,
   createTopics,
   deleteAcls,
+  describeLinkOrigins,
   describeLinks,
   describeQuotas,
   describeShareGroupOffsets,
@@ -202,6 +203,25 @@ test('a deleted group loses its copied offsets, but a source that lacks a linked
     expect.stringContaining('may have lost its data'),
   ])
   expect(new Set(await listAcls(client))).toEqual(new Set([acl('ann'), denial]))
+})
+
+test('a reversal of the source does not reset a group that runs on a second standby', async () => {
+  const [east, west, second] = await Promise.all([start(), start(), start()])
+  const producer = new Producer(east.address)
+  for (const order of ['a', 'b']) await producer.send({ topic: 'orders', value: Buffer.from(order) })
+  await producer.close()
+  const orders = { topic: 'orders', partition: 0 }
+  await commitOffsets(east.client, 'shop', [{ ...orders, offset: 1 }])
+  for (const { client } of [west, second]) {
+    await alterLink(client, 'create', { name, properties: east.properties() })
+    await synchronize(client)
+  }
+  const leaderEpoch = (await describeLinkOrigins(second.client))[0]!.partitions[0]!.firstEpoch
+  await commitOffsets(second.client, 'shop', [{ ...orders, offset: 2, leaderEpoch }])
+  await alterLink(west.client, 'failover', { name })
+  await alterLink(east.client, 'reverse', { name, quietMs: 0, properties: west.properties() })
+  await synchronize(second.client)
+  expect(await fetchCommitted(second.client, 'shop', null)).toMatchObject([{ offset: 2 }])
 })
 
 test('a share group without a start offset gets its settings', async () => {

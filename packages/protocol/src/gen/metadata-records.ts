@@ -1238,6 +1238,7 @@ export interface LinkedPartitionRecord {
   readonly nextOffset: number
   readonly gapEndOffset: number
   readonly earlierEnds: readonly LinkedPartitionRecordEarlierEnd[]
+  readonly copyEpoch: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1281,6 +1282,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         nextOffset: 0,
         gapEndOffset: -1,
         earlierEnds: [],
+        copyEpoch: -1,
       }
     }
 
@@ -1305,6 +1307,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const nextOffset: number = r.int64()
       let gapEndOffset: number = -1
       let earlierEnds: readonly LinkedPartitionRecordEarlierEnd[] = []
+      let copyEpoch: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1315,6 +1318,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             break
           case 1:
             earlierEnds = readLinkedPartitionRecordEarlierEndList(r, v, r.compactArrayCount(13))
+            break
+          case 2:
+            copyEpoch = r.int32()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1343,6 +1349,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           nextOffset,
           gapEndOffset,
           earlierEnds,
+          copyEpoch,
           unknownTags,
         }
       }
@@ -1367,6 +1374,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         nextOffset,
         gapEndOffset,
         earlierEnds,
+        copyEpoch,
       }
     }
 
@@ -1410,10 +1418,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       w.int64(nextOffset)
       const gapEndOffset = x.gapEndOffset ?? -1
       const earlierEnds = x.earlierEnds ?? []
+      const copyEpoch = x.copyEpoch ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
       if (earlierEnds.length !== 0) tags++
+      if (copyEpoch !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1427,6 +1437,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         const start = w.beginTag(1)
         w.unsignedVarint(earlierEnds.length + 1)
         writeLinkedPartitionRecordEarlierEndList(w, earlierEnds, v)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 2)
+      if (copyEpoch !== -1) {
+        const start = w.beginTag(2)
+        w.int32(copyEpoch)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

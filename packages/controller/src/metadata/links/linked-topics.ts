@@ -5,7 +5,7 @@ import { isFollowedSetting } from '../configs/linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
-import { linkedTopicRecord, readOnlyReason } from '../links-part.ts'
+import { copyEpochOf, linkedTopicRecord, readOnlyReason } from '../links-part.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { newPartition, placed } from '../partitions/replica-assignment.ts'
 import type { MetadataRecord } from '../records.ts'
@@ -89,7 +89,7 @@ function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, source
   if (sourceEpoch < record.firstEpoch) return []
   const { leaderEpoch } = image.topics.byId.get(record.topicId)!.partitions[record.partition]!
   const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
-  return changedInEpoch(image, record, { firstEpoch }, firstEpoch)
+  return changedInEpoch(image, record, { firstEpoch, copyEpoch: copyEpochOf(record) }, firstEpoch)
 }
 
 export function decideReversedTopic(
@@ -161,5 +161,6 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     nextOffset: -1,
     gapEndOffset: -1,
     earlierEnds: [],
+    copyEpoch: -1,
   }
 }
