@@ -134,7 +134,7 @@ export class LinkRun {
       case 'reverse':
         return this.#enqueue(async () => {
           if (dice[1]! < 0.7) await moveCompacted(operator.source)
-          await operator.reverse()
+          await operator[kind]()
         })
       default: {
         const { name, injector } = this.#sites[dice[4]! < 0.5 ? 0 : 1]
