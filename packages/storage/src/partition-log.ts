@@ -161,7 +161,7 @@ export interface LogCompaction {
    * tombstones and markers.
    */
   allowRemovalBelow(offset: number): void
-  /** Tells the cleaner that this follower has the successors of all records that were removed before it copied them. */
+  /** Tells the cleaner that this replica has the successors of all records that were removed before it copied them. */
   caughtUp(): void
   /** Called after each completed compaction. One listener. */
   onCleaned(listener: () => void): void

@@ -21,6 +21,8 @@ export function followLink(partition: Partition, image: MetadataImage): void {
   const before = partition.linkOrigin?.nextOffset ?? -1
   partition.linkOrigin = linkOriginOf(image, partition.topicId, partition.partition)
   const nextOffset = partition.linkOrigin?.nextOffset ?? -1
+  if (nextOffset === before || !partition.hasLog) return
   // This cluster's producers may have the same IDs as the source's.
-  if (nextOffset !== before && partition.hasLog) partition.log.forgetProducersBelow(Math.max(0, nextOffset) as Offset)
+  partition.log.forgetProducersBelow(Math.max(0, nextOffset) as Offset)
+  if (nextOffset >= 0 && partition.role === 'leader') partition.log.cleaner.caughtUp()
 }

@@ -38,7 +38,9 @@ function rewind(log: PartitionLog, origin: LinkOrigin): void {
   // A cutover drops only uncommitted copies.
   const reason = cutOffset < 0 || rewindOffset < origin.rewindOffset ? 'link-rewind' : 'divergence'
   if (rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, reason)
-  else if (rewindOffset <= log.logEndOffset) log.truncateTo(rewindOffset as Offset, reason)
+  else if (rewindOffset <= log.logEndOffset || reason === 'link-rewind') log.truncateTo(rewindOffset as Offset, reason)
+  // After a crash during the truncation, the checkpoints still show the removed records.
+  if (reason === 'link-rewind' && log.logEndOffset === rewindOffset) log.repair?.forgetMissingTail()
   // A replica that has compacted further may have emptied its log, so the ISR must confirm all records again.
   if (isRewinding && cutOffset < 0 && log.cleaner.isCompacted) log.updateHighWatermark(log.logStartOffset)
 }

@@ -370,6 +370,7 @@ export class Partition extends PartitionStatus implements PartitionView {
     this.setRole({ kind: 'leader', state })
     // A reversed link gives the offsets of pending writes to the records of its source.
     if (this.readOnlyReason !== null) this.#failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    else log.cleaner.caughtUp()
     this.#tombstones.reset()
     this.reviewTombstones()
     this.#take(state.checkIsr(this.#nowMs()))

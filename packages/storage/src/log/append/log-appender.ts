@@ -55,7 +55,6 @@ export class LogAppender {
       setBaseOffsetAndLeaderEpoch(batch.buffer, batch.position, nextOffset, leaderEpoch)
       nextOffset += batch.lastOffsetDelta + 1
     }
-    log.compaction.caughtUp(firstOffset)
     this.#append(batches, 'cached')
     // The log may have failed during a segment roll. The records would then never become durable.
     const failed = log.unavailable()

@@ -72,3 +72,19 @@ test('a log that was only partly emptied is marked as corrupt', async () => {
   // A log that is empty but still marked as corrupt is re-replicated too.
   expect([...found]).toEqual(['whole, intact', 'part, corrupt', 'empty, corrupt', 'empty, intact'])
 })
+
+test('a rewind that is repeated after a crash finishes emptying the log', async () => {
+  for (let operations = 0, isComplete = false; !isComplete; operations += 4) {
+    const fixture = await killedWhileCleaning()
+    const before = await reopened(fixture)
+    const revive = dieAfter(fixture.fs, operations)
+    before.truncateTo(40 as Offset, 'link-rewind')
+    fixture.kill()
+    revive()
+    const log = await reopened(fixture)
+    isComplete = log.sizeBytes === 0 && log.corruption === null
+    log.truncateTo(40 as Offset, 'link-rewind')
+    expect([log.sizeBytes, log.corruption]).toEqual([0, null])
+    await fixture.close()
+  }
+})

@@ -29,14 +29,16 @@ export class LogTruncation {
     const dropsCommitted = reason === 'link-rewind' || endOffset < log.bounds.committedEndOffset
     // Only committed records replace others, and the inherited end can be above them.
     const replacedEndOffset = Math.max(log.replacedEndOffset, dropsCommitted ? log.compaction.inheritedEndOffset : 0)
-    const isShortened = endOffset < log.logEndOffset
-    if (isShortened) log.guarded(() => this.#truncate(endOffset, reason, replacedEndOffset))
+    if (endOffset < log.logEndOffset) log.guarded(() => this.#truncate(endOffset, reason, replacedEndOffset))
+    // The log had not caught up, or a crash has interrupted an earlier attempt to empty it.
+    else if (reason === 'link-rewind' && log.logEndOffset < replacedEndOffset)
+      this.startAt(log.logStartOffset, log.logStartOffset, reason)
     // A leader that wrote nothing still recorded its epoch at the log end. As a follower it must drop that epoch
     // (KAFKA-10706).
     else log.epochs.dropFrom(endOffset)
     // A transaction that has lost its commit marker may now be aborted, although its records have replaced others.
     const hasReplaced = ({ transactionStartOffset }: ProducerEntry): boolean =>
-      (transactionStartOffset ?? Infinity) < (isShortened ? replacedEndOffset : log.replacedEndOffset)
+      (transactionStartOffset ?? Infinity) < replacedEndOffset
     if (dropsCommitted && log.unavailable() === null && [...log.producers.entries].some(hasReplaced))
       this.startAt(log.logStartOffset, log.logStartOffset, reason)
   }
