@@ -73,7 +73,7 @@ export interface LinkGroupStatus {
   readonly topics: readonly string[]
   /** The source topics with offsets of this group that the link does not have. */
   readonly unlinkedTopics: readonly string[]
-  /** The linked topics in which the source has later offsets, which are not copied while the group has members here. */
+  /** The linked topics in which the source has later offsets, which are not copied because the group has moved. */
   readonly withheldTopics: readonly string[]
 }
 

@@ -345,7 +345,17 @@ describe('reversal', () => {
       await original.sleep(SYNC_MS)
       await commitOffsets(original.kafka, 'group', [{ topic: 'orders', partition: 0, offset: 1, leaderEpoch: 0 }])
       await original.sleep(SYNC_MS)
+      expect((await original.link('promote')).warnings.join()).toContain('later offsets in orders are not copied')
       expect(await original.committed('group', 'orders')).toBe(1)
+    }))
+
+  test('a repetition reports the same records, in case the first response was lost', () =>
+    withLinkedOrders(3, async (original, standby) => {
+      await standby.link('failover')
+      await original.produce('orders', 2)
+      const reverse = async () => (await original.link('reverse', { from: standby })).partitions
+      const rewinds = [{ topic: 'orders', partition: 0, offset: 3, records: 2 }]
+      expect([await reverse(), await reverse()]).toEqual([rewinds, rewinds])
     }))
 
   test('it does not rewind below the end of a tier', () =>

@@ -58,7 +58,7 @@ export function promote(command: Command): Promise<LinkCutover> {
       const affected = withheldTopics.filter((name) => names.has(name))
       if (affected.length > 0)
         warnings.push(
-          `Group ${groupId} has members in this cluster, so its later offsets in ${listed(affected)} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
+          `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${listed(affected)} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
         )
     }
     const partitions = await release(command, link, topics, 'promoted')

@@ -4,7 +4,7 @@ import type { ListedGroup } from '@kavka/client'
 import type { MetadataImage } from '@kavka/controller'
 import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
-import { changeLink, topicsOf } from '../link-metadata.ts'
+import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
@@ -75,8 +75,8 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     warnings.push(`The reversal aborts the open transactions of ${listed([...new Set(aborted)])} in this cluster`)
   if (!request.validateOnly) await Promise.all([entries.adopt(), command.runnerOf(link.linkId).sync('topics')])
   return {
-    partitions: reversed.flatMap(({ partitions }) =>
-      partitions.map(({ topic, partition, offset, records }) => ({ topic, partition, offset, records })),
+    partitions: [...earlierRewinds(image, link), ...reversed.flatMap(({ partitions }) => partitions)].map(
+      ({ topic, partition, offset, records }) => ({ topic, partition, offset, records }),
     ),
     warnings: [
       ...[...planned, ...applied].flatMap(([{ name }, result]) =>
@@ -86,6 +86,19 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
       ...groups.warnings,
     ],
   }
+}
+
+/** The client repeats the command by itself if the runner fails, so an earlier attempt may not have been reported. */
+function earlierRewinds(image: MetadataImage, link: LinkRecord): LinkRewinds['partitions'] {
+  return topicsOf(image, link)
+    .flatMap(partitionsOf)
+    .filter(({ divergedEndOffset }) => divergedEndOffset >= 0)
+    .map(({ topic, partition, formerEndOffset: offset, divergedEndOffset }) => ({
+      topic,
+      partition,
+      offset,
+      records: divergedEndOffset - offset,
+    }))
 }
 
 /** After a return, the other cluster still describes the first cutover. Each link raises the epochs. */

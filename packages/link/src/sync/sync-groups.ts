@@ -204,6 +204,7 @@ export class GroupSync {
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
     const ahead = new Set<string>()
+    const withheld = new Set<string>()
     const old: string[][] = []
     let isMoved = group.offsets.length === 0 && locals.size > 0
     const commits = group.offsets.flatMap((read) => {
@@ -232,12 +233,13 @@ export class GroupSync {
         isMoved = true
       else if (source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(source.topic)
       if (commit === null && facts.local!.offset > source.offset) ahead.add(source.topic)
+      if (commit === null && facts.local!.offset < Math.min(source.offset, facts.endOffset)) withheld.add(source.topic)
       return commit ?? []
     })
     await writeOffsets(client, group, commits)
     await oldOffsets.add(old)
     if (isShareGroup(group) && !isMoved) await copyShareSettings(this.#ports, from.client, group.groupId)
-    return { behind: [...behind], ahead: [...ahead], withheld: [], isMoved }
+    return { behind: [...behind], ahead: [...ahead], withheld: [...withheld], isMoved }
   }
 
   /** Uses the latest metadata, because a failover does not wait for a round. */

@@ -1239,6 +1239,7 @@ export interface LinkedPartitionRecord {
   readonly gapEndOffset: number
   readonly earlierEnds: readonly LinkedPartitionRecordEarlierEnd[]
   readonly copyEpoch: number
+  readonly divergedEndOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1283,6 +1284,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         gapEndOffset: -1,
         earlierEnds: [],
         copyEpoch: -1,
+        divergedEndOffset: -1,
       }
     }
 
@@ -1308,6 +1310,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let gapEndOffset: number = -1
       let earlierEnds: readonly LinkedPartitionRecordEarlierEnd[] = []
       let copyEpoch: number = -1
+      let divergedEndOffset: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1321,6 +1324,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             break
           case 2:
             copyEpoch = r.int32()
+            break
+          case 3:
+            divergedEndOffset = r.int64()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1350,6 +1356,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           gapEndOffset,
           earlierEnds,
           copyEpoch,
+          divergedEndOffset,
           unknownTags,
         }
       }
@@ -1375,6 +1382,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         gapEndOffset,
         earlierEnds,
         copyEpoch,
+        divergedEndOffset,
       }
     }
 
@@ -1419,11 +1427,13 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const gapEndOffset = x.gapEndOffset ?? -1
       const earlierEnds = x.earlierEnds ?? []
       const copyEpoch = x.copyEpoch ?? -1
+      const divergedEndOffset = x.divergedEndOffset ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
       if (earlierEnds.length !== 0) tags++
       if (copyEpoch !== -1) tags++
+      if (divergedEndOffset !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1443,6 +1453,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (copyEpoch !== -1) {
         const start = w.beginTag(2)
         w.int32(copyEpoch)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 3)
+      if (divergedEndOffset !== -1) {
+        const start = w.beginTag(3)
+        w.int64(divergedEndOffset)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

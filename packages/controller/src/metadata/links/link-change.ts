@@ -40,6 +40,8 @@ export interface ReversedTopic {
     /** In this local epoch, both clusters had the same records below `offset`. */
     readonly leaderEpoch: number
     readonly offset: number
+    /** The number of offsets that are set aside. */
+    readonly records: number
     readonly sourceEpoch: number
     /** The source reports the end of the shared records for this epoch, also after it has lost some of them. */
     readonly sharedEpoch: number

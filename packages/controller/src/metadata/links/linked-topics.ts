@@ -112,13 +112,14 @@ export function decideReversedTopic(
   return updated([
     linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId }, 'linked'),
     ...schemaIdGap(context, topic.name),
-    ...partitions.flatMap(({ leaderEpoch, offset, sourceEpoch, sharedEpoch, tombstonesMs }, partition) => {
+    ...partitions.flatMap(({ leaderEpoch, offset, records, sourceEpoch, sharedEpoch, tombstonesMs }, partition) => {
       const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
       const previous = image.links.topics.get(topicId)?.partitions.get(partition) ?? newRecord(topicId, partition)
       const fields = {
         firstEpoch,
         formerEpoch: leaderEpoch,
         formerEndOffset: offset,
+        divergedEndOffset: offset + records,
         earlierEnds: earlierEndsOf(previous, offset),
         rewindEpoch: firstEpoch,
         rewindOffset: offset,
@@ -162,5 +163,6 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     gapEndOffset: -1,
     earlierEnds: [],
     copyEpoch: -1,
+    divergedEndOffset: -1,
   }
 }
