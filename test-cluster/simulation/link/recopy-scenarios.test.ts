@@ -136,6 +136,20 @@ describe('a replica that has copied a compacted log', () => {
       expect(original.filesWith('second').filter((path) => path.includes('-aside/'))).toEqual([])
     }))
 
+  test('keeps its log if it was added after the reversal, and the partition is idle', () =>
+    withTwoClusters({ source }, async (original, standby) => {
+      await createOrders(original, [2])
+      await replaceFirstRecord(original)
+      await standby.follow(original, 'orders')
+      await standby.link('promote')
+      await original.link('reverse', { from: standby })
+      const offsets = await original.consume('orders')
+      original.disconnect(standby)
+      await moveTo(original, 3)
+      await original.link('failover')
+      expect(await original.consume('orders')).toEqual(offsets)
+    }))
+
   test('gets the keys back whose later records its source has lost', () =>
     withTwoClusters({ source }, async (original, standby) => {
       await createOrders(original, [2, 3])

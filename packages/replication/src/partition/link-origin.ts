@@ -23,7 +23,7 @@ export function linkOriginOf(image: MetadataImage, topicId: Uuid, partition: num
   return { ...former, startOffset: 0, rewindEpoch: -1, cutOffset, nextOffset: -1, readOnlyReason: null }
 }
 
-/** Call it before the replica takes its role in a leader epoch. */
+/** Call it before the replica takes its role in a leader epoch. An idle replica repeats its rewind in each one. */
 export function applyLinkBounds(log: PartitionLog, origin: LinkOrigin): void {
   const { rewindEpoch, isRewinding, startOffset, cutOffset } = origin
   // An empty log has no epoch. After the rewind, only a follower can have missed it, and its leader resets it.
@@ -40,7 +40,7 @@ function rewind(log: PartitionLog, origin: LinkOrigin): void {
   if (rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, reason)
   else if (rewindOffset <= log.logEndOffset || reason === 'link-rewind') log.truncateTo(rewindOffset as Offset, reason)
   // After a crash during the truncation, the checkpoints still show the removed records.
-  if (reason === 'link-rewind' && log.logEndOffset === rewindOffset) log.repair?.forgetMissingTail()
+  if (isRewinding && cutOffset < 0 && log.logEndOffset === rewindOffset) log.repair?.forgetMissingTail()
   // A replica that has compacted further may have emptied its log, so the ISR must confirm all records again.
   if (isRewinding && cutOffset < 0 && log.cleaner.isCompacted) log.updateHighWatermark(log.logStartOffset)
 }

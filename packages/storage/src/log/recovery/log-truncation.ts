@@ -27,10 +27,12 @@ export class LogTruncation {
   truncateTo(endOffset: number, reason: TruncationReason): void {
     const log = this.#log
     const dropsCommitted = reason === 'link-rewind' || endOffset < log.bounds.committedEndOffset
+    if (dropsCommitted && endOffset < log.logEndOffset)
+      log.guarded(() => log.compaction.boundInheritedEnd(log.logEndOffset))
     // Only committed records replace others, and the inherited end can be above them.
-    const replacedEndOffset = Math.max(log.replacedEndOffset, dropsCommitted ? log.compaction.inheritedEndOffset : 0)
+    const replacedEndOffset = dropsCommitted ? log.compaction.knownReplacedEndOffset : log.replacedEndOffset
     if (endOffset < log.logEndOffset) log.guarded(() => this.#truncate(endOffset, reason, replacedEndOffset))
-    // The log had not caught up, or a crash has interrupted an earlier attempt to empty it.
+    // A crash has interrupted an earlier attempt to empty the log.
     else if (reason === 'link-rewind' && log.logEndOffset < replacedEndOffset)
       this.startAt(log.logStartOffset, log.logStartOffset, reason)
     // A leader that wrote nothing still recorded its epoch at the log end. As a follower it must drop that epoch

@@ -74,6 +74,18 @@ export class CompactionProgress {
     if (this.#inheritedEndOffset === UNKNOWN_END) this.#inheritedEndOffset = logEndOffset
   }
 
+  /** Call it before committed records are truncated. After a crash, the shorter log shows that it lacks successors. */
+  boundInheritedEnd(logEndOffset: number): void {
+    if (this.#inheritedEndOffset === 0) return
+    this.#inheritedEndOffset = Math.min(this.#inheritedEndOffset, logEndOffset)
+    this.#record()
+  }
+
+  /** An unknown end does not count, because a complete log that a link still copies has one too. */
+  get knownReplacedEndOffset(): number {
+    return Math.max(this.#replacedEndOffset, this.#inheritedEndOffset === UNKNOWN_END ? 0 : this.#inheritedEndOffset)
+  }
+
   passStarted(endOffset: number): void {
     this.#replacedEndOffset = Math.max(this.#replacedEndOffset, endOffset)
   }
