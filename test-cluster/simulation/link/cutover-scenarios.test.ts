@@ -358,6 +358,22 @@ describe('reversal', () => {
       expect([await reverse(), await reverse()]).toEqual([rewinds, rewinds])
     }))
 
+  test('a partition stops if it reopens a transaction whose records are in a tier', () =>
+    withTwoClusters({}, async (original, standby) => {
+      await original.createTopic('orders', { 'remote.storage.enable': 'true' })
+      const end = await original.beginTransaction('orders', 'spanning')
+      await original.produce('orders', 9)
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await end(true)
+      await original.until(() => original.chunkOffsets().length > 0)
+      await original.sleep(SYNC_MS)
+      await original.link('reverse', { from: standby })
+      expect(await original.untilStopped('orders')).toMatchObject({ choices: ['recopy', 'retry'] })
+      await original.link('resolve', { choice: 'recopy' })
+      await original.untilEqual(standby, 'orders')
+    }))
+
   test('it does not rewind below the end of a tier', () =>
     withTwoClusters({}, async (original, standby) => {
       await original.fill('orders', 2, TIERED)

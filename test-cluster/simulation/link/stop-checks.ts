@@ -51,7 +51,9 @@ export function watchLinks(target: Site, source: Site): void {
     const isGone = !source.cluster.image.topics.byId.has(topic.sourceTopicId)
     const transactionOffset = Number(/transaction that starts at offset (\d+)/.exec(stopMessage)?.[1])
     const causes = {
-      truncated: lineage.hadUncleanElection || (record.formerEpoch >= 0 && transactionOffset < lineage.trimmedOffset),
+      truncated:
+        lineage.hadUncleanElection ||
+        (record.formerEpoch >= 0 && transactionOffset < Math.max(lineage.trimmedOffset, tierEnd ?? 0)),
       recreated: isGone,
       deleted: isGone,
       expired: lineage.trimmedOffset > highWatermark,

@@ -1,6 +1,8 @@
 /** Checks that the source still continues a partition's log, before any batch is appended. */
 import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
+import { tierOf } from '@kavka/controller'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import { openTransactionsOf } from '@kavka/replication'
 import { commonEnd, epochBefore } from '../source/source-epochs.ts'
 import type { EpochEnd } from '../source/source-epochs.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
@@ -13,6 +15,12 @@ const UNLISTED_EPOCHS_MAX = 1_000
 const RECREATED_PATIENCE_MS = 5_000
 
 export async function findRoute(led: LedPartition, topic: SourceTopic | undefined): Promise<void> {
+  const reopenedOffset = reopenedInTier(led)
+  if (reopenedOffset !== undefined)
+    return led.stop(
+      'truncated',
+      `A rewind has reopened the transaction that starts at offset ${reopenedOffset}, but tiered storage has uploaded its records with their former outcome`,
+    )
   if (topic === undefined || topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     return led.suspect('deleted', 'The topic no longer exists in the source', PATIENCE_MS)
   if (topic.errorCode !== ErrorCode.NONE) return failWith(led, topic.errorCode)
@@ -39,6 +47,15 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
     emptySinceMs: null,
     emptyEnd: null,
   }
+}
+
+/** Uploads stay below the last stable offset, so only a rewind can remove the marker of uploaded records. */
+function reopenedInTier({ ports, record, view }: LedPartition): number | undefined {
+  const tier = record.isRewinding ? tierOf(ports.image(), record.topicId)?.partitions.get(record.partition) : undefined
+  if (tier === undefined) return undefined
+  return openTransactionsOf(view.log)
+    .map(({ currentTransactionStartOffset }) => currentTransactionStartOffset)
+    .find((offset) => offset < tier.endOffset)
 }
 
 /** `end` is absent if the source does not support OffsetForLeaderEpoch. */
