@@ -62,7 +62,7 @@ export function linkEpochEnd(origin: LinkOrigin | null, epoch: number, log: Part
   return Math.min(reversedEnd(origin, epoch), cutOffset < 0 ? Infinity : cutOffset, isKnown ? own.endOffset : Infinity)
 }
 
-/** `rewindEpoch` has completed the cutover. A later epoch starts below the cut only if its leader lacked copied records. */
+/** `rewindEpoch` has completed the cutover. A later epoch starts below the cut only if its leader lacked records. */
 function copiedEnd({ cutOffset, gapEndOffset, nextOffset, rewindEpoch }: LinkOrigin, log: PartitionLog): number {
   const kept = nextOffset < 0 ? null : log.endOffsetForEpoch(rewindEpoch as LeaderEpoch)
   return Math.min(Math.max(cutOffset, gapEndOffset), kept?.endOffset ?? Infinity)

@@ -37,7 +37,7 @@ export class CompactionProgress {
     return this.#replacedEndOffset
   }
 
-  /** Like `replacedEndOffset`, for records that a leader or the source of a link had removed before they were copied. */
+  /** Like `replacedEndOffset`, for records that a leader or the source of a link had removed before the copy. */
   get inheritedEndOffset(): number {
     return this.#inheritedEndOffset
   }
