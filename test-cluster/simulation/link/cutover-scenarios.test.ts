@@ -358,7 +358,7 @@ describe('reversal', () => {
       expect([await reverse(), await reverse()]).toEqual([rewinds, rewinds])
     }))
 
-  test('a partition stops if it reopens a transaction whose records are in a tier', () =>
+  test('it does not reopen a transaction whose records are in a tier', () =>
     withTwoClusters({}, async (original, standby) => {
       await original.createTopic('orders', { 'remote.storage.enable': 'true' })
       const end = await original.beginTransaction('orders', 'spanning')
@@ -368,10 +368,9 @@ describe('reversal', () => {
       await end(true)
       await original.until(() => original.chunkOffsets().length > 0)
       await original.sleep(SYNC_MS)
-      await original.link('reverse', { from: standby })
-      expect(await original.untilStopped('orders')).toMatchObject({ choices: ['recopy', 'retry'] })
-      await original.link('resolve', { choice: 'recopy' })
-      await original.untilEqual(standby, 'orders')
+      const { warnings } = await original.link('reverse', { from: standby })
+      expect(warnings.join()).toContain('The failover aborted the transaction that starts at offset 0 of partition 0')
+      expect(await original.consume('orders')).toEqual(range(0, 10))
     }))
 
   test('it does not rewind below the end of a tier', () =>

@@ -203,3 +203,27 @@ test.each(['recopy', 'retry'] as const)('a partition that has lost copied record
     expect(await target.consume('orders')).toHaveLength(choice === 'recopy' ? 6 : 5)
   }),
 )
+
+test('a partition stops again if a rewind reopens a transaction whose records are in a tier', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    // Node 1 receives the requests of the producer, so it must become the coordinator.
+    await source.succeed('FindCoordinator', 3, { key: 'spanning', keyType: 1 })
+    for (const id of [2, 3]) await source.hosts.stop(id as NodeId, 'clean')
+    await source.heal()
+    await source.createTopic('orders', {}, [2, 3])
+    const end = await source.beginTransaction('orders', 'spanning')
+    await source.produce('orders', 9)
+    await source.hosts.stop(3 as NodeId, 'clean')
+    await end(true)
+    const configs = [{ name: 'remote.storage.enable', value: 'true' }]
+    await target.follow(source, 'orders', { replicationFactor: 1, configs })
+    await target.until(() => target.chunkOffsets().length > 0)
+    await source.electUnclean('orders', 3)
+    await target.untilStopped('orders')
+    await target.link('resolve', { choice: 'rewind' })
+    await target.sleep(SYNC_MS)
+    expect(await target.untilStopped('orders')).toMatchObject({
+      message: expect.stringContaining('reopened the transaction that starts at offset 0'),
+      choices: ['recopy', 'retry'],
+    })
+  }))

@@ -56,6 +56,15 @@ export function readBatches(source: PartitionSource, offset: number, options: Re
   return read(source, offset, options, (data) => fetchedBatches(source.partition, data, offset))
 }
 
+/** Returns the first offsets of the aborted transactions that overlap the batch at `offset`. */
+export async function abortedTransactionsAt(source: PartitionSource, offset: number): Promise<number[]> {
+  const { aborted } = await read(source, offset, { isolation: 'read_committed', bytesMax: 1 }, (data) => ({
+    nextOffset: fetchedBatches(source.partition, data, offset).nextOffset,
+    aborted: data.abortedTransactions ?? [],
+  }))
+  return aborted.map(({ firstOffset }) => firstOffset)
+}
+
 /**
  * A fetch below the end of the log is empty while the broker reads from remote storage or lacks response memory. Only
  * the offsets in the response therefore show the end, and any other empty fetch is repeated.

@@ -1,5 +1,6 @@
 /** Finds the last offset that each partition of a local topic shares with its promoted or failed-over copy. */
-import { offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
+import { abortedTransactionsAt, leaderSource, offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
 import { readOnlyReason, rewindFloorOf } from '@kavka/controller'
 import type { ReversedTopic, TopicImage } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
@@ -19,6 +20,7 @@ const COPY_AGAIN = 'Delete the topic in this cluster, which moves it to the tras
 
 export async function planOf(
   ports: LinkPorts,
+  sourceClient: KafkaClient,
   { id, name, partitions }: TopicImage,
   source: SourceTopic,
   origin: LinkOrigin | undefined,
@@ -39,10 +41,7 @@ export async function planOf(
     const copied = origin.partitions[partition] ?? { firstEpoch: 0, cutOffset: 0, tombstonesMs: -1, sourceEpochs: [] }
     const target = { topic: name, partition }
     const offset = Math.min(ends[partition]!, await sharedEnd(ports, target, leaderEpoch, copied))
-    if (offset < rewindFloorOf(ports.image(), id, partition))
-      throw invalid(
-        `Partition ${partition} diverges at offset ${offset}, among records that were uploaded or restored. ${COPY_AGAIN}`,
-      )
+    await refuseUploaded(sourceClient, target, offset, rewindFloorOf(ports.image(), id, partition))
     planned.push({
       ...target,
       leaderEpoch,
@@ -54,6 +53,20 @@ export async function planOf(
     })
   }
   return { kind: 'reverse', name, topicId: id, sourceTopicId: source.topicId, partitions: planned }
+}
+
+/** Uploaded records cannot be replaced, and neither can the outcomes of their transactions. */
+async function refuseUploaded(source: KafkaClient, target: TopicPartition, offset: number, floor: number) {
+  if (offset < floor)
+    throw invalid(
+      `Partition ${target.partition} diverges at offset ${offset}, among records that were uploaded or restored. ${COPY_AGAIN}`,
+    )
+  const aborted = floor === 0 ? [] : await abortedTransactionsAt(leaderSource(source, target), offset)
+  const firstOffset = aborted.find((one) => one < floor)
+  if (firstOffset !== undefined)
+    throw invalid(
+      `The failover aborted the transaction that starts at offset ${firstOffset} of partition ${target.partition}, but its records were uploaded with the outcome that it has here. ${COPY_AGAIN}`,
+    )
 }
 
 /** This cluster may have lost and replaced records below the cut, in the same disaster that caused the failover. */
