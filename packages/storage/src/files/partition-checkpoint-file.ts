@@ -1,6 +1,6 @@
 /** A checkpoint file with one value per partition. It is read once at startup and replaced atomically. */
 import { failure, success } from '@kavka/kernel'
-import type { FileSystem, Result } from '@kavka/kernel'
+import type { FileSystem, Logger, Result } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import { formatPartitionValues, hasChecksumEntry, parsePartitionValues } from './checkpoint-text.ts'
 import type { ParseValue, PartitionValue } from './checkpoint-text.ts'
@@ -39,6 +39,14 @@ export class PartitionCheckpointFile<T extends string | number> {
     return success(
       new Map(parsed.value.map(({ topicPartition, value }) => [topicPartitionName(topicPartition), value])),
     )
+  }
+
+  /** A corrupt checkpoint is treated as empty, which only makes recovery check more data. */
+  readOrEmpty(logger: Logger): Map<string, T> {
+    const read = this.read()
+    if (read.ok) return new Map(read.value)
+    logger.error({}, read.error)
+    return new Map()
   }
 
   /** The file is durable when this returns. */

@@ -165,7 +165,7 @@ export class LogCleaner {
     const startedMs = scheduler.monotonicMs()
     const problem = this.#roomProblem(job, store)
     if (problem !== null) return this.#setAside(log, problem)
-    await store.checkpointReplacedOffsets()
+    await store.compaction.writeInBackground('replacedEndOffset')
     // A concurrent `stop` found no running pass to cancel and is waiting for this one.
     if (this.#isStopped) return log.cleaner.end(null)
     this.#runner ??= createRunner()
@@ -194,7 +194,9 @@ export class LogCleaner {
         },
         'Cleaned a log',
       )
-      await store.checkpointCleanedOffsets().catch((error: unknown) => store.directory.fail(error))
+      await store.compaction
+        .writeInBackground('cleanedEndOffset')
+        .catch((error: unknown) => store.directory.fail(error))
     } else if (outcome.kind === 'stopped' || !isValid) {
       log.cleaner.end(null)
     } else if (outcome.kind === 'corrupt') {

@@ -1,5 +1,5 @@
 /** The manager's view of one log directory: its lock, identity, checkpoint files and logs. */
-import { failure, makeDirectoryDurably, replaceFileDurably, success } from '@kavka/kernel'
+import { makeDirectoryDurably, success } from '@kavka/kernel'
 import type { FileSystem, Logger, Random, Result } from '@kavka/kernel'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
@@ -8,10 +8,10 @@ import type { PartitionValue } from '../files/checkpoint-text.ts'
 import { hasCleanShutdown, readBrokerEpoch, UNCLEAN_BROKER_EPOCH } from '../files/clean-shutdown.ts'
 import { lockDirectory, wasKilledSinceBoot } from '../files/directory-lock.ts'
 import type { LockPorts } from '../files/directory-lock.ts'
-import { uuidText } from '../files/log-directory-names.ts'
-import { formatMetaProperties, META_PROPERTIES_FILE, parseMetaProperties } from '../files/meta-properties.ts'
 import { PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
+import { CompactionCheckpoints } from './compaction-checkpoints.ts'
 import { DepartedNames } from './departed-names.ts'
+import { identify } from './directory-identity.ts'
 import type { LogManagerOptions, UnsavedBounds } from './log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import { LogDirectory } from '../log-directory.ts'
@@ -77,13 +77,7 @@ export class LogDirectoryStore {
   readonly recoveryPoints: Map<string, Offset>
   readonly logStartOffsets: Map<string, Offset>
   readonly topicIds: ReadonlyMap<string, Uuid>
-  /** The offset up to which each log is compacted. */
-  readonly cleanedOffsets: Map<string, Offset>
-  /** The `replacedEndOffset` of each log (see `CompactionProgress`). */
-  readonly replacedOffsets: Map<string, Offset>
-  readonly inheritedOffsets: Map<string, Offset>
-  /** The offset up to which all replicas of each partition are compacted. */
-  readonly cleanedByAllOffsets: Map<string, Offset>
+  readonly compaction: CompactionCheckpoints
   /** The values read at startup. */
   readonly highWatermarks: Map<string, Offset>
   /** The high watermarks of logs whose directories were missing at startup. */
@@ -99,13 +93,6 @@ export class LogDirectoryStore {
   #isClosing = false
   /** A backup of the topic IDs in case a `partition.metadata` file is corrupt. Kafka ignores this file. */
   readonly #topicIdFile: PartitionCheckpointFile<Uuid>
-  readonly #cleanedFile: PartitionCheckpointFile<Offset>
-  /** Written before a cleaning changes a log. Kafka has no such file. */
-  readonly #replacedFile: PartitionCheckpointFile<Offset>
-  /** Kafka has no such file. */
-  readonly #cleanedByAllFile: PartitionCheckpointFile<Offset>
-  /** Kafka has no such file. */
-  readonly #inheritedFile: PartitionCheckpointFile<Offset>
   readonly #unlock: () => void
   readonly #unsaved: UnsavedBounds
 
@@ -126,20 +113,11 @@ export class LogDirectoryStore {
     this.#highWatermarkFile = new PartitionCheckpointFile(`${path}/replication-offset-checkpoint`, parseOffset, { fs })
     this.#logStartFile = new PartitionCheckpointFile(`${path}/log-start-offset-checkpoint`, parseOffset, { fs })
     this.#topicIdFile = new PartitionCheckpointFile(`${path}/topic-id-checkpoint`, parseTopicId, { fs })
-    this.#cleanedFile = new PartitionCheckpointFile(`${path}/cleaner-offset-checkpoint`, parseOffset, { fs })
-    this.#replacedFile = new PartitionCheckpointFile(`${path}/replaced-offset-checkpoint`, parseOffset, { fs })
-    this.#cleanedByAllFile = new PartitionCheckpointFile(`${path}/cleaned-by-all-offset-checkpoint`, parseOffset, {
-      fs,
-    })
-    this.#inheritedFile = new PartitionCheckpointFile(`${path}/inherited-offset-checkpoint`, parseOffset, { fs })
-    this.inheritedOffsets = readOrEmpty(this.#inheritedFile, logger)
-    this.cleanedByAllOffsets = readOrEmpty(this.#cleanedByAllFile, logger)
-    this.cleanedOffsets = readOrEmpty(this.#cleanedFile, logger)
-    this.replacedOffsets = readOrEmpty(this.#replacedFile, logger)
-    this.recoveryPoints = readOrEmpty(this.#recoveryPointFile, logger)
-    this.highWatermarks = readOrEmpty(this.#highWatermarkFile, logger)
-    this.logStartOffsets = readOrEmpty(this.#logStartFile, logger)
-    this.topicIds = readOrEmpty(this.#topicIdFile, logger)
+    this.compaction = new CompactionCheckpoints(path, this.logs, { fs, logger })
+    this.recoveryPoints = this.#recoveryPointFile.readOrEmpty(logger)
+    this.highWatermarks = this.#highWatermarkFile.readOrEmpty(logger)
+    this.logStartOffsets = this.#logStartFile.readOrEmpty(logger)
+    this.topicIds = this.#topicIdFile.readOrEmpty(logger)
     this.shutdown = hasCleanShutdown(fs, path) ? 'clean' : 'unclean'
     this.#previousBrokerEpoch = readBrokerEpoch(fs, path)
   }
@@ -228,22 +206,6 @@ export class LogDirectoryStore {
     return this.#nextLogStartWrite
   }
 
-  checkpointCleanedOffsets(): Promise<void> {
-    return this.#cleanedFile.replaceInBackground(this.#cleanedEnds())
-  }
-
-  checkpointReplacedOffsets(): Promise<void> {
-    return this.#replacedFile.replaceInBackground(this.#replacedEnds())
-  }
-
-  /** Writes the compaction checkpoints whose older values are safe after a crash. */
-  async checkpointCompaction(): Promise<void> {
-    const ends = this.#cleanedByAllEnds()
-    if (ends.length > 0) await this.#cleanedByAllFile.replaceInBackground(ends)
-    const inherited = this.#inheritedEnds()
-    if (inherited.length > 0) await this.#inheritedFile.replaceInBackground(inherited)
-  }
-
   get isCheckpointing(): boolean {
     return this.#checkpointing !== null
   }
@@ -259,7 +221,7 @@ export class LogDirectoryStore {
     this.#topicIdFile.replace(this.#topicIds())
     this.#recoveryPointFile.replace(this.#entries((log) => log.takeRecoveryPoint()))
     this.recordBounds()
-    this.recordCleanedOffsets()
+    this.compaction.writeAll()
   }
 
   /** Durably adds a log that is moving here to the checkpoint files. */
@@ -271,7 +233,7 @@ export class LogDirectoryStore {
       if (this.#departed.mayInclude(name)) return this.forgetDeparted(name)
       this.recordRecoveryPoints()
       this.recordBounds()
-      this.recordCleanedOffsets()
+      this.compaction.writeAll()
     } catch (error) {
       this.release(log)
       this.directory.fail(error)
@@ -303,7 +265,7 @@ export class LogDirectoryStore {
       if (highWatermark > 0 && !found.has(name)) this.#vanished.set(name, highWatermark)
     if (this.#vanished.size > 0 || [...this.logs].some((log) => log.needsRecovery))
       this.#previousBrokerEpoch = UNCLEAN_BROKER_EPOCH
-    const ofCleaner = [this.cleanedOffsets, this.replacedOffsets, this.inheritedOffsets, this.cleanedByAllOffsets]
+    const ofCleaner = this.compaction.all.map(({ stored }) => stored)
     for (const file of [this.recoveryPoints, this.highWatermarks, this.logStartOffsets, this.topicIds, ...ofCleaner]) {
       for (const name of file.keys()) if (!found.has(name)) this.noteDeparted(name)
     }
@@ -318,7 +280,7 @@ export class LogDirectoryStore {
     this.recordRecoveryPoints()
     this.recordBounds()
     this.#topicIdFile.replace(this.#topicIds())
-    this.recordCleanedOffsets()
+    this.compaction.writeAll()
     this.#departed.clear()
   }
 
@@ -347,10 +309,7 @@ export class LogDirectoryStore {
       recoveryPoint: this.recoveryPoints.get(name) ?? 0,
       logStartOffset: this.logStartOffsets.get(name) ?? 0,
       highWatermark: this.highWatermarks.get(name) ?? 0,
-      cleanedEndOffset: this.cleanedOffsets.get(name) ?? null,
-      replacedEndOffset: this.replacedOffsets.get(name) ?? 0,
-      inheritedEndOffset: this.inheritedOffsets.get(name) ?? 0,
-      cleanedByAllOffset: this.cleanedByAllOffsets.get(name) ?? 0,
+      ...this.compaction.storedOf(name),
     }
   }
 
@@ -394,37 +353,6 @@ export class LogDirectoryStore {
     this.#logStartFile.replace(this.#movedStarts())
   }
 
-  /** Synchronously and durably writes the compaction checkpoints. They are not created until they are needed. */
-  recordCleanedOffsets(): void {
-    const files = [
-      [this.#cleanedByAllFile, this.#cleanedByAllEnds()],
-      [this.#cleanedFile, this.#cleanedEnds()],
-      [this.#replacedFile, this.#replacedEnds()],
-      [this.#inheritedFile, this.#inheritedEnds()],
-    ] as const
-    for (const [file, ends] of files) {
-      if (ends.length > 0 || file.exists) file.replace(ends)
-    }
-  }
-
-  #cleanedByAllEnds(): PartitionValue<Offset>[] {
-    return this.#entries((log) => log.cleaner.cleanedByAllOffset as Offset).filter(({ value }) => value > 0)
-  }
-
-  #replacedEnds(): PartitionValue<Offset>[] {
-    return this.#entries((log) => log.cleaner.replacedEndOffset as Offset).filter(({ value }) => value > 0)
-  }
-
-  #inheritedEnds(): PartitionValue<Offset>[] {
-    return this.#entries((log) => log.cleaner.inheritedEndOffset as Offset).filter(({ value }) => value > 0)
-  }
-
-  #cleanedEnds(): PartitionValue<Offset>[] {
-    return [...this.logs].flatMap(({ topicPartition, cleaner: { cleanedEndOffset } }) => {
-      return cleanedEndOffset === null ? [] : [{ topicPartition, value: cleanedEndOffset as Offset }]
-    })
-  }
-
   #topicIds(): PartitionValue<Uuid>[] {
     return this.#entries((log) => log.topicId).filter(({ value }) => value !== ZERO_UUID)
   }
@@ -439,45 +367,4 @@ function uncleanableOf(logs: Iterable<DiskLog>): readonly UncleanableLog[] {
     const problem = cleaner.isCompacted ? cleaner.problem : null
     return problem === null ? [] : [{ topicPartition, sizeBytes, problem }]
   })
-}
-
-/** Returns the directory ID, and writes one for a new directory. Rejects a directory of another cluster or node. */
-function identify(path: string, options: LogManagerOptions, { fs, random }: StorePorts): Result<Uuid, string> {
-  const file = `${path}/${META_PROPERTIES_FILE}`
-  const newId = uuidText(random.bytes(16))
-  const { clusterId, nodeId } = options
-  if (!fs.exists(file)) {
-    replaceFileDurably(fs, file, formatMetaProperties({ clusterId, nodeId, directoryId: newId }))
-    return success(newId)
-  }
-  const parsed = parseMetaProperties(fs.readFile(file).toString('utf8'))
-  if (!parsed.ok) return failure(`${file} cannot be used: ${parsed.error}`)
-  const found = parsed.value
-  if (found.clusterId !== clusterId) return failure(clusterIdMismatch(file, found.clusterId, clusterId))
-  if (found.nodeId !== nodeId) return failure(`${file} belongs to node ${found.nodeId}, this node is ${nodeId}`)
-  if (found.directoryId !== null) return success(found.directoryId)
-  replaceFileDurably(fs, file, formatMetaProperties({ clusterId, nodeId, directoryId: newId }))
-  return success(newId)
-}
-
-/**
- * If the cluster ID is not configured, it is derived from the voter list. After a controller address changes, the
- * directory therefore appears to belong to another cluster. The same happens if a typo in the list is fixed after a
- * node's first start.
- */
-function clusterIdMismatch(file: string, found: string, clusterId: string): string {
-  return (
-    `${file} belongs to cluster ${found}, but this node is in cluster ${clusterId}. Compare controller.quorum.voters and the ` +
-    `cluster.id in meta.properties with those of a working node. If only addresses have changed, set kavka.cluster.id=${found} on every node. To add or remove ` +
-    `controllers, use \`kavka quorum\` instead of editing the list. If, and only if, the other nodes run as cluster ${clusterId} and \`kavka topic list\` shows your topics there, this node was first started ` +
-    'with different voters: move its directory away, keep it, and restart the node. Otherwise restore the former controller.quorum.voters'
-  )
-}
-
-/** A corrupt checkpoint is treated as empty, which only makes recovery check more data. */
-function readOrEmpty<T extends string | number>(file: PartitionCheckpointFile<T>, logger: Logger): Map<string, T> {
-  const read = file.read()
-  if (read.ok) return new Map(read.value)
-  logger.error({}, read.error)
-  return new Map()
 }

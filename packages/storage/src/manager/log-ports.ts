@@ -65,7 +65,7 @@ export function createLogPorts(
       await store.checkpointLogStartOffsets().catch((error: unknown) => store.directory.fail(error))
       return store.directory.state === 'online'
     },
-    recordCleanedOffsets: () => store.recordCleanedOffsets(),
+    recordCleanedOffsets: () => store.compaction.writeAll(),
   })
   return new Map(stores.map((store) => [store, portsOf(store)]))
 }

@@ -51,7 +51,7 @@ export function startUpkeep(
       scheduler,
       options.highWatermarkCheckpointIntervalMs,
       onStores(async (store) => {
-        await Promise.all([store.checkpointHighWatermarks(), store.checkpointCompaction()])
+        await Promise.all([store.checkpointHighWatermarks(), store.compaction.writePeriodic()])
       }),
     ),
     every(

@@ -132,7 +132,7 @@ export class TrashBin {
     this.#deps.fs.syncDirectory(this.store.directory.path)
     this.store.recordRecoveryPoints()
     this.store.recordBounds()
-    this.store.recordCleanedOffsets()
+    this.store.compaction.writeAll()
     this.#write(topicId, left)
   }
 

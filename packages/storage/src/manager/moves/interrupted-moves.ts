@@ -112,10 +112,9 @@ function complete(
     ['recovery-point-offset-checkpoint', store.recoveryPoints, checkpoint.recoveryPoint],
     ['replication-offset-checkpoint', store.highWatermarks, checkpoint.highWatermark],
     ['log-start-offset-checkpoint', store.logStartOffsets, checkpoint.logStartOffset],
-    ['cleaner-offset-checkpoint', store.cleanedOffsets, checkpoint.cleanedEndOffset],
-    ['replaced-offset-checkpoint', store.replacedOffsets, checkpoint.replacedEndOffset],
-    ['inherited-offset-checkpoint', store.inheritedOffsets, checkpoint.inheritedEndOffset ?? null],
-    ['cleaned-by-all-offset-checkpoint', store.cleanedByAllOffsets, checkpoint.cleanedByAllOffset],
+    ...store.compaction.all.map(
+      ({ fileName, stored, field }) => [fileName, stored, checkpoint[field] ?? null] as const,
+    ),
   ] as const
   for (const [file, values, value] of entries) {
     if (value === null) values.delete(name)
