@@ -52,6 +52,8 @@ export interface PartitionHistory {
   readonly rewinds: { readonly epoch: number; readonly offset: number }[]
   /** The highest one of any leader since the last rewind. */
   highWatermark: number
+  /** The latest leader epoch that has raised it. */
+  highWatermarkEpoch?: number
   /** The offsets between the uploaded records and the latest `skip`. */
   tierGap?: { readonly start: number; readonly end: number }
 }
@@ -96,7 +98,8 @@ export class LinkHistory {
       if (!isLinked()) lineage.trimmedOffset = Math.max(lineage.trimmedOffset, log.logStartOffset)
       return result
     }
-    const { appendAsLeader, updateHighWatermark, advanceLogStartOffset, applyRetention } = log as ManagedLog
+    const { appendAsLeader, appendAsFollower, updateHighWatermark, advanceLogStartOffset, applyRetention } =
+      log as ManagedLog
     Object.assign(log, {
       appendAsLeader: (...args) => {
         cluster.world.judge('X3 LinkedTopicIsReadOnly', !isLinked(), { nodeId, ...topicPartition, origin: args[2] })
@@ -108,11 +111,24 @@ export class LinkHistory {
           for (const batch of storedBatchesOf(Buffer.from(args[0]))) history().uncommitted.add(batch)
         return outcome
       },
+      appendAsFollower: (...args) => {
+        const { highWatermark, highWatermarkEpoch = 0, lineage } = history()
+        const view = node?.replicas?.partition(topicPartition)
+        const { logEndOffset } = log
+        if (view?.role === 'leader' && view.leaderEpoch >= highWatermarkEpoch && !lineage.hadUncleanElection)
+          cluster.world.judge('P6 NoCommittedLoss', logEndOffset >= highWatermark, {
+            nodeId,
+            logEndOffset,
+            highWatermark,
+          })
+        return appendAsFollower.apply(log, args)
+      },
       updateHighWatermark: (highWatermark) => {
         updateHighWatermark.call(log, highWatermark)
         const view = node?.replicas?.partition(topicPartition)
-        if (view?.role === 'leader' && view.leaderEpoch >= (history().rewinds.at(-1)?.epoch ?? 0))
-          history().highWatermark = Math.max(history().highWatermark, highWatermark)
+        const isCurrent = view?.role === 'leader' && view.leaderEpoch >= (history().rewinds.at(-1)?.epoch ?? 0)
+        if (isCurrent && highWatermark > history().highWatermark)
+          Object.assign(history(), { highWatermark, highWatermarkEpoch: view.leaderEpoch })
         commitBelow(history(), log, highWatermark)
       },
       advanceLogStartOffset: (startOffset) => noteStart(advanceLogStartOffset.call(log, startOffset)),

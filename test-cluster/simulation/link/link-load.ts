@@ -19,6 +19,7 @@ export const LINKED_TOPICS: readonly string[] = [PLAIN_TOPIC, COMPACTED_TOPIC, E
 const disturbances = [
   ...(['link-cut', 'link-clog', 'link-reset', 'link-pause'] as const),
   ...(['source-trim', 'source-grow', 'source-recreate', 'source-unclean'] as const),
+  'standby-move',
 ] as const
 
 /** `settle` heals both clusters and compares them. */
@@ -45,7 +46,7 @@ export interface LinkLoad {
 const FOCUSES = {
   none: { topics: LINKED_TOPICS, steps: [] },
   retention: { topics: [PLAIN_TOPIC, EXPIRING_TOPIC], steps: ['source-trim'] },
-  compaction: { topics: [COMPACTED_TOPIC], steps: ['link-pause', 'link-cut'] },
+  compaction: { topics: [COMPACTED_TOPIC], steps: ['link-pause', 'link-cut', 'standby-move'] },
   elections: { topics: [FRAGILE_TOPIC], steps: ['source-unclean', 'source-unclean', 'source-unclean'] },
 } as const
 
@@ -53,7 +54,8 @@ export function withLink(chosen: SwarmOptions, random: Random): SwarmOptions {
   const pick = <T>(...values: readonly T[]): T => pickFrom(random, values)
   const focus = pick<keyof typeof FOCUSES>('none', 'retention', 'compaction', 'elections')
   const size = (nodeCount: number = pick(1, 2, 3, 3, 3)): Size => {
-    const replicationFactor = Math.min(nodeCount, pick(2, 3))
+    // A topic can move only if a node has no replica of it.
+    const replicationFactor = Math.min(nodeCount, focus === 'compaction' ? pick(2, 2, 2, 3) : pick(2, 3))
     const minIsr = Math.min(replicationFactor, pick(1, 2))
     return { nodeCount, voterCount: nodeCount < 3 ? 1 : pick(1, 3), replicationFactor, minIsr }
   }

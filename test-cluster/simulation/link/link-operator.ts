@@ -13,6 +13,8 @@ import type { Site } from './site.ts'
 const PROMOTIONS_MAX = 3
 /** A topic was created, deleted or enlarged around the failover, or its diverged records are in a tier. */
 const IRREVERSIBLE = /promoted or failed-over copy|Add the missing ones|does not have it|were uploaded/
+/** A running producer keeps opening transactions on the read-only topics, so each repetition can abort one. */
+const ABORTED = /aborts the open transactions/
 const WAIT_MS = 6_000
 
 export class LinkOperator {
@@ -106,7 +108,7 @@ export class LinkOperator {
         // The producers keep running, which only the quiet period would refuse.
         const result = await this.#run('reverse', { ...this.#scope(), excludePattern, quietMs: 0 })
         this.#error = result?.warnings.join() ?? this.#error
-        isDone = (result?.warnings ?? [this.#error]).every((text) => IRREVERSIBLE.test(text))
+        isDone = (result?.warnings ?? [this.#error]).every((text) => IRREVERSIBLE.test(text) || ABORTED.test(text))
       },
     )
     if (this.isLinked) this.target.cluster.world.probes.hit('link: reversed')

@@ -124,12 +124,17 @@ export class LinkRun {
         return this.#begin(kind, () =>
           SOURCE_STEPS[kind](operator.state === 'ended' ? operator.target : operator.source, random),
         )
+      case 'standby-move':
+        return this.#begin(kind, () => moveCompacted(operator.target))
       case 'resolve':
         return this.#begin(kind, () => operator.resolve(random))
       case 'promote':
       case 'failover': {
         const cutOver = (): Promise<void> => operator[kind](random)
-        return this.#enqueue(() => (dice[1]! < 0.7 ? electAcrossCutover(operator.target, random, cutOver) : cutOver()))
+        return this.#enqueue(async () => {
+          await (dice[1]! < 0.7 ? electAcrossCutover(operator.target, random, cutOver) : cutOver())
+          this.#idle(dice[2]! < 0.2 ? this.#sites : dice[2]! < 0.4 ? [operator.target] : [])
+        })
       }
       case 'reverse':
         return this.#enqueue(async () => {
@@ -142,6 +147,12 @@ export class LinkRun {
         injector.schedule([{ ...step, atMs: 0 } as PlannedFault])
       }
     }
+  }
+
+  /** New records would hide some faults, because they replace lost keys and give each log the latest leader epoch. */
+  #idle(sites: readonly Site[]): void {
+    for (const { writeStops } of this.#sites) writeStops.delete('idle')
+    for (const { writeStops } of sites) writeStops.add('idle')
   }
 
   #begin(kind: string, step: () => Promise<unknown>): void {

@@ -23,7 +23,7 @@ export class Site {
   readonly client: Client
   readonly commands: Commands
   /** The producers wait while this set has an entry. */
-  readonly writeStops = new Set<'settle' | 'promote'>()
+  readonly writeStops = new Set<'settle' | 'promote' | 'idle'>()
   /** True from the moment when the operator prepares a link to this cluster until its cutover. */
   isStandby = false
   #nextAddress = 101

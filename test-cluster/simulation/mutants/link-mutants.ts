@@ -60,6 +60,22 @@ export const linkMutants: readonly Mutant[] = [
     replace: 'false',
   },
   {
+    name: 'a link rewinds a log that has copied compacted records',
+    seed: 10_000_000_026,
+    takes: 'reverse',
+    file: 'packages/storage/src/log/recovery/log-truncation.ts',
+    find: 'dropsCommitted ? log.compaction.knownReplacedEndOffset : log.replacedEndOffset',
+    replace: 'log.replacedEndOffset',
+  },
+  {
+    name: 'a link empties an idle replica in each leader epoch',
+    seed: 10_000_000_166,
+    takes: 'reverse',
+    file: 'packages/storage/src/log/state/compaction-progress.ts',
+    find: 'this.#inheritedEndOffset === UNKNOWN_END ? 0 : this.#inheritedEndOffset',
+    replace: 'this.#inheritedEndOffset',
+  },
+  {
     name: 'a link erases diverged records',
     seed: 10_000_000_007,
     takes: 'reverse',
