@@ -19,7 +19,7 @@ export const LINKED_TOPICS: readonly string[] = [PLAIN_TOPIC, COMPACTED_TOPIC, E
 const disturbances = [
   ...(['link-cut', 'link-clog', 'link-reset', 'link-pause'] as const),
   ...(['source-trim', 'source-grow', 'source-recreate', 'source-unclean'] as const),
-  'standby-move',
+  ...(['standby-move', 'standby-unclean'] as const),
 ] as const
 
 /** `settle` heals both clusters and compares them. */

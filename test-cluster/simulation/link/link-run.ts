@@ -19,7 +19,16 @@ import { judgeBatches } from './link-reader.ts'
 import { LinkWriter } from './link-writer.ts'
 import { eventually, judgeCopies, judgeOwed, judgeReplicas, untilQuiet } from './settled-checks.ts'
 import { Site } from './site.ts'
-import { createTopic, electAcrossCutover, electUnclean, grow, moveCompacted, recreate, trim } from './source-steps.ts'
+import {
+  createTopic,
+  electAcrossCutover,
+  electStale,
+  electUnclean,
+  grow,
+  moveCompacted,
+  recreate,
+  trim,
+} from './source-steps.ts'
 import { watchLinks } from './stop-checks.ts'
 
 /** Long enough for a tombstone to be written, compacted and removed. */
@@ -126,6 +135,8 @@ export class LinkRun {
         )
       case 'standby-move':
         return this.#begin(kind, () => moveCompacted(operator.target))
+      case 'standby-unclean':
+        return this.#begin(kind, () => electStale(operator.target, random))
       case 'resolve':
         return this.#begin(kind, () => operator.resolve(random))
       case 'promote':

@@ -56,20 +56,34 @@ export async function moveCompacted(site: Site): Promise<void> {
 
 /** A standby's replica misses the last copied records and the cutover, and is then elected. */
 export async function electAcrossCutover(site: Site, random: Random, cutOver: () => Promise<void>): Promise<void> {
-  const replicas = site.cluster.image.topics.byName.get(FRAGILE_TOPIC)?.partitions[0]!.replicas
   let isCutOver = false
   const once = (): Promise<void> => (isCutOver ? Promise.resolve() : ((isCutOver = true), cutOver()))
-  // The leader must be able to commit alone.
-  if (replicas?.length === 2 && site.cluster.swarm.minIsr === 1) await electUnclean(site, random, once)
+  if (commitsAlone(site, FRAGILE_TOPIC)) await electUnclean(site, random, FRAGILE_TOPIC, once)
   await once()
 }
 
+/** A standby's replica is elected after an absence in which the source can remove tombstones. */
+export async function electStale(site: Site, random: Random): Promise<void> {
+  const linked = site.linkedTopics.map(({ name }) => name).filter((name) => commitsAlone(site, name))
+  const name = pickIfAny(random, linked)
+  if (name !== undefined) await electUnclean(site, random, name, () => site.sleep(ELECTION_MS_MAX * random.unit()))
+}
+
+function commitsAlone({ cluster }: Site, name: string): boolean {
+  return cluster.image.topics.byName.get(name)?.partitions[0]!.replicas.length === 2 && cluster.swarm.minIsr === 1
+}
+
 /** Stops a follower, lets the leader commit records alone, runs `meanwhile`, and then elects the follower. */
-export async function electUnclean(site: Site, random: Random, meanwhile?: () => Promise<void>): Promise<void> {
+export async function electUnclean(
+  site: Site,
+  random: Random,
+  name = FRAGILE_TOPIC,
+  meanwhile?: () => Promise<void>,
+): Promise<void> {
   const { cluster, injector, history, commands } = site
   const { processes, world, voterIds } = cluster
-  const topic = cluster.image.topics.byName.get(FRAGILE_TOPIC)
-  if (topic === undefined) return createTopic(site, FRAGILE_TOPIC)
+  const topic = cluster.image.topics.byName.get(name)
+  if (topic === undefined) return createTopic(site, name)
   const { leader, replicas } = topic.partitions[0]!
   const follower = replicas.find((id) => id !== leader)
   const mayBreak = (): boolean => !injector.mustBeQuiet
@@ -89,7 +103,7 @@ export async function electUnclean(site: Site, random: Random, meanwhile?: () =>
     cluster.node(follower)?.isServing === true
   if (await site.until(isDue, ELECTION_MS_MAX)) {
     partition.lineage.hadUncleanElection = true
-    const body = { electionType: UNCLEAN_ELECTION, topicPartitions: [{ topic: FRAGILE_TOPIC, partitions: [0] }] }
+    const body = { electionType: UNCLEAN_ELECTION, topicPartitions: [{ topic: name, partitions: [0] }] }
     world.probes.hit('unclean election requested')
     await commands.withClient('unclean election', (client) => client.toController('ElectLeaders', body))
   }

@@ -57,7 +57,9 @@ export function watchLinks(target: Site, source: Site): void {
       recreated: isGone,
       deleted: isGone,
       expired: lineage.trimmedOffset > highWatermark,
-      tombstones: topic.name === COMPACTED_TOPIC && cluster.swarm.link!.deleteRetentionMs !== null,
+      tombstones:
+        topic.name === COMPACTED_TOPIC &&
+        (cluster.swarm.link!.deleteRetentionMs !== null || lineage.hadUncleanElection),
     }
     const reason = stopReason as keyof typeof causes
     world.probes.hit(`link: stopped as ${reason}`)

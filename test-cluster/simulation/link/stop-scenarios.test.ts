@@ -1,5 +1,5 @@
 /** Each reason for which a linked partition stops, with each choice of the operator. */
-import { deleteTopics, KafkaClient } from '@kavka/client'
+import { alterReassignments, deleteTopics, KafkaClient } from '@kavka/client'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
 import { filesIn } from '../operator/disk-copies.ts'
@@ -227,3 +227,20 @@ test('a partition stops again if a rewind reopens a transaction whose records ar
       choices: ['recopy', 'retry'],
     })
   }))
+
+test('a partition stops if a replica that has missed an expired tombstone wins an unclean election', () =>
+  withTwoClusters(
+    { source: { properties: { 'log.cleaner.backoff.ms': '500' } }, target: { nodeCount: 3 } },
+    async (source, target) => {
+      await source.fill('orders', 1, { ...COMPACTED, 'delete.retention.ms': '30000' })
+      await source.produce('orders', 1, { key: GONE })
+      await target.follow(source, 'orders', { replicationFactor: 2 })
+      await alterReassignments(target.kafka, [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
+      await target.sleep(SYNC_MS)
+      await target.hosts.stop(3 as NodeId, 'clean')
+      await causes.tombstones(source)
+      await target.untilCopied(source, 'orders')
+      await target.electUnclean('orders', 3)
+      expect(await target.untilStopped('orders')).toMatchObject({ reason: 'tombstones' })
+    },
+  ))

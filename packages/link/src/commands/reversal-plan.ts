@@ -50,6 +50,7 @@ export async function planOf(
       sourceEpoch: source.partitions[partition]!.leaderEpoch,
       sharedEpoch: copied.firstEpoch - 1,
       tombstonesMs: copied.tombstonesMs,
+      tombstonesOffset: copied.cutOffset,
     })
   }
   return { kind: 'reverse', name, topicId: id, sourceTopicId: source.topicId, partitions: planned }

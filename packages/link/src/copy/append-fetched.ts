@@ -50,8 +50,13 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (record.isRewinding && view.highWatermark > Math.max(record.rewindOffset, record.startOffset))
     await led.update({ isRewinding: false })
   else if (startOffset > view.records.startOffset) await followStart(led, startOffset)
-  else if (led.tombstonesMs - led.record.tombstonesMs > Math.max(CHECKPOINT_MS_MIN, led.deleteRetentionMs / 4))
-    await led.update({ tombstonesMs: led.tombstonesMs })
+  else if (isCheckpointDue(led)) await led.update(led.tombstonesUpdate)
+}
+
+/** After a loss or a rewind, the next leader cannot use the stored time, so it is replaced as soon as possible. */
+function isCheckpointDue({ tombstonesMs, record, position, deleteRetentionMs }: LedPartition): boolean {
+  const intervalMs = position < record.tombstonesOffset ? 0 : Math.max(CHECKPOINT_MS_MIN, deleteRetentionMs / 4)
+  return tombstonesMs - record.tombstonesMs > intervalMs
 }
 
 /** A reversal reopens the transactions that span the cut. The failover has aborted only those whose records it had. */
@@ -100,7 +105,7 @@ async function append(led: LedPartition, run: FetchedRun, sourceEnd: number): Pr
   if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, sourceEnd).then(() => false)
   if (
     run.epochs !== led.record.sourceEpochs &&
-    !(await led.update({ sourceEpochs: run.epochs, tombstonesMs: led.tombstonesMs }))
+    !(await led.update({ sourceEpochs: run.epochs, ...led.tombstonesUpdate }))
   )
     return false
   if (!led.isCopying || led.position !== position) return false
@@ -125,7 +130,11 @@ function mayHideTombstone(
 }
 
 function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> {
-  const message = `The source has compacted offsets from ${led.position} on while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs}). Tombstones and transaction markers may be missing`
+  const cause =
+    led.tombstonesMs < 0
+      ? 'and the copy has gone back to that offset after a loss of records or a rewind'
+      : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs})`
+  const message = `The source has compacted offsets from ${led.position} on ${cause}. Tombstones and transaction markers may be missing`
   return led.stop('tombstones', message, sourceEnd)
 }
 

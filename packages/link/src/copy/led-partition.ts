@@ -104,8 +104,21 @@ export class LedPartition {
     return Math.min(localMs, this.sourceRetention.valueMs)
   }
 
+  /** The log lacks no tombstone that was written before this time. -1 after it has lost or rewound copied records. */
   get tombstonesMs(): number {
-    return Math.floor(Math.max(this.record.tombstonesMs, this.emptyMs, this.lag.completeMs ?? -1))
+    const { record, position, view } = this
+    const isShorter = position < record.tombstonesOffset && view.log.cleaner.isCompacted
+    return Math.max(isShorter ? -1 : record.tombstonesMs, this.#observedMs)
+  }
+
+  /** The fields that pass this leader's knowledge on, if it is newer than the stored one. */
+  get tombstonesUpdate(): PartitionUpdate['fields'] {
+    const tombstonesMs = this.#observedMs
+    return tombstonesMs > this.record.tombstonesMs ? { tombstonesMs, tombstonesOffset: this.view.highWatermark } : {}
+  }
+
+  get #observedMs(): number {
+    return Math.floor(Math.max(this.emptyMs, this.lag.completeMs ?? -1))
   }
 
   /** Runs one step at a time, so that two updates never have the same version. A step that finds another is dropped. */

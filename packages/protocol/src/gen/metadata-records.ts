@@ -1240,6 +1240,7 @@ export interface LinkedPartitionRecord {
   readonly earlierEnds: readonly LinkedPartitionRecordEarlierEnd[]
   readonly copyEpoch: number
   readonly divergedEndOffset: number
+  readonly tombstonesOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1285,6 +1286,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         earlierEnds: [],
         copyEpoch: -1,
         divergedEndOffset: -1,
+        tombstonesOffset: 0,
       }
     }
 
@@ -1311,6 +1313,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let earlierEnds: readonly LinkedPartitionRecordEarlierEnd[] = []
       let copyEpoch: number = -1
       let divergedEndOffset: number = -1
+      let tombstonesOffset: number = 0
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1327,6 +1330,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             break
           case 3:
             divergedEndOffset = r.int64()
+            break
+          case 4:
+            tombstonesOffset = r.int64()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1357,6 +1363,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           earlierEnds,
           copyEpoch,
           divergedEndOffset,
+          tombstonesOffset,
           unknownTags,
         }
       }
@@ -1383,6 +1390,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         earlierEnds,
         copyEpoch,
         divergedEndOffset,
+        tombstonesOffset,
       }
     }
 
@@ -1428,12 +1436,14 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const earlierEnds = x.earlierEnds ?? []
       const copyEpoch = x.copyEpoch ?? -1
       const divergedEndOffset = x.divergedEndOffset ?? -1
+      const tombstonesOffset = x.tombstonesOffset ?? 0
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
       if (earlierEnds.length !== 0) tags++
       if (copyEpoch !== -1) tags++
       if (divergedEndOffset !== -1) tags++
+      if (tombstonesOffset !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1459,6 +1469,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (divergedEndOffset !== -1) {
         const start = w.beginTag(3)
         w.int64(divergedEndOffset)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 4)
+      if (tombstonesOffset !== 0) {
+        const start = w.beginTag(4)
+        w.int64(tombstonesOffset)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

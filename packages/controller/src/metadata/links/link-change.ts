@@ -46,6 +46,7 @@ export interface ReversedTopic {
     /** The source reports the end of the shared records for this epoch, also after it has lost some of them. */
     readonly sharedEpoch: number
     readonly tombstonesMs: number
+    readonly tombstonesOffset: number
   }[]
 }
 

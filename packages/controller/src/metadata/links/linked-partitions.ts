@@ -102,6 +102,8 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
     rewindEpoch: epoch,
     rewindOffset: offset,
     isRewinding: true,
+    // The source's new records can be older than the rewound ones.
+    tombstonesOffset: Number.MAX_SAFE_INTEGER,
     startOffset: Math.min(record.startOffset, offset),
     formerEndOffset: Math.min(record.formerEndOffset, offset),
     sourceEpochs: record.sourceEpochs.filter(({ startOffset }) => startOffset < offset),

@@ -112,7 +112,8 @@ export function decideReversedTopic(
   return updated([
     linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId }, 'linked'),
     ...schemaIdGap(context, topic.name),
-    ...partitions.flatMap(({ leaderEpoch, offset, records, sourceEpoch, sharedEpoch, tombstonesMs }, partition) => {
+    ...partitions.flatMap((planned, partition) => {
+      const { leaderEpoch, offset, records, sourceEpoch, sharedEpoch, tombstonesMs, tombstonesOffset } = planned
       const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
       const previous = image.links.topics.get(topicId)?.partitions.get(partition) ?? newRecord(topicId, partition)
       const fields = {
@@ -126,6 +127,7 @@ export function decideReversedTopic(
         isRewinding: true,
         sourceEpochs: offset > 0 ? [{ epoch: sharedEpoch, startOffset: 0 }] : [],
         tombstonesMs,
+        tombstonesOffset,
       }
       return changedInEpoch(image, { ...newRecord(topicId, partition), version: previous.version }, fields, firstEpoch)
     }),
@@ -156,6 +158,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     isRewinding: false,
     sourceEpochs: [],
     tombstonesMs: -1,
+    tombstonesOffset: 0,
     acceptedOffset: -1,
     ...NOT_STOPPED,
     cutOffset: -1,
