@@ -195,6 +195,8 @@ export interface PartitionView {
   readonly readOnlyReason: string | null
   /** Set if a cluster link copies the partition, or has done so. */
   readonly linkOrigin: { readonly cutOffset: number; readonly nextOffset: number } | null
+  /** True while a link's rewind has left the partition with fewer committed records than it must keep. */
+  readonly awaitsRecopy: boolean
   /** True on a leader whose high watermark covers everything that earlier leaders have committed. */
   readonly knowsCommitted: boolean
   /** On a leader: appends batches that already have their offsets and this leader's epoch. */

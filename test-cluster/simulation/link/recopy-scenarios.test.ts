@@ -2,6 +2,7 @@
 import { alterReassignments } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
+import { recordsIn } from '../backup/backed-up-cluster.ts'
 import { offsetsIn } from '../tiering/tiered-cluster.ts'
 import { withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -10,7 +11,8 @@ import type { LinkedCluster } from './linked-cluster.ts'
 function withEmptiedLog(
   scenario: (original: LinkedCluster, standby: LinkedCluster, reconnect: () => void) => Promise<void>,
 ): Promise<void> {
-  return withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
+  const properties = { 'log.cleaner.backoff.ms': '500', 'kavka.backup.enable': 'true' }
+  return withTwoClusters({ source: { properties } }, async (original, standby) => {
     await original.createTopic('orders', { 'cleanup.policy': 'compact,delete' })
     for (const key of ['account', 'second', 'third']) await original.produce('orders', 1, { key })
     await original.commit('group', 'orders', 3)
@@ -29,6 +31,16 @@ function withEmptiedLog(
 function recordOf({ hosts }: LinkedCluster) {
   return [...hosts.image.links.topics.values()][0]!.partitions.get(0)!
 }
+
+test('no restore point is created until a compacted partition is copied again', () =>
+  withEmptiedLog(async (original, _standby, reconnect) => {
+    const point = original.createPoint()
+    await original.until(async () =>
+      JSON.stringify((await original.status()).problems).includes('orders-0 lacks records'),
+    )
+    reconnect()
+    expect(recordsIn(await point, 'orders').map(({ key }) => key)).toEqual(['account', 'second', 'third'])
+  }))
 
 describe('a failover before a compacted partition is copied again', () => {
   test('gives new records the offsets that a running group expects', () =>

@@ -150,9 +150,14 @@ class Session implements UploadSession {
     const waiting =
       this.#transactionLogs.find(({ partition }) => !isTransactionLogLoaded(partition)) ??
       partitions.find((one) => replicas.partition(one)?.knowsCommitted !== true)
-    if (waiting === undefined) return DONE
+    if (waiting !== undefined)
+      return problem(
+        `Partition ${topicPartitionName(waiting)} is not ready on its leader, broker ${nodeId}. Run \`kavka cluster health\``,
+      )
+    const partial = partitions.find((one) => replicas.partition(one)!.awaitsRecopy)
+    if (partial === undefined) return DONE
     return problem(
-      `Partition ${topicPartitionName(waiting)} is not ready on its leader, broker ${nodeId}. Run \`kavka cluster health\``,
+      `Partition ${topicPartitionName(partial)} lacks records that its cluster link must copy again after a rewind. Run \`kavka link list\``,
     )
   }
 

@@ -75,6 +75,12 @@ export abstract class PartitionStatus {
     return this.linkOrigin?.readOnlyReason ?? null
   }
 
+  get awaitsRecopy(): boolean {
+    if (this.linkOrigin?.readOnlyReason == null) return false
+    const { isRewinding, rewindOffset, gapEndOffset } = this.linkOrigin
+    return this.log.highWatermark < Math.max(isRewinding ? rewindOffset : 0, gapEndOffset)
+  }
+
   /** Returns the end offset of a leader epoch that clients know from another cluster, or null for any other epoch. */
   foreignEpochEnd(epoch: number): number | null {
     return sourceEpochEnd(this.backupOrigin, epoch) ?? linkEpochEnd(this.linkOrigin, epoch, this.log)
