@@ -40,6 +40,11 @@ export function topicsOf({ links, topics }: MetadataImage, { linkId }: Pick<Link
     .toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }
 
+/** The topics that `recopy` has moved to the trash. A name can occur several times. */
+export function discardedTopicsOf({ links }: MetadataImage, { linkId }: Pick<LinkRecord, 'linkId'>): LinkedTopic[] {
+  return [...links.topics.values()].filter((topic) => topic.linkId === linkId && topic.state === 'discarded')
+}
+
 export function partitionsOf({ name, partitions }: LinkedTopic): NamedPartition[] {
   return Array.from({ length: partitions.size }, (_, partition) => ({ ...partitions.get(partition)!, topic: name }))
 }

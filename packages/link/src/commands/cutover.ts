@@ -6,7 +6,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { gapEndOf } from '../copy/release.ts'
-import { changeLink, partitionsOf } from '../link-metadata.ts'
+import { changeLink, discardedTopicsOf, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
@@ -83,7 +83,18 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       .map(stopText),
   ]
   const partitions = await release(command, link, topics, 'failed-over')
-  return { obstacles: [], warnings: shortened([...unfinishedRecopies(topics, partitions), ...warnings]), partitions }
+  const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
+  return { obstacles: [], warnings: shortened([...unfinished, ...warnings]), partitions }
+}
+
+function formerCopies({ ports }: Command, link: LinkRecord, partitions: LinkCutover['partitions']): string[] {
+  const behind = new Set(partitions.filter(({ missingRecords }) => missingRecords !== 0).map(({ topic }) => topic))
+  const names = new Set(discardedTopicsOf(ports.image(), link).flatMap(({ name }) => (behind.has(name) ? name : [])))
+  return names.size === 0
+    ? []
+    : [
+        `The trash has former copies of these topics, which may have records that are missing now: ${listed([...names])}`,
+      ]
 }
 
 function unfinishedRecopies(topics: readonly LinkedTopic[], partitions: LinkCutover['partitions']): string[] {

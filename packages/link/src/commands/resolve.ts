@@ -3,6 +3,7 @@ import { groupBy } from '@kavka/client'
 import { LINK_CHOICES } from '@kavka/protocol'
 import type { LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf } from '../link-metadata.ts'
+import { withSource } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
@@ -31,13 +32,16 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'rewind') await rewindGroups(command, rewinds)
   // A running consumer would keep its position in the new topic.
   const replaced = selectedTopics(command, link).filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
-  if (choice === 'recopy')
+  if (choice === 'recopy') {
+    // Without the source, the stopped copy may be the only one.
+    await withSource(ports, link, (source) => source.reach())
     await idleGroups(
       command,
       replaced
         .flatMap(partitionsOf)
         .map(({ topic, partition }) => ({ topic, partition, offset: 0, records: Infinity })),
     )
+  }
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
     const partitions = records.map(({ partition, version }) => ({ partition, version }))
     await changeLink(ports, link.linkId, {
@@ -49,5 +53,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     })
     command.changed(`stop of topic ${records[0]!.topic} in cluster link ${link.name} resolved with ${choice}`)
   }
+  if (choice === 'recopy' && link.state === 'active' && !request.validateOnly)
+    await command.runnerOf(link.linkId).sync('topics')
   return { partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })) }
 }

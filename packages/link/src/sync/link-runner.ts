@@ -1,8 +1,9 @@
 /** The runner's periodic work for one version of a link. Only new topics wait for another subject. */
 import { BrokerError } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
-import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
+import type { LinkProblem, LinkRecord, LinkSync, Uuid } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
+import { discardedTopicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
 import { Source } from '../source/source.ts'
@@ -34,6 +35,8 @@ export class LinkRunner {
     ]),
   )
   #missingUsers: readonly string[] | null = null
+  /** The discarded topics that a round has copied again, or found missing in the source. */
+  #replaced: ReadonlySet<Uuid> = new Set()
   #isClosed = false
 
   constructor(ports: LinkPorts, link: LinkRecord) {
@@ -51,7 +54,7 @@ export class LinkRunner {
       groups: groups.map(({ behind: _behind, ahead: _ahead, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
       missingUsers: this.#missingUsers,
-      problems: problems.filter((one) => one.subject !== 'source' || one === unreachable),
+      problems: [...this.#absentTopics(), ...problems.filter((one) => one.subject !== 'source' || one === unreachable)],
     }
   }
 
@@ -87,6 +90,23 @@ export class LinkRunner {
     this.source.close()
   }
 
+  #absentTopics(): LinkProblem[] {
+    const image = this.#ports.image()
+    const names = discardedTopicsOf(image, this.link)
+      .filter(({ topicId, name }) => !this.#replaced.has(topicId) && !image.topics.byName.has(name))
+      .map(({ name }) => name)
+    const message = 'It is not copied again yet. `kavka topic restore` returns the former copy from the trash'
+    return [...new Set(names)].map((name) => ({ subject: 'topics', name, message }))
+  }
+
+  async #syncTopics(): Promise<LinkProblem[]> {
+    const discarded = discardedTopicsOf(this.#ports.image(), this.link)
+    const problems = await syncTopics(this.#ports, this.link, this.source, () => this.sync('acls'))
+    const failed = new Set(problems.map(({ name }) => name))
+    this.#replaced = new Set(discarded.filter(({ name }) => !failed.has(name)).map(({ topicId }) => topicId))
+    return problems
+  }
+
   async #problemsOf(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
     const reached = await attempt(() => this.source.reach())
     if (!reached.ok) return [{ subject: 'source', name: null, message: reached.error.message }]
@@ -99,7 +119,7 @@ export class LinkRunner {
 
   async #round(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
     const { link, source } = this
-    if (subject === 'topics') return syncTopics(this.#ports, link, source, () => this.sync('acls'))
+    if (subject === 'topics') return this.#syncTopics()
     if (subject === 'groups') return this.groups.run(link, source, promoting)
     if (subject === 'quotas') return syncQuotas(this.#ports, link, source)
     const users = await attempt(() => missingUsersOf(this.#ports, source.client))
