@@ -244,3 +244,44 @@ test('a partition stops if a replica that has missed an expired tombstone wins a
       expect(await target.untilStopped('orders')).toMatchObject({ reason: 'tombstones' })
     },
   ))
+
+test('a partition stops if the source raises delete.retention.ms after it has removed a tombstone', () =>
+  withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (source, target) => {
+    await source.fill('orders', 1, COMPACTED)
+    await source.produce('orders', 1, { key: GONE })
+    await target.follow(source, 'orders')
+    await target.link('pause')
+    await causes.tombstones(source)
+    for (const valueMs of [3_600_000, 172_800_000]) {
+      await source.configure('orders', { 'delete.retention.ms': String(valueMs) })
+      await target.link('resume')
+      await target.sleep(SYNC_MS)
+    }
+    expect((await target.untilStopped('orders')).message).toContain('delete.retention.ms (3000)')
+  }))
+
+describe('a source that fails around a recopy', () => {
+  test('before it, the choice is refused', () =>
+    withStop('expired', async (source, target) => {
+      target.disconnect(source)
+      await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('source')
+      expect(await target.consume('orders')).toEqual([0, 1])
+    }))
+
+  test('before the new topic exists, the status and the failover name the former copy', () =>
+    withStop('expired', async (source, target) => {
+      await target.link('pause')
+      await target.link('resolve', { choice: 'recopy' })
+      target.disconnect(source)
+      expect((await target.linkStatus()).sync!.problems).toMatchObject([{ name: 'orders' }])
+      expect((await target.link('failover')).warnings.join()).toContain('Topic orders: It is not copied again yet')
+    }))
+
+  test('before the records have arrived, the failover names the former copy', () =>
+    withStop('expired', async (source, target) => {
+      await target.link('resolve', { choice: 'recopy' })
+      target.disconnect(source)
+      await target.restart('clean')
+      expect((await target.link('failover')).warnings[0]).toMatch(/former copies.*orders/)
+    }))
+})

@@ -78,12 +78,16 @@ export const linksPart: ImagePart<
   },
 }
 
+type TopicIdentity = Pick<LinkedTopicRecord, 'topicId' | 'name' | 'linkId' | 'sourceClusterId' | 'sourceTopicId'>
+
 export function linkedTopicRecord(
-  { topicId, name, linkId, sourceClusterId, sourceTopicId }: Omit<LinkedTopicRecord, 'state' | 'cutoverMs'>,
+  topic: TopicIdentity & Partial<LinkedTopicRecord>,
   state: string,
   cutoverMs = -1,
-) {
-  return { kind: 'linked-topic', topicId, name, linkId, sourceClusterId, sourceTopicId, state, cutoverMs } as const
+): LinkedTopicRecord & { readonly kind: 'linked-topic' } {
+  const { topicId, name, linkId, sourceClusterId, sourceTopicId, raisedAtMs = -1, formerRetentionMs = -1 } = topic
+  const identity = { topicId, name, linkId, sourceClusterId, sourceTopicId }
+  return { kind: 'linked-topic', ...identity, state, cutoverMs, raisedAtMs, formerRetentionMs }
 }
 
 /** Whether the source of `link` now decides on the ACLs and quotas that an ended link has copied. */

@@ -53,9 +53,11 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   else if (isCheckpointDue(led)) await led.update(led.tombstonesUpdate)
 }
 
-/** After a loss or a rewind, the next leader cannot use the stored time, so it is replaced as soon as possible. */
-function isCheckpointDue({ tombstonesMs, record, position, deleteRetentionMs }: LedPartition): boolean {
-  const intervalMs = position < record.tombstonesOffset ? 0 : Math.max(CHECKPOINT_MS_MIN, deleteRetentionMs / 4)
+function isCheckpointDue({ tombstonesMs, record, topic, position, deleteRetentionMs }: LedPartition): boolean {
+  // The stored time would make the next leader stop without a cause.
+  const isOutdated =
+    position < record.tombstonesOffset || (record.tombstonesMs < topic.raisedAtMs && topic.raisedAtMs <= tombstonesMs)
+  const intervalMs = isOutdated ? 0 : Math.max(CHECKPOINT_MS_MIN, deleteRetentionMs / 4)
   return tombstonesMs - record.tombstonesMs > intervalMs
 }
 

@@ -98,10 +98,13 @@ export class LedPartition {
       : this.position
   }
 
+  /** The lowest value that the source has had since `tombstonesMs`. */
   get deleteRetentionMs(): number {
     const localMs = this.view.log.config.deleteRetentionMs
     if (localMs !== this.sourceRetention.localMs) this.sourceRetention = { valueMs: Infinity, localMs }
-    return Math.min(localMs, this.sourceRetention.valueMs)
+    const { raisedAtMs, formerRetentionMs } = this.topic
+    const formerMs = this.tombstonesMs < raisedAtMs ? formerRetentionMs : Infinity
+    return Math.min(localMs, this.sourceRetention.valueMs, formerMs)
   }
 
   /** The log lacks no tombstone that was written before this time. -1 after it has lost or rewound copied records. */

@@ -1548,6 +1548,8 @@ export interface LinkedTopicRecord {
   readonly sourceTopicId: Uuid
   readonly state: string
   readonly cutoverMs: number
+  readonly raisedAtMs: number
+  readonly formerRetentionMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1566,6 +1568,8 @@ export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCod
         sourceTopicId: ZERO_UUID,
         state: '',
         cutoverMs: -1,
+        raisedAtMs: -1,
+        formerRetentionMs: -1,
       }
     }
 
@@ -1577,6 +1581,8 @@ export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCod
       const sourceTopicId: Uuid = r.uuid()
       const state: string = r.compactString()
       let cutoverMs: number = -1
+      let raisedAtMs: number = -1
+      let formerRetentionMs: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1585,15 +1591,42 @@ export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCod
           case 0:
             cutoverMs = r.int64()
             break
+          case 1:
+            raisedAtMs = r.int64()
+            break
+          case 2:
+            formerRetentionMs = r.int64()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
         r.finishTag(end)
       }
       if (unknownTags !== undefined) {
-        return { topicId, name, linkId, sourceClusterId, sourceTopicId, state, cutoverMs, unknownTags }
+        return {
+          topicId,
+          name,
+          linkId,
+          sourceClusterId,
+          sourceTopicId,
+          state,
+          cutoverMs,
+          raisedAtMs,
+          formerRetentionMs,
+          unknownTags,
+        }
       }
-      return { topicId, name, linkId, sourceClusterId, sourceTopicId, state, cutoverMs }
+      return {
+        topicId,
+        name,
+        linkId,
+        sourceClusterId,
+        sourceTopicId,
+        state,
+        cutoverMs,
+        raisedAtMs,
+        formerRetentionMs,
+      }
     }
 
     function writeLinkedTopicRecord(w: Writer, x: Encodable<LinkedTopicRecord>, _v: number): void {
@@ -1610,15 +1643,31 @@ export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCod
       const state = x.state ?? ''
       w.compactString(state)
       const cutoverMs = x.cutoverMs ?? -1
+      const raisedAtMs = x.raisedAtMs ?? -1
+      const formerRetentionMs = x.formerRetentionMs ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (cutoverMs !== -1) tags++
+      if (raisedAtMs !== -1) tags++
+      if (formerRetentionMs !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
       if (cutoverMs !== -1) {
         const start = w.beginTag(0)
         w.int64(cutoverMs)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (raisedAtMs !== -1) {
+        const start = w.beginTag(1)
+        w.int64(raisedAtMs)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 2)
+      if (formerRetentionMs !== -1) {
+        const start = w.beginTag(2)
+        w.int64(formerRetentionMs)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -3,9 +3,10 @@ import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch, LinkedPartitionRecord, LinkRecord, Uuid } from '@kavka/protocol'
 import { isFollowedSetting } from '../configs/linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
-import { topicOverrides } from '../effective-configs.ts'
+import { clusterOverrides, topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
 import { copyEpochOf, linkedTopicRecord, readOnlyReason } from '../links-part.ts'
+import type { LinkedTopic } from '../links-part.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { newPartition, placed } from '../partitions/replica-assignment.ts'
 import type { MetadataRecord } from '../records.ts'
@@ -52,7 +53,7 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
     linkedTopicRecord({ ...link, topicId, name, sourceTopicId }, 'linked'),
   ]
   return updated([
-    ...(linked === null ? created : []),
+    ...(linked === null ? created : raisedRetention(context, linked, after.value, wanted.nowMs)),
     ...partitions.flatMap(({ sourceEpoch, startOffset }, partition): MetadataRecord[] => {
       if (partition < existing) return raisedAbove(image, linked!.partitions.get(partition)!, sourceEpoch)
       const firstEpoch = (sourceEpoch + EPOCH_GAP) as LeaderEpoch
@@ -83,6 +84,26 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
           }) as const,
       ),
   ])
+}
+
+/** A tombstone keeps the delete horizon of its first compaction, so a higher value protects only later ones. */
+function raisedRetention(
+  { image, settings }: DecisionContext,
+  topic: LinkedTopic,
+  overrides: ReadonlyMap<string, string>,
+  raisedAtMs: number,
+): MetadataRecord[] {
+  const [before, after] = [topicOverrides(image, topic.name), overrides].map((values) =>
+    Number(
+      values.get('delete.retention.ms') ??
+        clusterOverrides(image).get('log.cleaner.delete.retention.ms') ??
+        settings.config.logCleanerDeleteRetentionMs,
+    ),
+  ) as [number, number]
+  if (after <= before) return []
+  const isPending = [...topic.partitions.values()].some(({ tombstonesMs }) => tombstonesMs < topic.raisedAtMs)
+  const formerRetentionMs = Math.min(before, isPending ? topic.formerRetentionMs : Number.MAX_SAFE_INTEGER)
+  return [linkedTopicRecord({ ...topic, raisedAtMs, formerRetentionMs }, topic.state)]
 }
 
 function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, sourceEpoch: number): MetadataRecord[] {
