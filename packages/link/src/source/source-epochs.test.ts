@@ -11,6 +11,10 @@ test('a batch that is fetched again needs no update, and a conflicting one repla
   expect(withEpoch(epochs, 6, 7)).toEqual([epochs[0], { epoch: 6, startOffset: 7 }])
 })
 
+test('a lower epoch replaces the higher ones, also after an offset gap', () => {
+  expect(withEpoch([{ epoch: 9, startOffset: 0 }], 2, 7)).toEqual([{ epoch: 2, startOffset: 7 }])
+})
+
 test.each([
   ['has continued the epoch', 5, 30, 20],
   ['has truncated the epoch', 5, 15, 15],

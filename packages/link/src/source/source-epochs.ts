@@ -23,9 +23,9 @@ export function epochBefore(epochs: SourceEpochs, offset: number): number {
 /** Returns the same list if it already gives this epoch to the batch at `baseOffset`. */
 export function withEpoch(epochs: SourceEpochs, epoch: number, baseOffset: number): SourceEpochs {
   if (epochBefore(epochs, baseOffset + 1) === epoch) return epochs
-  return [...epochs.filter(({ startOffset }) => startOffset < baseOffset), { epoch, startOffset: baseOffset }].slice(
-    -EPOCHS_MAX,
-  )
+  // A log that a rewind has emptied receives lower epochs again, and not always from offset 0.
+  const earlier = epochs.filter((one) => one.startOffset < baseOffset && one.epoch < epoch)
+  return [...earlier, { epoch, startOffset: baseOffset }].slice(-EPOCHS_MAX)
 }
 
 /** The offset up to which a copy that ends at `endOffset` equals the source, given the end of its last epoch there. */
