@@ -1,8 +1,9 @@
 /** Scripted scenarios of replicas and standbys that are down during a cutover or a reversal. */
+import { alterReassignments, commitOffsets, fetchCommitted } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { Position } from '../tiering/tiered-cluster.ts'
-import { withTwoClusters } from './linked-cluster.ts'
+import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
 /** `next` becomes the primary and writes two records, and `primary` follows it. */
@@ -79,6 +80,27 @@ describe('the unclean election of a replica that has missed the cutover', () => 
       expect(await original.consume('orders')).toEqual([0, 3])
     }))
 })
+
+test('a group skips no new record if an unclean election has lost copied records before the failover', () =>
+  withTwoClusters({ target: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders', { replicationFactor: 2 })
+    await alterReassignments(target.kafka, [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
+    await target.sleep(SYNC_MS)
+    await target.hosts.stop(nodeId(3), 'clean')
+    await source.produce('orders', 3)
+    await source.commit('group', 'orders', 4)
+    const committed = async () => (await fetchCommitted(target.kafka, 'group', null))[0]?.offset
+    await target.until(async () => (await committed()) === 4)
+    target.disconnect(source)
+    await target.electUnclean('orders', 3)
+    await target.link('failover')
+    await target.produce('orders', 5)
+    expect(await committed()).toBe(1)
+    // Sarama can commit the epoch that it knows from the source.
+    await commitOffsets(target.kafka, 'group', [{ topic: 'orders', partition: 0, offset: 5, leaderEpoch: 0 }])
+    expect(await committed()).toBe(5)
+  }))
 
 describe('a second standby learns where its records have diverged', () => {
   test.each(['delete', 'compact'])('after two reversals (cleanup.policy=%s)', (policy) =>

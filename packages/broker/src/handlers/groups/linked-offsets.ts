@@ -1,13 +1,17 @@
-/** Adjusts the leader epochs that OffsetFetch returns for linked topics. */
+/** Adjusts the offsets and leader epochs that OffsetFetch returns for linked topics. */
+import { copyEpochOf } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { OffsetFetchResult } from '@kavka/coordinator'
+import type { LinkedPartitionRecord } from '@kavka/protocol'
 
-/**
- * A cluster link marks its copies of committed offsets with a leader epoch that no record has. Clients do not get it,
- * because some commit it again, and the link would then replace or delete their offsets. They also get no epoch for an
- * offset among the records from before a reversal: librdkafka never commits a position with a lower epoch.
- */
-export function withoutLinkEpochs(result: OffsetFetchResult, { links, topics }: MetadataImage): OffsetFetchResult {
+type Committed = OffsetFetchResult['topics'][number]['partitions'][number]
+
+/** Only the link itself gets the leader epochs that mark its copies. */
+export function withLinkRules(
+  result: OffsetFetchResult,
+  { links, topics }: MetadataImage,
+  isLink: boolean,
+): OffsetFetchResult {
   if (links.topics.size === 0) return result
   return {
     ...result,
@@ -17,10 +21,28 @@ export function withoutLinkEpochs(result: OffsetFetchResult, { links, topics }: 
       const partitions = topic.partitions.map((one) => {
         const record = linked?.partitions.get(one.partitionIndex)
         if (record === undefined) return one
-        const isCopy = one.committedLeaderEpoch > record.formerEpoch && one.committedLeaderEpoch < record.firstEpoch
-        return isCopy || one.committedOffset < record.formerEndOffset ? { ...one, committedLeaderEpoch: -1 } : one
+        return isLink ? capped(one, record) : withoutLinkEpoch(capped(one, record), record)
       })
       return { ...topic, partitions }
     }),
   }
+}
+
+/** An unclean election before the cutover can leave a copied offset among the offsets that new records get. */
+function capped(committed: Committed, record: LinkedPartitionRecord): Committed {
+  const { nextOffset } = record
+  const isCopy = committed.committedLeaderEpoch === copyEpochOf(record)
+  const isAhead = isCopy && nextOffset >= 0 && committed.committedOffset > nextOffset
+  return isAhead ? { ...committed, committedOffset: nextOffset, metadata: '' } : committed
+}
+
+/**
+ * A cluster link marks its copies of committed offsets with a leader epoch that no record has. Clients do not get it,
+ * because some commit it again, and the link would then replace or delete their offsets. They also get no epoch for an
+ * offset among the records from before a reversal: librdkafka never commits a position with a lower epoch.
+ */
+function withoutLinkEpoch(committed: Committed, record: LinkedPartitionRecord): Committed {
+  const { committedLeaderEpoch: epoch, committedOffset } = committed
+  const isHidden = (epoch > record.formerEpoch && epoch < record.firstEpoch) || committedOffset < record.formerEndOffset
+  return isHidden ? { ...committed, committedLeaderEpoch: -1 } : committed
 }
