@@ -369,7 +369,7 @@ describe('reversal', () => {
       await original.until(() => original.chunkOffsets().length > 0)
       await original.sleep(SYNC_MS)
       const { warnings } = await original.link('reverse', { from: standby })
-      expect(warnings.join()).toContain('The failover aborted the transaction that starts at offset 0 of partition 0')
+      expect(warnings.join()).toContain('Partition 0 has uploaded records of the transaction that starts at offset 0')
       expect(await original.consume('orders')).toEqual(range(0, 10))
     }))
 

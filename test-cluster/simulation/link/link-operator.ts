@@ -12,7 +12,7 @@ import type { Site } from './site.ts'
 
 const PROMOTIONS_MAX = 3
 /** A topic was created, deleted or enlarged around the failover, or its diverged records are in a tier. */
-const IRREVERSIBLE = /promoted or failed-over copy|Add the missing ones|does not have it|were uploaded/
+const IRREVERSIBLE = /promoted or failed-over copy|Add the missing ones|does not have it|uploaded/
 /** A running producer keeps opening transactions on the read-only topics, so each repetition can abort one. */
 const ABORTED = /aborts the open transactions/
 const WAIT_MS = 6_000

@@ -1,12 +1,16 @@
 /** Applies the operator's choice to the stopped partitions that offer it. */
 import { groupBy } from '@kavka/client'
-import { LINK_CHOICES } from '@kavka/protocol'
+import { rewindFloorOf } from '@kavka/controller'
+import { LINK_CHOICES, topicPartitionName } from '@kavka/protocol'
 import type { LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf } from '../link-metadata.ts'
+import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
+import type { Source } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
+import { obstacleToRewind } from './rewind-floor.ts'
 import { idleGroups, rewindGroups } from './rewound-groups.ts'
 
 export async function resolveStops(command: Command): Promise<LinkResults['resolve']> {
@@ -29,7 +33,10 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     offset: stopOffset,
     records: Infinity,
   }))
-  if (choice === 'rewind') await rewindGroups(command, rewinds)
+  if (choice === 'rewind') {
+    await withSource(ports, link, (source) => refuseUploaded(command, source, stopped))
+    await rewindGroups(command, rewinds)
+  }
   // A running consumer would keep its position in the new topic.
   const replaced = selectedTopics(command, link).filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
   if (choice === 'recopy') {
@@ -56,4 +63,13 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'recopy' && link.state === 'active' && !request.validateOnly)
     await command.runnerOf(link.linkId).sync('topics')
   return { partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })) }
+}
+
+async function refuseUploaded({ ports }: Command, source: Source, stopped: readonly NamedPartition[]): Promise<void> {
+  const floorOf = ({ topicId, partition }: NamedPartition): number => rewindFloorOf(ports.image(), topicId, partition)
+  for (const record of stopped.filter((one) => floorOf(one) > 0)) {
+    await source.topics([record.topic])
+    const obstacle = await obstacleToRewind(source.client, record, record.stopOffset, floorOf(record))
+    if (obstacle !== null) throw invalid(`Partition ${topicPartitionName(record)} ${obstacle}. Choose recopy`)
+  }
 }

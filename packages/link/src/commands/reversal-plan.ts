@@ -1,5 +1,5 @@
 /** Finds the last offset that each partition of a local topic shares with its promoted or failed-over copy. */
-import { abortedTransactionsAt, leaderSource, offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
+import { offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { readOnlyReason, rewindFloorOf } from '@kavka/controller'
 import type { ReversedTopic, TopicImage } from '@kavka/controller'
@@ -9,6 +9,7 @@ import type { LinkPorts } from '../link-ports.ts'
 import { commonEnd, epochBefore, epochEnds } from '../source/source-epochs.ts'
 import type { SourceTopic } from '../source/source.ts'
 import { invalid } from './command.ts'
+import { obstacleToRewind } from './rewind-floor.ts'
 import type { Rewind } from './rewound-groups.ts'
 
 interface Plan extends ReversedTopic {
@@ -41,7 +42,8 @@ export async function planOf(
     const copied = origin.partitions[partition] ?? { firstEpoch: 0, cutOffset: 0, tombstonesMs: -1, sourceEpochs: [] }
     const target = { topic: name, partition }
     const offset = Math.min(ends[partition]!, await sharedEnd(ports, target, leaderEpoch, copied))
-    await refuseUploaded(sourceClient, target, offset, rewindFloorOf(ports.image(), id, partition))
+    const obstacle = await obstacleToRewind(sourceClient, target, offset, rewindFloorOf(ports.image(), id, partition))
+    if (obstacle !== null) throw invalid(`Partition ${partition} ${obstacle}. ${COPY_AGAIN}`)
     planned.push({
       ...target,
       leaderEpoch,
@@ -54,20 +56,6 @@ export async function planOf(
     })
   }
   return { kind: 'reverse', name, topicId: id, sourceTopicId: source.topicId, partitions: planned }
-}
-
-/** Uploaded records cannot be replaced, and neither can the outcomes of their transactions. */
-async function refuseUploaded(source: KafkaClient, target: TopicPartition, offset: number, floor: number) {
-  if (offset < floor)
-    throw invalid(
-      `Partition ${target.partition} diverges at offset ${offset}, among records that were uploaded or restored. ${COPY_AGAIN}`,
-    )
-  const aborted = floor === 0 ? [] : await abortedTransactionsAt(leaderSource(source, target), offset)
-  const firstOffset = aborted.find((one) => one < floor)
-  if (firstOffset !== undefined)
-    throw invalid(
-      `The failover aborted the transaction that starts at offset ${firstOffset} of partition ${target.partition}, but its records were uploaded with the outcome that it has here. ${COPY_AGAIN}`,
-    )
 }
 
 /** This cluster may have lost and replaced records below the cut, in the same disaster that caused the failover. */
