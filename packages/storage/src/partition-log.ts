@@ -163,6 +163,8 @@ export interface LogCompaction {
   allowRemovalBelow(offset: number): void
   /** Tells the cleaner that this replica has the successors of all records that were removed before it copied them. */
   caughtUp(): void
+  /** True if the log has copied compacted batches before this leader epoch, and has not caught up since. */
+  awaitsSuccessorsBefore(leaderEpoch: number): boolean
   /** Called after each completed compaction. One listener. */
   onCleaned(listener: () => void): void
 }

@@ -174,4 +174,20 @@ describe('a replica that has copied a compacted log', () => {
       await standby.untilCopied(original, 'orders')
       expect(await standby.consume('orders')).toEqual([0, 1])
     }))
+
+  test('gets the keys back if its link was still behind when the source lost their later records', () =>
+    withTwoClusters({ source }, async (original, standby) => {
+      await createOrders(original, [2, 3])
+      await original.produce('orders', 1, { key: 'third' })
+      await original.hosts.stop(nodeId(3), 'clean')
+      await replaceFirstRecord(original)
+      await standby.link('create', { from: original, replicationFactor: 1, throttle: 1 })
+      await standby.until(async () => ((await standby.partitionStatus('orders'))?.progress?.endOffset ?? 0) > 0)
+      await original.electUnclean('orders', 3)
+      await standby.link('set', { throttle: 0 })
+      expect((await standby.untilStopped('orders')).message).toContain('may have replaced records')
+      await standby.link('resolve', { choice: 'rewind' })
+      await standby.untilEqual(original, 'orders')
+      expect(await standby.consume('orders')).toEqual([0, 1, 2])
+    }))
 })

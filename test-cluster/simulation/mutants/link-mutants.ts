@@ -80,7 +80,7 @@ export const linkMutants: readonly Mutant[] = [
     seed: 10_000_000_166,
     takes: 'reverse',
     file: 'packages/storage/src/log/state/compaction-progress.ts',
-    find: 'this.#inheritedEndOffset === UNKNOWN_END ? 0 : this.#inheritedEndOffset',
+    find: 'this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset',
     replace: 'this.#inheritedEndOffset',
   },
   {

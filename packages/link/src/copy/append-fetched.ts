@@ -33,7 +33,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
     return expired(led, data.logStartOffset)
   if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
-  if (run.batches.length > 0 && !(await append(led, run, data.highWatermark))) return
+  if (run.batches.length > 0 && !(await append(led, route, run, data.highWatermark))) return
   if (!led.isCopying) return
   const isEmpty = (data.records?.length ?? 0) === 0
   if (run.overlap !== null || run.batches.length > 0) route.check = 'passed'
@@ -99,17 +99,17 @@ async function hasSameLastBatch(led: LedPartition, overlap: Buffer): Promise<boo
   return conflict === null && led.isCopying
 }
 
-async function append(led: LedPartition, run: FetchedRun, sourceEnd: number): Promise<boolean> {
+async function append(led: LedPartition, route: Route, run: FetchedRun, sourceEnd: number): Promise<boolean> {
   const { view, position, ports } = led
   const baseOffset = batchBaseOffset(run.batches, 0)
   if (baseOffset < position && position > view.log.logStartOffset)
     return stopTruncated(led, baseOffset).then(() => false)
   if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, sourceEnd).then(() => false)
-  if (
-    run.epochs !== led.record.sourceEpochs &&
-    !(await led.update({ sourceEpochs: run.epochs, ...led.tombstonesUpdate }))
-  )
-    return false
+  const successors = run.gapEnd >= 0 && view.log.cleaner.isCompacted ? successorsOf(led, route, sourceEnd) : null
+  if (run.epochs !== led.record.sourceEpochs || successors !== null) {
+    if (!(await led.update({ sourceEpochs: run.epochs, ...led.tombstonesUpdate, ...successors }))) return false
+    if (successors !== null) led.successorsMs = ports.scheduler.monotonicMs()
+  }
   if (!led.isCopying || led.position !== position) return false
   const outcome = view.appendCopied(stamped(run.batches, position, led.leaderEpoch, view.log.cleaner.isCompacted))
   if (outcome.kind === 'appended')
@@ -117,6 +117,14 @@ async function append(led: LedPartition, run: FetchedRun, sourceEnd: number): Pr
   else if (outcome.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) led.fail(outcome.message)
   else await unreadable(led, outcome.message)
   return outcome.kind === 'appended'
+}
+
+/** Returns null if the stored end is recent enough. A record must first leave the active segment to replace others. */
+function successorsOf(led: LedPartition, { leaderEpoch }: Route, sourceEnd: number) {
+  const { record, ports, position, successorsMs } = led
+  const isRecent = position < record.successorEnd && ports.scheduler.monotonicMs() - successorsMs < CHECKPOINT_MS_MIN
+  const isDue = leaderEpoch >= 0 && sourceEnd > record.successorEnd && !isRecent
+  return isDue ? { successorEpoch: leaderEpoch, successorEnd: sourceEnd } : null
 }
 
 function mayHideTombstone(

@@ -17,7 +17,7 @@ export interface Route {
   readonly listedEpoch: number
   leaderEpoch: number
   readonly topicId: Uuid
-  check: 'epoch' | 'overlap' | 'passed'
+  check: 'epoch' | 'successors' | 'overlap' | 'passed'
   /** Since this time, the source has returned nothing between the position and its high watermark. */
   emptySinceMs: number | null
   /** The source has only offsets without records from the position up to here. */
@@ -43,6 +43,8 @@ export class LedPartition {
   lastAppend = { offset: 0, timeMs: -Infinity, timestampMs: -1 }
   /** When the log was last empty. It had no record then that an earlier tombstone deletes. */
   emptyMs = -1
+  /** On the monotonic clock: when this leader last stored the end of the successors. */
+  successorsMs = -Infinity
   /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
   sourceRetention = { valueMs: Infinity, localMs: -1 }
   readonly #updates: PartitionUpdates
@@ -90,6 +92,11 @@ export class LedPartition {
 
   get position(): number {
     return this.view.log.logEndOffset
+  }
+
+  /** True while the log has gaps whose replacing records may not have arrived. */
+  get awaitsSuccessors(): boolean {
+    return this.position < this.record.successorEnd && this.position > this.view.log.logStartOffset
   }
 
   get fetchOffset(): number {

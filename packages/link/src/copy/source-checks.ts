@@ -43,10 +43,24 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
     listedEpoch: leaderEpoch,
     leaderEpoch: leaderEpoch < 0 ? leaderEpoch : Math.max(leaderEpoch, lastEpoch),
     topicId,
-    check: lastEpoch < 0 ? 'overlap' : 'epoch',
+    check: firstCheck(led),
     emptySinceMs: null,
     emptyEnd: null,
   }
+}
+
+function firstCheck(led: LedPartition): Route['check'] {
+  return epochBefore(led.record.sourceEpochs, led.position) < 0 ? checkAfterEpoch(led) : 'epoch'
+}
+
+function checkAfterEpoch(led: LedPartition): Route['check'] {
+  return led.awaitsSuccessors ? 'successors' : 'overlap'
+}
+
+/** Returns the leader epoch of the source whose end the route must check next, or null. */
+export function epochToCheck({ record, position }: LedPartition, { check }: Route): number | null {
+  if (check === 'successors') return record.successorEpoch
+  return check === 'epoch' ? epochBefore(record.sourceEpochs, position) : null
 }
 
 /** Uploads stay below the last stable offset, so only a rewind can remove the marker of uploaded records. */
@@ -63,9 +77,22 @@ export async function checkEpoch(led: LedPartition, route: Route, end: EpochEnd 
   // Before Kafka 2.3, the request needs ClusterAction.
   const isUnknown = end === undefined || end.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   if (!isUnknown && end.errorCode !== ErrorCode.NONE) return checkError(led, route, end.errorCode)
+  if (route.check === 'successors') return checkSuccessors(led, route, isUnknown ? -1 : end.endOffset)
   const common = isUnknown || end.endOffset < 0 ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
   if (common < led.position) return stopTruncated(led, common)
-  route.check = 'overlap'
+  route.check = checkAfterEpoch(led)
+}
+
+/** A rewind empties such a log, even if it keeps the position. */
+async function checkSuccessors(led: LedPartition, route: Route, endOffset: number): Promise<void> {
+  const { position, record } = led
+  if (endOffset < 0 || endOffset >= record.successorEnd) route.check = 'overlap'
+  else
+    await led.stop(
+      'truncated',
+      `The source no longer has the records at offsets ${endOffset} to ${record.successorEnd - 1}, which may have replaced records that compaction had removed before the copy. An unclean leader election or a reversal can cause this`,
+      position,
+    )
 }
 
 /**
@@ -84,7 +111,7 @@ export async function checkError(led: LedPartition, route: Route, errorCode: num
     route.topicId === ZERO_UUID && route.leaderEpoch < Math.max(route.listedEpoch, lastEpoch) + UNLISTED_EPOCHS_MAX
   if (errorCode !== ErrorCode.FENCED_LEADER_EPOCH || !mayBeUnlisted) return failWith(led, errorCode)
   route.leaderEpoch++
-  route.check = lastEpoch < 0 ? 'overlap' : 'epoch'
+  route.check = firstCheck(led)
   route.emptySinceMs = route.emptyEnd = null
 }
 

@@ -5,12 +5,12 @@ import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { FetchResponse, Uuid } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { epochBefore, epochEnds } from '../source/source-epochs.ts'
+import { epochEnds } from '../source/source-epochs.ts'
 import type { Source } from '../source/source.ts'
 import { appendFetched } from './append-fetched.ts'
 import type { CopyRate } from './copy-rate.ts'
 import type { LedPartition, Route } from './led-partition.ts'
-import { checkEpoch, checkError, checkRange } from './source-checks.ts'
+import { checkEpoch, checkError, checkRange, epochToCheck } from './source-checks.ts'
 
 type Routed = readonly [LedPartition, Route]
 
@@ -67,10 +67,10 @@ export class SourceFetcher {
     }
     const pauseMs = ready.length === 0 ? waitMs / 4 : Math.min(WAIT_MS, this.#rate.waitMs())
     if (pauseMs > 0) return client.pause(Math.ceil(pauseMs))
-    const unchecked = ready.filter(([, { check }]) => check === 'epoch')
+    const unchecked = ready.filter((routed) => epochToCheck(...routed) !== null)
     if (unchecked.length > 0) await checkEpochs(connection, unchecked)
     const checked =
-      unchecked.length === 0 ? ready : ready.filter((routed) => isCurrent(routed) && routed[1].check !== 'epoch')
+      unchecked.length === 0 ? ready : ready.filter((routed) => isCurrent(routed) && epochToCheck(...routed) === null)
     await client.pause(checked.length === 0 ? SHORT_WAIT_MS : await this.#fetch(connection, checked, waitMs))
   }
 
@@ -113,10 +113,10 @@ function isCurrent([led, route]: Routed): boolean {
 }
 
 async function checkEpochs(connection: BrokerConnection, routes: readonly Routed[]): Promise<void> {
-  const queries = routes.map(([{ view, record, position }, route]) => ({
-    ...view.topicPartition,
+  const queries = routes.map(([led, route]) => ({
+    ...led.view.topicPartition,
     currentLeaderEpoch: route.leaderEpoch,
-    leaderEpoch: epochBefore(record.sourceEpochs, position),
+    leaderEpoch: epochToCheck(led, route)!,
   }))
   const ends = await attempt(() => epochEnds(connection, queries))
   if (!ends.ok && !(ends.error instanceof UnsupportedVersionError)) throw ends.error

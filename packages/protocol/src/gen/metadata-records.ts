@@ -1241,6 +1241,9 @@ export interface LinkedPartitionRecord {
   readonly copyEpoch: number
   readonly divergedEndOffset: number
   readonly tombstonesOffset: number
+  readonly replacedEpoch: number
+  readonly successorEpoch: number
+  readonly successorEnd: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1287,6 +1290,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         copyEpoch: -1,
         divergedEndOffset: -1,
         tombstonesOffset: 0,
+        replacedEpoch: -1,
+        successorEpoch: -1,
+        successorEnd: -1,
       }
     }
 
@@ -1314,6 +1320,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let copyEpoch: number = -1
       let divergedEndOffset: number = -1
       let tombstonesOffset: number = 0
+      let replacedEpoch: number = -1
+      let successorEpoch: number = -1
+      let successorEnd: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1333,6 +1342,15 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             break
           case 4:
             tombstonesOffset = r.int64()
+            break
+          case 5:
+            replacedEpoch = r.int32()
+            break
+          case 6:
+            successorEpoch = r.int32()
+            break
+          case 7:
+            successorEnd = r.int64()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1364,6 +1382,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           copyEpoch,
           divergedEndOffset,
           tombstonesOffset,
+          replacedEpoch,
+          successorEpoch,
+          successorEnd,
           unknownTags,
         }
       }
@@ -1391,6 +1412,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         copyEpoch,
         divergedEndOffset,
         tombstonesOffset,
+        replacedEpoch,
+        successorEpoch,
+        successorEnd,
       }
     }
 
@@ -1437,6 +1461,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const copyEpoch = x.copyEpoch ?? -1
       const divergedEndOffset = x.divergedEndOffset ?? -1
       const tombstonesOffset = x.tombstonesOffset ?? 0
+      const replacedEpoch = x.replacedEpoch ?? -1
+      const successorEpoch = x.successorEpoch ?? -1
+      const successorEnd = x.successorEnd ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1444,6 +1471,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (copyEpoch !== -1) tags++
       if (divergedEndOffset !== -1) tags++
       if (tombstonesOffset !== 0) tags++
+      if (replacedEpoch !== -1) tags++
+      if (successorEpoch !== -1) tags++
+      if (successorEnd !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1475,6 +1505,24 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (tombstonesOffset !== 0) {
         const start = w.beginTag(4)
         w.int64(tombstonesOffset)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 5)
+      if (replacedEpoch !== -1) {
+        const start = w.beginTag(5)
+        w.int32(replacedEpoch)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 6)
+      if (successorEpoch !== -1) {
+        const start = w.beginTag(6)
+        w.int32(successorEpoch)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 7)
+      if (successorEnd !== -1) {
+        const start = w.beginTag(7)
+        w.int64(successorEnd)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

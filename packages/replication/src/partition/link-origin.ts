@@ -20,12 +20,23 @@ export function linkOriginOf(image: MetadataImage, topicId: Uuid, partition: num
   // A topic from the trash is an ordinary one, but its committed offsets can still have the source's epochs.
   const restoredEnd = image.restoredTopics.byId.get(topicId)?.partitions[partition]?.nextOffset ?? 0
   const cutOffset = former.cutOffset < 0 ? restoredEnd : former.cutOffset
-  return { ...former, startOffset: 0, rewindEpoch: -1, cutOffset, nextOffset: -1, readOnlyReason: null }
+  return {
+    ...former,
+    startOffset: 0,
+    rewindEpoch: -1,
+    replacedEpoch: -1,
+    cutOffset,
+    nextOffset: -1,
+    readOnlyReason: null,
+  }
 }
 
 /** Call it before the replica takes its role in a leader epoch. An idle replica repeats its rewind in each one. */
 export function applyLinkBounds(log: PartitionLog, origin: LinkOrigin): void {
-  const { rewindEpoch, isRewinding, startOffset, cutOffset } = origin
+  const { rewindEpoch, isRewinding, startOffset, cutOffset, replacedEpoch } = origin
+  // The rewind may have removed the records that replace those in this log's gaps, also above the log's end.
+  if (replacedEpoch >= 0 && log.cleaner.awaitsSuccessorsBefore(replacedEpoch))
+    log.truncateFullyAndStartAt(Math.min(log.logStartOffset, origin.rewindOffset) as Offset, 'link-rewind')
   // An empty log has no epoch. After the rewind, only a follower can have missed it, and its leader resets it.
   if (log.latestEpoch === null ? isRewinding && cutOffset < 0 : log.latestEpoch < rewindEpoch) rewind(log, origin)
   if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset as Offset, 'out-of-range')

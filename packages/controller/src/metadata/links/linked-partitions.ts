@@ -20,6 +20,7 @@ import { trashRecords } from '../trash/trashed-topics.ts'
 import type { PartitionUpdate, ResolvedStops } from './link-change.ts'
 
 export const NOT_STOPPED = { stopReason: '', stopMessage: '', stopOffset: -1 } as const
+export const NO_SUCCESSORS = { successorEpoch: -1, successorEnd: -1 } as const
 
 /** Skips the updates of former leaders. A leader learns the result from the metadata. */
 export function partitionUpdates(
@@ -97,9 +98,16 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
   if (stopReason === 'tombstones') return [changed(record, { ...NOT_STOPPED, acceptedOffset: offset })]
   const epoch = image.topics.byId.get(record.topicId)!.partitions[record.partition]!.leaderEpoch + 1
   if (choice === 'skip')
-    return changedInEpoch(image, record, { ...NOT_STOPPED, startOffset: offset, sourceEpochs: [] }, epoch)
+    return changedInEpoch(
+      image,
+      record,
+      { ...NOT_STOPPED, ...NO_SUCCESSORS, startOffset: offset, sourceEpochs: [] },
+      epoch,
+    )
   const rewound = {
+    ...NO_SUCCESSORS,
     rewindEpoch: epoch,
+    replacedEpoch: epoch,
     rewindOffset: offset,
     isRewinding: true,
     // The source's new records can be older than the rewound ones.

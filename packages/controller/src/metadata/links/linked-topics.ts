@@ -15,7 +15,7 @@ import type { Update } from '../runner-updates.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import type { FollowedTopic, ReversedTopic } from './link-change.ts'
-import { changedInEpoch, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
+import { changedInEpoch, NO_SUCCESSORS, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
 import { schemaIdGap } from './schema-id-gap.ts'
 
 /** A client ignores metadata with a lower leader epoch than it has seen in the source. */
@@ -144,6 +144,7 @@ export function decideReversedTopic(
         divergedEndOffset: offset + records,
         earlierEnds: earlierEndsOf(previous, offset),
         rewindEpoch: firstEpoch,
+        replacedEpoch: firstEpoch,
         rewindOffset: offset,
         isRewinding: true,
         sourceEpochs: offset > 0 ? [{ epoch: sharedEpoch, startOffset: 0 }] : [],
@@ -188,5 +189,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     earlierEnds: [],
     copyEpoch: -1,
     divergedEndOffset: -1,
+    replacedEpoch: -1,
+    ...NO_SUCCESSORS,
   }
 }

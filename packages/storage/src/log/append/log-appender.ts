@@ -83,7 +83,7 @@ export class LogAppender {
       if (log.unavailable() !== null) return refusedByDisk(log)
     }
     if (log.config.cleanupPolicy.includes('compact') && lacksRecords(batches, log.logEndOffset))
-      log.guarded(() => log.compaction.noteRemovedRecords())
+      log.guarded(() => log.compaction.noteRemovedRecords(leaderEpochMax))
     if (batches.length > 0) this.#append(batches, caching)
     return { kind: 'appended', logEndOffset: log.logEndOffset as Offset }
   }

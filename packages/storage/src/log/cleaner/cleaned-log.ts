@@ -91,6 +91,10 @@ export class CleanedLog implements LogCompaction {
     this.#log.compaction.caughtUp(this.#log.logEndOffset)
   }
 
+  awaitsSuccessorsBefore(leaderEpoch: number): boolean {
+    return this.#log.guarded(() => this.#log.compaction.awaitsSuccessorsBefore(leaderEpoch)) === true
+  }
+
   /** True for the internal topics that store coordinator state. */
   get isCoordinatorLog(): boolean {
     return this.isCompacted && isInternalTopic(this.#log.options.topicPartition.topic)

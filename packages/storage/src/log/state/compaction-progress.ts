@@ -1,8 +1,8 @@
 /** Owns the offsets that describe how far one log has been compacted. */
 import type { LogCheckpoints } from '../../files/log-checkpoints.ts'
 
-/** The inherited end of a log that is still copying. */
-const UNKNOWN_END = Number.MAX_SAFE_INTEGER
+/** While a log is still copying, its inherited end is this value plus the leader epoch in which it got its first gap. */
+const UNKNOWN_END = 2 ** 53 - 2 ** 31
 
 export class CompactionProgress {
   /** Synchronously and durably writes the compaction checkpoints. */
@@ -12,6 +12,7 @@ export class CompactionProgress {
   #inheritedEndOffset: number
   #cleanedByAllOffset: number
   #removableEndOffset = 0
+  #isEndUnsaved = false
 
   constructor(checkpoints: LogCheckpoints, logEndOffset: number, record: () => void) {
     const { cleanedEndOffset, replacedEndOffset, cleanedByAllOffset } = checkpoints
@@ -63,15 +64,24 @@ export class CompactionProgress {
   }
 
   /** Call it before a copied batch is written that lacks records. Their successors can have any later offset. */
-  noteRemovedRecords(): void {
-    if (this.#inheritedEndOffset === UNKNOWN_END) return
-    this.#inheritedEndOffset = UNKNOWN_END
+  noteRemovedRecords(leaderEpoch: number): void {
+    if (this.#inheritedEndOffset >= UNKNOWN_END) return
+    this.#inheritedEndOffset = UNKNOWN_END + leaderEpoch
     this.#record()
   }
 
   /** The log has every record that was committed when it copied its batches. */
   caughtUp(logEndOffset: number): void {
-    if (this.#inheritedEndOffset === UNKNOWN_END) this.#inheritedEndOffset = logEndOffset
+    if (this.#inheritedEndOffset < UNKNOWN_END) return
+    this.#inheritedEndOffset = logEndOffset
+    this.#isEndUnsaved = true
+  }
+
+  /** True if the log got gaps before this leader epoch, and has not caught up since. A crash cannot make it true. */
+  awaitsSuccessorsBefore(leaderEpoch: number): boolean {
+    if (this.#isEndUnsaved) this.#record()
+    this.#isEndUnsaved = false
+    return this.#inheritedEndOffset >= UNKNOWN_END && this.#inheritedEndOffset - UNKNOWN_END < leaderEpoch
   }
 
   /** Call it before committed records are truncated. After a crash, the shorter log shows that it lacks successors. */
@@ -83,7 +93,7 @@ export class CompactionProgress {
 
   /** An unknown end does not count, because a complete log that a link still copies has one too. */
   get knownReplacedEndOffset(): number {
-    return Math.max(this.#replacedEndOffset, this.#inheritedEndOffset === UNKNOWN_END ? 0 : this.#inheritedEndOffset)
+    return Math.max(this.#replacedEndOffset, this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset)
   }
 
   passStarted(endOffset: number): void {
