@@ -3,6 +3,8 @@ import type { TopicPartition, Uuid } from './ids.ts'
 
 /** Identifies the requests of links to their own cluster, also where nodes do not authenticate. It grants nothing. */
 export const LINK_CLIENT_ID = 'kavka-link'
+/** With the link's name, it identifies the requests to the source. */
+export const SOURCE_CLIENT_ID_PREFIX = 'kavka-link-'
 
 export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' | 'tombstones' | 'unreadable'
 
@@ -206,6 +208,8 @@ export interface LinkVerification {
 export interface LinkRewinds {
   /** `records` counts the offsets from `offset` on that are set aside. */
   readonly partitions: readonly (TopicPartition & { readonly offset: number; readonly records: number })[]
+  /** These selected topics stay writable. The warnings have the causes. */
+  readonly skippedTopics: readonly string[]
   readonly warnings: readonly string[]
 }
 

@@ -163,6 +163,8 @@ export interface LeaderEpochQuery {
   readonly topicPartition: TopicPartition
   readonly currentLeaderEpoch: number
   readonly leaderEpoch: number
+  /** The request comes from the link of another cluster. */
+  readonly isLink?: boolean
 }
 
 export interface LeaderEpochAnswer {

@@ -42,6 +42,20 @@ test('no restore point is created until a compacted partition is copied again', 
     expect(recordsIn(await point, 'orders').map(({ key }) => key)).toEqual(['account', 'second', 'third'])
   }))
 
+test('a second standby learns that the log was emptied, because it can then lack tombstones', () =>
+  withEmptiedLog(async (original, standby, reconnect) => {
+    reconnect()
+    await original.untilEqual(standby, 'orders')
+    const target = { topic: 'orders', partition: 0 }
+    const partitions = [{ partition: 0, leaderEpoch: recordOf(original).formerEpoch }]
+    const endFor = async (clientId: string): Promise<number> => {
+      const client = original.commands.connect({ 'client.id': clientId })
+      const { topics } = await client.toLeader(target, 'OffsetForLeaderEpoch', { topics: [{ ...target, partitions }] })
+      return topics[0]!.partitions[0]!.endOffset
+    }
+    expect([await endFor('consumer'), await endFor('kavka-link-second')]).toEqual([3, 0])
+  }))
+
 describe('a failover before a compacted partition is copied again', () => {
   test('gives new records the offsets that a running group expects', () =>
     withEmptiedLog(async (original) => {

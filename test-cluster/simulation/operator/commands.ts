@@ -47,9 +47,9 @@ export class Commands {
     }
   }
 
-  connect(): KafkaClient {
+  connect(properties: Readonly<Record<string, string>> = {}): KafkaClient {
     return new KafkaClient(
-      { 'bootstrap.servers': this.#cluster.bootstrapServers },
+      { 'bootstrap.servers': this.#cluster.bootstrapServers, ...properties },
       {
         scheduler: this.#process,
         random: this.#random,

@@ -75,14 +75,14 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   if (aborted.length > 0)
     warnings.push(`The reversal aborts the open transactions of ${listed([...new Set(aborted)])} in this cluster`)
   if (!request.validateOnly) await Promise.all([entries.adopt(), command.runnerOf(link.linkId).sync('topics')])
+  const skipped = [...planned, ...applied].flatMap(([{ name }, result]) => (result.ok ? [] : [{ name, ...result }]))
   return {
     partitions: [...earlierRewinds(image, link), ...reversed.flatMap(({ partitions }) => partitions)].map(
       ({ topic, partition, offset, records }) => ({ topic, partition, offset, records }),
     ),
+    skippedTopics: skipped.map(({ name }) => name),
     warnings: [
-      ...[...planned, ...applied].flatMap(([{ name }, result]) =>
-        result.ok ? [] : [`Topic ${name} is not reversed. ${result.error.message}`],
-      ),
+      ...skipped.map(({ name, error }) => `Topic ${name} is not reversed. ${error.message}`),
       ...warnings,
       ...groups.warnings,
     ],

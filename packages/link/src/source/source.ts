@@ -1,5 +1,6 @@
 /** A client of a link's source. */
 import { BrokerConnection, ClientClosedError, ClientError, DeadlineError, KafkaClient } from '@kavka/client'
+import { SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 
@@ -18,7 +19,7 @@ export class Source {
     this.#link = link
     this.client = new KafkaClient(
       {
-        'client.id': `kavka-link-${link.name}`,
+        'client.id': SOURCE_CLIENT_ID_PREFIX + link.name,
         'default.api.timeout.ms': 15_000,
         'socket.connection.setup.timeout.ms': 5_000,
         ...propertiesOf(link),

@@ -61,11 +61,10 @@ export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: S
           existing === undefined
             ? link.replicationFactor || Math.max(1, Math.min(sourceReplicas, hostCount(image)))
             : existing.replicas.length - existing.addingReplicas.length,
-        obstacle: obstacleOf(
-          topic,
-          linked === null && image.topics.byName.has(topic.name),
-          topic.errorCode || errorCode,
-        ),
+        obstacle:
+          linked === null && image.topics.byName.has(topic.name)
+            ? nameConflictOf(link)
+            : obstacleOf(topic, topic.errorCode || errorCode),
       })
     }
   }
@@ -79,8 +78,13 @@ export function isRecreated({ sourceTopicId }: LinkedTopic, topicId: Uuid): bool
 export const CONFIGS_DENIED =
   "The link's principal lacks DescribeConfigs on the topic in the source (TOPIC_AUTHORIZATION_FAILED)"
 
-function obstacleOf({ partitions }: SourceTopic, isNameTaken: boolean, errorCode: number): string | null {
-  if (isNameTaken) return 'This cluster has another topic with this name. Delete that topic, or use --exclude-topics'
+function nameConflictOf({ isReversed }: LinkRecord): string {
+  return isReversed
+    ? 'This cluster has a topic with this name that is not reversed. Repeat `kavka link reverse`, which names the cause'
+    : 'This cluster has another topic with this name. Delete that topic, or use --exclude-topics'
+}
+
+function obstacleOf({ partitions }: SourceTopic, errorCode: number): string | null {
   if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) return CONFIGS_DENIED
   if (errorCode !== ErrorCode.NONE)
     return `The source does not describe the topic: ${new BrokerError(errorCode).message}`

@@ -73,6 +73,16 @@ export function linkEpochEnd(origin: LinkOrigin | null, epoch: number, log: Part
   return Math.min(reversedEnd(origin, epoch), cutOffset < 0 ? Infinity : cutOffset, isKnown ? own.endOffset : Infinity)
 }
 
+/**
+ * Like `linkEpochEnd`, for the link of another cluster. It has only epochs of this log, or the one that a reversal
+ * gives the shared records. It must also learn that a rewind has emptied the log, which can then lack tombstones.
+ */
+export function epochEndForLink(origin: LinkOrigin | null, epoch: number, log: PartitionLog): number | null {
+  if (origin === null || epoch < 0) return null
+  if (epoch > origin.formerEpoch) return epoch === origin.firstEpoch - 1 ? linkEpochEnd(origin, epoch, log) : null
+  return Math.min(linkEpochEnd(origin, epoch, log)!, log.endOffsetForEpoch(epoch as LeaderEpoch)?.endOffset ?? Infinity)
+}
+
 /** `rewindEpoch` has completed the cutover. A later epoch starts below the cut only if its leader lacked records. */
 function copiedEnd({ cutOffset, gapEndOffset, nextOffset, rewindEpoch }: LinkOrigin, log: PartitionLog): number {
   const kept = nextOffset < 0 ? null : log.endOffsetForEpoch(rewindEpoch as LeaderEpoch)

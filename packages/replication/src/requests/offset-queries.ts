@@ -6,6 +6,7 @@ import type { LeaderEpochAnswer, LeaderEpochQuery, OffsetAnswer, OffsetQuery } f
 import { epochBefore } from '../core/followed-log.ts'
 import { checkLeaderEpoch, findLed } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
+import { epochEndForLink } from '../partition/link-origin.ts'
 import type { Partition } from '../partition/partition.ts'
 import type { TimestampLookup } from '../partition/partition-records.ts'
 
@@ -54,9 +55,13 @@ export function offsetForLeaderEpoch(directory: PartitionDirectory, query: Leade
   if (found.kind === 'error') return { errorCode: found.errorCode, leaderEpoch: -1, endOffset: -1 }
   const fenced = checkLeaderEpoch(found.partition, query.currentLeaderEpoch)
   if (fenced !== null) return { errorCode: fenced.errorCode, leaderEpoch: -1, endOffset: -1 }
-  const sourceEnd = found.partition.foreignEpochEnd(query.leaderEpoch)
+  const { partition } = found
+  const sourceEnd =
+    query.isLink === true
+      ? epochEndForLink(partition.linkOrigin, query.leaderEpoch, partition.log)
+      : partition.foreignEpochEnd(query.leaderEpoch)
   if (sourceEnd !== null) return { errorCode: ErrorCode.NONE, leaderEpoch: query.leaderEpoch, endOffset: sourceEnd }
-  const end = query.leaderEpoch < 0 ? null : found.partition.log.endOffsetForEpoch(query.leaderEpoch as LeaderEpoch)
+  const end = query.leaderEpoch < 0 ? null : partition.log.endOffsetForEpoch(query.leaderEpoch as LeaderEpoch)
   return { errorCode: ErrorCode.NONE, leaderEpoch: end?.epoch ?? -1, endOffset: end?.endOffset ?? -1 }
 }
 

@@ -12,7 +12,7 @@ export function addReverseCommand(link: Command): void {
   const command = clientCommand(
     link,
     'reverse <name>',
-    'on the original cluster: follow the promoted or failed-over cluster of --from, and set diverged records aside',
+    'on the original cluster: follow the promoted or failed-over cluster of --from, and set diverged records aside; exit code 1 if a topic is not reversed',
   ).option('--quiet-period <duration>', 'how long this cluster must receive no records; 0s skips the check', '2s')
   withPreviewOptions(withDefinitionOptions(command)).action(
     (name: string, options: DefinitionOptions & PreviewOptions & { readonly quietPeriod: string }) =>
@@ -24,6 +24,7 @@ export function addReverseCommand(link: Command): void {
           (validateOnly) => alterLink(client, 'reverse', { ...fields, validateOnly }),
           (preview) => paragraphs(details(preview), `Make ${effect(preview)}?`),
         )
+        if (rewinds.skippedTopics.length > 0) process.exitCode = 1
         const outcome =
           options.dryRun === true
             ? `The command would make ${effect(rewinds)}. ${DRY_RUN}`
