@@ -1,7 +1,7 @@
 /** Owns the offsets that describe how far one log has been compacted. */
 import type { LogCheckpoints } from '../../files/log-checkpoints.ts'
 
-/** While a log is still copying, its inherited end is this value plus the leader epoch in which it got its first gap. */
+/** While a log is still copying, its inherited end is this value plus the leader epoch of its first gap. */
 const UNKNOWN_END = 2 ** 53 - 2 ** 31
 
 export class CompactionProgress {
