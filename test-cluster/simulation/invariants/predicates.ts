@@ -144,6 +144,7 @@ export const predicateNames = [
   'X4 PromotionLosesNothing',
   'X5 CutoverCompletes',
   'X5 RecordIsStoredOnce',
+  'X5 ProducerIsNotFenced',
   'X6 OffsetSkipsNothing',
   'X6 OffsetArrives',
   'X7 DivergedIsSetAside',

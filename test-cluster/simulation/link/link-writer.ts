@@ -111,6 +111,9 @@ export class LinkWriter {
       })
       const result = response?.responses[0]!.partitionResponses[0]
       if (result?.errorCode === ErrorCode.NONE) return this.#acknowledged(id, records, result.baseOffset, epoch)
+      // The epochs of this producer only rise, so a higher one belongs to the other cluster's producer.
+      const isFenced = transactionalId === null && result?.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH
+      client.cluster.world.judge('X5 ProducerIsNotFenced', !isFenced, { name: client.name, ...id, ...identity })
       if (result?.errorCode === ErrorCode.POLICY_VIOLATION) {
         await client.process.sleep(1_000)
         break
