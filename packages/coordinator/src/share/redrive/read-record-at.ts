@@ -15,7 +15,7 @@ export async function readRecordAt(
   if (
     topicId !== null &&
     view.topicId !== topicId &&
-    offset >= (await copiedEnd(consumer.client, view, topicId, partition))
+    offset >= (await copiedEnd(consumer.client, view, timestamp === undefined ? topicId : null, partition))
   )
     return null
   const place = { topic, partition }
@@ -44,18 +44,23 @@ async function topicUnlessDeleted(client: KafkaClient, topic: string): Promise<T
   throw new BrokerError(errorCode, `cannot read the original record from topic ${topic} (${errorName(errorCode)})`)
 }
 
-/** Returns the offset up to which a cluster link has copied the topic with the ID `sourceTopicId`, or 0. */
+/**
+ * Returns the offset up to which a cluster link has copied the topic with the ID `sourceTopicId`, or 0. A cluster knows
+ * only the ID in its direct source, so null accepts any ID, and the timestamp must then identify the record.
+ */
 async function copiedEnd(
   client: KafkaClient,
   view: TopicView,
-  sourceTopicId: string,
+  sourceTopicId: string | null,
   partition: number,
 ): Promise<number> {
   const origins = await describeLinkOrigins(client).catch((error: unknown) => {
     if (error instanceof UnsupportedVersionError) return []
     throw error
   })
-  const origin = origins.find((one) => one.topicId === view.topicId && one.sourceTopicId === sourceTopicId)
+  const origin = origins.find(
+    (one) => one.topicId === view.topicId && (sourceTopicId === null || one.sourceTopicId === sourceTopicId),
+  )
   const cutOffset = origin?.partitions[partition]?.cutOffset ?? 0
   return cutOffset < 0 ? Infinity : cutOffset
 }
