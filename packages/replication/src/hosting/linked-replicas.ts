@@ -11,7 +11,12 @@ export function followLinks(hosted: HostedPartitions, image: MetadataImage, prev
   if (image.links.topics === previous.links.topics) return changed
   for (const [topicId, topic] of image.links.topics) {
     const before = previous.links.topics.get(topicId)
-    if (topic !== before) for (const partition of hosted.ofTopic(topicId)) followLink(partition, image)
+    for (const partition of topic === before ? [] : hosted.ofTopic(topicId)) {
+      // The change can be a reversal or a cutover.
+      noteIfComplete(partition)
+      followLink(partition, image)
+      noteIfComplete(partition)
+    }
     if (topic.state !== before?.state) changed.add(topic.name)
   }
   return changed
@@ -24,5 +29,9 @@ export function followLink(partition: Partition, image: MetadataImage): void {
   if (nextOffset === before || !partition.hasLog) return
   // This cluster's producers may have the same IDs as the source's.
   partition.log.forgetProducersBelow(Math.max(0, nextOffset) as Offset)
-  if (nextOffset >= 0 && partition.role === 'leader') partition.log.cleaner.caughtUp()
+}
+
+/** The ISR of a writable partition has all committed records. An idle follower gets no frame that would show it. */
+function noteIfComplete(partition: Partition): void {
+  if (partition.readOnlyReason === null && partition.hasLog && partition.isInIsr) partition.log.cleaner.caughtUp()
 }

@@ -18,10 +18,12 @@ export abstract class PartitionStatus {
   readonly topicId: Uuid
   backupOrigin: BackupOrigin | null = null
   linkOrigin: LinkOrigin | null = null
+  readonly #localId: NodeId
   #registration: PartitionRegistration
   #current: PartitionRole = { kind: 'follower', state: null }
 
-  constructor({ topicPartition, topicId }: PartitionOptions, registration: PartitionRegistration) {
+  constructor({ topicPartition, topicId, localId }: PartitionOptions, registration: PartitionRegistration) {
+    this.#localId = localId
     this.topicPartition = topicPartition
     this.name = topicPartitionName(topicPartition)
     this.topicId = topicId
@@ -66,6 +68,10 @@ export abstract class PartitionStatus {
 
   get isr(): readonly NodeId[] {
     return this.#registration.isr
+  }
+
+  get isInIsr(): boolean {
+    return this.isr.includes(this.#localId)
   }
 
   abstract get log(): PartitionLog
