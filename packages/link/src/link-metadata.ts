@@ -45,6 +45,14 @@ export function discardedTopicsOf({ links }: MetadataImage, { linkId }: Pick<Lin
   return [...links.topics.values()].filter((topic) => topic.linkId === linkId && topic.state === 'discarded')
 }
 
+/** The names of the existing topics that links have copied from other clusters. A reversed link shares its history. */
+export function topicsOfOtherSources({ links, topics }: MetadataImage, link: LinkRecord): Set<string> {
+  const others = [...links.topics.values()].filter(
+    ({ topicId, sourceClusterId }) => sourceClusterId !== link.sourceClusterId && topics.byId.has(topicId),
+  )
+  return new Set(link.isReversed ? [] : others.map(({ name }) => name))
+}
+
 export function partitionsOf({ name, partitions }: LinkedTopic): NamedPartition[] {
   return Array.from({ length: partitions.size }, (_, partition) => ({ ...partitions.get(partition)!, topic: name }))
 }

@@ -2,18 +2,18 @@
 import { deleteGroupOffsets, deleteShareGroupOffsets, throwUnlessNone } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
-import type { LinkedTopic } from '@kavka/controller'
+import type { MetadataImage } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 
-/** `group` must be unused. `known` are its offsets in the source, if they have been read. */
+/** `group` must be unused. `known` are its offsets in the source, if read. The result can have any topic. */
 export async function offsetsDeletedInSource(
   { local, source }: { readonly local: KafkaClient; readonly source: KafkaClient },
   group: ListedGroup,
   known: readonly CommittedOffset[] | undefined,
-  topics: ReadonlyMap<string, LinkedTopic>,
+  { links, topics }: MetadataImage,
 ): Promise<CommittedOffset[]> {
   const ours = await offsetsOf(local, group, true)
   if (ours.length === 0) return []
@@ -24,7 +24,9 @@ export async function offsetsDeletedInSource(
     return ours.filter(({ topic }) => !kept.has(topic))
   }
   const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean => {
-    const record = topics.get(topic)?.partitions.get(partition)
+    // Another link can copy the group's other topics.
+    const topicId = topics.byName.get(topic)?.id
+    const record = topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
     return record !== undefined && copyEpochOf(record) === leaderEpoch
   }
   // Consumers that assign their own partitions commit without being members.

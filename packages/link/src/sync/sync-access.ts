@@ -6,7 +6,7 @@ import { alterQuotas, ClientError, counted, createAcls, deleteAcls, listed, thro
 import type { Acl } from '@kavka/client'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach, chunksOf } from '../attempts.ts'
-import { topicsOf } from '../link-metadata.ts'
+import { topicsOf, topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
@@ -27,8 +27,9 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
     ours,
   )
   const ledger = new Ledger<Acl>(ports, link, 'acl')
+  const foreign = topicsOfOtherSources(ports.image(), link)
   const { missing, obsolete } = await ledger.compare(
-    theirs.filter((acl) => promoted.isFollowed(acl)),
+    theirs.filter((acl) => promoted.isFollowed(acl) && !allowsOneOf(acl, foreign)),
     ours,
   )
   const allowed = missing.filter(({ permission }) => permission === 'ALLOW')
@@ -69,6 +70,13 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
         `The source has deleted these ACLs, but they stay here because they protect a promoted topic: ${names}. Give that topic its own ACLs, and then delete these`,
     ),
   ]
+}
+
+function allowsOneOf(
+  { permission, resourceType, patternType, resourceName }: Acl,
+  topics: ReadonlySet<string>,
+): boolean {
+  return permission === 'ALLOW' && resourceType === 'TOPIC' && patternType === 'LITERAL' && topics.has(resourceName)
 }
 
 function problemOf(acls: readonly Acl[], messageOf: (names: string) => string): LinkProblem[] {

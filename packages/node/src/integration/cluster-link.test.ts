@@ -7,6 +7,7 @@ import {
   alterShareGroupOffsets,
   alterConfigs,
   commitOffsets,
+  Consumer,
   deleteGroup,
   deleteTopics,
   describeConfigs,
@@ -24,6 +25,7 @@ import {
   setUserPassword,
 } from '@kavka/client'
 import type { Acl } from '@kavka/client'
+import { redrive } from '@kavka/coordinator'
 import { ConfigResourceType, uuidFromBytes } from '@kavka/protocol'
 import { ANONYMOUS_REGISTRY, avro, RegistryClient } from '../testing/registry-client.ts'
 import { TestNodes } from '../testing/test-nodes.ts'
@@ -147,6 +149,30 @@ test('an ACL of two sources stays until both have deleted it', async () => {
   await alterLink(client, 'resume', { name: 'second' })
   await alterLink(client, 'promote', { name: 'second', quietMs: 0 })
   expect(await listAcls(client)).toEqual([])
+})
+
+test("a second source neither opens the first one's topic nor keeps its deleted offsets", async () => {
+  const [first, second, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER), start(AUTHORIZER)])
+  for (const [source, topic] of [
+    [first, 'orders'],
+    [second, 'payments'],
+  ] as const) {
+    await createTopics(source.client, [{ name: topic, partitions: 1, replicationFactor: 1 }])
+    await commitOffsets(source.client, 'both', [{ topic, partition: 0, offset: 0 }])
+  }
+  await createAcls(second.client, [acl('ann'), acl('bob', '*')])
+  await alterLink(client, 'create', { name, properties: first.properties() })
+  const { findings } = await alterLink(client, 'check', { name: 'second', properties: second.properties() })
+  expect(findings.map(({ message }) => message).join()).toContain('topics of other sources: orders')
+  await alterLink(client, 'create', { name: 'second', properties: second.properties() })
+  expect(await listAcls(client)).toEqual([acl('bob', '*')])
+
+  await alterLink(client, 'promote', { name: 'second', quietMs: 0, validateOnly: true })
+  await synchronize(client)
+  expect(await fetchCommitted(client, 'both', null)).toHaveLength(2)
+  await deleteGroup(first.client, 'both')
+  await synchronize(client)
+  expect(await fetchCommitted(client, 'both', null)).toMatchObject([{ topic: 'payments' }])
 })
 
 test("the ACL of a deleted link stays when another link's source deletes it", async () => {
@@ -338,4 +364,29 @@ test('unsafe or invalid links are refused, and credentials are not returned', as
   await create({ copiesAcls: 0 })
   await expect(create({ copiesAcls: 0 })).rejects.toThrow('already exists')
   expect(JSON.stringify(await describeLinks(target.client, name))).not.toContain('hunter2')
+})
+
+test('a redrive finds the original of a reference from an earlier source by its timestamp', async () => {
+  const [source, { client, address }] = await Promise.all([start(), start()])
+  const timestamp = Date.now()
+  const producer = new Producer(source.address)
+  cleanups.push(() => producer.close())
+  await producer.send({ topic: 'jobs', value: Buffer.from('job'), timestamp })
+  const origin = { topic: 'jobs', 'topic.id': uuidFromBytes(randomBytes(16)), partition: 0, offset: 0 }
+  for (const fields of [{ ...origin, timestamp }, { ...origin, timestamp: timestamp - 1 }, origin]) {
+    const headers = Object.entries(fields).map(([key, value]) => ({
+      key: `__dlq.errors.${key}`,
+      value: Buffer.from(String(value)),
+    }))
+    await producer.send({ topic: 'dlq.jobs', value: null, headers })
+  }
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  await alterLink(client, 'promote', { name, quietMs: 0 })
+  const [deadLetters, originals] = [new Consumer(address), new Consumer(address)]
+  cleanups.push(() => Promise.all([deadLetters.close(), originals.close()]))
+  const clients = { deadLetters, originals, properties: address, warn: () => {} }
+  expect(await redrive('dlq.jobs', {}, { ...clients, openProducer: (one) => new Producer(one) })).toMatchObject({
+    sent: new Map([['jobs', 1]]),
+    skipped: 2,
+  })
 })
