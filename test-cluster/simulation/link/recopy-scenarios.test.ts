@@ -1,10 +1,10 @@
 /** Scripted scenarios of a link that copies a compacted partition again. */
 import { alterReassignments } from '@kavka/client'
-import { nodeId } from '@kavka/protocol'
+import { ErrorCode, nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { recordsIn } from '../backup/backed-up-cluster.ts'
 import { offsetsIn } from '../tiering/tiered-cluster.ts'
-import { withTwoClusters } from './linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
 /** Both clusters had the offsets 0 to 2. A reversal has emptied the original's log, and the standby is unreachable. */
@@ -42,19 +42,35 @@ test('no restore point is created until a compacted partition is copied again', 
     expect(recordsIn(await point, 'orders').map(({ key }) => key)).toEqual(['account', 'second', 'third'])
   }))
 
-test('a second standby learns that the log was emptied, because it can then lack tombstones', () =>
-  withEmptiedLog(async (original, standby, reconnect) => {
-    reconnect()
-    await original.untilEqual(standby, 'orders')
-    const target = { topic: 'orders', partition: 0 }
-    const partitions = [{ partition: 0, leaderEpoch: recordOf(original).formerEpoch }]
-    const endFor = async (clientId: string): Promise<number> => {
-      const client = original.commands.connect({ 'client.id': clientId })
-      const { topics } = await client.toLeader(target, 'OffsetForLeaderEpoch', { topics: [{ ...target, partitions }] })
-      return topics[0]!.partitions[0]!.endOffset
-    }
-    expect([await endFor('consumer'), await endFor('kavka-link-second')]).toEqual([3, 0])
-  }))
+describe('a second standby', () => {
+  async function epochEnd({ commands }: LinkedCluster, leaderEpoch: number, clientId = 'kavka-link-second') {
+    const connection = await commands.connect({ 'client.id': clientId }).connectTo(1)
+    const partitions = [{ partition: 0, leaderEpoch }]
+    const { topics } = await connection.request('OffsetForLeaderEpoch', { topics: [{ topic: 'orders', partitions }] })
+    return topics[0]!.partitions[0]!
+  }
+
+  test('waits for an emptied log, and then learns of it, because that log can lack tombstones', () =>
+    withEmptiedLog(async (original, standby, reconnect) => {
+      const { formerEpoch } = recordOf(original)
+      expect(await epochEnd(original, formerEpoch)).toMatchObject({ errorCode: ErrorCode.OFFSET_NOT_AVAILABLE })
+      reconnect()
+      await original.untilEqual(standby, 'orders')
+      expect(await epochEnd(original, formerEpoch)).toMatchObject({ endOffset: 0 })
+      expect(await epochEnd(original, formerEpoch, 'consumer')).toMatchObject({ endOffset: 3 })
+    }))
+
+  test('sees no truncation in an earlier shared epoch, which no batch has', () =>
+    withLinkedOrders(3, async (original, standby) => {
+      const sharedEpoch = recordOf(standby).firstEpoch - 1
+      await standby.link('promote')
+      await original.link('reverse', { from: standby })
+      await original.link('promote')
+      await standby.link('delete')
+      await standby.link('reverse', { from: original })
+      expect(await epochEnd(standby, sharedEpoch)).toMatchObject({ endOffset: 3 })
+    }))
+})
 
 describe('a failover before a compacted partition is copied again', () => {
   test('gives new records the offsets that a running group expects', () =>
@@ -203,5 +219,38 @@ describe('a replica that has copied a compacted log', () => {
       await standby.link('resolve', { choice: 'rewind' })
       await standby.untilEqual(original, 'orders')
       expect(await standby.consume('orders')).toEqual([0, 1, 2])
+    }))
+
+  test('keeps its log if it has been an idle follower since the promotion', () =>
+    withTwoClusters({ source, target: { nodeCount: 3 } }, async (original, standby) => {
+      await createOrders(original, [2])
+      await replaceFirstRecord(original)
+      await standby.follow(original, 'orders', { replicationFactor: 3 })
+      await standby.link('promote')
+      await original.link('reverse', { from: standby })
+      await original.link('promote')
+      await standby.link('delete')
+      await standby.link('reverse', { from: original })
+      await standby.sleep(SYNC_MS)
+      expect(standby.filesWith('second').filter((path) => path.includes('-aside/'))).toEqual([])
+    }))
+
+  test('stops again if its source has lost more records before the rewind', () =>
+    withTwoClusters({ source: { ...source, nodeCount: 4 } }, async (original, standby) => {
+      await createOrders(original, [2, 3, 4])
+      await original.hosts.stop(nodeId(4), 'clean')
+      await original.produce('orders', 1, { key: 'third' })
+      await original.hosts.stop(nodeId(3), 'clean')
+      await replaceFirstRecord(original)
+      await standby.follow(original, 'orders', { replicationFactor: 1 })
+      await original.electUnclean('orders', 3)
+      await standby.untilStopped('orders')
+      await original.electUnclean('orders', 4)
+      await standby.link('resolve', { choice: 'rewind' })
+      expect((await standby.untilStopped('orders')).message).toContain('The source ends at offset 2')
+      await standby.link('resolve', { choice: 'rewind' })
+      await standby.untilEqual(original, 'orders')
+      await standby.sleep(SYNC_MS)
+      expect(await standby.partitionStatus('orders')).toMatchObject({ progress: { problem: null } })
     }))
 })

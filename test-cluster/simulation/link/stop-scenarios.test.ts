@@ -1,5 +1,5 @@
 /** Each reason for which a linked partition stops, with each choice of the operator. */
-import { alterReassignments, deleteTopics, KafkaClient } from '@kavka/client'
+import { alterReassignments, commitOffsets, deleteTopics, KafkaClient } from '@kavka/client'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
 import { filesIn } from '../operator/disk-copies.ts'
@@ -102,6 +102,18 @@ test('truncated: verify finds the difference, and rewind sets it aside', () =>
     await target.untilEqual(source, 'orders')
     expect(target.filesWith(GONE)).toEqual([expect.stringContaining('-aside/')])
     expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal', records: 4 }])
+  }))
+
+test('truncated: the promotion names a group whose offset refers to the lost records', () =>
+  withStop('truncated', async (source, target) => {
+    const committed = { topic: 'orders', partition: 0, leaderEpoch: 0 }
+    await commitOffsets(source.kafka, 'before', [{ ...committed, offset: 1 }])
+    await commitOffsets(source.kafka, 'beyond', [{ ...committed, offset: 2 }])
+    await target.link('resolve', { choice: 'rewind' })
+    await target.untilEqual(source, 'orders')
+    expect((await target.link('promote')).warnings).toEqual([
+      expect.stringContaining('Group beyond has committed offsets beyond the end of their leader epoch in orders-0'),
+    ])
   }))
 
 test('expired: skip continues at the log start offset of the source', () =>

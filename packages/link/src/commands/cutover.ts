@@ -61,6 +61,7 @@ export function promote(command: Command): Promise<LinkCutover> {
           `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${listed(affected)} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
         )
     }
+    warnings.push(...truncatedOffsets(command, link, linked))
     const partitions = await release(command, link, topics, 'promoted')
     if (command.request.validateOnly) return { obstacles, warnings: shortened(warnings), partitions }
     const late = await withLateWrites(source, partitions)
@@ -77,6 +78,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       ? 'The age of the copied committed offsets is unknown'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again`,
     ...problems.filter(({ name }) => name !== null).map(textOf),
+    ...truncatedOffsets(command, link, topics),
     ...topics
       .flatMap(partitionsOf)
       .filter(({ stopReason }) => stopReason !== '')
@@ -85,6 +87,16 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const partitions = await release(command, link, topics, 'failed-over')
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
   return { obstacles: [], warnings: shortened([...unfinished, ...warnings]), partitions }
+}
+
+function truncatedOffsets(command: Command, link: LinkRecord, topics: readonly LinkedTopic[]): string[] {
+  const names = new Set(topics.flatMap(partitionsOf).map(topicPartitionName))
+  return command.runnerOf(link.linkId).groups.groups.flatMap(({ groupId, truncated }) => {
+    const affected = truncated.filter((name) => names.has(name))
+    return affected.length === 0
+      ? []
+      : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}. If the source had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
+  })
 }
 
 function formerCopies({ ports }: Command, link: LinkRecord, partitions: LinkCutover['partitions']): string[] {

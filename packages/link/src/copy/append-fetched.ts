@@ -44,6 +44,14 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
       'truncated',
       `The source lacks the transaction that starts at offset ${orphanOffset}, so no marker will end it. Its records were deleted before the former link copied them`,
     )
+  // An emptied log has no leader epoch that could show this loss.
+  if (led.record.isRewinding && led.position === data.highWatermark && led.position < led.record.rewindOffset)
+    return led.suspect(
+      'truncated',
+      `The source ends at offset ${led.position}, but a rewind has kept the offsets below ${led.record.rewindOffset}. It has lost more records`,
+      PATIENCE_MS,
+      led.position,
+    )
   led.succeed(sentMs)
   const startOffset = Math.min(data.logStartOffset, view.highWatermark)
   const { record } = led

@@ -167,10 +167,10 @@ export class LedPartition {
   }
 
   /** For evidence that stale metadata or one bad replica can explain: the partition stops only if it persists. */
-  async suspect(reason: LinkStopReason, message: string, patienceMs: number): Promise<void> {
+  async suspect(reason: LinkStopReason, message: string, patienceMs: number, offset = -1): Promise<void> {
     const nowMs = this.ports.scheduler.monotonicMs()
     if (this.#suspicion?.reason !== reason) this.#suspicion = { reason, sinceMs: nowMs }
-    if (nowMs - this.#suspicion.sinceMs >= patienceMs) return this.stop(reason, message)
+    if (nowMs - this.#suspicion.sinceMs >= patienceMs) return this.stop(reason, message, offset)
     this.fail(message)
   }
 

@@ -13,6 +13,12 @@ import type { LedPartition, Route } from './led-partition.ts'
 export const PATIENCE_MS = 30_000
 const UNLISTED_EPOCHS_MAX = 1_000
 const RECREATED_PATIENCE_MS = 5_000
+const PROBLEMS: Readonly<Record<number, string>> = {
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED]:
+    "The link's principal lacks Read on the topic in the source (TOPIC_AUTHORIZATION_FAILED)",
+  [ErrorCode.OFFSET_NOT_AVAILABLE]:
+    'The source has a new leader, or copies the partition again after a rewind (OFFSET_NOT_AVAILABLE)',
+}
 
 export async function findRoute(led: LedPartition, topic: SourceTopic | undefined): Promise<void> {
   const reopenedOffset = reopenedInTier(led)
@@ -152,9 +158,5 @@ export function stopTruncated(led: LedPartition, offset: number): Promise<void> 
 }
 
 function failWith(led: LedPartition, errorCode: number): void {
-  led.fail(
-    errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
-      ? "The link's principal lacks Read on the topic in the source (TOPIC_AUTHORIZATION_FAILED)"
-      : `The source returned an error: ${new BrokerError(errorCode).message}`,
-  )
+  led.fail(PROBLEMS[errorCode] ?? `The source returned an error: ${new BrokerError(errorCode).message}`)
 }

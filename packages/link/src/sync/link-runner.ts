@@ -51,7 +51,7 @@ export class LinkRunner {
     const problems = [...this.#tasks.values()].flatMap((task) => task.problems.slice(0, PROBLEMS_MAX))
     const unreachable = problems.find(({ subject }) => subject === 'source')
     return {
-      groups: groups.map(({ behind: _behind, ahead: _ahead, ...group }) => group),
+      groups: groups.map(({ behind: _behind, ahead: _ahead, truncated: _truncated, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
       missingUsers: this.#missingUsers,
       problems: [...this.#absentTopics(), ...problems.filter((one) => one.subject !== 'source' || one === unreachable)],

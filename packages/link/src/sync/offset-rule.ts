@@ -1,5 +1,6 @@
 /** Decides whether a committed offset of the source replaces the local one. Pure. */
 import type { CommittedOffset } from '@kavka/client'
+import type { SourceEpochs } from '../source/source-epochs.ts'
 
 export interface OffsetFacts {
   readonly source: CommittedOffset
@@ -32,4 +33,12 @@ export function offsetToCommit(facts: OffsetFacts): CommittedOffset | null {
     ? !hasAdvanced || offset <= local!.offset
     : local?.offset === offset && local.metadata === metadata && local.leaderEpoch === copyEpoch
   return isKept ? null : { ...source, offset, metadata, leaderEpoch: copyEpoch }
+}
+
+/**
+ * In the source, a Java consumer would go back to the end of the epoch (KIP-320). The link only reports such an offset,
+ * because some clients always commit epoch 0.
+ */
+export function isBeyondItsEpoch({ offset, leaderEpoch }: CommittedOffset, epochs: SourceEpochs): boolean {
+  return leaderEpoch >= 0 && epochs.some(({ epoch, startOffset }) => epoch > leaderEpoch && startOffset < offset)
 }

@@ -16,7 +16,7 @@ import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { ConfirmedOffsets } from './confirmed-offsets.ts'
 import { deleteOffsets, offsetsDeletedInSource } from './deleted-offsets.ts'
 import { Ledger } from './ledger.ts'
-import { isLocalCommit, offsetToCommit } from './offset-rule.ts'
+import { isBeyondItsEpoch, isLocalCommit, offsetToCommit } from './offset-rule.ts'
 import { copyShareSettings } from './share-settings.ts'
 import { UnusedGroups } from './unused-groups.ts'
 
@@ -25,6 +25,8 @@ export interface SyncedGroup extends LinkGroupStatus {
   readonly behind: readonly string[]
   /** The topics in which this idle group would start after its offsets in the source. */
   readonly ahead: readonly string[]
+  /** The partitions in which its offset in the source is beyond the end of the committed leader epoch. */
+  readonly truncated: readonly string[]
 }
 
 interface SourceGroup extends ListedGroup {
@@ -64,7 +66,7 @@ export class GroupSync {
       (link.groupPattern === '' ? [] : await groupsOf(ports.local)).map((one) => [one.groupId, one]),
     )
     const unused = new UnusedGroups(ports, link)
-    const deleted = await this.#deleted(link, source, { topics, localGroups, unused }, groups)
+    const deleted = await this.#deleted(link, source, { localGroups, unused }, groups)
     const readMs = ports.scheduler.monotonicMs()
     // The settings of a share group decide where it starts, so they matter before it has an offset.
     const relevant = groups.filter(
@@ -108,6 +110,9 @@ export class GroupSync {
         hasSourceMembers,
         behind,
         ahead,
+        truncated: offsets
+          .filter((one) => isBeyondItsEpoch(one, this.#recordOf(topics, one)?.sourceEpochs ?? []))
+          .map(topicPartitionName),
         withheldTopics: withheld,
         topics: linked,
         unlinkedTopics: names.filter((name) => !topics.has(name)),
@@ -166,7 +171,7 @@ export class GroupSync {
   async #deleted(
     link: LinkRecord,
     { client }: Source,
-    { topics, localGroups, unused }: Pick<Round, 'topics' | 'localGroups' | 'unused'>,
+    { localGroups, unused }: Pick<Round, 'localGroups' | 'unused'>,
     groups: readonly SourceGroup[],
   ) {
     const scope = scopeOf(link)
@@ -175,7 +180,9 @@ export class GroupSync {
     const results = await attemptEach(
       [...localGroups.values()].filter(({ groupId }) => scope.group(groupId)),
       async (group) =>
-        (await unused.check(group)) ? offsetsDeletedInSource(clients, group, known.get(group.groupId), topics) : [],
+        (await unused.check(group))
+          ? offsetsDeletedInSource(clients, group, known.get(group.groupId), this.#ports.image())
+          : [],
     )
     return results.flatMap(([group, result]) =>
       result.ok ? [{ group, offsets: unused.claimed(group, result.value) }] : [],

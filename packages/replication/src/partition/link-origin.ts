@@ -80,7 +80,8 @@ export function linkEpochEnd(origin: LinkOrigin | null, epoch: number, log: Part
 export function epochEndForLink(origin: LinkOrigin | null, epoch: number, log: PartitionLog): number | null {
   if (origin === null || epoch < 0) return null
   if (epoch > origin.formerEpoch) return epoch === origin.firstEpoch - 1 ? linkEpochEnd(origin, epoch, log) : null
-  return Math.min(linkEpochEnd(origin, epoch, log)!, log.endOffsetForEpoch(epoch as LeaderEpoch)?.endOffset ?? Infinity)
+  const keptEnd = log.endOffsetForEpoch(origin.formerEpoch as LeaderEpoch)?.endOffset ?? Infinity
+  return Math.min(linkEpochEnd(origin, epoch, log)!, keptEnd)
 }
 
 /** `rewindEpoch` has completed the cutover. A later epoch starts below the cut only if its leader lacked records. */

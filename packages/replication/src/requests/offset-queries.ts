@@ -56,6 +56,9 @@ export function offsetForLeaderEpoch(directory: PartitionDirectory, query: Leade
   const fenced = checkLeaderEpoch(found.partition, query.currentLeaderEpoch)
   if (fenced !== null) return { errorCode: fenced.errorCode, leaderEpoch: -1, endOffset: -1 }
   const { partition } = found
+  // A second standby keeps its records until this log is complete again.
+  if (query.isLink === true && partition.awaitsRecopy)
+    return { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE, leaderEpoch: -1, endOffset: -1 }
   const sourceEnd =
     query.isLink === true
       ? epochEndForLink(partition.linkOrigin, query.leaderEpoch, partition.log)
