@@ -366,14 +366,19 @@ test('unsafe or invalid links are refused, and credentials are not returned', as
   expect(JSON.stringify(await describeLinks(target.client, name))).not.toContain('hunter2')
 })
 
-test('a redrive finds the original of a reference from an earlier source by its timestamp', async () => {
+test('a redrive waits for the original of a reference, and finds it by its timestamp after several hops', async () => {
   const [source, { client, address }] = await Promise.all([start(), start()])
   const timestamp = Date.now()
   const producer = new Producer(source.address)
   cleanups.push(() => producer.close())
   await producer.send({ topic: 'jobs', value: Buffer.from('job'), timestamp })
   const origin = { topic: 'jobs', 'topic.id': uuidFromBytes(randomBytes(16)), partition: 0, offset: 0 }
-  for (const fields of [{ ...origin, timestamp }, { ...origin, timestamp: timestamp - 1 }, origin]) {
+  for (const fields of [
+    { ...origin, offset: 1, timestamp },
+    { ...origin, timestamp },
+    { ...origin, timestamp: timestamp - 1 },
+    origin,
+  ]) {
     const headers = Object.entries(fields).map(([key, value]) => ({
       key: `__dlq.errors.${key}`,
       value: Buffer.from(String(value)),
@@ -381,12 +386,12 @@ test('a redrive finds the original of a reference from an earlier source by its 
     await producer.send({ topic: 'dlq.jobs', value: null, headers })
   }
   await alterLink(client, 'create', { name, properties: source.properties() })
-  await alterLink(client, 'promote', { name, quietMs: 0 })
+  await synchronize(client)
   const [deadLetters, originals] = [new Consumer(address), new Consumer(address)]
   cleanups.push(() => Promise.all([deadLetters.close(), originals.close()]))
   const clients = { deadLetters, originals, properties: address, warn: () => {} }
-  expect(await redrive('dlq.jobs', {}, { ...clients, openProducer: (one) => new Producer(one) })).toMatchObject({
-    sent: new Map([['jobs', 1]]),
-    skipped: 2,
-  })
+  const run = () => redrive('dlq.jobs', {}, { ...clients, openProducer: (one) => new Producer(one) })
+  await expect(run()).rejects.toThrow('has not copied the original record at offset 1')
+  await alterLink(client, 'promote', { name, quietMs: 0 })
+  expect(await run()).toMatchObject({ sent: new Map([['jobs', 1]]), skipped: 3 })
 })

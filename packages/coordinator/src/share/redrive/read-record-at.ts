@@ -12,17 +12,20 @@ export async function readRecordAt(
 ): Promise<ConsumerRecord | null> {
   const view = await topicUnlessDeleted(consumer.client, topic)
   if (view === null) return null
-  if (
-    topicId !== null &&
-    view.topicId !== topicId &&
-    offset >= (await copiedEnd(consumer.client, view, timestamp === undefined ? topicId : null, partition))
-  )
-    return null
+  const isForeign = topicId !== null && view.topicId !== topicId
+  const sourceTopicId = timestamp === undefined ? topicId : null
+  const copied = isForeign ? await copiedEnd(consumer.client, view, sourceTopicId, partition) : null
+  if (copied !== null && offset >= copied) return null
   const place = { topic, partition }
   const [[start], [end]] = [
     await offsetsAt(consumer.client, [place], OffsetTime.EARLIEST),
     await offsetsAt(consumer.client, [place], OffsetTime.LATEST),
   ]
+  if (copied === Infinity && offset >= end!)
+    throw new BrokerError(
+      ErrorCode.OFFSET_NOT_AVAILABLE,
+      `the cluster link has not copied the original record at offset ${offset} of ${topic}-${partition} yet`,
+    )
   if (offset < start! || offset >= end!) return null
   consumer.assign([place])
   consumer.seek(place, offset)
