@@ -62,7 +62,7 @@ export async function electAcrossCutover(site: Site, random: Random, cutOver: ()
   await once()
 }
 
-/** A standby's replica is elected after an absence in which the source can remove tombstones. */
+/** A standby's replica is elected after a long absence, and copies the missed records again. */
 export async function electStale(site: Site, random: Random): Promise<void> {
   const linked = site.linkedTopics.map(({ name }) => name).filter((name) => commitsAlone(site, name))
   const name = pickIfAny(random, linked)

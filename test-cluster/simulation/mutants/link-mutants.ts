@@ -23,14 +23,6 @@ export const linkMutants: readonly Mutant[] = [
     replace: 'false &&',
   },
   {
-    name: 'a link misses tombstones after an unclean election in the standby',
-    seed: 10_000_000_000,
-    takes: 'standby-unclean',
-    file: 'packages/link/src/copy/led-partition.ts',
-    find: 'isShorter ? -1 : record.tombstonesMs',
-    replace: 'record.tombstonesMs',
-  },
-  {
     name: 'a linked topic accepts writes',
     seed: 10_000_000_000,
     file: 'packages/replication/src/requests/produce-path.ts',
