@@ -5,7 +5,6 @@ import type { Result } from '@kavka/kernel'
 import { BATCH_HEADER_BYTES, batchMagic, topicPartitionName } from '@kavka/protocol'
 import type { LinkCheck, LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
-import { topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, missingUsersOf, NO_AUTHORIZER, quotasOf } from '../source/access-entries.ts'
 import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
@@ -13,8 +12,8 @@ import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
-import { coversTopic } from '../sync/promoted-access.ts'
 import { diskFinding, partitionSizes } from './disk-usage.ts'
+import { mergedAccessFindings } from './merged-access.ts'
 import { schemaFinding, topicFindings } from './topic-findings.ts'
 import type { CheckedTopic } from './topic-findings.ts'
 
@@ -73,6 +72,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
         ...(topics.length === 0 ? [none] : topicFindings(topics, ports.image().brokers.size)),
         ...groups.findings,
         ...access.findings,
+        ...(await mergedAccessFindings(ports, link, client, copied)),
         await diskFinding(ports.local, copied, isTiered),
         schemaFinding(topics, ports.config()),
       ],
@@ -141,8 +141,7 @@ async function checkGroups(link: LinkRecord, client: KafkaClient) {
   }
 }
 
-async function checkAccess(ports: LinkPorts, link: LinkRecord, client: KafkaClient) {
-  const { copiesAcls, copiesQuotas } = link
+async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkRecord, client: KafkaClient) {
   const [acls, quotas, users] = await Promise.all([
     attempt(() => aclsOf(client)),
     attempt(() => quotasOf(client)),
@@ -165,19 +164,6 @@ async function checkAccess(ports: LinkPorts, link: LinkRecord, client: KafkaClie
       'note',
       'acls',
       'Broker settings are not copied. Compare super.users, allow.everyone.if.no.acl.found and ssl.principal.mapping.rules yourself',
-    )
-  const patterns = (copiesAcls && acls.ok ? (acls.value ?? []) : []).filter(
-    ({ permission, patternType, resourceName }) =>
-      permission === 'ALLOW' && (patternType === 'PREFIXED' || resourceName === '*'),
-  )
-  const opened = [
-    ...topicsOfOtherSources(ports.image(), { ...link, sourceClusterId: client.cluster.clusterId ?? '' }),
-  ].filter((name) => patterns.some((acl) => coversTopic(acl, name)))
-  if (opened.length > 0)
-    add(
-      'warning',
-      'acls',
-      `Wildcard or prefixed ACLs of the source also give access to these topics of other sources: ${listed(opened)}. To prevent that, use --no-acls`,
     )
   if (quotas.ok && counts.quotas === null)
     add('warning', 'quotas', 'The source cannot list quotas (Kafka before 2.6). Create them with `kavka quota set`')

@@ -10,6 +10,7 @@ import { topicsOf, topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
+import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-survey.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
@@ -22,7 +23,7 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
   const topics = topicsOf(ports.image(), link)
   const promoted = new PromotedAccess(
-    topics.flatMap(({ name, state }) => (state === 'linked' ? [] : [name])),
+    [...topics.flatMap(({ name, state }) => (state === 'linked' ? [] : [name])), ...unreversedTopics(ports, link)],
     theirs,
     ours,
   )
@@ -70,6 +71,17 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
         `The source has deleted these ACLs, but they stay here because they protect a promoted topic: ${names}. Give that topic its own ACLs, and then delete these`,
     ),
   ]
+}
+
+/** The local topics that a reversed link excludes. Like promoted topics, they keep their own ACLs. */
+function unreversedTopics(ports: LinkPorts, link: LinkRecord): string[] {
+  if (!link.isReversed) return []
+  const image = ports.image()
+  const scope = scopeOf(link)
+  const own = new Set(topicsOf(image, link).map(({ name }) => name))
+  return [...image.topics.byName.keys()].filter(
+    (name) => !name.startsWith('__') && !scope.topic(name) && !own.has(name),
+  )
 }
 
 function allowsOneOf(
@@ -141,6 +153,7 @@ async function checkIntact(ports: LinkPorts, link: LinkRecord, source: Source): 
 export async function entriesDeletedInSource(ports: LinkPorts, link: LinkRecord, { client }: Source) {
   const former = link.copiesAcls || link.copiesQuotas ? await oppositeLinks(ports, client) : []
   const warnings: string[] = []
+  const access = new PromotedAccess(unreversedTopics(ports, link), [], [])
   const adoptions: (() => Promise<void>)[] = []
   for (const [kind, setting, read] of [
     ['acl', 'copiesAcls', aclsOf],
@@ -149,7 +162,9 @@ export async function entriesDeletedInSource(ports: LinkPorts, link: LinkRecord,
     const theirs = link[setting] ? await read(client) : null
     if (theirs === null) continue
     const kept = new Set(theirs.map((one) => JSON.stringify(one)))
-    const extra = [...((await read(ports.local)) ?? [])].filter((one) => !kept.has(JSON.stringify(one)))
+    const extra = [...((await read(ports.local)) ?? [])].filter(
+      (one) => !kept.has(JSON.stringify(one)) && (!('permission' in one) || access.isFollowed(one)),
+    )
     if (extra.length === 0) continue
     const wasCopied = former.some((one) => one[setting])
     const names = listed(extra.map(textOf))

@@ -1,0 +1,55 @@
+/** Finds the ACLs of one source that would open the topics of another. */
+import { listed } from '@kavka/client'
+import type { Acl, KafkaClient } from '@kavka/client'
+import type { LinkFinding, LinkRecord } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+import { topicsOfOtherSources } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { aclsOf } from '../source/access-entries.ts'
+import { coversTopic } from '../sync/promoted-access.ts'
+
+export async function mergedAccessFindings(
+  ports: LinkPorts,
+  link: LinkRecord,
+  source: KafkaClient,
+  copied: readonly { readonly name: string }[],
+): Promise<LinkFinding[]> {
+  const others = topicsOfOtherSources(ports.image(), { ...link, sourceClusterId: source.cluster.clusterId ?? '' })
+  if (others.size === 0) return []
+  // Another finding reports a failure to read the ACLs.
+  const read = await attempt(() => Promise.all([aclsOf(source), aclsOf(ports.local)]))
+  const [theirs, ours] = read.ok ? read.value : []
+  const patterns = allowancesOnlyIn(link.copiesAcls ? theirs : [], ours).filter(
+    ({ patternType, resourceName }) => patternType === 'PREFIXED' || resourceName === '*',
+  )
+  return [
+    ...findingOf(
+      patterns,
+      [...others],
+      (names) =>
+        `Wildcard or prefixed ACLs of the source also give access to these topics of other sources: ${names}. To prevent that, use --no-acls`,
+    ),
+    ...findingOf(
+      allowancesOnlyIn(ours, theirs),
+      copied.map(({ name }) => name),
+      (names) =>
+        `ACLs of this cluster that the source lacks give access to these topics of the source: ${names}. They may come from another source. Check them with \`kavka acl list\``,
+    ),
+  ]
+}
+
+type Acls = readonly Acl[] | null | undefined
+
+function allowancesOnlyIn(acls: Acls, others: Acls): Acl[] {
+  const shared = new Set(others?.map((acl) => JSON.stringify(acl)))
+  return (acls ?? []).filter((acl) => acl.permission === 'ALLOW' && !shared.has(JSON.stringify(acl)))
+}
+
+function findingOf(
+  acls: readonly Acl[],
+  topics: readonly string[],
+  messageOf: (names: string) => string,
+): LinkFinding[] {
+  const opened = topics.filter((name) => acls.some((acl) => coversTopic(acl, name)))
+  return opened.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message: messageOf(listed(opened)) }]
+}
