@@ -14,7 +14,7 @@ import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
-import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
+import { laterStarts, offsetsOnlyHere, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf } from './reversal-plan.ts'
 import { idleGroups, rewindGroups } from './rewound-groups.ts'
 
@@ -55,7 +55,8 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   ]
   await refuseWriters(command, rewinds)
   // A refusal must come before the first change.
-  await idleGroups(command, rewinds, false)
+  const idle = await idleGroups(command, rewinds, false)
+  warnings.push(...(await offsetsOnlyHere(link, source.client, idle)))
   const aborted = await abortTransactions(
     command,
     plans.map(({ name }) => name),

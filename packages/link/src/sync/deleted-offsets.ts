@@ -4,7 +4,7 @@ import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkRecord } from '@kavka/protocol'
+import type { LinkedPartitionRecord, LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 
@@ -23,16 +23,22 @@ export async function offsetsDeletedInSource(
     const kept = new Set((await theirs()).map(({ topic }) => topic))
     return ours.filter(({ topic }) => !kept.has(topic))
   }
-  const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean => {
+  const recordOf = ({ topic, partition }: CommittedOffset): LinkedPartitionRecord | undefined => {
     // Another link can copy the group's other topics.
     const topicId = topics.byName.get(topic)?.id
-    const record = topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
-    return record !== undefined && copyEpochOf(record) === leaderEpoch
+    return topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
   }
-  // Consumers that assign their own partitions commit without being members.
-  if (!ours.every(isCopy)) return []
+  const copies: CommittedOffset[] = []
+  for (const committed of ours) {
+    const record = recordOf(committed)
+    if (record === undefined) return []
+    if (committed.leaderEpoch === copyEpochOf(record)) copies.push(committed)
+    // Consumers that assign their own partitions commit without being members. A reversal writes the former epoch.
+    else if (record.formerEpoch < 0 || committed.leaderEpoch !== record.formerEpoch) return []
+  }
+  if (copies.length === 0) return []
   const kept = new Set((await theirs()).map(topicPartitionName))
-  return ours.filter((one) => !kept.has(topicPartitionName(one)))
+  return copies.filter((one) => !kept.has(topicPartitionName(one)))
 }
 
 export async function deleteOffsets(

@@ -9,6 +9,7 @@ import {
   commitOffsets,
   Consumer,
   deleteGroup,
+  deleteGroupOffsets,
   deleteTopics,
   describeConfigs,
   fetchCommitted,
@@ -161,10 +162,12 @@ test("a second source neither opens the first one's topic nor keeps its deleted 
     await commitOffsets(source.client, 'both', [{ topic, partition: 0, offset: 0 }])
   }
   await createAcls(second.client, [acl('ann'), acl('bob', '*')])
+  await createAcls(first.client, [acl('cy', 'payments')])
   await alterLink(client, 'create', { name, properties: first.properties() })
   const { findings } = await alterLink(client, 'check', { name: 'second', properties: second.properties() })
-  expect(findings.map(({ message }) => message).join()).toContain('topics of other sources: orders')
+  expect(findings.map(({ message }) => message).join()).toMatch(/of other sources: orders.*of the source: payments/)
   await alterLink(client, 'create', { name: 'second', properties: second.properties() })
+  await synchronize(client)
   expect(await listAcls(client)).toEqual([acl('bob', '*')])
 
   await alterLink(client, 'promote', { name: 'second', quietMs: 0, validateOnly: true })
@@ -248,6 +251,31 @@ test('a reversal of the source does not reset a group that runs on a second stan
   await alterLink(east.client, 'reverse', { name, quietMs: 0, properties: west.properties() })
   await synchronize(second.client)
   expect(await fetchCommitted(second.client, 'shop', null)).toMatchObject([{ offset: 2 }])
+})
+
+test('a reversal keeps the ACLs of excluded topics, and names the offsets that the source lacks', async () => {
+  const [east, west] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
+  const topics = ['orders', 'payments', 'local']
+  await createTopics(
+    east.client,
+    topics.map((topic) => ({ name: topic, partitions: 1, replicationFactor: 1 })),
+  )
+  const [orders, payments] = topics.map((topic) => ({ topic, partition: 0, offset: 0 }))
+  await commitOffsets(east.client, 'shop', [orders!, payments!])
+  await alterLink(west.client, 'create', { name, properties: east.properties(), excludePattern: 'local' })
+  await alterLink(west.client, 'promote', { name, quietMs: 0 })
+  await deleteGroupOffsets(west.client, 'shop', [payments!])
+  await createAcls(east.client, [acl('ann', 'local')])
+  await createAcls(west.client, [acl('bob', 'local')])
+  const reversal = { name, quietMs: 0, properties: west.properties(), excludePattern: 'local' }
+  expect((await alterLink(east.client, 'reverse', reversal)).warnings).toEqual([
+    expect.stringContaining('lacks the offsets of group shop in payments-0'),
+  ])
+  await synchronize(east.client)
+  expect(await listAcls(east.client)).toEqual([acl('ann', 'local')])
+  await deleteGroup(west.client, 'shop')
+  await synchronize(east.client)
+  expect(await fetchCommitted(east.client, 'shop', null)).toMatchObject([{ topic: 'payments' }])
 })
 
 test('a share group without a start offset gets its settings', async () => {
