@@ -151,6 +151,7 @@ export class LinkRun {
         return this.#enqueue(async () => {
           if (dice[1]! < 0.7) await moveCompacted(operator.source)
           await operator[kind]()
+          if (dice[2]! < 0.5) await moveCompacted(operator.target)
         })
       default: {
         const { name, injector } = this.#sites[dice[4]! < 0.5 ? 0 : 1]

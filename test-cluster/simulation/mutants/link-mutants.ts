@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const linkMutants: readonly Mutant[] = [
   {
     name: 'a link overlooks a truncation of its source',
-    seed: 10_000_000_054,
+    seed: 10_000_000_100,
     takes: 'source-unclean',
     file: 'packages/link/src/copy/source-checks.ts',
     find: '  if (common < led.position) return stopTruncated(led, common)\n',
@@ -16,7 +16,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link copies across expired tombstones',
-    seed: 10_000_000_035,
+    seed: 10_000_000_677,
     takes: 'link-pause',
     file: 'packages/link/src/copy/append-fetched.ts',
     find: 'gapEnd > record.acceptedOffset &&',
@@ -31,7 +31,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over without aborting transactions',
-    seed: 10_000_000_015,
+    seed: 10_000_000_019,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
     find: 'if (open.length === 0 &&',
@@ -39,14 +39,14 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link keeps the producers of its source',
-    seed: 10_000_000_007,
+    seed: 10_000_000_019,
     file: 'packages/replication/src/hosting/linked-replicas.ts',
     find: 'Math.max(0, nextOffset) as Offset',
     replace: '0 as Offset',
   },
   {
     name: 'a link is reversed without its committed offsets',
-    seed: 10_000_000_023,
+    seed: 10_000_000_038,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
@@ -54,14 +54,14 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'an unclean election reuses the offsets that a link has copied',
-    seed: 10_000_000_030,
+    seed: 10_000_000_108,
     file: 'packages/replication/src/partition/leader-start.ts',
     find: 'log.logEndOffset < linkOrigin.nextOffset',
     replace: 'false',
   },
   {
     name: 'a link rewinds a log that has copied compacted records',
-    seed: 10_000_000_026,
+    seed: 10_000_000_056,
     takes: 'reverse',
     file: 'packages/storage/src/log/recovery/log-truncation.ts',
     find: 'dropsCommitted ? log.compaction.knownReplacedEndOffset : log.replacedEndOffset',
@@ -69,7 +69,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link empties an idle replica in each leader epoch',
-    seed: 10_000_000_166,
+    seed: 10_000_000_005,
     takes: 'reverse',
     file: 'packages/storage/src/log/state/compaction-progress.ts',
     find: 'this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset',
@@ -77,7 +77,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link erases diverged records',
-    seed: 10_000_000_007,
+    seed: 10_000_000_019,
     takes: 'reverse',
     file: 'packages/storage/src/log/recovery/log-truncation.ts',
     find: "reason === 'link-rewind' ? endOffset",
