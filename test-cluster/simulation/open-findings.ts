@@ -16,11 +16,6 @@ const openFindings: readonly OpenFinding[] = [
     seeds: [123240],
     what: 'Older metadata erases a restored tier if the cluster stopped before a leader recorded the restore in the bucket',
   },
-  {
-    predicate: 'X5 RecordIsStoredOnce',
-    seeds: [10000000094],
-    what: 'A disk loses the synced content of compacted segments. Their indexes remain, but the replica reports only its missing tail, rejoins the ISR and leads without those records',
-  },
 ]
 
 export function isOpen(seed: number, { name }: Violation): boolean {

@@ -506,6 +506,7 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 65016, hasBackup: true, loadsSlowly: true, found: 'D3, a false alarm: a restore gave up the only marker' },
   { seed: 118584, hasBackup: true, loadsSlowly: true, found: 'B15, a false alarm: a later abort replaced a marker' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
+  { seed: 10000000094, found: 'X5: the cleaner dropped segments that the disk had emptied, and the replica led' },
   {
     seed: 549,
     hasOperator: true,

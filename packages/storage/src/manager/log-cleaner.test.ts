@@ -1,4 +1,4 @@
-import { buildBatch } from '@kavka/protocol'
+import { batchSizeBytes, buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, TopicPartition } from '@kavka/protocol'
 import { LOG_DIR, LogFixture, TOPIC_ID } from '../testing/log-fixture.ts'
 import type { LogFixtureOptions } from '../testing/log-fixture.ts'
@@ -140,6 +140,24 @@ test('reports a corrupt log as uncleanable and compacts the others', async () =>
     expect.stringContaining('rotten: /data/rotten-0/00000000000000000000.log is corrupt at byte 0'),
   ])
   expect(fixture.manager.directories[0]!.state).toBe('online')
+  await fixture.close()
+})
+
+test('does not turn the lost end of a segment into a compaction gap', async () => {
+  const fixture = await opened()
+  const log = await write(fixture, 'states', 0)
+  for (let round = 0; round < 6; round++) {
+    await fixture.scheduler.advance(1)
+    await write(fixture, 'states', 1)
+  }
+  await fixture.close()
+  const path = `${log.directory}/00000000000000000000.log`
+  const content = fixture.fs.peek(path)
+  fixture.fs.writeFile(path, content.subarray(0, batchSizeBytes(content, 0)))
+  await fixture.open()
+  const reopened = await write(fixture, 'states', 0)
+  await fixture.scheduler.advance(2_000)
+  expect(reopened.corruption).toMatchObject({ path, offset: KEYS })
   await fixture.close()
 })
 

@@ -9,7 +9,7 @@ import type { LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { ProducerEntry } from '../producers/producer-entry.ts'
-import type { CleanedGroup, CleaningJob, CleaningMemory, CleaningOutcome } from './cleaning-job.ts'
+import type { CleanedGroup, CleaningJob, CleaningMemory, CleaningOutcome, JobSegment } from './cleaning-job.ts'
 import { cleanableRange } from './core/cleanable-range-plan.ts'
 import type { CleanableRange } from './core/cleanable-range-plan.ts'
 import type { LiveProducer } from './core/batch-filter.ts'
@@ -145,17 +145,14 @@ export class CleanedLog implements LogCompaction {
     const all = log.segments.all
     const segments = all.slice(0, -1).filter(({ baseOffset }) => baseOffset < range.endOffset)
     const aborted = log.guarded(() => all.flatMap((segment) => abortedIn(log, segment)))
-    if (aborted === null) return null
+    const jobSegments = log.guarded(() => segments.map((segment, index) => jobSegment(segment, all[index + 1]!)))
+    if (aborted === null || jobSegments === null) return null
     this.#segments = segments
     log.access.beginPass({ endOffset: range.endOffset, segmentsEndOffset: all[segments.length]!.baseOffset })
     log.compaction.passStarted(range.endOffset)
     return {
       directory,
-      segments: segments.map(({ baseOffset, sizeBytes }, index) => ({
-        baseOffset,
-        sizeBytes,
-        endOffset: all[index + 1]!.baseOffset,
-      })),
+      segments: jobSegments,
       firstDirtyOffset: range.firstDirtyOffset,
       endOffset: range.endOffset,
       aborted,
@@ -246,6 +243,10 @@ export class CleanedLog implements LogCompaction {
     const segment = log.segments.all.find(({ baseOffset }) => baseOffset === place.baseOffset)
     if (segment !== undefined) log.integrity.markCorrupt(segment, place.position, place.offset, place.problem)
   }
+}
+
+function jobSegment({ baseOffset, sizeBytes, namedEnd }: Segment, { baseOffset: endOffset }: Segment): JobSegment {
+  return { baseOffset, sizeBytes, endOffset, expectedEndOffset: Math.min(namedEnd, endOffset) }
 }
 
 function liveProducer({ producerId, producerEpoch, batches }: ProducerEntry, producers: ProducerState): LiveProducer {

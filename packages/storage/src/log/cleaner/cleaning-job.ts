@@ -8,6 +8,8 @@ export interface JobSegment {
   readonly baseOffset: number
   /** Base of the next segment. */
   readonly endOffset: number
+  /** The batches must reach this offset. Otherwise the pass would turn a lost end into a compaction gap. */
+  readonly expectedEndOffset: number
   readonly sizeBytes: number
 }
 

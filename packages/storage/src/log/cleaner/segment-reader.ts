@@ -3,6 +3,7 @@ import type { File } from '@kavka/kernel'
 import { BATCH_HEADER_BYTES, batchStep, LOG_OVERHEAD_BYTES, batchSizeBytes } from '@kavka/protocol'
 import { batchChecker } from '../batches/batch-checker.ts'
 import { BatchView } from '../batches/batch-view.ts'
+import type { JobSegment } from './cleaning-job.ts'
 
 /** Aborts a compaction pass. It is always caught within this directory. */
 export class CorruptSegment extends Error {
@@ -35,7 +36,7 @@ export class SegmentReader {
    */
   async read(
     file: File,
-    segment: { readonly baseOffset: number; readonly sizeBytes: number },
+    segment: JobSegment,
     visit: (batch: BatchView) => 'on' | 'enough',
     piece: (bytes: number) => Promise<boolean>,
   ): Promise<'read' | 'enough' | 'stopped'> {
@@ -65,6 +66,10 @@ export class SegmentReader {
       if (at === 0) this.#growFor(segment.sizeBytes - position, length, (problem) => corrupted(0, problem))
       position += at
       if (!(await piece(at))) return 'stopped'
+    }
+    if (offset < segment.expectedEndOffset) {
+      const problem = `its indexes reference offsets up to ${segment.expectedEndOffset - 1}, but the file ends earlier`
+      throw new CorruptSegment({ baseOffset: segment.baseOffset, position, offset }, problem)
     }
     return 'read'
   }

@@ -34,13 +34,18 @@ export function recreateMissingSegments(
   return created
 }
 
-/** Marks the recreated segments as corrupt, unless recovery has ended the log before them. */
+/**
+ * Marks the recreated segments as corrupt, unless recovery has ended the log before them. An empty segment whose
+ * indexes reference records is marked too, so that the replica does not rejoin the ISR without them.
+ */
 export function placesOfMissing(created: readonly string[], segments: SegmentList): CorruptPlace[] {
   const offsets = offsetsOf(created, '.log')
   return segments.all.slice(0, -1).flatMap((segment, index) => {
-    if (!offsets.includes(segment.baseOffset)) return []
+    const wasMissing = offsets.includes(segment.baseOffset)
+    if (!wasMissing && (segment.sizeBytes > 0 || segment.namedEnd <= segment.baseOffset)) return []
     segment.noteCorrupt(0, segments.all[index + 1]!.baseOffset, false)
-    return [{ segment, position: 0, offset: segment.baseOffset, problem: 'the file was missing' }]
+    const problem = wasMissing ? 'the file was missing' : 'the file is empty, but its indexes reference records'
+    return [{ segment, position: 0, offset: segment.baseOffset, problem }]
   })
 }
 

@@ -355,6 +355,17 @@ describe('a missing segment', () => {
     expect(await served(fixture, await fixture.log(), replicaWith(batches))).toEqual(ALL)
   })
 
+  test.each(['closed', 'killed'])('is found at startup if only its content is gone and the log was %s', async (end) => {
+    const { fixture, batches } = await written(9, 'committed', 500)
+    await fixture.scheduler.advance(61_000)
+    if (end === 'killed') fixture.kill()
+    else await fixture.close()
+    fixture.fs.writeFile(SEGMENT, '')
+    const log = await fixture.log()
+    expect(log.corruption).toMatchObject({ found: 'at-start', offset: 0 })
+    expect(await served(fixture, log, replicaWith(batches))).toEqual(ALL)
+  })
+
   test('is reported as lost if no replica has it', async () => {
     const { fixture, log: before } = await written(9, 'committed', 500)
     await fixture.close()

@@ -107,12 +107,13 @@ export class Segment {
   }
 
   /**
-   * The offset after the last record that the index files of a sealed segment referenced when they were loaded. Invalid
-   * index files also count. If the batches end before this offset, the disk has lost synced data. The value is 0 if the
-   * files are not loaded or are stale. Corrupt ranges that recovery found also count.
+   * The offset after the last record that the indexes of a sealed segment reference, or 0. Invalid index files and the
+   * corrupt ranges that recovery found also count. If the batches end earlier, the disk has lost synced data.
    */
   get namedEnd(): number {
-    return Math.max(this.#namedEnd, this.#corruptEnd)
+    // This loads the index files if they point beyond the end of the segment, and otherwise reads only their ends.
+    const { offset } = this.largestTimestamp
+    return Math.max(offset + 1, this.#namedEnd, this.#corruptEnd)
   }
 
   /**
