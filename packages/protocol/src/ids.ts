@@ -34,6 +34,9 @@ export function nodeId(value: number): NodeId {
   return value as NodeId
 }
 
+/** The replica ID with which a ListOffsets request also sees the records above the high watermark. */
+export const DEBUGGING_REPLICA_ID = -2
+
 /** Identifies a partition by topic name and index. */
 export interface TopicPartition {
   readonly topic: string

@@ -145,7 +145,8 @@ export interface OffsetQuery {
    */
   readonly timestamp: number
   readonly currentLeaderEpoch: number
-  readonly isolation: 'read_uncommitted' | 'read_committed'
+  /** `log_end` also finds the records above the high watermark. */
+  readonly isolation: 'read_uncommitted' | 'read_committed' | 'log_end'
 }
 
 export interface OffsetAnswer {

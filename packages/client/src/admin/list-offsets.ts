@@ -1,6 +1,6 @@
 /** Looks up offsets by timestamp, with one ListOffsets request per leader and retries after leader changes. */
 import type { TopicPartition } from '@kavka/protocol'
-import { ErrorCode } from '@kavka/protocol'
+import { DEBUGGING_REPLICA_ID, ErrorCode } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
 import { requestFromLeaders } from './leader-requests.ts'
@@ -31,6 +31,8 @@ export interface ListedOffset {
 export interface ListOffsetsOptions {
   readonly timeoutMs?: number
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed'
+  /** Makes `LATEST` the log end offset, which includes the records above the high watermark. */
+  readonly isLogEnd?: boolean
   /** Disables retries. */
   readonly isOnce?: boolean
 }
@@ -49,7 +51,7 @@ export function listOffsets(
       const { topics: responses } = await connection.request(
         'ListOffsets',
         (version) => ({
-          replicaId: -1,
+          replicaId: options.isLogEnd === true ? DEBUGGING_REPLICA_ID : -1,
           ...(version >= 2 ? { isolationLevel } : {}),
           ...(version >= 10 ? { timeoutMs: Math.round(timeoutMs) } : {}),
           topics: topics.map(({ name, items }) => ({

@@ -70,7 +70,11 @@ export function offsetForLeaderEpoch(directory: PartitionDirectory, query: Leade
 
 function latest(partition: Partition, isolation: OffsetQuery['isolation']): OffsetAnswer {
   if (partition.leaderState?.knowsCommitted !== true) return failed(ErrorCode.OFFSET_NOT_AVAILABLE)
-  return at(partition.visibleEnd(isolation), -1, partition.leaderEpoch)
+  return at(endFor(partition, isolation), -1, partition.leaderEpoch)
+}
+
+function endFor(partition: Partition, isolation: OffsetQuery['isolation']): number {
+  return isolation === 'log_end' ? partition.log.logEndOffset : partition.visibleEnd(isolation)
 }
 
 /**
@@ -84,7 +88,7 @@ function visible(partition: Partition, query: OffsetQuery, lookup: TimestampLook
   if (state === null) return failed(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   if (!lookup.ok) return failed(lookup.error)
   const found = lookup.value
-  if (found !== null && found.offset < partition.visibleEnd(query.isolation)) {
+  if (found !== null && found.offset < endFor(partition, query.isolation)) {
     return at(found.offset, found.timestampMs, found.leaderEpoch ?? -1)
   }
   return state.knowsCommitted ? at(-1, -1, -1) : failed(ErrorCode.OFFSET_NOT_AVAILABLE)

@@ -4,11 +4,13 @@
  * v2 adds the isolation level and v4 leader epochs (KIP-320). v5 returns OFFSET_NOT_AVAILABLE instead of
  * LEADER_NOT_AVAILABLE (KIP-207). Special timestamps: -3 max timestamp (v7, KIP-734), -4 earliest local (v8, KIP-405),
  * -5 latest tiered (v9, KIP-1005), -6 earliest pending upload (v11, KIP-1023).
+ * For replica ID -2, the latest offset is the log end offset. Unlike in Kafka, only the leader serves that request.
  */
 import type { TopicImage } from '@kavka/controller'
-import { ApiKey, ErrorCode } from '@kavka/protocol'
+import { ApiKey, DEBUGGING_REPLICA_ID, ErrorCode } from '@kavka/protocol'
 import type { Encodable, ListOffsetsRequest, ListOffsetsResponse } from '@kavka/protocol'
 import type { RequestContext } from '@kavka/network'
+import type { OffsetQuery } from '@kavka/replication'
 import type { ApiHandler } from '../handler.ts'
 import type { May } from '../../security/permission.ts'
 import type { BrokerServices } from '../services.ts'
@@ -37,11 +39,15 @@ export const listOffsetsHandler: ApiHandler<ListOffsetsRequest, ListOffsetsRespo
     versions: [1, 11],
     async handle(request, context, services, may) {
       const duplicates = duplicatesIn(request)
-      const isolation = request.isolationLevel === READ_COMMITTED ? 'read_committed' : 'read_uncommitted'
-      const lookup = new OffsetLookup(isolation, context, services, may)
+      const lookup = new OffsetLookup(isolationOf(request), context, services, may)
       return { kind: 'response', body: { topics: await lookup.topics(request.topics, duplicates) } }
     },
   }
+
+function isolationOf({ replicaId, isolationLevel }: ListOffsetsRequest): OffsetQuery['isolation'] {
+  if (replicaId === DEBUGGING_REPLICA_ID) return 'log_end'
+  return isolationLevel === READ_COMMITTED ? 'read_committed' : 'read_uncommitted'
+}
 
 function duplicatesIn(request: ListOffsetsRequest): ReadonlySet<string> {
   const seen = new Set<string>()
@@ -57,14 +63,14 @@ function duplicatesIn(request: ListOffsetsRequest): ReadonlySet<string> {
 }
 
 class OffsetLookup {
-  readonly #isolation: 'read_committed' | 'read_uncommitted'
+  readonly #isolation: OffsetQuery['isolation']
   readonly #context: RequestContext
   readonly #services: BrokerServices
   readonly #may: May<'Describe Topic'>
   readonly #slicer: TimeSlicer
 
   constructor(
-    isolation: 'read_committed' | 'read_uncommitted',
+    isolation: OffsetQuery['isolation'],
     context: RequestContext,
     services: BrokerServices,
     may: May<'Describe Topic'>,
