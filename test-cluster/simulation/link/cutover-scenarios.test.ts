@@ -11,6 +11,17 @@ async function expectRefusal(target: LinkedCluster, obstacle: RegExp): Promise<v
   await expect(target.produce('orders', 1)).rejects.toThrow(LINK_NAME)
 }
 
+/** The source is under min ISR, and has acknowledged two records above its high watermark of 1. */
+function withUnreplicatedOrders(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>) {
+  return withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, { 'min.insync.replicas': '2' }, [2, 3])
+    await target.follow(source, 'orders')
+    await source.hosts.stop(3 as NodeId, 'clean')
+    await source.produce('orders', 2, { acks: 1 })
+    await scenario(source, target)
+  })
+}
+
 describe('promotion', () => {
   test('it copies the last records and offsets, and only the chosen topic becomes writable', () =>
     withLinkedOrders(2, async (source, target) => {
@@ -60,6 +71,31 @@ describe('promotion', () => {
         }
       }
       await Promise.all([write(), expectRefusal(target, /producer/i)])
+    }))
+
+  test('acknowledged records above the high watermark of the source prevent it', () =>
+    withUnreplicatedOrders(async (source, target) => {
+      await expectRefusal(target, /orders-0 has 2 records above its high watermark/)
+      await source.heal()
+      await target.untilCopied(source, 'orders')
+      expect((await target.link('promote')).partitions).toMatchObject([{ cutOffset: 3, missingRecords: 0 }])
+    }))
+
+  test('it warns of a stopped group whose offsets in another topic have not arrived', () =>
+    withTwoClusters({}, async (source, target) => {
+      await source.fill('output', 1)
+      await source.fill('orders', 1)
+      await target.follow(source, 'orders')
+      await target.untilCopied(source, 'output')
+      await target.link('pause')
+      await source.produce('orders', 2)
+      await source.commit('application', 'orders', 3)
+      await source.trim('orders', 3)
+      await target.link('resume')
+      await target.untilStopped('orders')
+      expect((await target.link('promote', { topics: ['output'] })).warnings.join()).toContain(
+        'offsets of group application in orders are not completely copied',
+      )
     }))
 
   test('an open transaction prevents it', () =>
@@ -278,6 +314,12 @@ describe('reversal', () => {
       expect(await original.committed('group', 'orders')).toBe(2)
     }))
 
+  test('it counts the diverged records above the high watermark', () =>
+    withUnreplicatedOrders(async (original, standby) => {
+      await standby.link('failover')
+      expect((await original.link('reverse', { from: standby })).partitions).toMatchObject([{ offset: 1, records: 2 }])
+    }))
+
   test('a running producer prevents it', () =>
     withLinkedOrders(1, async (original, standby) => {
       await standby.link('failover')
@@ -347,6 +389,21 @@ describe('reversal', () => {
       await original.sleep(SYNC_MS)
       expect((await original.link('promote')).warnings.join()).toContain('later offsets in orders are not copied')
       expect(await original.committed('group', 'orders')).toBe(1)
+    }))
+
+  test('a group that has moved back and read only old records keeps its offsets in other topics', () =>
+    withLinkedOrders(3, async (original, standby) => {
+      await original.fill('jobs', 1)
+      await standby.untilCopied(original, 'jobs')
+      await standby.link('promote')
+      await standby.commit('group', 'jobs', 1)
+      await original.link('reverse', { from: standby })
+      await original.sleep(SYNC_MS)
+      const leaderEpoch = original.hosts.image.links.topics.values().next().value!.partitions.get(0)!.formerEpoch
+      await commitOffsets(original.kafka, 'group', [{ topic: 'orders', partition: 0, offset: 1, leaderEpoch }])
+      await deleteGroup(standby.kafka, 'group')
+      await original.sleep(SYNC_MS)
+      expect(await original.committed('group', 'jobs')).toBe(1)
     }))
 
   test('a repetition reports the same records, in case the first response was lost', () =>

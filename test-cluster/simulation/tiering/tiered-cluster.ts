@@ -29,6 +29,14 @@ const TIMEOUT_MS = 60_000
 const RUN_MS_MAX = 600_000
 const POLL_MS = 100
 
+interface ProduceOptions {
+  readonly valueBytes?: number
+  readonly key?: string
+  readonly timestamp?: number
+  readonly transactionalId?: string
+  readonly acks?: number
+}
+
 export interface TieredClusterOptions {
   readonly nodeCount?: number
   /** With more than one, any node can be the active controller. */
@@ -187,17 +195,13 @@ export class TieredCluster {
   }
 
   /** Writes `count` batches of one record. */
-  async produce(
-    name: string,
-    count: number,
-    options: BatchOptions & { valueBytes?: number; key?: string; timestamp?: number; transactionalId?: string } = {},
-  ): Promise<void> {
-    const { valueBytes = 1_000, key = 'key', transactionalId = null } = options
+  async produce(name: string, count: number, options: BatchOptions & ProduceOptions = {}): Promise<void> {
+    const { valueBytes = 1_000, key = 'key', transactionalId = null, acks = -1 } = options
     for (let index = 0; index < count; index++) {
       const timestamp = options.timestamp ?? Math.floor(this.client.process.wallMs())
       const records = buildBatch([{ timestamp, key: Buffer.from(key), value: Buffer.alloc(valueBytes) }], options)
       const topicData = [{ name, partitionData: [{ index: 0, records }] }]
-      const body = { transactionalId, acks: -1, timeoutMs: 5_000, topicData }
+      const body = { transactionalId, acks, timeoutMs: 5_000, topicData }
       const response = await this.ask<ProduceResponse>(this.leaderOf(name), ApiKey.Produce, 12, body)
       expectNone(response.responses[0]!.partitionResponses[0]!)
     }

@@ -1,4 +1,4 @@
-/** Finds the ACLs of one source that would open the topics of another. */
+/** Finds the ACLs of a source that would open the topics of another source or of this cluster, and the reverse. */
 import { listed } from '@kavka/client'
 import type { Acl, KafkaClient } from '@kavka/client'
 import type { LinkFinding, LinkRecord } from '@kavka/protocol'
@@ -14,20 +14,29 @@ export async function mergedAccessFindings(
   source: KafkaClient,
   copied: readonly { readonly name: string }[],
 ): Promise<LinkFinding[]> {
-  const others = topicsOfOtherSources(ports.image(), { ...link, sourceClusterId: source.cluster.clusterId ?? '' })
-  if (others.size === 0) return []
+  const image = ports.image()
+  const others = topicsOfOtherSources(image, { ...link, sourceClusterId: source.cluster.clusterId ?? '' })
+  const own = [...image.topics.byName.values()]
+    .filter(({ id, name }) => !name.startsWith('__') && !image.links.topics.has(id))
+    .map(({ name }) => name)
+  if (others.size + own.length === 0) return []
   // Another finding reports a failure to read the ACLs.
   const read = await attempt(() => Promise.all([aclsOf(source), aclsOf(ports.local)]))
   const [theirs, ours] = read.ok ? read.value : []
-  const patterns = allowancesOnlyIn(link.copiesAcls ? theirs : [], ours).filter(
-    ({ patternType, resourceName }) => patternType === 'PREFIXED' || resourceName === '*',
-  )
+  const added = allowancesOnlyIn(link.copiesAcls ? theirs : [], ours)
+  const patterns = added.filter(({ patternType, resourceName }) => patternType === 'PREFIXED' || resourceName === '*')
   return [
     ...findingOf(
       patterns,
       [...others],
       (names) =>
         `Wildcard or prefixed ACLs of the source also give access to these topics of other sources: ${names}. To prevent that, use --no-acls`,
+    ),
+    ...findingOf(
+      added,
+      own,
+      (names) =>
+        `ACLs of the source also give access to these topics of this cluster: ${names}. To prevent that, use --no-acls`,
     ),
     ...findingOf(
       allowancesOnlyIn(ours, theirs),

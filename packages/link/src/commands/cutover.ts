@@ -15,6 +15,7 @@ import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
+import { promotionWarnings, truncationWarnings } from './group-warnings.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
 
@@ -42,26 +43,10 @@ export function promote(command: Command): Promise<LinkCutover> {
         ? await uncopied(command, link, source)
         : await obstaclesToPromotion(command, link, source, linked)
     if (obstacles.length > 0) return refused(obstacles)
-    const names = new Set(linked.map(({ name }) => name))
-    const active = runner.groups.groups.filter(
-      (group) => group.hasSourceMembers && group.topics.some((name) => names.has(name)),
-    )
-    const warnings = active.map(
-      ({ groupId }) =>
-        `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again`,
-    )
-    for (const { groupId } of runner.groups.groups.filter(({ ahead }) => ahead.some((name) => names.has(name))))
-      warnings.push(
-        `Group ${groupId} has higher offsets here than in the source. If it has not moved yet, reset them before you start it, or it skips records`,
-      )
-    for (const { groupId, withheldTopics } of runner.groups.groups) {
-      const affected = withheldTopics.filter((name) => names.has(name))
-      if (affected.length > 0)
-        warnings.push(
-          `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${listed(affected)} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
-        )
-    }
-    warnings.push(...truncatedOffsets(command, link, linked))
+    const warnings = [
+      ...promotionWarnings(runner.groups.groups, linked),
+      ...truncationWarnings(runner.groups.groups, linked),
+    ]
     const partitions = await release(command, link, topics, 'promoted')
     if (command.request.validateOnly) return { obstacles, warnings: shortened(warnings), partitions }
     const late = await withLateWrites(source, partitions)
@@ -72,13 +57,14 @@ export function promote(command: Command): Promise<LinkCutover> {
 export async function failOver(command: Command): Promise<LinkCutover> {
   const link = linkOf(command)
   const topics = cutoverTopics(command, link)
-  const { groupsAgeMs, problems } = command.runnerOf(link.linkId).report
+  const runner = command.runnerOf(link.linkId)
+  const { groupsAgeMs, problems } = runner.report
   const warnings = [
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again`,
     ...problems.filter(({ name }) => name !== null).map(textOf),
-    ...truncatedOffsets(command, link, topics),
+    ...truncationWarnings(runner.groups.groups, topics),
     ...topics
       .flatMap(partitionsOf)
       .filter(({ stopReason }) => stopReason !== '')
@@ -87,16 +73,6 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const partitions = await release(command, link, topics, 'failed-over')
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
   return { obstacles: [], warnings: shortened([...unfinished, ...warnings]), partitions }
-}
-
-function truncatedOffsets(command: Command, link: LinkRecord, topics: readonly LinkedTopic[]): string[] {
-  const names = new Set(topics.flatMap(partitionsOf).map(topicPartitionName))
-  return command.runnerOf(link.linkId).groups.groups.flatMap(({ groupId, truncated }) => {
-    const affected = truncated.filter((name) => names.has(name))
-    return affected.length === 0
-      ? []
-      : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}. If the source had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
-  })
 }
 
 function formerCopies({ ports }: Command, link: LinkRecord, partitions: LinkCutover['partitions']): string[] {
@@ -249,7 +225,10 @@ async function withLateWrites(
   source: Source,
   partitions: LinkCutover['partitions'],
 ): Promise<Omit<LinkCutover, 'obstacles'>> {
-  const ends = await attempt(() => source.reach().then(() => offsetsAt(source.client, partitions, OffsetTime.LATEST)))
+  const ends = await attempt(async () => {
+    await source.reach()
+    return offsetsAt(source.client, partitions, OffsetTime.LATEST, { isLogEnd: true })
+  })
   const checked = partitions.map((one, index) => ({
     ...one,
     missingRecords: ends.ok && one.cutOffset !== null ? Math.max(0, ends.value[index]! - one.cutOffset) : null,

@@ -22,7 +22,7 @@ export function refuseAbsentTopics(names: readonly string[]): void {
 export async function refuseWriters({ ports: { local }, request }: Command, rewinds: readonly Rewind[]): Promise<void> {
   if (request.quietMs <= 0 || rewinds.length === 0) return
   await local.pause(request.quietMs)
-  const ends = await offsetsAt(local, rewinds, OffsetTime.LATEST)
+  const ends = await offsetsAt(local, rewinds, OffsetTime.LATEST, { isLogEnd: true })
   const written = rewinds.filter(({ offset, records }, index) => ends[index]! > offset + records)
   if (written.length > 0)
     throw invalid(
@@ -59,15 +59,20 @@ export async function offsetsOnlyHere(
   const scope = scopeOf(link)
   const selected = groups.filter(({ group, offsets }) => offsets.length > 0 && scope.group(group.groupId))
   const results = await attemptEach(selected, ({ group }) => offsetsOf(source, group, false))
-  return results.flatMap(([{ group, offsets }, theirs]) => {
+  const absent = results.flatMap(([{ group }, theirs]) => (theirs.ok && theirs.value.length === 0 ? group.groupId : []))
+  const warnings = results.flatMap(([{ group, offsets }, theirs]) => {
     if (!theirs.ok) return `Failed to read the offsets of group ${group.groupId} in the source: ${theirs.error.message}`
     const known = new Set(theirs.value.map(topicPartitionName))
     const own = offsets.map(({ committed }) => topicPartitionName(committed)).filter((name) => !known.has(name))
-    // A group that the source lacks completely has its own warning.
     return own.length === 0 || known.size === 0
       ? []
-      : `The source lacks the offsets of group ${group.groupId} in ${listed(own)}, so they stay. If they were deleted there, delete them here too`
+      : `The source lacks the offsets of group ${group.groupId} in ${listed(own)}. They stay, and keep the link from deleting the group's other offsets. If they were deleted there, delete them here too`
   })
+  if (absent.length > 0)
+    warnings.push(
+      `The source has no offsets for these groups, so they keep their offsets: ${listed(absent)}. If they were deleted there, delete them here too`,
+    )
+  return warnings
 }
 
 /** Only each replica knows whether compaction has replaced shared records by diverged ones. */

@@ -32,11 +32,10 @@ export async function planOf(
     throw invalid('The topic in the source is not a promoted or failed-over copy of this one')
   if (source.partitions.length < partitions.length)
     throw invalid(`It has ${partitions.length} partitions. Add the missing ones in the source, and repeat the command`)
-  const ends = await offsetsAt(
-    ports.local,
-    partitions.map(({ partition }) => ({ topic: name, partition })),
-    OffsetTime.LATEST,
-  )
+  const targets = partitions.map(({ partition }) => ({ topic: name, partition }))
+  const ends = await offsetsAt(ports.local, targets, OffsetTime.LATEST)
+  // Records above the high watermark can have been acknowledged with acks=1.
+  const logEnds = await offsetsAt(ports.local, targets, OffsetTime.LATEST, { isLogEnd: true })
   const planned: Plan['partitions'][number][] = []
   for (const { partition, leaderEpoch } of partitions) {
     const copied = origin.partitions[partition] ?? { firstEpoch: 0, cutOffset: 0, tombstonesMs: -1, sourceEpochs: [] }
@@ -48,7 +47,7 @@ export async function planOf(
       ...target,
       leaderEpoch,
       offset,
-      records: ends[partition]! - offset,
+      records: Math.max(ends[partition]!, logEnds[partition]!) - offset,
       sourceEpoch: source.partitions[partition]!.leaderEpoch,
       sharedEpoch: copied.firstEpoch - 1,
       tombstonesMs: copied.tombstonesMs,

@@ -61,10 +61,10 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     command,
     plans.map(({ name }) => name),
   )
-  const groups = await splitGroups(link, source, await rewindGroups(command, rewinds))
+  const groups = await sharedGroups(link, source, await rewindGroups(command, rewinds))
   if (!request.validateOnly) {
     await storeNewLink(command, link)
-    await new UnusedGroups(ports, link).adopt(groups.shared)
+    await new UnusedGroups(ports, link).adopt(groups)
   }
   const applied = await attemptEach(plans, async (plan) => {
     if (request.validateOnly) return
@@ -82,11 +82,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
       ({ topic, partition, offset, records }) => ({ topic, partition, offset, records }),
     ),
     skippedTopics: skipped.map(({ name }) => name),
-    warnings: [
-      ...skipped.map(({ name, error }) => `Topic ${name} is not reversed. ${error.message}`),
-      ...warnings,
-      ...groups.warnings,
-    ],
+    warnings: [...skipped.map(({ name, error }) => `Topic ${name} is not reversed. ${error.message}`), ...warnings],
   }
 }
 
@@ -109,21 +105,12 @@ function isLatestCutover({ links }: MetadataImage, { sourceTopicId, partitions }
   return partitions.every(({ cutOffset }) => cutOffset >= 0) && partitions[0]!.firstEpoch > ownEpoch
 }
 
-/** A group that the source lacks keeps its offsets, because the failover may have come before their first copy. */
-async function splitGroups(link: LinkRecord, { client }: Source, groups: readonly ListedGroup[]) {
+/** A group that the source lacks stays a local one, because the failover may have come before its first copy. */
+async function sharedGroups(link: LinkRecord, { client }: Source, groups: readonly ListedGroup[]) {
   const scope = scopeOf(link)
   const selected = groups.filter(({ groupId }) => scope.group(groupId))
   const theirs = new Set(selected.length === 0 ? [] : (await groupsOf(client)).map(({ groupId }) => groupId))
-  const kept = selected.map(({ groupId }) => groupId).filter((groupId) => !theirs.has(groupId))
-  return {
-    shared: selected.filter(({ groupId }) => theirs.has(groupId)),
-    warnings:
-      kept.length === 0
-        ? []
-        : [
-            `The source lacks these groups, so they keep their offsets: ${listed(kept)}. If they were deleted there, delete them here too`,
-          ],
-  }
+  return selected.filter(({ groupId }) => theirs.has(groupId))
 }
 
 /** A reversed topic takes no marker, so such a transaction would otherwise commit without its records. */

@@ -1,6 +1,7 @@
 /** Finds out whether anything still writes to partitions of the source. */
 import { counted, groupBy, listed, listTransactions, offsetsAt, OffsetTime, producersFromLeaders } from '@kavka/client'
 import type { KafkaClient, ProducerState } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 
@@ -19,8 +20,9 @@ export async function sourceEnds(client: KafkaClient, partitions: readonly Topic
   return { partitions, producers, endOffsets: await offsetsAt(client, partitions, OffsetTime.LATEST) }
 }
 
-/** Returns a sentence for each topic that has new records or an open transaction. */
+/** Returns a sentence for each topic that has new records or an open transaction, or else for unreplicated records. */
 export async function writersSince(client: KafkaClient, before: SourceEnds): Promise<string[]> {
+  const logEnds = await offsetsAt(client, before.partitions, OffsetTime.LATEST, { isLogEnd: true })
   const stable = await offsetsAt(client, before.partitions, OffsetTime.LATEST, { isolationLevel: 'read_committed' })
   const ends = await offsetsAt(client, before.partitions, OffsetTime.LATEST)
   const busy = before.partitions
@@ -32,7 +34,7 @@ export async function writersSince(client: KafkaClient, before: SourceEnds): Pro
       earlier: before.producers[index],
     }))
     .filter(({ growth, isOpen }) => growth !== 0 || isOpen)
-  if (busy.length === 0) return []
+  if (busy.length === 0) return unreplicated(before, logEnds)
   const [states, transactions] = await Promise.all([
     producersFromLeaders(client, busy, LOOKUP),
     attempt(() => listTransactions(client, {})),
@@ -61,6 +63,16 @@ export async function writersSince(client: KafkaClient, before: SourceEnds): Pro
       return `Topic ${topic} ${evidence}. ${ids.size === 0 ? unnamed : `Active producer IDs: ${listed(Array.from(ids, (id) => `${id}${names.get(id) ?? ''}`))}`}`
     },
   )
+}
+
+/** A leader acknowledges writes with acks=1 even while its high watermark cannot advance. */
+function unreplicated({ partitions, endOffsets }: SourceEnds, logEnds: readonly number[]): string[] {
+  return partitions.flatMap((partition, index) => {
+    const count = logEnds[index]! - endOffsets[index]!
+    return count <= 0
+      ? []
+      : `Partition ${topicPartitionName(partition)} has ${counted(count, 'record')} above its high watermark in the source, where the link cannot read. Stop its producers, and wait until it has min.insync.replicas in its ISR`
+  })
 }
 
 function activeAmong(now: readonly ProducerState[], earlier: readonly ProducerState[]): number[] {

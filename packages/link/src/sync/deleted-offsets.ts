@@ -4,7 +4,7 @@ import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkedPartitionRecord, LinkRecord } from '@kavka/protocol'
+import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 
@@ -23,22 +23,17 @@ export async function offsetsDeletedInSource(
     const kept = new Set((await theirs()).map(({ topic }) => topic))
     return ours.filter(({ topic }) => !kept.has(topic))
   }
-  const recordOf = ({ topic, partition }: CommittedOffset): LinkedPartitionRecord | undefined => {
+  const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean => {
     // Another link can copy the group's other topics.
     const topicId = topics.byName.get(topic)?.id
-    return topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
+    const record = topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
+    return record !== undefined && copyEpochOf(record) === leaderEpoch
   }
-  const copies: CommittedOffset[] = []
-  for (const committed of ours) {
-    const record = recordOf(committed)
-    if (record === undefined) return []
-    if (committed.leaderEpoch === copyEpochOf(record)) copies.push(committed)
-    // Consumers that assign their own partitions commit without being members. A reversal writes the former epoch.
-    else if (record.formerEpoch < 0 || committed.leaderEpoch !== record.formerEpoch) return []
-  }
-  if (copies.length === 0) return []
+  // Consumers that assign their own partitions commit without being members. Their commits among the records from
+  // before a reversal look like the offsets that the reversal has kept.
+  if (!ours.every(isCopy)) return []
   const kept = new Set((await theirs()).map(topicPartitionName))
-  return copies.filter((one) => !kept.has(topicPartitionName(one)))
+  return ours.filter((one) => !kept.has(topicPartitionName(one)))
 }
 
 export async function deleteOffsets(

@@ -73,15 +73,12 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
   ]
 }
 
-/** The local topics that a reversed link excludes. Like promoted topics, they keep their own ACLs. */
+/** The local topics that a reversal has excluded or skipped. Like promoted topics, they keep their own ACLs. */
 function unreversedTopics(ports: LinkPorts, link: LinkRecord): string[] {
   if (!link.isReversed) return []
   const image = ports.image()
-  const scope = scopeOf(link)
   const own = new Set(topicsOf(image, link).map(({ name }) => name))
-  return [...image.topics.byName.keys()].filter(
-    (name) => !name.startsWith('__') && !scope.topic(name) && !own.has(name),
-  )
+  return [...image.topics.byName.keys()].filter((name) => !name.startsWith('__') && !own.has(name))
 }
 
 function allowsOneOf(
@@ -153,7 +150,10 @@ async function checkIntact(ports: LinkPorts, link: LinkRecord, source: Source): 
 export async function entriesDeletedInSource(ports: LinkPorts, link: LinkRecord, { client }: Source) {
   const former = link.copiesAcls || link.copiesQuotas ? await oppositeLinks(ports, client) : []
   const warnings: string[] = []
-  const access = new PromotedAccess(unreversedTopics(ports, link), [], [])
+  const scope = scopeOf(link)
+  // The ACLs of a skipped topic are listed too, so that they are deleted if the link replaces that topic.
+  const excluded = unreversedTopics(ports, link).filter((name) => !scope.topic(name))
+  const access = new PromotedAccess(excluded, [], [])
   const adoptions: (() => Promise<void>)[] = []
   for (const [kind, setting, read] of [
     ['acl', 'copiesAcls', aclsOf],

@@ -163,9 +163,12 @@ test("a second source neither opens the first one's topic nor keeps its deleted 
   }
   await createAcls(second.client, [acl('ann'), acl('bob', '*')])
   await createAcls(first.client, [acl('cy', 'payments')])
+  await createTopics(client, [{ name: 'own', partitions: 1, replicationFactor: 1 }])
   await alterLink(client, 'create', { name, properties: first.properties() })
   const { findings } = await alterLink(client, 'check', { name: 'second', properties: second.properties() })
-  expect(findings.map(({ message }) => message).join()).toMatch(/of other sources: orders.*of the source: payments/)
+  expect(findings.map(({ message }) => message).join()).toMatch(
+    /other sources: orders.*this cluster: own.*the source: payments/,
+  )
   await alterLink(client, 'create', { name: 'second', properties: second.properties() })
   await synchronize(client)
   expect(await listAcls(client)).toEqual([acl('bob', '*')])
@@ -253,29 +256,39 @@ test('a reversal of the source does not reset a group that runs on a second stan
   expect(await fetchCommitted(second.client, 'shop', null)).toMatchObject([{ offset: 2 }])
 })
 
-test('a reversal keeps the ACLs of excluded topics, and names the offsets that the source lacks', async () => {
+test('a reversal keeps the ACLs of excluded and skipped topics, and names the offsets that the source lacks', async () => {
   const [east, west] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
-  const topics = ['orders', 'payments', 'local']
+  const topics = ['orders', 'payments', 'local', 'namesake']
   await createTopics(
     east.client,
     topics.map((topic) => ({ name: topic, partitions: 1, replicationFactor: 1 })),
   )
   const [orders, payments] = topics.map((topic) => ({ topic, partition: 0, offset: 0 }))
   await commitOffsets(east.client, 'shop', [orders!, payments!])
-  await alterLink(west.client, 'create', { name, properties: east.properties(), excludePattern: 'local' })
+  await commitOffsets(east.client, 'emptied', [orders!])
+  await alterLink(west.client, 'create', { name, properties: east.properties(), excludePattern: 'local|namesake' })
   await alterLink(west.client, 'promote', { name, quietMs: 0 })
   await deleteGroupOffsets(west.client, 'shop', [payments!])
-  await createAcls(east.client, [acl('ann', 'local')])
-  await createAcls(west.client, [acl('bob', 'local')])
+  await deleteGroupOffsets(west.client, 'emptied', [orders!])
+  await createTopics(west.client, [{ name: 'namesake', partitions: 1, replicationFactor: 1 }])
+  await createAcls(east.client, [acl('ann', 'local'), acl('ann', 'namesake')])
+  await createAcls(west.client, [acl('bob', 'local'), acl('bob', 'namesake')])
   const reversal = { name, quietMs: 0, properties: west.properties(), excludePattern: 'local' }
   expect((await alterLink(east.client, 'reverse', reversal)).warnings).toEqual([
+    expect.stringContaining('Topic namesake is not reversed'),
+    expect.stringContaining('User:ann WRITE namesake'),
     expect.stringContaining('lacks the offsets of group shop in payments-0'),
+    expect.stringContaining('keep their offsets: emptied'),
   ])
-  await synchronize(east.client)
-  expect(await listAcls(east.client)).toEqual([acl('ann', 'local')])
+  await alterLink(east.client, 'promote', { name, topics: ['orders'], quietMs: 0, validateOnly: true })
+  expect(await listAcls(east.client)).toEqual([acl('ann', 'local'), acl('ann', 'namesake')])
+
+  await deleteTopics(east.client, ['namesake'])
+  await deleteGroupOffsets(east.client, 'shop', [payments!])
   await deleteGroup(west.client, 'shop')
   await synchronize(east.client)
-  expect(await fetchCommitted(east.client, 'shop', null)).toMatchObject([{ topic: 'payments' }])
+  expect(await listAcls(east.client)).toEqual([acl('ann', 'local'), acl('bob', 'namesake')])
+  expect(await fetchCommitted(east.client, 'shop', null)).toEqual([])
 })
 
 test('a share group without a start offset gets its settings', async () => {

@@ -1,0 +1,42 @@
+/** Names the groups that may skip or repeat records after a cutover. */
+import { listed } from '@kavka/client'
+import type { LinkedTopic } from '@kavka/controller'
+import { topicPartitionName } from '@kavka/protocol'
+import { partitionsOf } from '../link-metadata.ts'
+import type { SyncedGroup } from '../sync/sync-groups.ts'
+
+export function promotionWarnings(groups: readonly SyncedGroup[], promoted: readonly LinkedTopic[]): string[] {
+  const names = new Set(promoted.map(({ name }) => name))
+  const warnings: string[] = []
+  for (const { groupId, hasSourceMembers, topics, ahead, behind, withheldTopics } of names.size === 0 ? [] : groups) {
+    if (hasSourceMembers && topics.some((name) => names.has(name)))
+      warnings.push(
+        `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again`,
+      )
+    if (ahead.some((name) => names.has(name)))
+      warnings.push(
+        `Group ${groupId} has higher offsets here than in the source. If it has not moved yet, reset them before you start it, or it skips records`,
+      )
+    const withheld = withheldTopics.filter((name) => names.has(name))
+    if (withheld.length > 0)
+      warnings.push(
+        `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${listed(withheld)} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
+      )
+    // The application that writes a promoted topic can read one that stays linked.
+    if (!hasSourceMembers && behind.length > 0)
+      warnings.push(
+        `The offsets of group ${groupId} in ${listed(behind)} are not completely copied. Start it here only when \`kavka link status\` shows it as ready, or it processes records again`,
+      )
+  }
+  return warnings
+}
+
+export function truncationWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
+  const names = new Set(topics.flatMap(partitionsOf).map(topicPartitionName))
+  return groups.flatMap(({ groupId, truncated }) => {
+    const affected = truncated.filter((name) => names.has(name))
+    return affected.length === 0
+      ? []
+      : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}. If the source had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
+  })
+}
