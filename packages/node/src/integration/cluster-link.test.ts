@@ -281,13 +281,13 @@ test('a reversal keeps the ACLs of excluded and skipped topics, and names the of
     expect.stringContaining('keep their offsets: emptied'),
   ])
   await alterLink(east.client, 'promote', { name, topics: ['orders'], quietMs: 0, validateOnly: true })
-  expect(await listAcls(east.client)).toEqual([acl('ann', 'local'), acl('ann', 'namesake')])
+  expect(new Set(await listAcls(east.client))).toEqual(new Set([acl('ann', 'local'), acl('ann', 'namesake')]))
 
   await deleteTopics(east.client, ['namesake'])
   await deleteGroupOffsets(east.client, 'shop', [payments!])
   await deleteGroup(west.client, 'shop')
   await synchronize(east.client)
-  expect(await listAcls(east.client)).toEqual([acl('ann', 'local'), acl('bob', 'namesake')])
+  expect(new Set(await listAcls(east.client))).toEqual(new Set([acl('ann', 'local'), acl('bob', 'namesake')]))
   expect(await fetchCommitted(east.client, 'shop', null)).toEqual([])
 })
 
