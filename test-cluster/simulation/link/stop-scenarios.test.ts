@@ -1,5 +1,5 @@
 /** Each reason for which a linked partition stops, with each choice of the operator. */
-import { alterReassignments, commitOffsets, deleteTopics, KafkaClient } from '@kavka/client'
+import { abortHangingTransaction, alterReassignments, commitOffsets, deleteTopics, KafkaClient } from '@kavka/client'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
 import { filesIn } from '../operator/disk-copies.ts'
@@ -216,8 +216,9 @@ test.each(['recopy', 'retry'] as const)('a partition that has lost copied record
   }),
 )
 
-test('a partition stops again if a rewind reopens a transaction whose records are in a tier', () =>
-  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+/** The source loses the commit marker of a transaction whose records the target has uploaded. */
+function withLostMarker(scenario: Scenario): Promise<void> {
+  return withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
     // Node 1 receives the requests of the producer, so it must become the coordinator.
     await source.succeed('FindCoordinator', 3, { key: 'spanning', keyType: 1 })
     for (const id of [2, 3]) await source.hosts.stop(id as NodeId, 'clean')
@@ -232,6 +233,21 @@ test('a partition stops again if a rewind reopens a transaction whose records ar
     await target.until(() => target.chunkOffsets().length > 0)
     await source.electUnclean('orders', 3)
     await target.untilStopped('orders')
+    await scenario(source, target)
+  })
+}
+
+test('a rewind is refused if the source has aborted a transaction whose records are in a tier', () =>
+  withLostMarker(async (source, target) => {
+    await abortHangingTransaction(source.kafka, { topic: 'orders', partition: 0 }, 0)
+    await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow(
+      'has uploaded records of the transaction',
+    )
+    expect(await target.consume('orders')).toHaveLength(10)
+  }))
+
+test('a partition stops again if a rewind reopens a transaction whose records are in a tier', () =>
+  withLostMarker(async (_source, target) => {
     await target.link('resolve', { choice: 'rewind' })
     await target.sleep(SYNC_MS)
     expect(await target.untilStopped('orders')).toMatchObject({
