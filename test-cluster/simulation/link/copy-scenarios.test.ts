@@ -2,16 +2,10 @@
 import { createAcls, createPartitions, deleteTopics } from '@kavka/client'
 import { ApiKey, batchDeleteHorizonMs, buildBatch, ErrorCode } from '@kavka/protocol'
 import { Position, range, TIERED } from '../tiering/tiered-cluster.ts'
-import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import { LINK_NAME, SECURED, SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
 const BACKED_UP = { properties: { 'kavka.backup.enable': 'true' } }
-const SECURED = {
-  properties: {
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': 'User:ANONYMOUS',
-  },
-}
 
 async function produceBatch(cluster: LinkedCluster, values: readonly (string | null)[]): Promise<void> {
   const [timestamp, key] = [Math.floor(cluster.client.process.wallMs()), Buffer.from('key')]

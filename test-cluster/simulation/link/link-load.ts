@@ -16,6 +16,11 @@ export const EXPIRING_TOPIC = 'clicks'
 export const FRAGILE_TOPIC = 'jobs'
 export const LINKED_TOPICS: readonly string[] = [PLAIN_TOPIC, COMPACTED_TOPIC, EXPIRING_TOPIC, FRAGILE_TOPIC]
 
+export const AUTHORIZER = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+}
+
 const disturbances = [
   ...(['link-cut', 'link-clog', 'link-reset', 'link-pause'] as const),
   ...(['source-trim', 'source-grow', 'source-recreate', 'source-unclean'] as const),
@@ -23,7 +28,14 @@ const disturbances = [
 ] as const
 
 /** `settle` heals both clusters and compares them. */
-export type LinkStep = (typeof disturbances)[number] | 'resolve' | 'promote' | 'failover' | 'reverse' | 'settle'
+export type LinkStep =
+  | (typeof disturbances)[number]
+  | 'source-isolate'
+  | 'resolve'
+  | 'promote'
+  | 'failover'
+  | 'reverse'
+  | 'settle'
 
 type Size = Pick<SwarmOptions, 'nodeCount' | 'voterCount' | 'replicationFactor' | 'minIsr'>
 
@@ -38,6 +50,8 @@ export interface LinkLoad {
   /** Null uses the default, so that no tombstone expires. */
   readonly deleteRetentionMs: number | null
   readonly throttle: number
+  /** Both clusters have an authorizer, and their ACLs and quotas change. */
+  readonly hasAcls: boolean
   /** The broker settings that differ from the defaults. */
   readonly properties: Readonly<Record<string, string>>
 }
@@ -50,7 +64,7 @@ const FOCUSES = {
   elections: { topics: [FRAGILE_TOPIC], steps: ['source-unclean', 'source-unclean', 'source-unclean'] },
 } as const
 
-export function withLink(chosen: SwarmOptions, random: Random): SwarmOptions {
+export function withLink(chosen: SwarmOptions, random: Random, hasAcls: boolean): SwarmOptions {
   const pick = <T>(...values: readonly T[]): T => pickFrom(random, values)
   const focus = pick<keyof typeof FOCUSES>('none', 'retention', 'compaction', 'elections')
   const size = (nodeCount: number = pick(1, 2, 3, 3, 3)): Size => {
@@ -79,7 +93,13 @@ export function withLink(chosen: SwarmOptions, random: Random): SwarmOptions {
     link: {
       standby: { ...size(), tiering },
       topics: FOCUSES[focus].topics,
-      steps: ['resolve', ...FOCUSES[focus].steps, ...disturbances.filter(() => random.below(2) === 0)],
+      steps: [
+        'resolve',
+        ...FOCUSES[focus].steps,
+        ...disturbances.filter(() => random.below(2) === 0),
+        ...(hasAcls ? (['source-isolate'] as const) : []),
+      ],
+      hasAcls,
       milestones: milestones.slice(0, pick(0, 1, 2, 3, 3, 4)),
       deleteRetentionMs: hasTrueClocks ? pick(null, 500, 3_000) : null,
       throttle: pick(0, 0, 0, 5_000),

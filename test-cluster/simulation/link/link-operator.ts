@@ -15,6 +15,8 @@ const PROMOTIONS_MAX = 3
 const IRREVERSIBLE = /promoted or failed-over copy|Add the missing ones|does not have it|uploaded/
 /** A running producer keeps opening transactions on the read-only topics, so each repetition can abort one. */
 const ABORTED = /aborts the open transactions/
+/** The deletions wait while the source lacks a linked topic. X9 checks them. */
+const REVOKED = /^The link deletes \d+/
 const WAIT_MS = 6_000
 
 export class LinkOperator {
@@ -108,7 +110,7 @@ export class LinkOperator {
         // The producers keep running, which only the quiet period would refuse.
         const result = await this.#run('reverse', { ...this.#scope(), excludePattern, quietMs: 0 })
         this.#error = result?.warnings.join() ?? this.#error
-        isDone = (result?.warnings ?? [this.#error]).every((text) => IRREVERSIBLE.test(text) || ABORTED.test(text))
+        isDone = (result?.warnings ?? [this.#error]).every((text) => [IRREVERSIBLE, ABORTED, REVOKED].some((one) => one.test(text)))
       },
     )
     if (this.isLinked) this.target.cluster.world.probes.hit('link: reversed')
@@ -125,10 +127,12 @@ export class LinkOperator {
       const { owed, rewinds } = history.of(id)
       return { id, records: [...owed.values()].filter(({ epoch }) => epoch >= (rewinds.at(-1)?.epoch ?? 0)) }
     })
+    const missedChange = this.target.access.expectChangesOf(this.source.access)
     const result = await this.#run('promote', { timeoutMs: WAIT_MS })
     if (result === null || result.obstacles.length > 0) return
     if (result.partitions.some(({ isWritable, missingRecords }) => !isWritable || (missingRecords ?? 0) > 0)) return
     cluster.world.probes.hit(this.#reversals === 0 ? 'link: promoted' : 'link: promoted back')
+    cluster.world.judge('X9 AccessArrives', missedChange() === undefined, { afterPromotion: missedChange() })
     for (const { id, records } of debts) {
       const topic = cluster.image.topics.byName.get(id.topic)
       const wasPromoted = result.partitions.some((one) => one.topic === id.topic)

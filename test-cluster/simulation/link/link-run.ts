@@ -25,6 +25,7 @@ import {
   electStale,
   electUnclean,
   grow,
+  isolate,
   moveCompacted,
   recreate,
   trim,
@@ -41,6 +42,7 @@ const SOURCE_STEPS = {
   'source-grow': grow,
   'source-recreate': recreate,
   'source-unclean': electUnclean,
+  'source-isolate': isolate,
 }
 
 export class LinkRun {
@@ -102,6 +104,7 @@ export class LinkRun {
       void new LinkWriter(site, 'colliding').runIdempotent(SHARED_PRODUCER_ID)
       void new LinkWriter(site, 'transactional').runTransactional()
       void group.run()
+      if (site.cluster.swarm.link!.hasAcls) void site.access.run()
     }
     if (standby.cluster.swarm.tiering !== null) void keepTiered(standby)
     this.#resumeFaults()
@@ -130,6 +133,7 @@ export class LinkRun {
       case 'source-grow':
       case 'source-recreate':
       case 'source-unclean':
+      case 'source-isolate':
         return this.#begin(kind, () =>
           SOURCE_STEPS[kind](operator.state === 'ended' ? operator.target : operator.source, random),
         )
@@ -221,6 +225,9 @@ export class LinkRun {
     const { source, target } = this.#operator
     let pairs = await judgeCopies(target, source)
     if (await this.#operator.resolve(this.#random)) pairs = await judgeCopies(target, source)
+    // A source that lacks a linked topic deletes nothing.
+    if (target.linkedTopics.every(({ sourceTopicId }) => source.cluster.image.topics.byId.has(sourceTopicId)))
+      await eventually(target, 'X9 AccessArrives', target.access.expectChangesOf(source.access))
     const verdicts = await this.#operator.verify()
     for (const [copy, origin] of pairs) {
       const { hasSkippedTombstones, hadUncleanElection } = this.#history.of(copy).lineage

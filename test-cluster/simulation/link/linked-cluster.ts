@@ -17,10 +17,12 @@ import { filesIn } from '../operator/disk-copies.ts'
 import { playScenario, Position } from '../tiering/tiered-cluster.ts'
 import type { TieredClusterOptions } from '../tiering/tiered-cluster.ts'
 import { blockRoutes, joinNetworks, propertiesFor, routesBetween, SECOND_CLUSTER } from './cluster-pair.ts'
+import { AUTHORIZER } from './link-load.ts'
 
 export const LINK_NAME = 'east-west'
 /** Longer than two periods of the link runner. */
 export const SYNC_MS = 11_000
+export const SECURED = { properties: AUTHORIZER }
 
 /** Starts both clusters, without a link. */
 export function withTwoClusters(

@@ -10,8 +10,9 @@ import { indexIntervalBytesOf } from '../node/node-configuration.ts'
 import { Commands } from '../operator/commands.ts'
 import { operatorSettingsOf } from '../operator/operator-settings.ts'
 import { remoteAddressOf } from '../world/sockets.ts'
+import { LinkAccess } from './link-access.ts'
 import type { LinkHistory, PartitionId } from './link-history.ts'
-import { LINKED_TOPICS } from './link-load.ts'
+import { AUTHORIZER, LINKED_TOPICS } from './link-load.ts'
 
 const POLL_MS = 200
 
@@ -22,6 +23,7 @@ export class Site {
   readonly injector: FaultInjector
   readonly client: Client
   readonly commands: Commands
+  readonly access = new LinkAccess(this)
   /** The producers wait while this set has an entry. */
   readonly writeStops = new Set<'settle' | 'promote' | 'idle'>()
   /** True from the moment when the operator prepares a link to this cluster until its cutover. */
@@ -35,6 +37,7 @@ export class Site {
     const { swarm, nodeIds, staticVoterIds } = cluster
     const properties = {
       ...swarm.link!.properties,
+      ...(swarm.link!.hasAcls && AUTHORIZER),
       'min.insync.replicas': String(swarm.minIsr),
       'log.index.interval.bytes': String(indexIntervalBytesOf(swarm)),
     }

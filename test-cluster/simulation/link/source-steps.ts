@@ -2,12 +2,14 @@
 import { alterReassignments, createPartitions, createTopics, deleteRecords, deleteTopics } from '@kavka/client'
 import type { Random } from '@kavka/kernel'
 import { pickFrom, pickIfAny } from '../operator/operator-load.ts'
+import { blockRoutes } from './cluster-pair.ts'
 import { COMPACTED_TOPIC, FRAGILE_TOPIC, LINKED_TOPICS, settingsOfTopic } from './link-load.ts'
 import type { Site } from './site.ts'
 
 const UNCLEAN_ELECTION = 1
 const ELECTION_MS_MAX = 12_000
 const MOVE_MS_MAX = 4_000
+const ISOLATION_MS_MAX = 40_000
 
 export async function createTopic({ cluster: { swarm }, commands }: Site, name: string): Promise<void> {
   const { replicationFactor, nodeCount } = swarm
@@ -39,6 +41,18 @@ export async function trim(site: Site, random: Random): Promise<void> {
   if (id === undefined) return
   const beforeOffset = pickFrom(random, [-1, random.below(site.history.of(id).highWatermark + 1)])
   await site.commands.withClient(`trim ${id.topic}`, (client) => deleteRecords(client, [{ ...id, beforeOffset }]))
+}
+
+/** Cuts a broker off from the other nodes. Clients and the link still reach it. */
+export async function isolate(site: Site, random: Random): Promise<void> {
+  const { cluster } = site
+  const id = pickFrom(random, cluster.nodeIds)
+  const others = cluster.nodeIds.filter((other) => other !== id)
+  const routes = others.flatMap((other) => [[id, other] as const, [other, id] as const])
+  cluster.world.note(`fault source-isolate ${site.name} ${id}`)
+  const unblock = blockRoutes(cluster, routes, 'cut')
+  await site.until(() => cluster.isHealing, ISOLATION_MS_MAX * random.unit())
+  unblock()
 }
 
 /** Replaces the leader of the compacted topic with a new replica, which copies a log that is already compacted. */

@@ -16,6 +16,8 @@ export function watchLinks(target: Site, source: Site): void {
         history.origins.set(topic.topicId, topic.sourceTopicId)
       for (const record of topic.partitions.values()) changed(topic, record, before?.partitions.get(record.partition))
     }
+    if (image.acls !== previous.acls || image.clientQuotas !== previous.clientQuotas)
+      target.access.observe(image, source.access)
     previous = image
   }
 

@@ -28,7 +28,17 @@ export async function connectToAny({
   const connected = pool.leastLoaded([...brokers, ...bootstrap])
   if (connected !== null) return connected
   const usesBootstrap = brokers.length === 0 || config.metadataRecoveryStrategy === 'rebootstrap'
-  const candidates = withoutRepeats([...fromRandomStart(brokers, random), ...(usesBootstrap ? bootstrap : [])])
+  return connectToFirst(
+    pool,
+    withoutRepeats([...fromRandomStart(brokers, random), ...(usesBootstrap ? bootstrap : [])]),
+  )
+}
+
+/** Rejects with the last address's error if none is reachable. */
+export async function connectToFirst(
+  pool: ConnectionPool,
+  candidates: readonly BrokerAddress[],
+): Promise<BrokerConnection> {
   let last: unknown
   for (const address of candidates) {
     try {

@@ -10,7 +10,7 @@ import type { RequestBody, ResponseOf } from '../connection/api.ts'
 import type { BrokerAddress } from '../connection/broker-address.ts'
 import type { BrokerConnection } from '../connection/broker-connection.ts'
 import { BrokerError } from '../errors.ts'
-import { connectToAny } from './any-broker.ts'
+import { connectToAny, connectToFirst } from './any-broker.ts'
 import { bootstrapAddresses } from './bootstrap.ts'
 import { ClusterView } from './cluster-view.ts'
 import { ConnectionPool } from './connection-pool.ts'
@@ -57,6 +57,7 @@ export class KafkaClient {
   readonly #coordinators = new Map<string, number>()
   readonly #calls: CallDeps
   #isStale = true
+  #allowed: readonly BrokerAddress[] = []
   /** The time of the last Metadata response, on the monotonic clock. */
   #learnedMs: number
 
@@ -222,6 +223,11 @@ export class KafkaClient {
     return this.#pool.get(broker, lane)
   }
 
+  /** Requests for any broker then go to the first of `addresses` that is reachable. An empty list ends this. */
+  restrictTo(addresses: readonly BrokerAddress[]): void {
+    this.#allowed = addresses
+  }
+
   /** Marks the metadata as stale. The next request that needs metadata triggers a refresh first. */
   invalidateMetadata(): void {
     this.#isStale = true
@@ -246,6 +252,7 @@ export class KafkaClient {
 
   #connectToAny(): Promise<BrokerConnection> {
     if (this.#prefersBootstrap) return this.#pool.get(this.#bootstrap[0]!)
+    if (this.#allowed.length > 0) return connectToFirst(this.#pool, this.#allowed)
     return connectToAny({
       config: this.config,
       bootstrap: this.#bootstrap,

@@ -16,6 +16,7 @@ import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { promotionWarnings, truncationWarnings } from './group-warnings.ts'
+import { awaitAgreement } from './source-agreement.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
 
@@ -26,6 +27,8 @@ export function promote(command: Command): Promise<LinkCutover> {
   return withSource(command.ports, link, async (source) => {
     const runner = command.runnerOf(link.linkId)
     if (link.state === 'paused') return refused([`Link ${link.name} is paused. Run \`kavka link resume ${link.name}\``])
+    const disagreements = await awaitAgreement(command, link, source)
+    if (disagreements.length > 0) return refused(disagreements)
     const problems =
       link.state === 'ended'
         ? []
@@ -226,7 +229,7 @@ async function withLateWrites(
   partitions: LinkCutover['partitions'],
 ): Promise<Omit<LinkCutover, 'obstacles'>> {
   const ends = await attempt(async () => {
-    await source.reach()
+    await source.reachFresh()
     return offsetsAt(source.client, partitions, OffsetTime.LATEST, { isLogEnd: true })
   })
   const checked = partitions.map((one, index) => ({

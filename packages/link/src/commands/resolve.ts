@@ -41,7 +41,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const replaced = selectedTopics(command, link).filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
   if (choice === 'recopy') {
     // Without the source, the stopped copy may be the only one.
-    await withSource(ports, link, (source) => source.reach())
+    await withSource(ports, link, (source) => source.reachFresh())
     await idleGroups(
       command,
       replaced

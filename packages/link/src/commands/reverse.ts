@@ -25,6 +25,7 @@ export async function reverse(command: Command): Promise<LinkRewinds> {
 
 async function reverseTopics(command: Command, link: LinkRecord, source: Source): Promise<LinkRewinds> {
   const { ports, request } = command
+  await source.reachFresh()
   const sources = await source.topics('all')
   const origins = await describeLinkOrigins(source.client)
   const scope = scopeOf(link)

@@ -15,12 +15,15 @@ import { advanceRelease } from './release.ts'
 import { findRoute } from './source-checks.ts'
 import { SourceFetcher } from './source-fetcher.ts'
 
+const AUDIT_INTERVAL_MS = 5_000
+
 /** The connections for one version of the link's settings. */
 interface Session {
   readonly version: number
   readonly source: Source
   readonly fetchers: Map<number, SourceFetcher>
   isRouting: boolean
+  auditDueMs: number
 }
 
 export class LinkCopier {
@@ -54,12 +57,15 @@ export class LinkCopier {
         led.fail(`The copy waits, because log directory ${directory} of broker ${this.#ports.nodeId} is nearly full`)
       else if (led.route === null && led.isIdle) unrouted.push(led)
     }
+    if (this.#session !== null && this.#ports.scheduler.monotonicMs() >= this.#session.auditDueMs)
+      void this.#audit(this.#session)
     if (unrouted.length === 0) return
     this.#session ??= {
       version: link.version,
       source: new Source(this.#ports, link),
       fetchers: new Map(),
       isRouting: false,
+      auditDueMs: -Infinity,
     }
     if (!this.#session.isRouting) void this.#route(this.#session, unrouted)
   }
@@ -81,6 +87,26 @@ export class LinkCopier {
     }
     this.#session?.source.close()
     this.#session = null
+  }
+
+  /** A leader that the source has replaced without its knowledge returns no error, and its log seems idle. */
+  async #audit(session: Session): Promise<void> {
+    const { source } = session
+    session.auditDueMs = Infinity
+    const routed = [...this.#led.values()].flatMap((led) => (led.route === null ? [] : [{ led, route: led.route }]))
+    const topics = await attempt(async () => {
+      await source.reachFresh()
+      return source.topics([...new Set(routed.map(({ led }) => led.topic.name))])
+    })
+    session.auditDueMs = this.#ports.scheduler.monotonicMs() + AUDIT_INTERVAL_MS
+    // The committed records of a stale broker are valid, and a failing source may have no other broker.
+    if (!topics.ok) return source.client.restrictTo([])
+    for (const { led, route } of routed) {
+      const { topic, partition } = led.view.topicPartition
+      const leaderId = topics.value.get(topic)?.partitions[partition]?.leaderId
+      if (led.route === route && leaderId !== route.brokerId)
+        led.fail(`Broker ${route.brokerId} of the source is not the leader of the partition`)
+    }
   }
 
   async #route(session: Session, unrouted: readonly LedPartition[]): Promise<void> {

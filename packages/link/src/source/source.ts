@@ -1,8 +1,10 @@
 /** A client of a link's source. */
 import { BrokerConnection, ClientClosedError, ClientError, DeadlineError, KafkaClient } from '@kavka/client'
+import type { BrokerView } from '@kavka/client'
 import { SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
+import { pollBrokers } from './broker-poll.ts'
 
 export type SourceTopic = MetadataResponse['topics'][number] & { readonly name: string }
 
@@ -11,6 +13,10 @@ export class Source {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
   readonly #unsubscribe: () => void
+  /** Polls the brokers. It is not restricted to those that were fresh, because they may all be gone. */
+  #poller: Source | null = null
+  #hadMajority = false
+  #isClosed = false
 
   /** Throws ClientConfigError. */
   constructor(ports: LinkPorts, link: LinkRecord) {
@@ -33,6 +39,24 @@ export class Source {
   /** Call this or `topics` before any other request. Both reject if the address now leads to another cluster. */
   async reach(): Promise<void> {
     await this.topics([])
+  }
+
+  /** Like `reach`, but the client then reads metadata only from the returned brokers. Rejects if all may be stale. */
+  async reachFresh(): Promise<BrokerView[]> {
+    if (this.#isClosed) throw new ClientClosedError()
+    const poller = (this.#poller ??= new Source(this.#ports, this.#link))
+    // `reach` asks one broker, so an unresponsive one would delay each poll.
+    let fresh = this.#hadMajority ? await pollBrokers(poller.client) : null
+    if (fresh?.ok !== true) {
+      this.#hadMajority = false
+      await poller.reach()
+      fresh = await pollBrokers(poller.client)
+    }
+    if (!fresh.ok) throw fresh.error
+    this.#hadMajority = true
+    this.client.restrictTo(fresh.value)
+    await this.reach()
+    return fresh.value
   }
 
   async topics(names: readonly string[] | 'all'): Promise<Map<string, SourceTopic>> {
@@ -62,7 +86,9 @@ export class Source {
   }
 
   close(): void {
+    this.#isClosed = true
     this.#unsubscribe()
+    this.#poller?.close()
     this.client.close()
   }
 

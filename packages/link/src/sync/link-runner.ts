@@ -108,7 +108,7 @@ export class LinkRunner {
   }
 
   async #problemsOf(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
-    const reached = await attempt(() => this.source.reach())
+    const reached = await attempt(() => this.source.reachFresh())
     if (!reached.ok) return [{ subject: 'source', name: null, message: reached.error.message }]
     const result = await attempt(() => this.#round(subject, promoting))
     if (result.ok) return result.value

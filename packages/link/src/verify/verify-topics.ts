@@ -24,6 +24,7 @@ export function verifyTopics(
   checkAwaited: () => void,
 ): Promise<LinkVerification> {
   return withSource(ports, link, async (source) => {
+    await source.reachFresh()
     const uncopied = await uncopiedPartitions(ports, link, source, names)
     const results = await attemptEach(
       topics.flatMap(partitionsOf),

@@ -1,0 +1,107 @@
+/** Broker 1 of the source is cut off from its cluster, and keeps serving its old metadata and records to the link. */
+import { alterConfigs, createAcls, createTopics, deleteAcls, listAcls } from '@kavka/client'
+import type { Acl, KafkaClient } from '@kavka/client'
+import { topicOverrides } from '@kavka/controller'
+import { ConfigResourceType } from '@kavka/protocol'
+import type { NodeId } from '@kavka/protocol'
+import { blockRoutes } from './cluster-pair.ts'
+import { SECURED, SYNC_MS, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:ann', host: '*', operation: 'READ', permission: 'ALLOW' }
+
+function withThreeBrokers(
+  replicas: number[],
+  scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>,
+  sourceSettings = {},
+): Promise<void> {
+  const properties = { ...SECURED.properties, ...sourceSettings }
+  return withTwoClusters(
+    { source: { nodeCount: 3, voterCount: 3, properties }, target: SECURED },
+    async (source, target) => {
+      await source.fill('orders', 2, { 'retention.ms': '3600000' }, replicas)
+      await createAcls(source.kafka, [ALLOWANCE])
+      await target.follow(source, 'orders')
+      await scenario(source, target)
+    },
+  )
+}
+
+/** Returns a client that cannot reach broker 1. */
+async function isolate(source: LinkedCluster): Promise<KafkaClient> {
+  const routes = [2, 3, source.client.address].flatMap((other) => [[1, other] as const, [other, 1] as const])
+  blockRoutes(source.cluster, routes, 'cut')
+  await source.sleep(SYNC_MS)
+  return source.commands.connect({ 'bootstrap.servers': source.cluster.bootstrapServers.split(',')[1]! })
+}
+
+async function addPayments(source: LinkedCluster, admin: KafkaClient): Promise<void> {
+  await createTopics(admin, [{ name: 'payments', assignment: [[2, 3]] }])
+  await source.until(() => source.hosts.isCurrent(2 as NodeId))
+  await source.produce('payments', 1)
+}
+
+test('the copy leaves a leader that the source has replaced', () =>
+  withThreeBrokers([1, 2, 3], async (source, target) => {
+    await isolate(source)
+    await source.produce('orders', 3)
+    await target.sleep(SYNC_MS)
+    expect(await target.records('orders')).toHaveLength(5)
+  }))
+
+test('a promotion includes the records and topics that a fenced broker does not know', () =>
+  withThreeBrokers([1, 2, 3], async (source, target) => {
+    await addPayments(source, await isolate(source))
+    await source.produce('orders', 3)
+    expect(await target.link('promote')).toMatchObject({
+      obstacles: [],
+      partitions: [
+        { topic: 'orders', cutOffset: 5 },
+        { topic: 'payments', cutOffset: 1 },
+      ],
+    })
+  }))
+
+test('ACLs and settings do not go back when only the fenced broker survives', () =>
+  withThreeBrokers([2, 3], async (source, target) => {
+    const admin = await isolate(source)
+    await deleteAcls(admin, [ALLOWANCE])
+    await alterConfigs(admin, { type: ConfigResourceType.TOPIC, name: 'orders' }, [['retention.ms', '-1']])
+    await target.sleep(SYNC_MS)
+    for (const id of [2, 3]) await source.hosts.stop(id as NodeId, 'kill')
+    await target.restart('kill')
+    await target.sleep(SYNC_MS)
+    expect(await listAcls(target.kafka)).toEqual([])
+    expect(topicOverrides(target.hosts.image, 'orders').get('retention.ms')).toBe('-1')
+    expect((await target.linkStatus()).sync?.problems).toEqual([
+      { subject: 'source', name: null, message: expect.stringContaining('1 of 3 brokers') },
+    ])
+  }))
+
+test('the records of the last reachable broker are copied, but only a failover ends the link', () =>
+  withThreeBrokers([1], async (source, target) => {
+    await target.link('pause')
+    await source.produce('orders', 3)
+    for (const id of [2, 3]) await source.hosts.stop(id as NodeId, 'kill')
+    await target.link('resume')
+    await target.untilCopied(source, 'orders')
+    expect((await target.link('promote')).obstacles).toEqual([expect.stringContaining('1 of 3 brokers')])
+    expect((await target.link('failover')).partitions).toMatchObject([{ cutOffset: 5 }])
+  }))
+
+test.each([
+  ['topics', addPayments],
+  ['ACLs', (_: LinkedCluster, admin: KafkaClient) => deleteAcls(admin, [ALLOWANCE])],
+])('a promotion is refused while a broker that is not fenced yet has other %s', (subject, change) =>
+  withThreeBrokers(
+    [2, 3],
+    async (source, target) => {
+      await change(source, await isolate(source))
+      expect((await target.link('promote')).obstacles).toEqual([
+        expect.stringContaining(`Brokers 1 and 2 of the source report different ${subject}`),
+      ])
+    },
+    { 'kavka.silent.host.detection': 'off', 'broker.session.timeout.ms': '300000' },
+  ),
+)
