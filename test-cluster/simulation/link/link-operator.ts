@@ -110,7 +110,9 @@ export class LinkOperator {
         // The producers keep running, which only the quiet period would refuse.
         const result = await this.#run('reverse', { ...this.#scope(), excludePattern, quietMs: 0 })
         this.#error = result?.warnings.join() ?? this.#error
-        isDone = (result?.warnings ?? [this.#error]).every((text) => [IRREVERSIBLE, ABORTED, REVOKED].some((one) => one.test(text)))
+        isDone = (result?.warnings ?? [this.#error]).every((text) =>
+          [IRREVERSIBLE, ABORTED, REVOKED].some((one) => one.test(text)),
+        )
       },
     )
     if (this.isLinked) this.target.cluster.world.probes.hit('link: reversed')

@@ -1,5 +1,6 @@
 /** Lists, creates and deletes ACLs. A cluster without an authorizer returns SECURITY_DISABLED. */
 import { ErrorCode } from '@kavka/protocol'
+import type { CreateAclsRequest, DeleteAclsRequest } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import type { Outcome } from '../errors.ts'
 import { ACL_OPERATIONS, ACL_PATTERN_TYPES, ACL_PERMISSIONS, ACL_RESOURCE_TYPES } from './acl-names.ts'
@@ -44,6 +45,10 @@ export async function createAcls(
   acls: readonly Acl[],
   options: AdminOptions = {},
 ): Promise<readonly Outcome[]> {
+  return (await client.toController('CreateAcls', createAclsRequest(acls), options)).results
+}
+
+export function createAclsRequest(acls: readonly Acl[]): CreateAclsRequest {
   const creations = acls.map(({ principal, host, resourceType, resourceName, patternType, operation, permission }) => ({
     principal,
     host,
@@ -53,7 +58,7 @@ export async function createAcls(
     operation: ACL_OPERATIONS.indexOf(operation),
     permissionType: ACL_PERMISSIONS.indexOf(permission),
   }))
-  return (await client.toController('CreateAcls', { creations }, options)).results
+  return { creations }
 }
 
 /** Returns one outcome for each filter. A filter fails if one of its matches was not deleted. */
@@ -62,11 +67,15 @@ export async function deleteAcls(
   filters: readonly AclFilter[],
   options: AdminOptions = {},
 ): Promise<readonly (Outcome & { readonly matches: number })[]> {
-  const { filterResults } = await client.toController('DeleteAcls', { filters: filters.map(encodedFilter) }, options)
+  const { filterResults } = await client.toController('DeleteAcls', deleteAclsRequest(filters), options)
   return filterResults.map(({ matchingAcls, ...result }) => {
     const { errorCode, errorMessage } = matchingAcls.find((one) => one.errorCode !== ErrorCode.NONE) ?? result
     return { errorCode, errorMessage, matches: matchingAcls.length }
   })
+}
+
+export function deleteAclsRequest(filters: readonly AclFilter[]): DeleteAclsRequest {
+  return { filters: filters.map(encodedFilter) }
 }
 
 function encodedFilter(filter: AclFilter) {

@@ -1,4 +1,5 @@
 /** Reads and changes client quotas. */
+import type { AlterClientQuotasRequest } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { throwFirstError } from '../errors.ts'
 import type { AdminOptions } from './admin-options.ts'
@@ -32,15 +33,22 @@ export async function describeQuotas(
 }
 
 /** A null value deletes the quota. */
+type QuotaChanges = readonly (readonly [key: string, value: number | null])[]
+
 export async function alterQuotas(
   client: KafkaClient,
   entity: QuotaEntity,
-  changes: readonly (readonly [key: string, value: number | null])[],
+  changes: QuotaChanges,
   options: AdminOptions = {},
 ): Promise<void> {
+  const request = alterQuotasRequest(entity, changes)
+  throwFirstError((await client.toController('AlterClientQuotas', request, options)).entries)
+}
+
+export function alterQuotasRequest(entity: QuotaEntity, changes: QuotaChanges): AlterClientQuotasRequest {
   const entry = {
     entity: entity.map(({ type, name }) => ({ entityType: type, entityName: name })),
     ops: changes.map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
   }
-  throwFirstError((await client.toController('AlterClientQuotas', { entries: [entry] }, options)).entries)
+  return { entries: [entry], validateOnly: false }
 }

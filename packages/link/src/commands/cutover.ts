@@ -66,7 +66,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again`,
-    ...problems.filter(({ name }) => name !== null).map(textOf),
+    ...problems.filter(({ name, subject }) => name !== null || subject === 'acls').map(textOf),
     ...truncationWarnings(runner.groups.groups, topics),
     ...topics
       .flatMap(partitionsOf)

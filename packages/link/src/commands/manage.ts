@@ -57,6 +57,12 @@ export async function setState(command: Command, state: 'active' | 'paused' | 'r
   const link = linkOf(command)
   if (link.state === 'ended' && state !== 'removed')
     throw invalid(`Link ${link.name} has ended, because all its topics were promoted or failed over`)
+  if (link.state === 'paused' && state === 'active') {
+    // The records from the pause must not arrive under the ACLs and the cleanup policy from before it.
+    const runner = command.runnerOf(link.linkId)
+    await Promise.all([runner.sync('topics'), runner.sync('acls')])
+    command.checkAwaited()
+  }
   const properties = state === 'removed' ? [] : link.properties
   return put(
     command,

@@ -9,7 +9,7 @@ import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
-import { entriesDeletedInSource } from '../sync/sync-access.ts'
+import { entriesDeletedInSource, syncAcls } from '../sync/sync-access.ts'
 import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
@@ -48,7 +48,8 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   })
   const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
   const rewinds = plans.flatMap(({ partitions }) => partitions)
-  const entries = await entriesDeletedInSource(ports, link, source)
+  const names = plans.map(({ name }) => name)
+  const entries = await entriesDeletedInSource(ports, link, source, names)
   const warnings = [
     ...entries.warnings,
     ...(await laterStarts(ports.local, source.client, rewinds)),
@@ -58,14 +59,14 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   // A refusal must come before the first change.
   const idle = await idleGroups(command, rewinds, false)
   warnings.push(...(await offsetsOnlyHere(link, source.client, idle)))
-  const aborted = await abortTransactions(
-    command,
-    plans.map(({ name }) => name),
-  )
+  const aborted = await abortTransactions(command, names)
   const groups = await sharedGroups(link, source, await rewindGroups(command, rewinds))
   if (!request.validateOnly) {
     await storeNewLink(command, link)
     await new UnusedGroups(ports, link).adopt(groups)
+    await entries.adopt()
+    // A principal that has lost its access since the cutover must not read the new records.
+    await syncAcls(ports, link, source, names)
   }
   const applied = await attemptEach(plans, async (plan) => {
     if (request.validateOnly) return
@@ -76,7 +77,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   aborted.push(...(await abortTransactions(command, [...done, ...reversed.map(({ name }) => name)])))
   if (aborted.length > 0)
     warnings.push(`The reversal aborts the open transactions of ${listed([...new Set(aborted)])} in this cluster`)
-  if (!request.validateOnly) await Promise.all([entries.adopt(), command.runnerOf(link.linkId).sync('topics')])
+  if (!request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
   const skipped = [...planned, ...applied].flatMap(([{ name }, result]) => (result.ok ? [] : [{ name, ...result }]))
   return {
     partitions: [...earlierRewinds(image, link), ...reversed.flatMap(({ partitions }) => partitions)].map(

@@ -1,5 +1,6 @@
 /** The entries of one kind that a link owns, and may therefore delete. The metadata log stores them. */
 import { succeedsLink } from '@kavka/controller'
+import type { AccessRequest } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
@@ -53,6 +54,18 @@ export class Ledger<Entry> {
 
   remove(entries: readonly Entry[]): Promise<void> {
     return this.#write(entries, true)
+  }
+
+  /** Sends the request that creates or deletes listed ACLs or quotas. A deletion also removes them from the ledger. */
+  apply(effect: 'create' | 'delete', entries: readonly Entry[], request: AccessRequest): Promise<void> {
+    const { linkId, version } = this.#link
+    return changeLink(this.#ports, linkId, {
+      kind: 'access',
+      version,
+      request,
+      entries: entries.map((one) => this.#textOf(one)),
+      isRemoved: effect === 'delete',
+    })
   }
 
   #isShared(entry: Entry): boolean {

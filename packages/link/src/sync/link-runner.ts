@@ -78,7 +78,12 @@ export class LinkRunner {
           { event: 'link-sync-failed', link, subject },
           `Cluster link ${link} cannot follow the ${subject} of its source${name === null ? '' : ` (${name})`}: ${message}`,
         )
-      task.problems = problems
+      // The last findings matter most when the source is gone.
+      const earlier = problems.some((one) => one.subject === 'source') ? task.problems : []
+      task.problems = [
+        ...problems,
+        ...earlier.filter((one) => one.subject === 'acls' || (one.subject === 'topics' && one.name !== null)),
+      ]
       task.dueMs = scheduler.monotonicMs() + INTERVAL_MS
       return problems
     })

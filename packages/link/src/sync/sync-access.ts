@@ -2,7 +2,7 @@
  * Copies ACLs and quotas. The metadata lists the entries that a link has created, so it deletes only those when the
  * source does. An entry is listed before it is created, and stays listed until it is deleted.
  */
-import { alterQuotas, ClientError, counted, createAcls, deleteAcls, listed, throwFirstError } from '@kavka/client'
+import { alterQuotasRequest, ClientError, counted, createAclsRequest, deleteAclsRequest, listed } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach, chunksOf } from '../attempts.ts'
@@ -16,14 +16,23 @@ import { isRecreated } from '../source/topic-survey.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
 import { coversTopic, PromotedAccess } from './promoted-access.ts'
 
-export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
+/** `reversing` are the local topics that are about to follow the source. */
+export async function syncAcls(
+  ports: LinkPorts,
+  link: LinkRecord,
+  source: Source,
+  reversing: readonly string[] = [],
+): Promise<LinkProblem[]> {
   if (!link.copiesAcls) return []
   const [theirs, ours] = await Promise.all([aclsOf(source.client), aclsOf(ports.local)])
   if (theirs === null || (ours === null && theirs.length === 0)) return []
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
   const topics = topicsOf(ports.image(), link)
   const promoted = new PromotedAccess(
-    [...topics.flatMap(({ name, state }) => (state === 'linked' ? [] : [name])), ...unreversedTopics(ports, link)],
+    [
+      ...topics.flatMap(({ name, state }) => (state === 'linked' ? [] : [name])),
+      ...unreversedTopics(ports, link, reversing),
+    ],
     theirs,
     ours,
   )
@@ -39,14 +48,15 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
   const kept = promoted.kept(deleted, ports.config().allowEveryoneIfNoAclFound)
   const revoked = deleted.filter((acl) => !kept.includes(acl))
   const create = async (acls: readonly Acl[]): Promise<void> => {
-    const outcomes = []
-    for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) outcomes.push(...(await createAcls(ports.local, chunk)))
-    throwFirstError(outcomes)
+    const chunks = [...chunksOf(acls, ENTRIES_PER_REQUEST)]
+    const results = await attemptEach(chunks, (chunk) => ledger.apply('create', chunk, createAclsRequest(chunk)), 1)
+    for (const [, result] of results) if (!result.ok) throw result.error
   }
   const remove = async (acls: readonly Acl[]): Promise<void> => {
-    for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) throwFirstError(await deleteAcls(ports.local, chunk))
-    logDeletions(ports, link, acls)
-    await ledger.remove(acls)
+    for (const chunk of chunksOf(acls, ENTRIES_PER_REQUEST)) {
+      await ledger.apply('delete', chunk, deleteAclsRequest(chunk))
+      logDeletions(ports, link, chunk)
+    }
   }
   // This order allows only what the source has allowed before or after its change, and leaves no resource without ACLs.
   const created = await attempt(async () => {
@@ -74,10 +84,10 @@ export async function syncAcls(ports: LinkPorts, link: LinkRecord, source: Sourc
 }
 
 /** The local topics that a reversal has excluded or skipped. Like promoted topics, they keep their own ACLs. */
-function unreversedTopics(ports: LinkPorts, link: LinkRecord): string[] {
+function unreversedTopics(ports: LinkPorts, link: LinkRecord, reversing: readonly string[]): string[] {
   if (!link.isReversed) return []
   const image = ports.image()
-  const own = new Set(topicsOf(image, link).map(({ name }) => name))
+  const own = new Set([...topicsOf(image, link).map(({ name }) => name), ...reversing])
   return [...image.topics.byName.keys()].filter((name) => !name.startsWith('__') && !own.has(name))
 }
 
@@ -102,18 +112,22 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   const nameOf = ({ entity, key }: QuotaValue): string => JSON.stringify([entity, key])
   const remaining = new Set(theirs.map(nameOf))
   const dropped = (await ledger.releaseShared(obsolete)).filter((one) => !remaining.has(nameOf(one)))
-  const changes = [...missing, ...dropped.map((one) => ({ ...one, value: null }))]
-  const results = await attemptEach(changes, ({ entity, key, value }) =>
-    alterQuotas(ports.local, entity, [[key, value]]),
-  )
+  const results = [
+    ...(await attemptEach(missing, (one) =>
+      ledger.apply('create', [one], alterQuotasRequest(one.entity, [[one.key, one.value]])),
+    )),
+    ...(await attemptEach(dropped, async (one) => {
+      await ledger.apply('delete', [one], alterQuotasRequest(one.entity, [[one.key, null]]))
+      logDeletions(ports, link, [one])
+    })),
+  ]
   const problems = results.flatMap(([{ key }, result]): LinkProblem[] =>
     result.ok
       ? []
       : [{ subject: 'quotas', name: null, message: `Failed to copy quota ${key}: ${result.error.message}` }],
   )
   if (problems.length > 0) return problems.slice(0, 1)
-  logDeletions(ports, link, dropped)
-  await ledger.remove(obsolete)
+  await ledger.remove(obsolete.filter((one) => ledger.has(one)))
   return []
 }
 
@@ -147,13 +161,18 @@ async function checkIntact(ports: LinkPorts, link: LinkRecord, source: Source): 
  * For a reversal: the local entries that the source lacks. If the former link has copied them, they were deleted after
  * the cutover, and `adopt` has this link delete them too.
  */
-export async function entriesDeletedInSource(ports: LinkPorts, link: LinkRecord, { client }: Source) {
+export async function entriesDeletedInSource(
+  ports: LinkPorts,
+  link: LinkRecord,
+  { client }: Source,
+  reversing: readonly string[],
+) {
   const former = link.copiesAcls || link.copiesQuotas ? await oppositeLinks(ports, client) : []
   const warnings: string[] = []
   const scope = scopeOf(link)
+  const unreversed = unreversedTopics(ports, link, reversing)
   // The ACLs of a skipped topic are listed too, so that they are deleted if the link replaces that topic.
-  const excluded = unreversedTopics(ports, link).filter((name) => !scope.topic(name))
-  const access = new PromotedAccess(excluded, [], [])
+  const excluded = unreversed.filter((name) => !scope.topic(name))
   const adoptions: (() => Promise<void>)[] = []
   for (const [kind, setting, read] of [
     ['acl', 'copiesAcls', aclsOf],
@@ -162,16 +181,22 @@ export async function entriesDeletedInSource(ports: LinkPorts, link: LinkRecord,
     const theirs = link[setting] ? await read(client) : null
     if (theirs === null) continue
     const kept = new Set(theirs.map((one) => JSON.stringify(one)))
-    const extra = [...((await read(ports.local)) ?? [])].filter(
-      (one) => !kept.has(JSON.stringify(one)) && (!('permission' in one) || access.isFollowed(one)),
-    )
-    if (extra.length === 0) continue
+    const ours = withoutAclsOf(excluded, (await read(ports.local)) ?? [])
     const wasCopied = former.some((one) => one[setting])
+    // The source can delete a shared entry before the link's first round.
+    const adopted = ours.filter((one) => wasCopied || kept.has(JSON.stringify(one)))
+    adoptions.push(() => new Ledger(ports, link, kind).add(adopted))
+    const extra = withoutAclsOf(unreversed, ours).filter((one) => !kept.has(JSON.stringify(one)))
+    if (extra.length === 0) continue
     const names = listed(extra.map(textOf))
     warnings.push(
       `The link ${wasCopied ? 'deletes' : 'keeps'} ${counted(extra.length, kind === 'acl' ? 'ACL' : kind)} that only this cluster has: ${names}`,
     )
-    if (wasCopied) adoptions.push(() => new Ledger(ports, link, kind).add(extra))
   }
   return { warnings, adopt: () => Promise.all(adoptions.map((adopt) => adopt())) }
+}
+
+function withoutAclsOf(topics: readonly string[], entries: readonly (Acl | QuotaValue)[]): (Acl | QuotaValue)[] {
+  const access = new PromotedAccess(topics, [], [])
+  return entries.filter((one) => !('permission' in one) || access.isFollowed(one))
 }

@@ -276,7 +276,6 @@ test('a reversal keeps the ACLs of excluded and skipped topics, and names the of
   const reversal = { name, quietMs: 0, properties: west.properties(), excludePattern: 'local' }
   expect((await alterLink(east.client, 'reverse', reversal)).warnings).toEqual([
     expect.stringContaining('Topic namesake is not reversed'),
-    expect.stringContaining('User:ann WRITE namesake'),
     expect.stringContaining('lacks the offsets of group shop in payments-0'),
     expect.stringContaining('keep their offsets: emptied'),
   ])

@@ -1,11 +1,20 @@
 /** The content of UpdateLink. Each change names the state that it expects, so a late or repeated one has no effect. */
-import type { LinkChoice, LinkedPartitionRecord, LinkRecord, Uuid } from '@kavka/protocol'
+import type {
+  AlterClientQuotasRequest,
+  CreateAclsRequest,
+  DeleteAclsRequest,
+  LinkChoice,
+  LinkedPartitionRecord,
+  LinkRecord,
+  Uuid,
+} from '@kavka/protocol'
 
 export type LinkChange =
   | { readonly kind: 'put'; readonly link: LinkRecord }
   | FollowedTopic
   | ReversedTopic
   | ResolvedStops
+  | CopiedAccess
   | {
       readonly kind: 'release'
       readonly topicIds: readonly Uuid[]
@@ -56,6 +65,18 @@ export interface ResolvedStops {
   readonly choice: LinkChoice
   readonly partitions: readonly { readonly partition: number; readonly version: number }[]
   readonly nowMs: number
+}
+
+export type AccessRequest = CreateAclsRequest | DeleteAclsRequest | AlterClientQuotasRequest
+
+/** Creates or deletes ACLs or quotas, if the link still has this version and its ledger lists `entries`. */
+export interface CopiedAccess {
+  readonly kind: 'access'
+  readonly version: number
+  readonly request: AccessRequest
+  readonly entries: readonly string[]
+  /** The entries leave the ledger in the same step. */
+  readonly isRemoved: boolean
 }
 
 /** A leader's change to the record of its partition. */

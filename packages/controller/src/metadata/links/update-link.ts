@@ -10,6 +10,7 @@ import type { MetadataRecord } from '../records.ts'
 import { rejected, runnerOf, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
+import { decideCopiedAccess } from './copied-access.ts'
 import type { LinkChange } from './link-change.ts'
 import { decideResolve, partitionUpdates } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
@@ -45,6 +46,8 @@ function decideChange(context: DecisionContext, { brokerId, linkId, change: text
       return decideReversedTopic(context, link, change)
     case 'resolve':
       return decideResolve(context, change)
+    case 'access':
+      return decideCopiedAccess(context, link, change)
     case 'entries': {
       const { entries, isRemoved } = change
       return updated(entries.map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved })))
