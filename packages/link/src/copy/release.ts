@@ -29,6 +29,7 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
     rewindOffset: position,
     tombstonesMs: timestamp,
     gapEndOffset,
+    failoverStartOffset: led.topic.state === 'failed-over' ? view.records.startOffset : 0,
   }
   if (open.length === 0 && markersOffset === position) return void (await led.update({ ...cut, nextOffset: position }))
   // A reversal must know where the source's records end, so the cut is stored before any other batch.

@@ -1244,6 +1244,7 @@ export interface LinkedPartitionRecord {
   readonly replacedEpoch: number
   readonly successorEpoch: number
   readonly successorEnd: number
+  readonly failoverStartOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1293,6 +1294,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         replacedEpoch: -1,
         successorEpoch: -1,
         successorEnd: -1,
+        failoverStartOffset: 0,
       }
     }
 
@@ -1323,6 +1325,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let replacedEpoch: number = -1
       let successorEpoch: number = -1
       let successorEnd: number = -1
+      let failoverStartOffset: number = 0
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1351,6 +1354,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             break
           case 7:
             successorEnd = r.int64()
+            break
+          case 8:
+            failoverStartOffset = r.int64()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1385,6 +1391,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           replacedEpoch,
           successorEpoch,
           successorEnd,
+          failoverStartOffset,
           unknownTags,
         }
       }
@@ -1415,6 +1422,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         replacedEpoch,
         successorEpoch,
         successorEnd,
+        failoverStartOffset,
       }
     }
 
@@ -1464,6 +1472,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const replacedEpoch = x.replacedEpoch ?? -1
       const successorEpoch = x.successorEpoch ?? -1
       const successorEnd = x.successorEnd ?? -1
+      const failoverStartOffset = x.failoverStartOffset ?? 0
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1474,6 +1483,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (replacedEpoch !== -1) tags++
       if (successorEpoch !== -1) tags++
       if (successorEnd !== -1) tags++
+      if (failoverStartOffset !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1523,6 +1533,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (successorEnd !== -1) {
         const start = w.beginTag(7)
         w.int64(successorEnd)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 8)
+      if (failoverStartOffset !== 0) {
+        const start = w.beginTag(8)
+        w.int64(failoverStartOffset)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -21,19 +21,22 @@ export function withLinkRules(
       const partitions = topic.partitions.map((one) => {
         const record = linked?.partitions.get(one.partitionIndex)
         if (record === undefined) return one
-        return isLink ? capped(one, record) : withoutLinkEpoch(capped(one, record), record)
+        return isLink ? clamped(one, record) : withoutLinkEpoch(clamped(one, record), record)
       })
       return { ...topic, partitions }
     }),
   }
 }
 
-/** An unclean election before the cutover can leave a copied offset among the offsets that new records get. */
-function capped(committed: Committed, record: LinkedPartitionRecord): Committed {
-  const { nextOffset } = record
-  const isCopy = committed.committedLeaderEpoch === copyEpochOf(record)
-  const isAhead = isCopy && nextOffset >= 0 && committed.committedOffset > nextOffset
-  return isAhead ? { ...committed, committedOffset: nextOffset, metadata: '' } : committed
+/**
+ * An unclean election before the cutover can leave a copied offset among the offsets that new records get. A failover
+ * can leave it below the log start offset, which is copied sooner, and `auto.offset.reset` would then skip the backlog.
+ */
+function clamped(committed: Committed, record: LinkedPartitionRecord): Committed {
+  const { nextOffset, failoverStartOffset } = record
+  if (nextOffset < 0 || committed.committedLeaderEpoch !== copyEpochOf(record)) return committed
+  const committedOffset = Math.min(Math.max(committed.committedOffset, failoverStartOffset), nextOffset)
+  return committedOffset === committed.committedOffset ? committed : { ...committed, committedOffset, metadata: '' }
 }
 
 /**

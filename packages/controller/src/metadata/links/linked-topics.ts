@@ -190,6 +190,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     copyEpoch: -1,
     divergedEndOffset: -1,
     replacedEpoch: -1,
+    failoverStartOffset: 0,
     ...NO_SUCCESSORS,
   }
 }
