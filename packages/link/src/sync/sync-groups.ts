@@ -207,7 +207,8 @@ export class GroupSync {
     }
     const locals = byPartition(await offsetsOf(client, group, true))
     if (isShareGroup(group)) await unused.claim(group, group.offsets)
-    const followsBack = isShareGroup(group) && own !== undefined && (await unused.check(own))
+    // No leader epoch marks the copied offsets of a share group, so they all count as copies until it has run here.
+    const isCopiedShare = isShareGroup(group) && (own === undefined || (await unused.check(own)))
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
     const ahead = new Set<string>()
@@ -223,8 +224,8 @@ export class GroupSync {
       if (source !== read || copied?.topicId !== record.topicId) behind.add(read.topic)
       // An older offset could move a group past the one that it has been reset to.
       if (source === null || source.offset > read.offset || copied?.topicId !== record.topicId) return []
-      const hasAdvanced = isShareGroup(group) || previous.get(name)?.offset !== source.offset
-      const isReset = followsBack && source.offset < (locals.get(name)?.offset ?? 0)
+      const hasAdvanced = isCopiedShare || previous.get(name)?.offset !== source.offset
+      const isReset = isCopiedShare && own !== undefined && source.offset < (locals.get(name)?.offset ?? 0)
       const key = [group.groupId, name]
       if (record.formerEndOffset > 0 && !oldOffsets.has(key)) old.push(key)
       const facts = {
@@ -236,7 +237,7 @@ export class GroupSync {
         hasAdvanced,
       }
       const commit = offsetToCommit(facts)
-      if (commit === null && isLocalCommit(facts) && (!isShareGroup(group) || facts.local!.offset > source.offset))
+      if (commit === null && isLocalCommit(facts) && (!isCopiedShare || facts.local!.offset > source.offset))
         isMoved = true
       else if (source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(source.topic)
       if (commit === null && facts.local!.offset > source.offset) ahead.add(source.topic)

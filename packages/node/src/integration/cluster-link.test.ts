@@ -37,6 +37,11 @@ const AUTHORIZER = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
 }
+const SHARE_STATE = {
+  'share.coordinator.state.topic.num.partitions': '1',
+  'share.coordinator.state.topic.replication.factor': '1',
+  'share.coordinator.state.topic.min.isr': '1',
+}
 const name = 'old'
 const cleanups: (() => unknown)[] = []
 
@@ -351,12 +356,7 @@ test('a registry that is enabled after the failover does not reuse the IDs of lo
 })
 
 test('a share group gets its settings, and follows a seek during a pause and a deletion', async () => {
-  const settings = {
-    'share.coordinator.state.topic.num.partitions': '1',
-    'share.coordinator.state.topic.replication.factor': '1',
-    'share.coordinator.state.topic.min.isr': '1',
-  }
-  const [source, { client }] = await Promise.all([start(settings), start(settings)])
+  const [source, { client }] = await Promise.all([start(SHARE_STATE), start(SHARE_STATE)])
   const producer = new Producer(source.address)
   for (const job of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', value: Buffer.from(job) })
   await producer.close()
@@ -380,6 +380,22 @@ test('a share group gets its settings, and follows a seek during a pause and a d
   await deleteGroup(source.client, 'workers')
   await synchronize(client)
   expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'later' }])
+})
+
+test('a share group that has moved keeps a local seek', async () => {
+  const [source, { client }] = await Promise.all([start(SHARE_STATE), start(SHARE_STATE)])
+  const producer = new Producer(source.address)
+  for (const job of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', value: Buffer.from(job) })
+  await producer.close()
+  await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 2 }])
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  await synchronize(client)
+  const member = { groupId: 'workers', memberId: 'member', subscribedTopicNames: ['jobs'] }
+  for (const memberEpoch of [0, -1])
+    await client.toCoordinator({ type: 'group', key: 'workers' }, 'ShareGroupHeartbeat', { ...member, memberEpoch })
+  await alterShareGroupOffsets(client, 'workers', [{ topic: 'jobs', partition: 0, offset: 0 }])
+  await synchronize(client)
+  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ startOffset: 0 }])
 })
 
 test('unsafe or invalid links are refused, and credentials are not returned', async () => {
