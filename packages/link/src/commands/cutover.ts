@@ -1,10 +1,9 @@
 /** Promotion and failover. Both can be repeated: topics that are no longer linked are only reported. */
-import { counted, listed, offsetsAt, OffsetTime } from '@kavka/client'
+import { counted, listed } from '@kavka/client'
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
-import { attempt } from '../attempts.ts'
 import { gapEndOf } from '../copy/release.ts'
 import { changeLink, discardedTopicsOf, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
@@ -16,6 +15,8 @@ import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { promotionWarnings, truncationWarnings } from './group-warnings.ts'
+import { withLateWrites } from './late-writes.ts'
+import { leftoverOffsets } from './leftover-offsets.ts'
 import { awaitAgreement } from './source-agreement.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
@@ -25,36 +26,38 @@ const SENTENCES_MAX = 20
 export function promote(command: Command): Promise<LinkCutover> {
   const link = linkOf(command)
   return withSource(command.ports, link, async (source) => {
-    const runner = command.runnerOf(link.linkId)
     if (link.state === 'paused') return refused([`Link ${link.name} is paused. Run \`kavka link resume ${link.name}\``])
     const disagreements = await awaitAgreement(command, link, source)
     if (disagreements.length > 0) return refused(disagreements)
-    const problems =
-      link.state === 'ended'
-        ? []
-        : await Promise.all([runner.sync('topics'), runner.sync('acls'), runner.sync('quotas')])
-    const unsynced = problems
-      .flat()
-      .filter(
-        ({ name }) => name === null || command.request.topics.length === 0 || command.request.topics.includes(name),
-      )
-    if (unsynced.length > 0) return refused(unsynced.map(textOf))
-    const topics = cutoverTopics(command, link)
-    const linked = topics.filter(({ state }) => state === 'linked')
-    const obstacles =
-      linked.length === 0
-        ? await uncopied(command, link, source)
-        : await obstaclesToPromotion(command, link, source, linked)
-    if (obstacles.length > 0) return refused(obstacles)
-    const warnings = [
-      ...promotionWarnings(runner.groups.groups, linked),
-      ...truncationWarnings(runner.groups.groups, linked),
-    ]
-    const partitions = await release(command, link, topics, 'promoted')
-    if (command.request.validateOnly) return { obstacles, warnings: shortened(warnings), partitions }
-    const late = await withLateWrites(source, partitions)
-    return { obstacles, warnings: shortened([...late.warnings, ...warnings]), partitions: late.partitions }
+    const cutover = await withLateWrites(command, link, source, await promoteTopics(command, link, source))
+    return { ...cutover, warnings: shortened(cutover.warnings) }
   })
+}
+
+async function promoteTopics(command: Command, link: LinkRecord, source: Source): Promise<LinkCutover> {
+  const runner = command.runnerOf(link.linkId)
+  const problems =
+    link.state === 'ended' ? [] : await Promise.all([runner.sync('topics'), runner.sync('acls'), runner.sync('quotas')])
+  const unsynced = problems
+    .flat()
+    .filter(({ name }) => name === null || command.request.topics.length === 0 || command.request.topics.includes(name))
+  if (unsynced.length > 0) return refused(unsynced.map(textOf))
+  const topics = cutoverTopics(command, link)
+  const linked = topics.filter(({ state }) => state === 'linked')
+  const obstacles =
+    linked.length === 0
+      ? await uncopied(command, link, source)
+      : await obstaclesToPromotion(command, link, source, linked)
+  if (obstacles.length > 0) return refused(obstacles)
+  const warnings = [
+    ...promotionWarnings(runner.groups.groups, linked),
+    ...truncationWarnings(runner.groups.groups, linked),
+  ]
+  const [partitions, leftovers] = await Promise.all([
+    release(command, link, topics, 'promoted'),
+    leftoverOffsets(command, link, source.client, linked),
+  ])
+  return { obstacles, warnings: [...warnings, ...leftovers], partitions }
 }
 
 export async function failOver(command: Command): Promise<LinkCutover> {
@@ -221,38 +224,6 @@ async function release(
           : record.nextOffset - Math.max(record.cutOffset, record.gapEndOffset),
     }
   })
-}
-
-/** A link only reads the source, so it cannot keep a producer from writing after the last check. */
-async function withLateWrites(
-  source: Source,
-  partitions: LinkCutover['partitions'],
-): Promise<Omit<LinkCutover, 'obstacles'>> {
-  const ends = await attempt(async () => {
-    await source.reachFresh()
-    return offsetsAt(source.client, partitions, OffsetTime.LATEST, { isLogEnd: true })
-  })
-  const checked = partitions.map((one, index) => ({
-    ...one,
-    missingRecords: ends.ok && one.cutOffset !== null ? Math.max(0, ends.value[index]! - one.cutOffset) : null,
-  }))
-  if (!ends.ok)
-    return {
-      partitions: checked,
-      warnings: [
-        `Failed to check the source for late writes: ${ends.error.message}. Repeat the command to check again`,
-      ],
-    }
-  const late = checked
-    .filter(({ missingRecords }) => (missingRecords ?? 0) > 0)
-    .map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`)
-  return {
-    partitions: checked,
-    warnings:
-      late.length === 0
-        ? []
-        : [`The source has records that were not copied: ${listed(late)}. Stop their producer, and send them again`],
-  }
 }
 
 function refused(obstacles: readonly string[]): LinkCutover {

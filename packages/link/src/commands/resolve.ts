@@ -11,7 +11,7 @@ import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
-import { idleGroups, rewindGroups } from './rewound-groups.ts'
+import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 
 export async function resolveStops(command: Command): Promise<LinkResults['resolve']> {
   const { ports, request } = command
@@ -42,7 +42,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'recopy') {
     // Without the source, the stopped copy may be the only one.
     await withSource(ports, link, (source) => source.reachFresh())
-    await idleGroups(
+    await refuseReaders(
       command,
       replaced
         .flatMap(partitionsOf)

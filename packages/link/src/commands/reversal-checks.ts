@@ -1,11 +1,8 @@
 /** Finds the differences between the clusters that a reversal cannot resolve by itself. */
 import { listed, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
-import type { KafkaClient, ListedGroup } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkRecord, TopicPartition } from '@kavka/protocol'
-import { attemptEach } from '../attempts.ts'
-import { offsetsOf } from '../source/group-offsets.ts'
-import { scopeOf } from '../source/link-scope.ts'
+import type { TopicPartition } from '@kavka/protocol'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 import type { Rewind } from './rewound-groups.ts'
@@ -45,34 +42,6 @@ export async function laterStarts(
     : [
         `This cluster has deleted old records of ${listed(later.map(topicPartitionName))} that the source still has. They are copied back only if you delete the topic here before the reversal`,
       ]
-}
-
-/** Such offsets stay, because the failover may have come before their first copy. */
-export async function offsetsOnlyHere(
-  link: LinkRecord,
-  source: KafkaClient,
-  groups: readonly {
-    readonly group: ListedGroup
-    readonly offsets: readonly { readonly committed: TopicPartition }[]
-  }[],
-): Promise<string[]> {
-  const scope = scopeOf(link)
-  const selected = groups.filter(({ group, offsets }) => offsets.length > 0 && scope.group(group.groupId))
-  const results = await attemptEach(selected, ({ group }) => offsetsOf(source, group, false))
-  const absent = results.flatMap(([{ group }, theirs]) => (theirs.ok && theirs.value.length === 0 ? group.groupId : []))
-  const warnings = results.flatMap(([{ group, offsets }, theirs]) => {
-    if (!theirs.ok) return `Failed to read the offsets of group ${group.groupId} in the source: ${theirs.error.message}`
-    const known = new Set(theirs.value.map(topicPartitionName))
-    const own = offsets.map(({ committed }) => topicPartitionName(committed)).filter((name) => !known.has(name))
-    return own.length === 0 || known.size === 0
-      ? []
-      : `The source lacks the offsets of group ${group.groupId} in ${listed(own)}. They stay, and keep the link from deleting the group's other offsets. If they were deleted there, delete them here too`
-  })
-  if (absent.length > 0)
-    warnings.push(
-      `The source has no offsets for these groups, so they keep their offsets: ${listed(absent)}. If they were deleted there, delete them here too`,
-    )
-  return warnings
 }
 
 /** Only each replica knows whether compaction has replaced shared records by diverged ones. */

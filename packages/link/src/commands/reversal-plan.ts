@@ -1,5 +1,5 @@
 /** Finds the last offset that each partition of a local topic shares with its promoted or failed-over copy. */
-import { offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
+import { describeTopicSetting, offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { readOnlyReason, rewindFloorOf } from '@kavka/controller'
 import type { ReversedTopic, TopicImage } from '@kavka/controller'
@@ -29,9 +29,13 @@ export async function planOf(
   const readOnly = readOnlyReason(ports.image().links, id)
   if (readOnly !== null) throw invalid(readOnly)
   if (origin?.topicId !== source.topicId)
-    throw invalid('The topic in the source is not a promoted or failed-over copy of this one')
+    throw invalid(
+      'The topic in the source is not a promoted or failed-over copy of this one. Keep both with --exclude-topics. If you no longer need the local topic, delete it, and the link copies the other one',
+    )
   if (source.partitions.length < partitions.length)
     throw invalid(`It has ${partitions.length} partitions. Add the missing ones in the source, and repeat the command`)
+  if (await isCompactedOnlyHere(ports, sourceClient, name))
+    throw invalid(`Only this cluster compacts it, so it may lack records that the source keeps. ${COPY_AGAIN}`)
   const targets = partitions.map(({ partition }) => ({ topic: name, partition }))
   const ends = await offsetsAt(ports.local, targets, OffsetTime.LATEST)
   // Records above the high watermark can have been acknowledged with acks=1.
@@ -55,6 +59,11 @@ export async function planOf(
     })
   }
   return { kind: 'reverse', name, topicId: id, sourceTopicId: source.topicId, partitions: planned }
+}
+
+async function isCompactedOnlyHere({ topicConfig }: LinkPorts, source: KafkaClient, name: string): Promise<boolean> {
+  if (!topicConfig(name).cleanupPolicy.includes('compact')) return false
+  return (await describeTopicSetting(source, [name], 'cleanup.policy')).get(name)?.includes('compact') === false
 }
 
 /** This cluster may have lost and replaced records below the cut, in the same disaster that caused the failover. */

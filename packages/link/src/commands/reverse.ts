@@ -13,10 +13,11 @@ import { entriesDeletedInSource, syncAcls } from '../sync/sync-access.ts'
 import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
+import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
-import { laterStarts, offsetsOnlyHere, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
+import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf } from './reversal-plan.ts'
-import { idleGroups, rewindGroups } from './rewound-groups.ts'
+import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 
 export async function reverse(command: Command): Promise<LinkRewinds> {
   const link = await prepareLink(command)
@@ -57,8 +58,8 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   ]
   await refuseWriters(command, rewinds)
   // A refusal must come before the first change.
-  const idle = await idleGroups(command, rewinds, false)
-  warnings.push(...(await offsetsOnlyHere(link, source.client, idle)))
+  const local = await refuseReaders(command, rewinds, false)
+  warnings.push(...(await offsetsOnlyHere(link, source.client, local)))
   const aborted = await abortTransactions(command, names)
   const groups = await sharedGroups(link, source, await rewindGroups(command, rewinds))
   if (!request.validateOnly) {

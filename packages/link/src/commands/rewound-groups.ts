@@ -17,13 +17,17 @@ export interface Rewind extends TopicPartition {
 }
 
 /** Returns all local groups, with their offsets in these partitions. */
-async function localGroups({ ports: { local } }: Command, rewinds: readonly Rewind[], requireStable: boolean) {
-  const byName = new Map(rewinds.map((one) => [topicPartitionName(one), one]))
+export async function localGroups<Partition extends TopicPartition>(
+  { ports: { local } }: Command,
+  partitions: readonly Partition[],
+  requireStable: boolean,
+) {
+  const byName = new Map(partitions.map((one) => [topicPartitionName(one), one]))
   const results = await attemptEach(await groupsOf(local), async (group) => ({
     isActive: await hasMembers(local, group),
     offsets: (await offsetsOf(local, group, requireStable)).flatMap((committed) => {
-      const rewind = byName.get(topicPartitionName(committed))
-      return rewind === undefined ? [] : [{ committed, rewind }]
+      const partition = byName.get(topicPartitionName(committed))
+      return partition === undefined ? [] : [{ committed, partition }]
     }),
   }))
   return results.map(([group, result]) => {
@@ -33,22 +37,26 @@ async function localGroups({ ports: { local } }: Command, rewinds: readonly Rewi
   })
 }
 
-/** Returns the groups without members. Throws if another group reads a partition that loses records. */
-export async function idleGroups(command: Command, rewinds: readonly Rewind[], requireStable = true) {
+/** Returns all local groups. Throws if a group with members reads a partition that loses records. */
+export async function refuseReaders(command: Command, rewinds: readonly Rewind[], requireStable = true) {
   const groups = await localGroups(command, rewinds, requireStable)
-  const reading = groups.filter(({ isActive, offsets }) => isActive && offsets.some(({ rewind }) => rewind.records > 0))
+  const reading = groups.filter(
+    ({ isActive, offsets }) => isActive && offsets.some(({ partition }) => partition.records > 0),
+  )
   if (reading.length > 0)
     throw invalid(
       `Stop the consumers of these groups in this cluster first, because they may have read records that will be replaced: ${listed(reading.map(({ group }) => group.groupId))}`,
     )
-  return groups.filter(({ isActive }) => !isActive)
+  return groups
 }
 
 /** Returns the groups without members that have offsets in these partitions. */
 export async function rewindGroups(command: Command, rewinds: readonly Rewind[]): Promise<ListedGroup[]> {
-  const groups = await idleGroups(command, rewinds, !command.request.validateOnly)
+  const groups = (await refuseReaders(command, rewinds, !command.request.validateOnly)).filter(
+    ({ isActive }) => !isActive,
+  )
   for (const { group, offsets } of command.request.validateOnly ? [] : groups) {
-    const changed = offsets.flatMap(({ committed, rewind }) => {
+    const changed = offsets.flatMap(({ committed, partition: rewind }) => {
       const { offset, leaderEpoch = committed.leaderEpoch } = rewind
       if (committed.offset > offset) return [{ ...committed, offset, leaderEpoch, metadata: '' }]
       // A share group also remembers acknowledgements above its start offset, until that is written again.

@@ -6,7 +6,7 @@ import { openTransactionsOf } from '@kavka/replication'
 import { commonEnd, epochBefore } from '../source/source-epochs.ts'
 import type { EpochEnd } from '../source/source-epochs.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
-import { isRecreated } from '../source/topic-survey.ts'
+import { isRecreated } from '../source/topic-identity.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 
 /** How long a source broker may have stale metadata. */

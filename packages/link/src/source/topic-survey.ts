@@ -2,12 +2,13 @@
 import { BrokerError } from '@kavka/client'
 import { modeOf } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
-import { ConfigResourceType, ErrorCode, ZERO_UUID } from '@kavka/protocol'
-import type { LinkRecord, Uuid } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import type { LinkRecord } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from './link-scope.ts'
 import type { Source, SourceTopic } from './source.ts'
+import { copiesOf, isRecreated } from './topic-identity.ts'
 import { topicSettingsOf } from './topic-settings.ts'
 import type { TopicSettings } from './topic-settings.ts'
 
@@ -25,11 +26,7 @@ export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: S
   const all = await source.topics('all')
   const image = ports.image()
   const scope = scopeOf(link)
-  const own = new Map(
-    [...image.links.topics.values()]
-      .filter(({ linkId, state }) => linkId === link.linkId && state !== 'discarded')
-      .map((one) => [one.name, one]),
-  )
+  const own = copiesOf(image, link, all)
   const topics = [...all.values()].filter(({ name, topicId }) => {
     const linked = own.get(name)
     return linked === undefined ? scope.topic(name) : linked.state === 'linked' && !isRecreated(linked, topicId)
@@ -63,7 +60,7 @@ export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: S
             : existing.replicas.length - existing.addingReplicas.length,
         obstacle:
           linked === null && image.topics.byName.has(topic.name)
-            ? nameConflictOf(link)
+            ? nameConflictOf(image, link, topic.name)
             : obstacleOf(topic, topic.errorCode || errorCode),
       })
     }
@@ -71,14 +68,12 @@ export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: S
   return surveyed.toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }
 
-export function isRecreated({ sourceTopicId }: LinkedTopic, topicId: Uuid): boolean {
-  return sourceTopicId !== ZERO_UUID && topicId !== ZERO_UUID && sourceTopicId !== topicId
-}
-
 export const CONFIGS_DENIED =
   "The link's principal lacks DescribeConfigs on the topic in the source (TOPIC_AUTHORIZATION_FAILED)"
 
-function nameConflictOf({ isReversed }: LinkRecord): string {
+function nameConflictOf({ links, topics }: MetadataImage, { linkId, isReversed }: LinkRecord, name: string): string {
+  if (links.topics.get(topics.byName.get(name)!.id)?.linkId === linkId)
+    return 'The source has recreated this topic, and this cluster has the former one, so the new records are not copied. Stop their producer and use --exclude-topics, or delete the local topic if you no longer need it'
   return isReversed
     ? 'This cluster has a topic with this name that is not reversed. Repeat `kavka link reverse`, which names the cause'
     : 'This cluster has another topic with this name. Delete that topic, or use --exclude-topics'

@@ -1,8 +1,8 @@
-import type { LinkedTopic } from '@kavka/controller'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from './link-scope.ts'
 import type { Source } from './source.ts'
+import { copiesOf } from './topic-identity.ts'
 
 /** The source's partitions that the link should have, but does not. Empty `names` select all topics. */
 export async function uncopiedPartitions(
@@ -13,9 +13,7 @@ export async function uncopiedPartitions(
 ): Promise<TopicPartition[]> {
   const topics = await source.topics(names.length === 0 ? 'all' : names)
   const scope = scopeOf(link)
-  const own = new Map<string, LinkedTopic>()
-  for (const topic of ports.image().links.topics.values())
-    if (topic.linkId === link.linkId && topic.state !== 'discarded') own.set(topic.name, topic)
+  const own = copiesOf(ports.image(), link, topics)
   return [...topics.values()]
     .filter(({ name }) => own.has(name) || scope.topic(name))
     .flatMap(({ name, partitions }) =>

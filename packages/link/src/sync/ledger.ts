@@ -1,4 +1,4 @@
-/** The entries of one kind that a link owns, and may therefore delete. The metadata log stores them. */
+/** The entries of one kind that a link owns or must remember. The metadata log stores them. */
 import { succeedsLink } from '@kavka/controller'
 import type { AccessRequest } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
@@ -8,15 +8,23 @@ import type { LinkPorts } from '../link-ports.ts'
 
 export const ENTRIES_PER_REQUEST = 500
 
+type EntryKind = 'acl' | 'quota' | 'group' | 'group-topic' | 'old-offset' | 'uncopied-topic' | 'replaced-topic'
+
 export class Ledger<Entry> {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
   readonly #prefix: string
 
-  constructor(ports: LinkPorts, link: LinkRecord, kind: 'acl' | 'quota' | 'group' | 'group-topic' | 'old-offset') {
+  constructor(ports: LinkPorts, link: LinkRecord, kind: EntryKind) {
     this.#ports = ports
     this.#link = link
     this.#prefix = `${kind} `
+  }
+
+  get entries(): Entry[] {
+    return [...(this.#ports.image().links.entries.get(this.#link.linkId)?.keys() ?? [])]
+      .filter((text) => text.startsWith(this.#prefix))
+      .map((text) => JSON.parse(text.slice(this.#prefix.length)) as Entry)
   }
 
   has(entry: Entry, { linkId } = this.#link): boolean {
@@ -28,15 +36,11 @@ export class Ledger<Entry> {
    * source, which has copied them from this cluster.
    */
   async compare(theirs: readonly Entry[], ours: readonly Entry[]): Promise<{ missing: Entry[]; obsolete: Entry[] }> {
-    const { linkId, isReversed } = this.#link
-    const wanted = new Set(theirs.map((one) => this.#textOf(one)))
+    const { isReversed } = this.#link
     const present = new Set(ours.map((one) => this.#textOf(one)))
     const isMissing = (one: Entry): boolean => !present.has(this.#textOf(one))
     await this.add(theirs.filter((one) => !this.has(one) && (isReversed || isMissing(one) || this.#isShared(one))))
-    const obsolete = [...(this.#ports.image().links.entries.get(linkId)?.keys() ?? [])]
-      .filter((text) => text.startsWith(this.#prefix) && !wanted.has(text))
-      .map((text) => JSON.parse(text.slice(this.#prefix.length)) as Entry)
-    return { missing: theirs.filter(isMissing), obsolete }
+    return { missing: theirs.filter(isMissing), obsolete: this.#except(theirs) }
   }
 
   /** Leaves shared entries to the other links that list them. Returns the rest, which this link must delete. */
@@ -46,6 +50,12 @@ export class Ledger<Entry> {
     const own = obsolete.filter((one) => !this.#isShared(one))
     await this.add(own.filter((one) => !this.has(one)))
     return own
+  }
+
+  /** Writes only the difference. */
+  async set(entries: readonly Entry[]): Promise<void> {
+    await this.add(entries.filter((one) => !this.has(one)))
+    await this.remove(this.#except(entries))
   }
 
   add(entries: readonly Entry[]): Promise<void> {
@@ -66,6 +76,11 @@ export class Ledger<Entry> {
       entries: entries.map((one) => this.#textOf(one)),
       isRemoved: effect === 'delete',
     })
+  }
+
+  #except(entries: readonly Entry[]): Entry[] {
+    const texts = new Set(entries.map((one) => this.#textOf(one)))
+    return this.entries.filter((one) => !texts.has(this.#textOf(one)))
   }
 
   #isShared(entry: Entry): boolean {

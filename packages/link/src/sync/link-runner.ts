@@ -1,12 +1,12 @@
 /** The runner's periodic work for one version of a link. Only new topics wait for another subject. */
 import { BrokerError } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
-import type { LinkProblem, LinkRecord, LinkSync, Uuid } from '@kavka/protocol'
+import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
-import { discardedTopicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
 import { Source } from '../source/source.ts'
+import { AbsentTopics } from './absent-topics.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
 import { GroupSync } from './sync-groups.ts'
 import { syncTopics } from './sync-topics.ts'
@@ -28,6 +28,7 @@ export class LinkRunner {
   readonly source: Source
   readonly groups: GroupSync
   readonly #ports: LinkPorts
+  readonly #absent: AbsentTopics
   readonly #tasks = new Map(
     SUBJECTS.map((subject) => [
       subject,
@@ -35,8 +36,6 @@ export class LinkRunner {
     ]),
   )
   #missingUsers: readonly string[] | null = null
-  /** The discarded topics that a round has copied again, or found missing in the source. */
-  #replaced: ReadonlySet<Uuid> = new Set()
   #isClosed = false
 
   constructor(ports: LinkPorts, link: LinkRecord) {
@@ -44,17 +43,19 @@ export class LinkRunner {
     this.link = link
     this.source = new Source(ports, link)
     this.groups = new GroupSync(ports)
+    this.#absent = new AbsentTopics(ports, link)
   }
 
   get report(): LinkSync {
     const { groups, readMs } = this.groups
     const problems = [...this.#tasks.values()].flatMap((task) => task.problems.slice(0, PROBLEMS_MAX))
+    const absent = this.#absent.problems(this.#tasks.get('topics')!.problems).slice(0, PROBLEMS_MAX)
     const unreachable = problems.find(({ subject }) => subject === 'source')
     return {
       groups: groups.map(({ behind: _behind, ahead: _ahead, truncated: _truncated, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
       missingUsers: this.#missingUsers,
-      problems: [...this.#absentTopics(), ...problems.filter((one) => one.subject !== 'source' || one === unreachable)],
+      problems: [...absent, ...problems.filter((one) => one.subject !== 'source' || one === unreachable)],
     }
   }
 
@@ -78,12 +79,9 @@ export class LinkRunner {
           { event: 'link-sync-failed', link, subject },
           `Cluster link ${link} cannot follow the ${subject} of its source${name === null ? '' : ` (${name})`}: ${message}`,
         )
-      // The last findings matter most when the source is gone.
+      // A failover must report the ACLs that differed when the source was last reached.
       const earlier = problems.some((one) => one.subject === 'source') ? task.problems : []
-      task.problems = [
-        ...problems,
-        ...earlier.filter((one) => one.subject === 'acls' || (one.subject === 'topics' && one.name !== null)),
-      ]
+      task.problems = [...problems, ...earlier.filter((one) => one.subject === 'acls')]
       task.dueMs = scheduler.monotonicMs() + INTERVAL_MS
       return problems
     })
@@ -93,23 +91,6 @@ export class LinkRunner {
   close(): void {
     this.#isClosed = true
     this.source.close()
-  }
-
-  #absentTopics(): LinkProblem[] {
-    const image = this.#ports.image()
-    const names = discardedTopicsOf(image, this.link)
-      .filter(({ topicId, name }) => !this.#replaced.has(topicId) && !image.topics.byName.has(name))
-      .map(({ name }) => name)
-    const message = 'It is not copied again yet. `kavka topic restore` returns the former copy from the trash'
-    return [...new Set(names)].map((name) => ({ subject: 'topics', name, message }))
-  }
-
-  async #syncTopics(): Promise<LinkProblem[]> {
-    const discarded = discardedTopicsOf(this.#ports.image(), this.link)
-    const problems = await syncTopics(this.#ports, this.link, this.source, () => this.sync('acls'))
-    const failed = new Set(problems.map(({ name }) => name))
-    this.#replaced = new Set(discarded.filter(({ name }) => !failed.has(name)).map(({ topicId }) => topicId))
-    return problems
   }
 
   async #problemsOf(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
@@ -124,7 +105,8 @@ export class LinkRunner {
 
   async #round(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
     const { link, source } = this
-    if (subject === 'topics') return this.#syncTopics()
+    if (subject === 'topics')
+      return this.#absent.track(() => syncTopics(this.#ports, link, source, () => this.sync('acls')))
     if (subject === 'groups') return this.groups.run(link, source, promoting)
     if (subject === 'quotas') return syncQuotas(this.#ports, link, source)
     const users = await attempt(() => missingUsersOf(this.#ports, source.client))

@@ -12,7 +12,7 @@ import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access
 import type { QuotaValue } from '../source/access-entries.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
-import { isRecreated } from '../source/topic-survey.ts'
+import { isRecreated } from '../source/topic-identity.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
 import { coversTopic, PromotedAccess } from './promoted-access.ts'
 

@@ -1,0 +1,62 @@
+/** Names the local committed offsets that the source lacks. Users delete offsets so that a group reads a topic again. */
+import { listed } from '@kavka/client'
+import type { KafkaClient, ListedGroup } from '@kavka/client'
+import { copyEpochOf } from '@kavka/controller'
+import type { LinkedTopic } from '@kavka/controller'
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkRecord, TopicPartition } from '@kavka/protocol'
+import { attempt, attemptEach } from '../attempts.ts'
+import { partitionsOf } from '../link-metadata.ts'
+import { offsetsOf } from '../source/group-offsets.ts'
+import { scopeOf } from '../source/link-scope.ts'
+import type { Command } from './command.ts'
+import { localGroups } from './rewound-groups.ts'
+
+/** For a promotion: the copied offsets, and those from before a reversal, that the link could not safely delete. */
+export async function leftoverOffsets(
+  command: Command,
+  link: LinkRecord,
+  source: KafkaClient,
+  topics: readonly LinkedTopic[],
+): Promise<string[]> {
+  if (topics.length === 0 || link.groupPattern === '') return []
+  const groups = await attempt(() => localGroups(command, topics.flatMap(partitionsOf), false))
+  if (!groups.ok) return [`The committed offsets were not compared with the source. ${groups.error.message}`]
+  const inherited = groups.value
+    .filter(({ isActive }) => !isActive)
+    .map(({ group, offsets }) => ({
+      group,
+      offsets: offsets.filter(({ committed: { leaderEpoch }, partition }) =>
+        link.isReversed ? leaderEpoch <= copyEpochOf(partition) : leaderEpoch === copyEpochOf(partition),
+      ),
+    }))
+  return offsetsOnlyHere(link, source, inherited)
+}
+
+/** Such offsets stay, because the failover may have come before their first copy. */
+export async function offsetsOnlyHere(
+  link: LinkRecord,
+  source: KafkaClient,
+  groups: readonly {
+    readonly group: ListedGroup
+    readonly offsets: readonly { readonly committed: TopicPartition }[]
+  }[],
+): Promise<string[]> {
+  const scope = scopeOf(link)
+  const selected = groups.filter(({ group, offsets }) => offsets.length > 0 && scope.group(group.groupId))
+  const results = await attemptEach(selected, ({ group }) => offsetsOf(source, group, false))
+  const absent = results.flatMap(([{ group }, theirs]) => (theirs.ok && theirs.value.length === 0 ? group.groupId : []))
+  const warnings = results.flatMap(([{ group, offsets }, theirs]) => {
+    if (!theirs.ok) return `Failed to read the offsets of group ${group.groupId} in the source: ${theirs.error.message}`
+    const known = new Set(theirs.value.map(topicPartitionName))
+    const own = offsets.map(({ committed }) => topicPartitionName(committed)).filter((name) => !known.has(name))
+    return own.length === 0 || known.size === 0
+      ? []
+      : `The source lacks the offsets of group ${group.groupId} in ${listed(own)}. They stay, and keep the link from deleting the group's other offsets. If they were deleted there, delete them here too`
+  })
+  if (absent.length > 0)
+    warnings.push(
+      `The source has no offsets for these groups, so they keep their offsets: ${listed(absent)}. If they were deleted there, delete them here too`,
+    )
+  return warnings
+}

@@ -1,0 +1,56 @@
+/** The source's topics that have no copy. The metadata log stores them, so that a failover can name them. */
+import type { LinkProblem, LinkRecord, Uuid } from '@kavka/protocol'
+import { discardedTopicsOf, topicsOf } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { scopeOf } from '../source/link-scope.ts'
+import { Ledger } from './ledger.ts'
+
+const IN_TRASH = 'It is not copied again yet. `kavka topic restore` returns the former copy from the trash'
+const UNCOPIED = 'The source had this topic at the last contact, but the link has not copied it'
+
+export class AbsentTopics {
+  readonly #ports: LinkPorts
+  readonly #link: LinkRecord
+  readonly #uncopied: Ledger<string>
+  /** The discarded topics that a round has copied again, or found missing in the source. */
+  readonly #replaced: Ledger<Uuid>
+
+  constructor(ports: LinkPorts, link: LinkRecord) {
+    this.#ports = ports
+    this.#link = link
+    this.#uncopied = new Ledger(ports, link, 'uncopied-topic')
+    this.#replaced = new Ledger(ports, link, 'replaced-topic')
+  }
+
+  /** Runs a round, and stores the topics that it has failed to create. */
+  async track(round: () => Promise<LinkProblem[]>): Promise<LinkProblem[]> {
+    const discarded = discardedTopicsOf(this.#ports.image(), this.#link)
+    const problems = await round()
+    const failed = new Set(problems.flatMap(({ name }) => name ?? []))
+    await this.#uncopied.set(this.#withoutCopy([...failed]))
+    await this.#replaced.set(discarded.filter(({ name }) => !failed.has(name)).map(({ topicId }) => topicId))
+    return problems
+  }
+
+  /** `explained` are the problems of the last round, which name the causes. */
+  problems(explained: readonly LinkProblem[]): LinkProblem[] {
+    const image = this.#ports.image()
+    const trashed = discardedTopicsOf(image, this.#link)
+      .filter(({ topicId, name }) => !this.#replaced.has(topicId) && !image.topics.byName.has(name))
+      .map(({ name }) => name)
+    const named = new Set([...trashed, ...explained.map(({ name }) => name)])
+    const uncopied = this.#withoutCopy(this.#uncopied.entries.filter((name) => !named.has(name)))
+    return [
+      ...Array.from(new Set(trashed), (name) => ({ subject: 'topics', name, message: IN_TRASH }) as const),
+      ...uncopied.map((name) => ({ subject: 'topics', name, message: UNCOPIED }) as const),
+    ]
+  }
+
+  #withoutCopy(names: readonly string[]): string[] {
+    if (names.length === 0) return []
+    const scope = scopeOf(this.#link)
+    const topics = topicsOf(this.#ports.image(), this.#link)
+    const linked = new Set(topics.filter(({ state }) => state === 'linked').map(({ name }) => name))
+    return names.filter((name) => scope.topic(name) && !linked.has(name))
+  }
+}

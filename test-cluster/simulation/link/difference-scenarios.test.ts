@@ -1,0 +1,121 @@
+/** Scripted scenarios of differences between the clusters that a cutover or a reversal must repair or report. */
+import { deleteGroup, deleteTopics } from '@kavka/client'
+import { Position } from '../tiering/tiered-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+
+describe('committed offsets', () => {
+  test('a failover leaves no copied offset below the log start offset', () =>
+    withLinkedOrders(5, async (source, target) => {
+      await source.commit('group', 'orders', 1)
+      await target.until(async () => (await target.committed('group', 'orders')) === 1)
+      await source.commit('group', 'orders', 3)
+      await source.trim('orders', 3)
+      await target.until(async () => (await target.offsetAt('orders', Position.earliest)) === 3)
+      target.disconnect(source)
+      expect(await target.committed('group', 'orders')).toBe(1)
+      await target.link('failover')
+      await target.restart('kill')
+      expect(await target.committed('group', 'orders')).toBe(3)
+    }))
+
+  test('a reversal names a deleted group that still has a member here', () =>
+    withLinkedOrders(2, async (original, standby) => {
+      await standby.link('failover')
+      await original.commit('group', 'orders', 2)
+      await original.heartbeat('group', 0)
+      expect((await original.link('reverse', { from: standby })).warnings.join()).toContain('keep their offsets: group')
+    }))
+
+  test('a promotion names a copied offset that the link could not delete, but no local one', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await source.commit('group', 'orders', 2)
+      await target.fill('local', 1)
+      await target.commit('group', 'local', 1)
+      await target.commit('trial', 'orders', 1)
+      await target.sleep(SYNC_MS)
+      await deleteGroup(source.kafka, 'group')
+      expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('keep their offsets: group.')])
+    }))
+})
+
+describe('topics', () => {
+  test('a topic that the source recreates after its cutover is reported, and copied once the name is free', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await target.link('failover', { topics: ['orders'] })
+      await deleteTopics(source.kafka, ['orders'])
+      await source.fill('orders', 3)
+      expect((await target.link('promote')).obstacles).toEqual([expect.stringContaining('has recreated this topic')])
+      await deleteTopics(target.kafka, ['orders'])
+      await target.untilEqual(source, 'orders')
+      expect(await target.link('promote')).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 3 }] })
+    }))
+
+  test('a failover names a topic that was never copied, also after a restart', () =>
+    withLinkedOrders(1, async (source, target) => {
+      await target.fill('payments', 1)
+      await source.fill('payments', 2)
+      await target.sleep(SYNC_MS)
+      await target.restart('kill')
+      target.disconnect(source)
+      await target.sleep(6 * SYNC_MS)
+      expect((await target.link('failover')).warnings.join()).toMatch(/payments: .* has not copied it/)
+    }))
+
+  test('a discarded copy of a deleted topic is no problem after the promotion', () =>
+    withLinkedOrders(1, async (source, target) => {
+      await deleteTopics(source.kafka, ['orders'])
+      await target.untilStopped('orders')
+      await target.link('resolve', { choice: 'recopy' })
+      await target.link('promote')
+      expect(await target.linkStatus()).toMatchObject({ state: 'ended', sync: { problems: [] } })
+    }))
+
+  test('a reversal skips a topic that the standby no longer compacts', () =>
+    withTwoClusters({}, async (original, standby) => {
+      await original.createTopic('orders', { 'cleanup.policy': 'compact' })
+      await original.produce('orders', 2, { key: 'account' })
+      await standby.follow(original, 'orders')
+      await standby.link('failover')
+      await standby.configure('orders', { 'cleanup.policy': 'delete' })
+      expect((await original.link('reverse', { from: standby })).skippedTopics).toEqual(['orders'])
+    }))
+})
+
+describe('late writes', () => {
+  const LATE = [expect.stringContaining('not copied: orders-0 from offset 2')]
+
+  test('the last promotion reports those of a topic that was promoted earlier', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await target.link('promote', { topics: ['orders'] })
+      await source.produce('orders', 3)
+      await source.fill('jobs', 1)
+      for (const validateOnly of [true, false])
+        expect(await target.link('promote', { validateOnly })).toMatchObject({
+          warnings: LATE,
+          partitions: [
+            { topic: 'jobs', missingRecords: 0 },
+            { topic: 'orders', missingRecords: 3 },
+          ],
+        })
+    }))
+
+  test('a new topic in the source does not hide them', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await target.link('promote')
+      await source.produce('orders', 1)
+      await source.fill('jobs', 1)
+      expect(await target.link('promote')).toMatchObject({
+        obstacles: [expect.stringContaining('jobs-0')],
+        warnings: LATE,
+      })
+    }))
+
+  test('records that a reversed link has copied do not count', () =>
+    withLinkedOrders(2, async (original, standby) => {
+      await standby.link('promote')
+      await standby.produce('orders', 1)
+      await original.link('reverse', { from: standby })
+      await original.untilCopied(standby, 'orders')
+      expect((await standby.link('promote')).warnings).toEqual([])
+    }))
+})
