@@ -29,3 +29,8 @@ test('a deleted ALLOW does not stay if another ACL closes the promoted topic', (
 test('a DENY that the operator has deleted here is forgotten', () => {
   expect(new PromotedAccess(['hr.payroll'], [], []).kept([acl('DENY', 'hr.')], false)).toEqual([])
 })
+
+test('a deleted DENY stays as long as the ALLOW that it limits', () => {
+  const deleted = [acl('ALLOW', 'hr.'), acl('DENY', 'hr.salaries')]
+  expect(new PromotedAccess(['hr.payroll'], [], deleted).kept(deleted, true)).toEqual(deleted)
+})

@@ -25,7 +25,7 @@ export class PromotedAccess {
     return allowances.filter((acl) => denials.some((denial) => isLimitedBy(acl, denial)))
   }
 
-  /** Returns the entries whose deletion could open a promoted topic. */
+  /** Returns the entries whose deletion could open a promoted topic, and the DENY entries that limit them. */
   kept(obsolete: readonly Acl[], allowsEveryoneWithoutAcl: boolean): Acl[] {
     const present = obsolete.filter((acl) => this.#has(acl))
     if (present.length === 0) return []
@@ -37,7 +37,13 @@ export class PromotedAccess {
     const opened = allowsEveryoneWithoutAcl
       ? topics.filter((topic) => !remaining.some((acl) => coversTopic(acl, topic)))
       : []
-    return present.filter((acl) => (acl.permission === 'DENY' ? topics : opened).some((one) => coversTopic(acl, one)))
+    const allowances = present.filter(
+      (acl) => acl.permission === 'ALLOW' && opened.some((one) => coversTopic(acl, one)),
+    )
+    const denials = present
+      .filter(({ permission, resourceType }) => permission === 'DENY' && resourceType === 'TOPIC')
+      .filter((acl) => topics.some((one) => coversTopic(acl, one)) || allowances.some((one) => isLimitedBy(one, acl)))
+    return [...allowances, ...denials]
   }
 
   #has(acl: Acl): boolean {
@@ -50,7 +56,7 @@ export function coversTopic({ resourceType, resourceName, patternType }: Acl, to
   return patternType === 'PREFIXED' ? topic.startsWith(resourceName) : resourceName === '*' || resourceName === topic
 }
 
-/** Whether `denial`, which names one topic, can deny a request that `allowance` allows. */
+/** Whether `denial`, which names a topic or a narrower prefix, can deny a request that `allowance` allows. */
 function isLimitedBy(allowance: Acl, denial: Acl): boolean {
   const overlap = (key: 'principal' | 'operation', wildcard: string): boolean =>
     allowance[key] === denial[key] || allowance[key] === wildcard || denial[key] === wildcard
