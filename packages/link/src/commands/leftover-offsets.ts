@@ -1,4 +1,4 @@
-/** Names the local committed offsets that the source lacks. Users delete offsets so that a group reads a topic again. */
+/** Names the local committed offsets that the source lacks. Users delete offsets to read a topic again. */
 import { listed } from '@kavka/client'
 import type { KafkaClient, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'

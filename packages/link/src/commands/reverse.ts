@@ -67,7 +67,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     await new UnusedGroups(ports, link).adopt(groups)
     await entries.adopt()
     // A principal that has lost its access since the cutover must not read the new records.
-    await syncAcls(ports, link, source, names)
+    if (names.length > 0) await syncAcls(ports, link, source, names)
   }
   const applied = await attemptEach(plans, async (plan) => {
     if (request.validateOnly) return

@@ -63,7 +63,8 @@ export async function syncAcls(
     await create(missing.filter(({ permission }) => permission === 'DENY'))
     await create(allowed.filter((acl) => !withheld.includes(acl)))
   })
-  if (revoked.length > 0) await checkIntact(ports, link, source)
+  // A reversal has just found the copies of its topics in the source.
+  if (revoked.length > 0 && reversing.length === 0) await checkIntact(ports, link, source)
   const dropped = await ledger.releaseShared(revoked)
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
   if (!created.ok) throw created.error
