@@ -61,7 +61,8 @@ export class LinkAccess {
     for (const user of Array.from(entries, userOf).filter((one) => entries.has(`${one} ALLOW`))) {
       const isLimited = entries.has(`${user} DENY`)
       if (!isLimited) this.#unlimited.add(user)
-      const hasCause = this.#requested.deleted.has(user) || other.#unlimited.has(user)
+      const isLateRequest = this.#requested.created.has(user) && this.#deletedByLink.has(`${user} ALLOW`)
+      const hasCause = isLateRequest || this.#requested.deleted.has(user) || other.#unlimited.has(user)
       cluster.world.judge('X9 DenialStaysInForce', isLimited || hasCause, { name, user })
     }
   }

@@ -56,7 +56,9 @@ export function watchLinks(target: Site, source: Site): void {
       truncated:
         lineage.hadUncleanElection ||
         (record.formerEpoch >= 0 && transactionOffset < Math.max(lineage.trimmedOffset, tierEnd ?? 0)),
-      recreated: isGone,
+      // After a reversal, a second unclean election can bring back a record that the first one has replaced.
+      recreated:
+        isGone || (lineage.hadUncleanElection && record.formerEpoch >= 0 && stopMessage.includes('different record')),
       deleted: isGone,
       expired: lineage.trimmedOffset > highWatermark,
       tombstones:
