@@ -6,7 +6,7 @@ import { BATCH_HEADER_BYTES, batchMagic, topicPartitionName } from '@kavka/proto
 import type { LinkCheck, LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { aclsOf, missingUsersOf, NO_AUTHORIZER, quotasOf } from '../source/access-entries.ts'
+import { aclsOf, NO_AUTHORIZER, quotasOf, sourceUsersOf } from '../source/access-entries.ts'
 import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
@@ -16,6 +16,7 @@ import { diskFinding, partitionSizes } from './disk-usage.ts'
 import { mergedAccessFindings } from './merged-access.ts'
 import { schemaFinding, topicFindings } from './topic-findings.ts'
 import type { CheckedTopic } from './topic-findings.ts'
+import { userFindings } from './user-findings.ts'
 
 type Outcome = Result<unknown, Error>
 
@@ -145,12 +146,12 @@ async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkR
   const [acls, quotas, users] = await Promise.all([
     attempt(() => aclsOf(client)),
     attempt(() => quotasOf(client)),
-    attempt(() => missingUsersOf(ports, client)),
+    attempt(() => sourceUsersOf(ports, client)),
   ])
   const counts = {
     acls: copiesAcls ? (acls.ok ? (acls.value?.length ?? 0) : null) : 0,
     quotas: copiesQuotas ? (quotas.ok ? (quotas.value?.length ?? null) : null) : 0,
-    missingUsers: users.ok ? users.value : null,
+    missingUsers: users.ok ? (users.value?.missing ?? null) : null,
   }
   const findings = [
     ...(copiesAcls ? errorOf('acls', 'the ACLs', acls) : []),
@@ -167,18 +168,7 @@ async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkR
     )
   if (quotas.ok && counts.quotas === null)
     add('warning', 'quotas', 'The source cannot list quotas (Kafka before 2.6). Create them with `kavka quota set`')
-  if (counts.missingUsers === null)
-    add(
-      'warning',
-      'users',
-      'The source does not list its SCRAM users. That needs Kafka 2.7 and Describe on the cluster',
-    )
-  else if (counts.missingUsers.length > 0)
-    add(
-      'warning',
-      'users',
-      `SCRAM passwords cannot be read. Create these users with \`kavka user create\`: ${listed(counts.missingUsers)}`,
-    )
+  findings.push(...userFindings(users.ok ? users.value : null))
   const permissions = [
     {
       operation: 'Describe',

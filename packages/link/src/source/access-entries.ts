@@ -5,6 +5,7 @@ import {
   describeLinks,
   describeQuotas,
   listAcls,
+  parseLoginModules,
   UnsupportedVersionError,
 } from '@kavka/client'
 import type { Acl, KafkaClient, QuotaEntity } from '@kavka/client'
@@ -38,16 +39,52 @@ export async function quotasOf(client: KafkaClient): Promise<QuotaValue[] | null
   )
 }
 
-export async function missingUsersOf({ image }: LinkPorts, client: KafkaClient): Promise<string[] | null> {
+/** The source's SCRAM users that have no stored credentials in this cluster. */
+export interface SourceUsers {
+  readonly missing: string[]
+  /** This broker's sasl.jaas.config defines them. Creating one would replace that password. */
+  readonly inSettings: string[]
+  /** The link's own user, which it needs only in the source. */
+  readonly own: string | null
+}
+
+export async function sourceUsersOf(ports: LinkPorts, client: KafkaClient): Promise<SourceUsers | null> {
   // Kafka never responds when it denies the next request. DescribeAcls needs the same permission, and fails at once.
   await ifSupported(listAcls(client, { resourceType: 'CLUSTER' }))
   const users = await ifSupported(describeCredentials(client, null))
-  return (
-    users
-      ?.map(({ user }) => user)
-      .filter((user) => !image().scram.has(user))
-      .toSorted() ?? null
-  )
+  if (users === null) return null
+  const names = users
+    .map(({ user }) => user)
+    .filter((user) => !ports.image().scram.has(user))
+    .toSorted()
+  const inSettings = await staticUsersAmong(ports.local, names)
+  const absent = names.filter((name) => !inSettings.has(name))
+  const own = saslUserOf(client)
+  return {
+    missing: absent.filter((name) => name !== own),
+    inSettings: [...inSettings],
+    own: absent.find((name) => name === own) ?? null,
+  }
+}
+
+export async function missingUsersOf(ports: LinkPorts, client: KafkaClient): Promise<string[] | null> {
+  return (await sourceUsersOf(ports, client))?.missing ?? null
+}
+
+/** Null unless the client authenticates with a user name. */
+export function saslUserOf({ config }: KafkaClient): string | null {
+  if (!config.securityProtocol.startsWith('SASL')) return null
+  const modules = parseLoginModules(config.saslJaasConfig ?? '')
+  return modules.ok ? (modules.value[0]?.options.get('username') ?? null) : null
+}
+
+async function staticUsersAmong(local: KafkaClient, names: readonly string[]): Promise<Set<string>> {
+  if (names.length === 0) return new Set()
+  const { staticCredentials } = await local.toAnyBroker('DescribeUserScramCredentials', {
+    users: names.map((name) => ({ name })),
+    includeStaticCredentials: true,
+  })
+  return new Set(staticCredentials.filter(({ mechanism }) => mechanism.startsWith('SCRAM')).map(({ user }) => user))
 }
 
 /** The links with which a Kavka source copies, or has copied, this cluster. */

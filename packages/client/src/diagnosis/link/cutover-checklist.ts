@@ -83,7 +83,7 @@ function users({ sync }: LinkStatus): Finding {
   const missing = sync?.missingUsers ?? null
   if (missing === null) return unknown("The source's users are unknown. Check that your clients can authenticate here.")
   return missing.length === 0
-    ? done('No SCRAM user of the source is missing.')
+    ? done("No SCRAM user of the source is missing. The link's own user is not checked.")
     : todo(`Create ${counted(missing.length, 'SCRAM user')}: ${listed(missing)}.`, 'kavka user create USER')
 }
 

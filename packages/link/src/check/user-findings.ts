@@ -1,0 +1,30 @@
+/** Says which SCRAM users of the source this cluster needs. Pure. */
+import { listed } from '@kavka/client'
+import type { LinkFinding } from '@kavka/protocol'
+import type { SourceUsers } from '../source/access-entries.ts'
+
+const finding = (level: LinkFinding['level'], message: string): LinkFinding => ({ level, subject: 'users', message })
+
+export function* userFindings(users: SourceUsers | null): Generator<LinkFinding> {
+  if (users === null)
+    return yield finding(
+      'warning',
+      'The source does not list its SCRAM users. That needs Kafka 2.7 and Describe on the cluster',
+    )
+  const { missing, inSettings, own } = users
+  if (missing.length > 0)
+    yield finding(
+      'warning',
+      `SCRAM passwords cannot be read. Create these users with \`kavka user create\`: ${listed(missing)}`,
+    )
+  if (inSettings.length > 0)
+    yield finding(
+      'warning',
+      `This cluster already defines these users in sasl.jaas.config: ${listed(inSettings)}. Do not create them. Their clients need this cluster's password`,
+    )
+  if (own !== null)
+    yield finding(
+      'note',
+      `The link needs its user ${own} only in the source. Create it here if other clients or a reversed link will use it`,
+    )
+}

@@ -1,0 +1,94 @@
+/** The advice of `kavka link check` for a source with SASL and ACLs. */
+import { randomBytes } from 'node:crypto'
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
+import { alterLink, createAcls, createTopics, KafkaClient, setUserPassword } from '@kavka/client'
+import type { Acl } from '@kavka/client'
+import { uuidFromBytes } from '@kavka/protocol'
+import type { LinkFinding } from '@kavka/protocol'
+import { testCaCertificate, testCertificates } from '@kavka/testkit'
+import { startNode } from '../start-node.ts'
+import { nodeDependencies, TestNodes } from '../testing/test-nodes.ts'
+
+jest.setTimeout(60_000)
+
+const PASSWORD = 'a long password'
+const jaasOf = (user: string) =>
+  `org.apache.kafka.common.security.scram.ScramLoginModule required username="${user}" password="${PASSWORD}";`
+const TLS = { 'security.protocol': 'SSL', 'ssl.truststore.certificates': testCaCertificate }
+const LINK = {
+  ...TLS,
+  'security.protocol': 'SASL_SSL',
+  'sasl.mechanism': 'SCRAM-SHA-512',
+  'sasl.jaas.config': jaasOf('link'),
+}
+const ALLOW: Acl = {
+  principal: 'User:link',
+  host: '*',
+  resourceType: 'TOPIC',
+  resourceName: '*',
+  patternType: 'LITERAL',
+  operation: 'ALL',
+  permission: 'ALLOW',
+}
+
+async function start() {
+  const nodes = new TestNodes({
+    listeners: ['PLAINTEXT', 'SASL_SSL', 'CONTROLLER'].map((name) => `${name}://127.0.0.1:0`).join(),
+    'controller.quorum.voters': '1@127.0.0.1:0',
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL',
+    'ssl.keystore.key': testCertificates.node1.key,
+    'ssl.keystore.certificate.chain': testCertificates.node1.certificate,
+    'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+    'sasl.jaas.config': jaasOf('admin'),
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+    'offsets.topic.replication.factor': '1',
+  })
+  nodes.clusterId = uuidFromBytes(randomBytes(16))
+  const started = await startNode(nodes.settings(1), nodeDependencies())
+  if (!started.ok) throw new Error(started.error)
+  const node = started.value
+  const at = (listener: string) => ({ 'bootstrap.servers': `127.0.0.1:${node.ports.get(listener)}` })
+  return { node, nodes, client: new KafkaClient(at('PLAINTEXT')), secured: at('SASL_SSL') }
+}
+
+let source: Awaited<ReturnType<typeof start>>, target: typeof source
+
+beforeAll(async () => {
+  source = await start()
+  target = await start()
+  for (const user of ['admin', 'ann', 'link'])
+    await setUserPassword(
+      source.client,
+      { user, credentials: [] },
+      { password: PASSWORD, mechanisms: ['SCRAM-SHA-512'] },
+    )
+  await createAcls(source.client, [ALLOW, { ...ALLOW, resourceType: 'CLUSTER', resourceName: 'kafka-cluster' }])
+  await createTopics(source.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
+})
+
+afterAll(async () => {
+  for (const { client, node, nodes } of [target, source]) {
+    client.close()
+    await node.stop()
+    await nodes.clear()
+  }
+})
+
+function request(settings: Record<string, string> = LINK) {
+  const entries = Object.entries({ ...source.secured, ...settings })
+  return { name: 'old', properties: entries.map(([name, value]) => ({ name, value: Buffer.from(value) })) }
+}
+
+const check = (settings?: Record<string, string>) => alterLink(target.client, 'check', request(settings))
+
+async function findingsOn(wanted: LinkFinding['subject']): Promise<string[]> {
+  return (await check()).findings.flatMap(({ subject, level, message }) =>
+    subject === wanted ? `${level}: ${message}` : [],
+  )
+}
+
+test("the users to create omit this cluster's administrator and the link's own user", async () => {
+  expect((await check()).missingUsers).toEqual(['ann'])
+  expect((await findingsOn('users')).join()).toMatch(/: ann,.*sasl.jaas.config: admin\..*its user link only/)
+})
