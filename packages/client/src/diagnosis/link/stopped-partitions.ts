@@ -3,9 +3,11 @@ import type { LinkChoice, LinkStatus, LinkStopReason } from '@kavka/protocol'
 export const LINK_CHOICE_EFFECTS: Readonly<Record<LinkChoice, string>> = {
   rewind: 'Set aside the records that the source no longer has, and continue',
   skip: 'Continue without the records or tombstones that the source has removed',
-  recopy: 'Delete the whole topic in this cluster, and copy it again',
+  recopy: 'Delete the whole topic in this cluster, and copy it again if the source has it',
   retry: 'Check the source again',
 }
+
+const KEEP_EFFECT = 'Keep the copied records, stop copying this topic permanently, and make it writable'
 
 /** The partitions of one topic that have stopped for the same reason and have the same choices. */
 export interface StoppedPartitions {
@@ -14,7 +16,8 @@ export interface StoppedPartitions {
   readonly reason: LinkStopReason
   /** The message of the first partition. */
   readonly message: string
-  readonly choices: { readonly choice: LinkChoice; readonly effect: string; readonly command: string }[]
+  /** The failover is first, because the other choices can delete the only remaining records. */
+  readonly choices: { readonly choice: LinkChoice | 'failover'; readonly effect: string; readonly command: string }[]
 }
 
 export function stoppedPartitionsOf(link: LinkStatus): StoppedPartitions[] {
@@ -29,7 +32,18 @@ export function stoppedPartitionsOf(link: LinkStatus): StoppedPartitions[] {
           effect: LINK_CHOICE_EFFECTS[choice],
           command: `kavka link resolve ${link.name} ${choice} --topic ${topic}`,
         }))
-        byCause.set(cause, { topic, partitions: [], reason: stop.reason, message: stop.message, choices })
+        const keep = {
+          choice: 'failover',
+          effect: KEEP_EFFECT,
+          command: `kavka link failover ${link.name} --topic ${topic}`,
+        } as const
+        byCause.set(cause, {
+          topic,
+          partitions: [],
+          reason: stop.reason,
+          message: stop.message,
+          choices: [keep, ...choices],
+        })
       }
       byCause.get(cause)!.partitions.push(partition)
     }

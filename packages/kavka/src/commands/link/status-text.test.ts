@@ -90,3 +90,10 @@ test('1,000 failing or stopped partitions fit into 100 lines', () => {
   expect(text).toMatch(/^- 500 partitions .*: Connection refused$/m)
   expect(text).toContain("kavka link resolve old skip --topic t0 --command-config 'my file'\n")
 })
+
+test('a stopped topic can be kept without a failover of the other topics', () => {
+  const stop = { reason: 'deleted', message: 'The source lacks the topic', choices: ['recopy'] } as const
+  const text = statusText({ ...LINK, ...partition({ state: 'stopped', stop }) }, { profile: 'new' })
+  expect(text.match(/kavka link failover.*/g)).toEqual(['kavka link failover old --topic orders --profile new'])
+  expect(text).toContain('copy it again if the source has it')
+})

@@ -116,9 +116,5 @@ function stopsText(link: LinkStatus, options: ClientOptions): string {
     ].join('')
   })
   const rest = omitted(stops.length - STOPS_MAX)
-  const keep =
-    stops.length === 0
-      ? ''
-      : `If the source has lost its data, keep this copy with \`kavka link failover ${link.name}\` instead.\n`
-  return paragraphs(keep, ...shown, rest && `${rest}Without --topic, a command applies to all topics of the link.\n`)
+  return paragraphs(...shown, rest && `${rest}Without --topic, a command applies to all topics of the link.\n`)
 }
