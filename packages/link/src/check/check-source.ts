@@ -1,8 +1,8 @@
 /** `kavka link check`: tries each request that a link sends, from a broker and with the link's credentials. */
-import { BrokerError, leaderSource, listed, offsetsAt, OffsetTime } from '@kavka/client'
+import { BrokerError, describeConfigs, leaderSource, listed, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { Result } from '@kavka/kernel'
-import { BATCH_HEADER_BYTES, batchMagic, topicPartitionName } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, batchMagic, ConfigResourceType, topicPartitionName } from '@kavka/protocol'
 import type { LinkCheck, LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -13,6 +13,7 @@ import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
 import { diskFinding, partitionSizes } from './disk-usage.ts'
+import { existingCopyFinding } from './existing-copy.ts'
 import { mergedAccessFindings } from './merged-access.ts'
 import { schemaFinding, topicFindings } from './topic-findings.ts'
 import type { CheckedTopic } from './topic-findings.ts'
@@ -64,7 +65,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
           operation: 'DescribeConfigs',
           resource: 'topics',
           purpose: 'topic settings',
-          isGranted: topics.length === 0 ? null : topics.every(({ obstacle }) => obstacle !== CONFIGS_DENIED),
+          isGranted: topics.length === 0 ? null : topics.every(({ errors }) => !errors.includes(CONFIGS_DENIED)),
         },
         { operation: 'Describe', resource: 'groups', purpose: 'committed offsets', isGranted: groups.isGranted },
         ...access.permissions,
@@ -90,16 +91,32 @@ async function checkTopics(
   const reads = await attemptEach(await surveyTopics(ports, link, source), ({ name }) =>
     startsInOldFormat(source.client, name),
   )
+  const image = ports.image()
+  // The survey reports a name conflict in place of a denied DescribeConfigs.
+  const described = new Map(
+    await attemptEach(
+      reads.map(([{ name }]) => name).filter((name) => image.topics.byName.has(name)),
+      (name) => describeConfigs(source.client, { type: ConfigResourceType.TOPIC, name }),
+    ),
+  )
   const topics = reads.map(([topic, read]) => {
     const sizeBytes = topic.partitions.reduce(
       (sum, _, partition) =>
         sum + ((sizes.ok ? sizes.value.get(topicPartitionName({ topic: topic.name, partition })) : null) ?? NaN),
       0,
     )
-    const obstacle = topic.obstacle ?? (read.ok ? null : `Failed to read the records: ${read.error.message}`)
+    const existingCopy = existingCopyFinding(image, source.client.cluster.clusterId, topic)
+    const configs = described.get(topic.name)
+    const errors = [
+      ...(existingCopy === null && topic.obstacle !== null ? [topic.obstacle] : []),
+      ...(configs !== undefined && isGranted([configs]) === false ? [CONFIGS_DENIED] : []),
+      ...(read.ok ? [] : [`Failed to read the records: ${read.error.message}`]),
+    ]
     return {
       ...topic,
-      obstacle,
+      existingCopy,
+      errors,
+      obstacle: errors[0] ?? existingCopy?.message ?? null,
       hasOldFormat: read.ok && read.value,
       sizeBytes: Number.isNaN(sizeBytes) ? null : sizeBytes,
     }

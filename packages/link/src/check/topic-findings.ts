@@ -5,6 +5,8 @@ import type { LinkFinding } from '@kavka/protocol'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
 
 export interface CheckedTopic extends SurveyedTopic {
+  readonly existingCopy: LinkFinding | null
+  readonly errors: readonly string[]
   readonly hasOldFormat: boolean
   readonly sizeBytes: number | null
 }
@@ -28,7 +30,9 @@ export function topicFindings(topics: readonly CheckedTopic[], brokers: number):
 
 function* findingsOf(topic: CheckedTopic, brokers: number): Generator<LinkFinding> {
   const { obstacle, configs, replicationFactor, sourceReplicas } = topic
-  if (obstacle !== null) return yield { level: 'error', subject: 'topics', message: obstacle }
+  if (topic.existingCopy !== null) yield topic.existingCopy
+  for (const message of topic.errors) yield { level: 'error', subject: 'topics', message }
+  if (obstacle !== null) return
   for (const message of topic.omitted) yield { level: 'warning', subject: 'settings', message }
   if (topic.hasOldFormat)
     yield {
@@ -71,7 +75,8 @@ function* findingsOf(topic: CheckedTopic, brokers: number): Generator<LinkFindin
 }
 
 export function schemaFinding(topics: readonly CheckedTopic[], config: BrokerConfig): LinkFinding {
-  const copied = (name: string): boolean => topics.some((topic) => topic.name === name && topic.obstacle === null)
+  const copied = (name: string): boolean =>
+    topics.some((topic) => topic.name === name && (topic.obstacle === null || topic.existingCopy?.level === 'note'))
   const own = config.kavkaSchemaRegistryTopic
   if (config.kavkaSchemaRegistryEnable && copied(own))
     return {

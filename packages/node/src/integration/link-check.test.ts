@@ -1,7 +1,7 @@
 /** The advice of `kavka link check` for a source with SASL and ACLs. */
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
-import { alterLink, createAcls, createTopics, KafkaClient, setUserPassword } from '@kavka/client'
+import { alterLink, createAcls, createTopics, deleteAcls, KafkaClient, setUserPassword } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { uuidFromBytes } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
@@ -91,4 +91,25 @@ async function findingsOn(wanted: LinkFinding['subject']): Promise<string[]> {
 test("the users to create omit this cluster's administrator and the link's own user", async () => {
   expect((await check()).missingUsers).toEqual(['ann'])
   expect((await findingsOn('users')).join()).toMatch(/: ann,.*sasl.jaas.config: admin\..*its user link only/)
+})
+
+test('a check names the link that copies a topic, and still reports denied permissions', async () => {
+  await alterLink(target.client, 'create', request())
+  const note = 'note: Topic orders: Link old already copies this topic. See `kavka link status old`'
+  expect(await findingsOn('topics')).toEqual([note])
+  const denials = (['READ', 'DESCRIBE_CONFIGS'] as const).map((operation): Acl => ({
+    ...ALLOW,
+    operation,
+    permission: 'DENY',
+  }))
+  await createAcls(source.client, denials)
+  expect(await findingsOn('topics')).toEqual([
+    note,
+    expect.stringMatching(/^error: .*lacks DescribeConfigs/),
+    expect.stringMatching(/^error: .*Failed to read the records/),
+  ])
+  expect((await check()).permissions.slice(0, 2)).toMatchObject([{ isGranted: false }, { isGranted: false }])
+  await deleteAcls(source.client, denials)
+  await alterLink(target.client, 'failover', { name: 'old' })
+  expect(await findingsOn('topics')).toEqual([expect.stringMatching(/^warning: .*it was failed over/)])
 })
