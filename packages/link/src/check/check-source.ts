@@ -15,6 +15,7 @@ import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
 import { diskFinding, partitionSizes } from './disk-usage.ts'
 import { existingCopyFinding } from './existing-copy.ts'
 import { mergedAccessFindings } from './merged-access.ts'
+import { quotaFindings } from './quota-findings.ts'
 import { schemaFinding, topicFindings } from './topic-findings.ts'
 import type { CheckedTopic } from './topic-findings.ts'
 import { userFindings } from './user-findings.ts'
@@ -173,6 +174,7 @@ async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkR
   const findings = [
     ...(copiesAcls ? errorOf('acls', 'the ACLs', acls) : []),
     ...(copiesQuotas ? errorOf('quotas', 'the quotas', quotas) : []),
+    ...(quotas.ok ? quotaFindings(quotas.value ?? [], client) : []),
   ]
   const add = (level: LinkFinding['level'], subject: LinkFinding['subject'], message: string): void =>
     void findings.push({ level, subject, message })

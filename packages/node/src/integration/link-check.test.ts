@@ -1,7 +1,15 @@
 /** The advice of `kavka link check` for a source with SASL and ACLs. */
 import { randomBytes } from 'node:crypto'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
-import { alterLink, createAcls, createTopics, deleteAcls, KafkaClient, setUserPassword } from '@kavka/client'
+import {
+  alterLink,
+  alterQuotas,
+  createAcls,
+  createTopics,
+  deleteAcls,
+  KafkaClient,
+  setUserPassword,
+} from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { uuidFromBytes } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
@@ -112,4 +120,16 @@ test('a check names the link that copies a topic, and still reports denied permi
   await deleteAcls(source.client, denials)
   await alterLink(target.client, 'failover', { name: 'old' })
   expect(await findingsOn('topics')).toEqual([expect.stringMatching(/^warning: .*it was failed over/)])
+})
+
+test('a check reports the quota that applies to the link', async () => {
+  const limit = (type: string, name: string | null, rate: number) =>
+    alterQuotas(source.client, [{ type, name }], [['consumer_byte_rate', rate]])
+  await limit('user', 'ann', 1_000_000)
+  expect(await findingsOn('quotas')).toEqual([])
+  await limit('client-id', null, 2_000_000)
+  await limit('user', null, 3_000_000)
+  expect(await findingsOn('quotas')).toEqual([expect.stringMatching(/^warning: .*=3000000 for the default user/)])
+  await limit('user', 'link', 4_000_000)
+  expect(await findingsOn('quotas')).toEqual([expect.stringMatching(/^note: .*=4000000 for user link/)])
 })
