@@ -1,5 +1,5 @@
 /** The status of cluster links. The broker checks the caller's ACLs. */
-import { cutoverChecklist, describeLinks, linkProblemsOf, stoppedPartitionsOf } from '@kavka/client'
+import { cutoverChecklist, describeLinks, linkGroupsOf, linkProblemsOf, stoppedPartitionsOf } from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route } from '@kavka/http'
 import type { LinkPartitionStatus, LinkStatus } from '@kavka/protocol'
@@ -47,7 +47,7 @@ export const linkRoutes: readonly Route[] = [
           ...countsOf(topic.partitions),
           ...(topic.state !== 'linked' && { lagRecords: null, lagMs: null }),
         })),
-        groups: link.sync?.groups ?? [],
+        groups: linkGroupsOf(link),
         groupsAgeMs: link.sync?.groupsAgeMs ?? null,
         stops: stoppedPartitionsOf(link),
         checklist: cutoverChecklist(link),

@@ -23,8 +23,8 @@ const linkSummary = z.object({
 })
 const linkGroup = z.object({
   groupId: z.string(),
-  state: z.enum(['behind', 'active', 'ready', 'moved']),
-  hasSourceMembers: z.boolean(),
+  state: z.enum(['behind', 'active', 'ready', 'moved', 'unknown']),
+  hasSourceMembers: z.boolean().nullable().describe('Null if the data from the source is stale'),
   topics: names,
   unlinkedTopics: names,
 })

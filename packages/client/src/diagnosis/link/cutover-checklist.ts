@@ -1,7 +1,8 @@
 /** The steps before the promotion of a cluster link, for `kavka link status` and the console. */
 import type { LinkGroupStatus, LinkPartitionStatus, LinkStatus } from '@kavka/protocol'
 import { counted, durationText, listed } from '../wording.ts'
-import { linkProblemsOf } from './link-problems.ts'
+import { hasStaleGroups } from './link-groups.ts'
+import { isSourceFailing, linkProblemsOf } from './link-problems.ts'
 
 export interface CutoverStep {
   readonly id: 'copying' | 'lag' | 'access' | 'users' | 'offsets' | 'consumers' | 'producers' | 'writable'
@@ -15,8 +16,6 @@ type Finding = Omit<CutoverStep, 'id'>
 
 /** A promotion waits for the rest of the lag, so a link under load need not reach zero. */
 const CAUGHT_UP_MS = 5_000
-/** The runner has then missed several syncs. */
-const STALE_GROUPS_MS = 30_000
 
 const done = (text: string): Finding => ({ state: 'done', text, command: null })
 const todo = (text: string, command: string | null = null): Finding => ({ state: 'todo', text, command })
@@ -36,10 +35,6 @@ export function cutoverChecklist(link: LinkStatus): CutoverStep[] {
     { id: 'producers', ...producers(link, linked) },
     { id: 'writable', ...writable(link) },
   ]
-}
-
-function isSourceFailing(sync: LinkStatus['sync']): boolean {
-  return sync?.problems.some(({ subject }) => subject === 'source') ?? false
 }
 
 function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Finding {
@@ -93,10 +88,12 @@ function groupSteps({ sync, groupPattern }: LinkStatus): CutoverStep[] {
   if (sync?.problems.some(({ subject }) => subject === 'groups'))
     return only(todo('Fix the problems with copying committed offsets.'))
   if (sync === null || sync.groupsAgeMs === null) return only(unknown("The state of the source's groups is unknown."))
-  if (sync.groupsAgeMs > STALE_GROUPS_MS || isSourceFailing(sync))
+  if (hasStaleGroups(sync))
     return only(unknown(`The source's groups were last read ${durationText(sync.groupsAgeMs)} ago.`))
   if (sync.groups.length === 0)
-    return only(unknown('No group with committed offsets for these topics is visible in the source.'))
+    return only(
+      unknown('The link has found no group with committed offsets for these topics yet. It checks every 5 s.'),
+    )
   const active = sync.groups.filter(({ hasSourceMembers }) => hasSourceMembers)
   const consumers =
     active.length === 0

@@ -27,3 +27,7 @@ export function linkProblemTexts(problems: readonly Problem[]): string[] {
     return `${names.length} ${subject} (${listed(names)}): ${message}`
   })
 }
+
+export function isSourceFailing(sync: LinkStatus['sync']): boolean {
+  return sync?.problems.some(({ subject }) => subject === 'source') ?? false
+}

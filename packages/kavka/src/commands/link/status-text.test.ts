@@ -69,6 +69,7 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ['a partition without a leader', partition({ progress: null }), '[?] No leader has reported'],
   ['an unresponsive runner', { sync: null }, "[?] The state of the source's groups is unknown"],
   ['stale groups', sync({ groupsAgeMs: 90_000 }), "[?] The source's groups were last read 90 s ago"],
+  ['no groups', sync({ groups: [] }), 'for these topics yet'],
   ['a missing user', sync({ missingUsers: ['alice'] }), '[ ] Create 1 SCRAM user: alice'],
   ['a group in both clusters', group({ state: 'moved', hasSourceMembers: true }), '[ ] Stop the consumers'],
   ['a group with other topics', group({ unlinkedTopics: ['audit'] }), 'outside the link: audit'],
@@ -96,4 +97,13 @@ test('a stopped topic can be kept without a failover of the other topics', () =>
   const text = statusText({ ...LINK, ...partition({ state: 'stopped', stop }) }, { profile: 'new' })
   expect(text.match(/kavka link failover.*/g)).toEqual(['kavka link failover old --topic orders --profile new'])
   expect(text).toContain('copy it again if the source has it')
+})
+
+test.each<[string, Partial<LinkSync>, RegExp]>([
+  ['fresh data', {}, /billing +ready +no.*Ready to move: 1 of 1/s],
+  ['old data', { groupsAgeMs: 90_000 }, /billing +unknown +unknown.*Ready to move: unknown/s],
+  ['a lost source', { problems: [{ subject: 'source', name: null, message: 'Timeout' }] }, /billing +unknown/],
+  ['a moved group', { groupsAgeMs: 90_000, groups: [{ ...GROUP, state: 'moved' }] }, /billing +moved/],
+])('the state of a group for %s', (_, changes, expected) => {
+  expect(statusText({ ...LINK, ...sync(changes) }, {})).toMatch(expected)
 })

@@ -1,7 +1,15 @@
-import { counted, cutoverChecklist, durationText, linkProblemsOf, listed, stoppedPartitionsOf } from '@kavka/client'
-import type { CutoverStep } from '@kavka/client'
+import {
+  counted,
+  cutoverChecklist,
+  durationText,
+  linkGroupsOf,
+  linkProblemsOf,
+  listed,
+  stoppedPartitionsOf,
+} from '@kavka/client'
+import type { CutoverStep, LinkGroup } from '@kavka/client'
 import { visibleLine } from '@kavka/kernel'
-import type { LinkGroupStatus, LinkStatus, LinkTopicStatus } from '@kavka/protocol'
+import type { LinkStatus, LinkTopicStatus } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { formatSize } from '../../units.ts'
@@ -13,7 +21,7 @@ export interface StatusOptions extends ClientOptions {
 
 const STOPS_MAX = 5
 const MARKS: Readonly<Record<CutoverStep['state'], string>> = { done: '[x]', todo: '[ ]', unknown: '[?]' }
-const GROUP_ORDER: readonly LinkGroupStatus['state'][] = ['ready', 'behind', 'active', 'moved']
+const GROUP_ORDER: readonly LinkGroup['state'][] = ['ready', 'behind', 'active', 'unknown', 'moved']
 
 export function statusText(link: LinkStatus, options: StatusOptions): string {
   const checklist = cutoverChecklist(link).map(
@@ -86,21 +94,26 @@ function partitionTable({ topics }: LinkStatus): string {
   )
 }
 
-function groupsText({ sync }: LinkStatus): string {
-  if (sync === null || sync.groups.length === 0) return ''
-  const ready = sync.groups.filter(({ state }) => state === 'ready').length
+function groupsText(link: LinkStatus): string {
+  const { sync } = link
+  const groups = linkGroupsOf(link)
+  if (sync === null || groups.length === 0) return ''
+  const ready = groups.filter(({ state }) => state === 'ready').length
   const age = sync.groupsAgeMs === null ? '' : ` (as of ${durationText(sync.groupsAgeMs)} ago)`
-  const rows = sync.groups
+  const rows = groups
     .toSorted((a, b) => GROUP_ORDER.indexOf(a.state) - GROUP_ORDER.indexOf(b.state))
     .map((one) => [
       one.groupId,
       one.state,
-      one.hasSourceMembers ? 'yes' : 'no',
+      one.hasSourceMembers === null ? 'unknown' : one.hasSourceMembers ? 'yes' : 'no',
       listed(one.topics),
       listed(one.unlinkedTopics),
     ])
   const heads = ['GROUP', 'STATE', 'MEMBERS-IN-SOURCE', 'TOPICS', 'NOT-LINKED']
-  return `${shortTable(heads, rows)}Ready to move: ${ready} of ${counted(rows.length, 'group')}${age}.\n`
+  const count = groups.some(({ state }) => state === 'unknown')
+    ? 'unknown, because the data from the source is stale'
+    : `${ready} of ${counted(rows.length, 'group')}`
+  return `${shortTable(heads, rows)}Ready to move: ${count}${age}.\n`
 }
 
 function stopsText(link: LinkStatus, options: ClientOptions): string {

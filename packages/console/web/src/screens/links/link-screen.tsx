@@ -25,6 +25,7 @@ const GROUP_BADGES = {
   active: <Badge tone="info">Active in the source</Badge>,
   ready: <Badge tone="good">Ready to move</Badge>,
   moved: <Badge>Moved</Badge>,
+  unknown: <Badge>Unknown</Badge>,
 }
 
 const TOPIC_COLUMNS: Column<LinkDetail['topics'][number]>[] = [
@@ -40,13 +41,18 @@ const TOPIC_COLUMNS: Column<LinkDetail['topics'][number]>[] = [
 const GROUP_COLUMNS: Column<LinkDetail['groups'][number]>[] = [
   { title: 'Group', value: (group) => group.groupId, cell: (group) => <GroupLink group={group.groupId} /> },
   { title: 'State', value: (group) => group.state, cell: (group) => GROUP_BADGES[group.state] },
-  { title: 'Members in the source', value: (group) => (group.hasSourceMembers ? 'Yes' : 'No'), priority: 2 },
+  {
+    title: 'Members in the source',
+    value: (group) => (group.hasSourceMembers === null ? '–' : group.hasSourceMembers ? 'Yes' : 'No'),
+    priority: 2,
+  },
   { title: 'Topics', value: (group) => group.topics.join(', '), priority: 2 },
   { title: 'Not linked', value: (group) => group.unlinkedTopics.join(', ') || '–', priority: 3 },
 ]
 
 function statsOf(link: LinkDetail): Stat[] {
   const ready = link.groups.filter(({ state }) => state === 'ready').length
+  const isUnknown = link.groupsAgeMs === null || link.groups.some(({ state }) => state === 'unknown')
   return [
     { label: 'Lag in records', value: formatCount(link.lagRecords) },
     { label: 'Time lag', value: formatDuration(link.lagMs) },
@@ -57,7 +63,7 @@ function statsOf(link: LinkDetail): Stat[] {
       detail: link.throttle > 0 && `Throttle: ${formatByteRate(link.throttle)} per broker`,
     },
     { label: 'Partitions', value: formatCount(link.partitions) },
-    { label: 'Groups ready', value: link.groupsAgeMs === null ? '–' : `${ready} of ${link.groups.length}` },
+    { label: 'Groups ready', value: isUnknown ? '–' : `${ready} of ${link.groups.length}` },
   ]
 }
 
@@ -74,7 +80,11 @@ function GroupsCard({ link: { groups, groupsAgeMs } }: { link: LinkDetail }) {
         columns={GROUP_COLUMNS}
         rowKey={(group) => group.groupId}
         order="Group"
-        empty={isKnown ? 'No group with committed offsets for these topics is visible.' : 'The groups are unknown.'}
+        empty={
+          isKnown
+            ? 'The link has found no group with committed offsets for these topics yet.'
+            : 'The groups are unknown.'
+        }
       />
     </Card>
   )
