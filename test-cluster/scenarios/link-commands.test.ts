@@ -75,3 +75,18 @@ test('a link is created, stops, is resolved, promoted, reversed and failed over'
   await kavka('link delete old')
   expect(await describeLinks(local)).toEqual([])
 }, 60_000)
+
+test('the health check warns of an active link whose source is unreachable', async () => {
+  const settings = { 'bootstrap.servers': source.bootstrap, 'default.api.timeout.ms': '3000' }
+  const properties = Object.entries(settings).map(([name, value]) => ({ name, value: Buffer.from(value) }))
+  await alterLink(local, 'create', { name: 'lost', topicPattern: 'none', properties })
+  expect(await kavka('cluster health')).not.toContain('Cluster link')
+  await source.nodes[0]!.signal('SIGKILL')
+  await eventually(
+    async () => (await describeLinks(local))[0]!.sync!.problems.some(({ subject }) => subject === 'source'),
+    { what: 'the link notices the outage' },
+  )
+  expect(await kavka('cluster health')).toMatch(/Warning: Cluster link lost cannot follow its source.*link status lost/)
+  await alterLink(local, 'pause', { name: 'lost' })
+  expect(await kavka('cluster health')).not.toContain('Cluster link')
+}, 60_000)

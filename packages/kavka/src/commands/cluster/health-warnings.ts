@@ -1,7 +1,7 @@
 /** The findings of `kavka cluster health` that do not affect its exit code. */
-import { brokersByHost, ClientError, listed } from '@kavka/client'
+import { brokersByHost, ClientError, describeLinks, linkProblemsOf, listed } from '@kavka/client'
 import type { KafkaClient, Verdict } from '@kavka/client'
-import { PROCESS_ID_STEP } from '@kavka/kernel'
+import { PROCESS_ID_STEP, visibleLine } from '@kavka/kernel'
 
 export async function healthWarnings(
   client: KafkaClient,
@@ -14,22 +14,36 @@ export async function healthWarnings(
   )
   const isSettled = !verdicts.some(({ kind }) => kind === 'no-controller' || kind === 'reassignment')
   const mayShareHosts = isSettled && brokers.some((id) => id >= PROCESS_ID_STEP)
-  return [...notices.map(({ cause, fix }) => `${cause} ${fix}`), ...(mayShareHosts ? await checkHosts(client) : [])]
+  const hasController = !verdicts.some(({ kind }) => kind === 'no-controller')
+  const checks = [...(mayShareHosts ? [checkHosts(client)] : []), ...(hasController ? [checkLinks(client)] : [])]
+  const found = await Promise.all(checks.map((check) => check.catch(noWarnings)))
+  return [...notices.map(({ cause, fix }) => `${cause} ${fix}`), ...found.flat()]
 }
 
 /** A failure to gather the facts yields no warning, so that it cannot fail the health check. */
+function noWarnings(error: unknown): string[] {
+  if (error instanceof ClientError) return []
+  throw error
+}
+
+/** These are no verdicts, because an outage of the source must not block a rolling restart of this cluster. */
+async function checkLinks(client: KafkaClient): Promise<string[]> {
+  return (await describeLinks(client)).flatMap((link) => {
+    const ofSource = link.sync?.problems.find(({ subject }) => subject === 'source')
+    const problem = ofSource?.message ?? linkProblemsOf(link)[0]
+    if (link.state !== 'active' || problem === undefined) return []
+    const symptom = ofSource === undefined ? 'has a problem' : 'cannot follow its source'
+    return visibleLine(`Cluster link ${link.name} ${symptom}. ${problem}. Run \`kavka link status ${link.name}\`.`)
+  })
+}
+
 async function checkHosts(client: KafkaClient): Promise<string[]> {
-  try {
-    const [hosts, { topics }] = await Promise.all([brokersByHost(client), client.refresh('all')])
-    const assignments = topics.map(({ name, partitions }) => ({
-      name: name ?? '',
-      assignments: partitions.map(({ replicaNodes }) => replicaNodes),
-    }))
-    return sharedHostWarnings(hosts, assignments)
-  } catch (error) {
-    if (error instanceof ClientError) return []
-    throw error
-  }
+  const [hosts, { topics }] = await Promise.all([brokersByHost(client), client.refresh('all')])
+  const assignments = topics.map(({ name, partitions }) => ({
+    name: name ?? '',
+    assignments: partitions.map(({ replicaNodes }) => replicaNodes),
+  }))
+  return sharedHostWarnings(hosts, assignments)
 }
 
 /** A controller before 0.3.0 ignores hosts, and brokers can be moved to one host after their replicas were placed. */
