@@ -1,5 +1,13 @@
 /** A client of a link's source. */
-import { BrokerConnection, ClientClosedError, ClientError, DeadlineError, KafkaClient } from '@kavka/client'
+import {
+  BrokerConnection,
+  ClientClosedError,
+  ClientError,
+  ConnectionLostError,
+  DeadlineError,
+  KafkaClient,
+  RequestTimeoutError,
+} from '@kavka/client'
 import type { BrokerView } from '@kavka/client'
 import { SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
@@ -7,6 +15,14 @@ import type { LinkPorts } from '../link-ports.ts'
 import { pollBrokers } from './broker-poll.ts'
 
 export type SourceTopic = MetadataResponse['topics'][number] & { readonly name: string }
+
+/** A stopping broker disconnects once. A listener that requires TLS or SASL disconnects every time. */
+const DISCONNECTS_MAX = 3
+const DISCONNECT_ADVICE: Readonly<Partial<Record<string, string>>> = {
+  PLAINTEXT:
+    'The link uses neither TLS nor SASL. For a secured source, pass --source-config with a file that sets security.protocol',
+  SSL: 'If the listener requires SASL, set security.protocol=SASL_SSL in the file of --source-config',
+}
 
 export class Source {
   readonly client: KafkaClient
@@ -61,11 +77,7 @@ export class Source {
 
   async topics(names: readonly string[] | 'all'): Promise<Map<string, SourceTopic>> {
     const { cluster } = this.client
-    const response = await this.client.refresh(names).catch((error: Error) => {
-      if (error instanceof ClientClosedError) throw error
-      const { message } = error instanceof DeadlineError ? (error.cause as Error) : error
-      throw new ClientError(`Broker ${this.#ports.nodeId} failed to connect to the source: ${message}`)
-    })
+    const response = await this.#metadata(names)
     const problem = this.#problemOfIdentity(response)
     if (problem !== null) {
       cluster.forgetBrokers()
@@ -90,6 +102,24 @@ export class Source {
     this.#unsubscribe()
     this.#poller?.close()
     this.client.close()
+  }
+
+  #metadata(names: readonly string[] | 'all'): Promise<MetadataResponse> {
+    const advice = DISCONNECT_ADVICE[this.client.config.securityProtocol]
+    let disconnects = 0
+    const isRejected = (): boolean => advice !== undefined && disconnects >= DISCONNECTS_MAX
+    const shouldGiveUp = (reason: unknown): boolean => {
+      const isDisconnect = reason instanceof ConnectionLostError && !(reason instanceof RequestTimeoutError)
+      disconnects = isDisconnect ? disconnects + 1 : 0
+      // An existing link has reached its source before, so it waits for the end of an outage.
+      return isRejected() && this.#link.sourceClusterId === ''
+    }
+    return this.client.refresh(names, { shouldGiveUp }).catch((error: Error) => {
+      if (error instanceof ClientClosedError) throw error
+      const { message } = error instanceof DeadlineError ? (error.cause as Error) : error
+      const cause = isRejected() ? `${message}. ${advice}` : message
+      throw new ClientError(`Broker ${this.#ports.nodeId} failed to connect to the source: ${cause}`)
+    })
   }
 
   /** Clusters with the same settings can have the same ID, so only an address shows that the source is this one. */

@@ -133,3 +133,10 @@ test('a check reports the quota that applies to the link', async () => {
   await limit('user', 'link', 4_000_000)
   expect(await findingsOn('quotas')).toEqual([expect.stringMatching(/^note: .*=4000000 for user link/)])
 })
+
+test.each<[string, Record<string, string>, string]>([
+  ['PLAINTEXT', {}, 'For a secured source, pass --source-config'],
+  ['SSL', TLS, 'set security.protocol=SASL_SSL'],
+])('%s against a SASL_SSL listener fails with advice, before the timeout', async (_, settings, advice) => {
+  await expect(check({ ...settings, 'default.api.timeout.ms': '600000' })).rejects.toThrow(advice)
+})

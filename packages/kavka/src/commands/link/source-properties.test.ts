@@ -19,6 +19,7 @@ test("keeps only the connection settings of an application's file", async () => 
   const file = saved(
     'bootstrap.servers=old-1',
     'security.protocol=SASL_PLAINTEXT',
+    'sasl.mechanism=PLAIN',
     'sasl.jaas.config=Module required \\',
     '  password="secret";',
     'basic.auth.user.info=other:secret',
@@ -28,12 +29,18 @@ test("keeps only the connection settings of an application's file", async () => 
     properties: {
       'bootstrap.servers': 'old-1:9092',
       'security.protocol': 'SASL_PLAINTEXT',
+      'sasl.mechanism': 'PLAIN',
       'sasl.jaas.config': 'Module required password="secret";',
     },
     ignored: ['ssl.truststore.location'],
   })
   expect((await sourcePropertiesOf({ ...file, from: 'old-2:1' })).properties['bootstrap.servers']).toBe('old-2:1')
   await expect(sourcePropertiesOf({})).rejects.toThrow('use --from')
+})
+
+test('names an omitted sasl.mechanism', async () => {
+  const file = saved('bootstrap.servers=old-1', 'security.protocol=SASL_SSL')
+  await expect(sourcePropertiesOf(file)).rejects.toThrow('sasl.mechanism is not set')
 })
 
 test.each([

@@ -36,6 +36,10 @@ export async function sourcePropertiesOf(
   const config = loadClientConfig(given)
   const usesTls = config.securityProtocol.endsWith('SSL')
   const usesSasl = config.securityProtocol.startsWith('SASL')
+  if (usesSasl && file['sasl.mechanism'] === undefined)
+    throw new UsageError(
+      'kavka: --source-config: sasl.mechanism is not set, and its default, GSSAPI (Kerberos), is not supported. Set it to SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER',
+    )
   const known = new Set(rowsOf(clientKeys).map(([, { name }]) => name))
   const isUsed = (name: string): boolean =>
     known.has(name) && (usesTls || !name.startsWith('ssl.')) && (usesSasl || !name.startsWith('sasl.'))
