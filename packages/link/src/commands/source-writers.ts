@@ -1,7 +1,16 @@
 /** Finds out whether anything still writes to partitions of the source. */
-import { counted, groupBy, listed, listTransactions, offsetsAt, OffsetTime, producersFromLeaders } from '@kavka/client'
+import {
+  BrokerError,
+  counted,
+  groupBy,
+  listed,
+  listTransactions,
+  offsetsAt,
+  OffsetTime,
+  producersFromLeaders,
+} from '@kavka/client'
 import type { KafkaClient, ProducerState } from '@kavka/client'
-import { topicPartitionName } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 
@@ -17,14 +26,14 @@ export interface SourceEnds {
 
 export async function sourceEnds(client: KafkaClient, partitions: readonly TopicPartition[]): Promise<SourceEnds> {
   const producers = (await producersFromLeaders(client, partitions, LOOKUP)).map(({ value }) => value)
-  return { partitions, producers, endOffsets: await offsetsAt(client, partitions, OffsetTime.LATEST) }
+  return { partitions, producers, endOffsets: await latestOffsets(client, partitions) }
 }
 
 /** Returns a sentence for each topic that has new records or an open transaction, or else for unreplicated records. */
 export async function writersSince(client: KafkaClient, before: SourceEnds): Promise<string[]> {
-  const logEnds = await offsetsAt(client, before.partitions, OffsetTime.LATEST, { isLogEnd: true })
-  const stable = await offsetsAt(client, before.partitions, OffsetTime.LATEST, { isolationLevel: 'read_committed' })
-  const ends = await offsetsAt(client, before.partitions, OffsetTime.LATEST)
+  const logEnds = await latestOffsets(client, before.partitions, { isLogEnd: true })
+  const stable = await latestOffsets(client, before.partitions, { isolationLevel: 'read_committed' })
+  const ends = await latestOffsets(client, before.partitions)
   const busy = before.partitions
     .map(({ topic, partition }, index) => ({
       topic,
@@ -57,12 +66,32 @@ export async function writersSince(client: KafkaClient, before: SourceEnds): Pro
         growth > 0
           ? `received ${counted(growth, 'record')} in the source during the check`
           : 'has an open transaction in the source, which must end or time out'
+      const advice =
+        growth > 0
+          ? `Stop the applications that write to it, and repeat the command. If the source has ACLs, \`kafka-acls.sh --list --topic ${topic} --resource-pattern-type match\` shows their possible principals`
+          : 'Stop its producer cleanly or wait for its transaction.timeout.ms, and repeat the command'
       const unnamed = partitions.some(({ now }) => now === null)
         ? 'The source does not describe its producers'
         : 'The source knows only idempotent producers, and none of them has written'
-      return `Topic ${topic} ${evidence}. ${ids.size === 0 ? unnamed : `Active producer IDs: ${listed(Array.from(ids, (id) => `${id}${names.get(id) ?? ''}`))}`}`
+      return `Topic ${topic} ${evidence}. ${ids.size === 0 ? unnamed : `Active producer IDs: ${listed(Array.from(ids, (id) => `${id}${names.get(id) ?? ''}`))}`}. ${advice}`
     },
   )
+}
+
+async function latestOffsets(
+  client: KafkaClient,
+  partitions: readonly TopicPartition[],
+  options?: Parameters<typeof offsetsAt>[3],
+): Promise<readonly number[]> {
+  try {
+    return await offsetsAt(client, partitions, OffsetTime.LATEST, options)
+  } catch (error) {
+    if (!(error instanceof BrokerError) || error.code !== ErrorCode.OFFSET_NOT_AVAILABLE) throw error
+    throw new BrokerError(
+      error.code,
+      `${error.message}. Check the partition's ISR in the source with \`kafka-topics.sh --describe\`. The high watermark of a new leader may not advance while the partition is under min ISR`,
+    )
+  }
 }
 
 /** A leader acknowledges writes with acks=1 even while its high watermark cannot advance. */
