@@ -10,6 +10,7 @@ import type { LinkedCluster } from './linked-cluster.ts'
 
 const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
 const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:ann', host: '*', operation: 'READ', permission: 'ALLOW' }
+const SLOW_FENCING = { 'kavka.silent.host.detection': 'off', 'broker.session.timeout.ms': '300000' }
 
 function withThreeBrokers(
   replicas: number[],
@@ -102,6 +103,22 @@ test.each([
         expect.stringContaining(`Brokers 1 and 2 of the source report different ${subject}`),
       ])
     },
-    { 'kavka.silent.host.detection': 'off', 'broker.session.timeout.ms': '300000' },
+    SLOW_FENCING,
   ),
 )
+
+test('ACLs do not change while a broker that is not fenced yet has other ones, and the status says so', () =>
+  withThreeBrokers(
+    [2, 3],
+    async (source, target) => {
+      await deleteAcls(await isolate(source), [ALLOWANCE])
+      await deleteAcls(target.kafka, [ALLOWANCE])
+      await target.restart('kill')
+      await target.sleep(SYNC_MS)
+      expect(await listAcls(target.kafka)).toEqual([])
+      expect((await target.linkStatus()).sync?.problems).toMatchObject([
+        { message: expect.stringContaining('report different ACLs') },
+      ])
+    },
+    SLOW_FENCING,
+  ))

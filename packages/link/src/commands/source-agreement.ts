@@ -1,12 +1,11 @@
 /** A broker's metadata can be stale before it is fenced, and no later round corrects what a promotion has missed. */
-import { hash } from 'node:crypto'
 import type { BrokerView } from '@kavka/client'
 import type { LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { topicsOf } from '../link-metadata.ts'
 import { aclsOf, quotasOf } from '../source/access-entries.ts'
+import { digestOf, disagreementText } from '../source/broker-agreement.ts'
 import { scopeOf } from '../source/link-scope.ts'
-import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import type { Command } from './command.ts'
 
@@ -19,42 +18,39 @@ export async function awaitAgreement(command: Command, link: LinkRecord, source:
   for (const untilMs = scheduler.monotonicMs() + command.request.timeoutMs; ; await source.client.pause(RETRY_MS)) {
     const brokers = await attempt(() => source.reachFresh())
     if (!brokers.ok) return [brokers.error.message]
-    const obstacles = brokers.value.length === 1 ? [] : await differences(command, link, brokers.value)
+    const obstacles = brokers.value.length === 1 ? [] : await differences(command, link, source, brokers.value)
     if (obstacles.length === 0 || scheduler.monotonicMs() >= untilMs) return obstacles
   }
 }
 
-async function differences(command: Command, link: LinkRecord, brokers: readonly BrokerView[]): Promise<string[]> {
-  const results = await attemptEach(brokers, (broker) => digestsOf(command, link, broker))
+async function differences(
+  command: Command,
+  link: LinkRecord,
+  source: Source,
+  brokers: readonly BrokerView[],
+): Promise<string[]> {
+  const results = await attemptEach(brokers, (broker) =>
+    source.withBroker(broker, (one) => digestsOf(command, link, one)),
+  )
   // The rounds that copy these subjects report a missing permission or a failed broker.
   const read = results.flatMap(([{ nodeId }, result]) => (result.ok ? [{ nodeId, digests: result.value }] : []))
   return SUBJECTS.flatMap((subject, index) => {
     const other = read.find(({ digests }) => digests[index] !== read[0]!.digests[index])
-    return other === undefined
-      ? []
-      : `Brokers ${read[0]!.nodeId} and ${other.nodeId} of the source report different ${subject}. Repeat the command, or restart the broker whose metadata is stale`
+    return other === undefined ? [] : disagreementText(read[0]!, other, subject)
   })
 }
 
 /** In the order of `SUBJECTS`. Topic settings are not compared, because each broker has its own defaults. */
-function digestsOf({ ports, request }: Command, link: LinkRecord, broker: BrokerView): Promise<string[]> {
-  return withSource(ports, link, async (source) => {
-    source.client.restrictTo([broker])
-    const scope = scopeOf(link)
-    const own = new Set(topicsOf(ports.image(), link).map(({ name }) => name))
-    const [topics, acls, quotas] = await Promise.all([
-      source.topics(request.topics.length === 0 ? 'all' : request.topics),
-      link.copiesAcls ? aclsOf(source.client) : null,
-      link.copiesQuotas ? quotasOf(source.client) : null,
-    ])
-    const leaders = [...topics.values()]
-      .filter(({ name }) => own.has(name) || scope.topic(name))
-      .map(({ name, topicId, partitions }) => [name, topicId, partitions.map(({ leaderId }) => leaderId)])
-    return [leaders, acls ?? [], quotas ?? []].map(digestOf)
-  })
-}
-
-function digestOf(entries: readonly unknown[]): string {
-  const lines = entries.map((entry) => JSON.stringify(entry))
-  return hash('sha256', lines.toSorted().join())
+async function digestsOf({ ports, request }: Command, link: LinkRecord, source: Source): Promise<string[]> {
+  const scope = scopeOf(link)
+  const own = new Set(topicsOf(ports.image(), link).map(({ name }) => name))
+  const [topics, acls, quotas] = await Promise.all([
+    source.topics(request.topics.length === 0 ? 'all' : request.topics),
+    link.copiesAcls ? aclsOf(source.client) : null,
+    link.copiesQuotas ? quotasOf(source.client) : null,
+  ])
+  const leaders = [...topics.values()]
+    .filter(({ name }) => own.has(name) || scope.topic(name))
+    .map(({ name, topicId, partitions }) => [name, topicId, partitions.map(({ leaderId }) => leaderId)])
+  return [leaders, acls ?? [], quotas ?? []].map(digestOf)
 }

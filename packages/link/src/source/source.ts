@@ -26,6 +26,8 @@ const DISCONNECT_ADVICE: Readonly<Partial<Record<string, string>>> = {
 
 export class Source {
   readonly client: KafkaClient
+  /** By subject: the last entries on which the brokers agreed. */
+  readonly agreedDigests = new Map<string, string>()
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
   readonly #unsubscribe: () => void
@@ -73,6 +75,14 @@ export class Source {
     this.client.restrictTo(fresh.value)
     await this.reach()
     return fresh.value
+  }
+
+  /** Uses another client, which reads metadata only from this broker. */
+  withBroker<Value>(broker: BrokerView, use: (source: Source) => Promise<Value>): Promise<Value> {
+    return withSource(this.#ports, this.#link, (source) => {
+      source.client.restrictTo([broker])
+      return use(source)
+    })
   }
 
   async topics(names: readonly string[] | 'all'): Promise<Map<string, SourceTopic>> {

@@ -10,6 +10,7 @@ import { topicsOf, topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
+import { readAgreed } from '../source/broker-agreement.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
@@ -24,7 +25,8 @@ export async function syncAcls(
   reversing: readonly string[] = [],
 ): Promise<LinkProblem[]> {
   if (!link.copiesAcls) return []
-  const [theirs, ours] = await Promise.all([aclsOf(source.client), aclsOf(ports.local)])
+  const theirs = await readAgreed(source, 'ACLs', aclsOf)
+  const ours = await aclsOf(ports.local)
   if (theirs === null || (ours === null && theirs.length === 0)) return []
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
   const topics = topicsOf(ports.image(), link)
@@ -105,7 +107,8 @@ function problemOf(acls: readonly Acl[], messageOf: (names: string) => string): 
 
 export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
   if (!link.copiesQuotas) return []
-  const [theirs, ours] = await Promise.all([quotasOf(source.client), quotasOf(ports.local)])
+  const theirs = await readAgreed(source, 'quotas', quotasOf)
+  const ours = await quotasOf(ports.local)
   if (theirs === null) return []
   const ledger = new Ledger<QuotaValue>(ports, link, 'quota')
   const { missing, obsolete } = await ledger.compare(theirs, ours ?? [])
