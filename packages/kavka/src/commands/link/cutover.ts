@@ -121,7 +121,7 @@ function details(action: Action, cutover: LinkCutover): string {
   const risk =
     lag === null
       ? 'The lag of some partitions is unknown, so any number of their records may be missing.'
-      : `Records that the source received in the last ${lag}, or receives later, may be missing.`
+      : `Records that the source received in the last ${lag}, or receives later, may be missing. So may older records with acks=1 that it had not replicated.`
   const warnings = [
     ...(missing > 0 ? [`This cluster lacks at least ${counted(missing, 'record')} of the source.`] : []),
     ...(isFailover && rows.length > 0 ? [risk] : []),
