@@ -54,6 +54,8 @@ export interface PartitionHistory {
   highWatermark: number
   /** The latest leader epoch that has raised it. */
   highWatermarkEpoch?: number
+  /** An unclean election in this cluster may have lowered it. */
+  mayHaveShrunk?: boolean
   /** The offsets between the uploaded records and the latest `skip`. */
   tierGap?: { readonly start: number; readonly end: number }
 }

@@ -117,6 +117,7 @@ export async function electUnclean(
     cluster.node(follower)?.isServing === true
   if (await site.until(isDue, ELECTION_MS_MAX)) {
     partition.lineage.hadUncleanElection = true
+    partition.mayHaveShrunk = true
     const body = { electionType: UNCLEAN_ELECTION, topicPartitions: [{ topic: name, partitions: [0] }] }
     world.probes.hit('unclean election requested')
     await commands.withClient('unclean election', (client) => client.toController('ElectLeaders', body))

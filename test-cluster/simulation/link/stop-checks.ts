@@ -23,17 +23,17 @@ export function watchLinks(target: Site, source: Site): void {
 
   function changed(topic: LinkedTopic, record: LinkedPartitionRecord, before: LinkedPartitionRecord | undefined): void {
     const { world } = cluster
-    const { rewinds, lineage, highWatermark } = history.of(record)
+    const { rewinds, lineage, highWatermark, mayHaveShrunk = false } = history.of(record)
     const { partition, stopReason, stopMessage, rewindEpoch, rewindOffset } = record
     const name = `${target.name} ${topic.name}-${partition}`
     if (record.cutOffset < 0 && rewindEpoch > (before?.rewindEpoch ?? -1)) {
       world.note(`${name} is rewound to ${rewindOffset} in epoch ${rewindEpoch}`)
       rewinds.push({ epoch: rewindEpoch, offset: rewindOffset })
-      history.of(record).highWatermark = 0
+      Object.assign(history.of(record), { highWatermark: 0, mayHaveShrunk: false })
     }
     if (record.nextOffset >= 0 && before?.nextOffset === -1) {
       world.note(`${name} is ${topic.state} at ${record.cutOffset}`)
-      world.judge('P6 NoCommittedLoss', record.nextOffset >= highWatermark, { name, highWatermark })
+      world.judge('P6 NoCommittedLoss', mayHaveShrunk || record.nextOffset >= highWatermark, { name, highWatermark })
       // Consumers keep their offsets up to the last rewind, even if it has emptied the log.
       world.judge('X6 OffsetSkipsNothing', record.nextOffset >= (rewinds.at(-1)?.offset ?? 0), { name, rewinds })
       if (record.nextOffset > Math.max(record.cutOffset, record.gapEndOffset))
