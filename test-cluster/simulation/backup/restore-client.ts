@@ -52,7 +52,7 @@ export class RestoreClient {
     )
     for (const { group, log, offset } of groupOffsetsOf(point)) {
       const found = await this.committedOffset(group, log)
-      this.#client.cluster.world.judge('B15 RestoreEqualsPoint', found === offset, {
+      this.#client.cluster.world.judge('B15 RestoreEqualsPoint', found === Math.max(offset, log.startOffset), {
         group,
         topic: log.topic,
         offset,

@@ -15,7 +15,7 @@ import type { RequestContext } from '@kavka/network'
 import type { ApiHandler } from '../handler.ts'
 import type { MetadataCatchUp } from '../../lifecycle/metadata-catch-up.ts'
 import type { May } from '../../security/permission.ts'
-import { withLinkRules } from './linked-offsets.ts'
+import { withInheritedOffsets } from './inherited-offsets.ts'
 import { withoutDuplicates } from './without-duplicates.ts'
 import type { GroupServices } from './group-services.ts'
 
@@ -58,7 +58,7 @@ async function fetchGroup(
   if (!may('Describe Group', groupId)) return { groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, topics: [] }
   const stability = requireStable ? 'stable-only' : 'last-committed'
   const shown = (result: OffsetFetchResult): OffsetFetchResult =>
-    withLinkRules(result, services.image(), context.clientId === LINK_CLIENT_ID)
+    withInheritedOffsets(result, services.image(), context.clientId === LINK_CLIENT_ID)
   if (group.topics === null) {
     const answer = shown(await services.groups.read(fetchOffsets, { ...reader, topics: null, stability }))
     return { groupId, errorCode: answer.errorCode, topics: visibleTopics(answer, context, services, may) }

@@ -1,0 +1,62 @@
+/** Adjusts the committed offsets and leader epochs that OffsetFetch returns for the topics of links and restores. */
+import { copyEpochOf, formerTopicIds, topicFromBackup } from '@kavka/controller'
+import type { MetadataImage } from '@kavka/controller'
+import type { OffsetFetchResult } from '@kavka/coordinator'
+import type { LinkedPartitionRecord } from '@kavka/protocol'
+
+type Committed = OffsetFetchResult['topics'][number]['partitions'][number]
+
+/** Only the link itself gets the leader epochs that mark its copies. */
+export function withInheritedOffsets(
+  result: OffsetFetchResult,
+  image: MetadataImage,
+  isLink: boolean,
+): OffsetFetchResult {
+  const { links, restores, topics } = image
+  if (links.topics.size === 0 && restores.topics.size === 0) return result
+  return {
+    ...result,
+    topics: result.topics.map((topic) => {
+      const topicId = topics.byName.get(topic.name)?.id
+      if (topicId === undefined) return topic
+      const linked = [...formerTopicIds(image, topicId), topicId].map((id) => links.topics.get(id)).findLast(Boolean)
+      const restored = topicFromBackup(image, topicId)
+      const partitions = topic.partitions.map((one) => {
+        const record = linked?.partitions.get(one.partitionIndex)
+        const point = restored?.partitions[one.partitionIndex]
+        if (record === undefined) return raised(one, (point?.tier ?? point)?.startOffset ?? 0)
+        const clamped = capped(raised(one, record.failoverStartOffset), record)
+        return isLink ? clamped : withoutLinkEpoch(clamped, record)
+      })
+      return { ...topic, partitions }
+    }),
+  }
+}
+
+/**
+ * A link copies the log start offset sooner than the committed offsets. After a failover, or a restore of its topics,
+ * a group could be out of range, and `auto.offset.reset` would skip its backlog.
+ */
+function raised(committed: Committed, startOffset: number): Committed {
+  const isBelow = committed.committedOffset >= 0 && committed.committedOffset < startOffset
+  return isBelow ? { ...committed, committedOffset: startOffset, committedLeaderEpoch: -1, metadata: '' } : committed
+}
+
+/** An unclean election before the cutover can leave a copied offset among the offsets that new records get. */
+function capped(committed: Committed, record: LinkedPartitionRecord): Committed {
+  const { nextOffset } = record
+  const isCopy = committed.committedLeaderEpoch === copyEpochOf(record)
+  const isAhead = isCopy && nextOffset >= 0 && committed.committedOffset > nextOffset
+  return isAhead ? { ...committed, committedOffset: nextOffset, metadata: '' } : committed
+}
+
+/**
+ * A cluster link marks its copies of committed offsets with a leader epoch that no record has. Clients do not get it,
+ * because some commit it again, and the link would then replace or delete their offsets. They also get no epoch for an
+ * offset among the records from before a reversal: librdkafka never commits a position with a lower epoch.
+ */
+function withoutLinkEpoch(committed: Committed, record: LinkedPartitionRecord): Committed {
+  const { committedLeaderEpoch: epoch, committedOffset } = committed
+  const isHidden = (epoch > record.formerEpoch && epoch < record.firstEpoch) || committedOffset < record.formerEndOffset
+  return isHidden ? { ...committed, committedLeaderEpoch: -1 } : committed
+}
