@@ -221,7 +221,7 @@ export interface LinkResults {
   readonly reverse: LinkRewinds
   readonly set: object
   readonly pause: object
-  readonly resume: object
+  readonly resume: { readonly problems: readonly LinkProblem[] }
   readonly delete: object
   readonly promote: LinkCutover
   readonly failover: LinkCutover

@@ -58,7 +58,68 @@ test('a failover reports that revocations were not copied', () =>
     await deleteTopics(source.kafka, ['orders'])
     await deleteAcls(source.kafka, [ALLOWANCE])
     await target.sleep(SYNC_MS)
+    await target.restart('kill')
     target.disconnect(source)
     await target.sleep(6 * SYNC_MS)
-    expect((await target.link('failover')).warnings.join()).toContain('Failed to copy the ACLs')
+    expect((await target.link('failover')).warnings.join()).toContain('copy of the ACLs was incomplete')
+    expect(await listAcls(target.kafka)).toEqual([ALLOWANCE])
+  }))
+
+test('a link that is created again follows the ACLs that the first one has copied', () =>
+  withCopiedAcl(async (source, target) => {
+    await target.link('failover')
+    await target.link('delete')
+    await deleteTopics(target.kafka, ['orders'])
+    await target.follow(source, 'orders')
+    await deleteAcls(source.kafka, [ALLOWANCE])
+    await target.sleep(SYNC_MS)
+    expect(await listAcls(target.kafka)).toEqual([])
+  }))
+
+test('a check and a cutover name an ACL that was revoked between two links', () =>
+  withCopiedAcl(async (source, target) => {
+    await target.link('failover')
+    await target.link('delete')
+    await deleteTopics(target.kafka, ['orders'])
+    await deleteAcls(source.kafka, [ALLOWANCE])
+    expect(JSON.stringify((await target.link('check', { from: source })).findings)).toContain('an earlier link')
+    await target.follow(source, 'orders')
+    for (const action of ['promote', 'failover'] as const)
+      expect((await target.link(action, { validateOnly: true })).warnings.join()).toContain('User:ann READ orders')
+  }))
+
+test('another link does not restore an ACL of a promoted topic, even while that is in the trash', () =>
+  withCopiedAcl(async (source, target) => {
+    await target.link('create', { from: source, name: 'second', topicPattern: 'logs' })
+    await target.link('promote')
+    await deleteAcls(target.kafka, [ALLOWANCE])
+    await target.sleep(SYNC_MS)
+    await deleteTopics(target.kafka, ['orders'])
+    await target.sleep(SYNC_MS)
+    expect(await listAcls(target.kafka)).toEqual([])
+  }))
+
+test('a topic that a reversal has excluded loses a revoked ACL when the link copies it', () =>
+  withCopiedAcl(async (original, standby) => {
+    await original.fill('logs', 1)
+    await standby.link('promote')
+    await deleteAcls(standby.kafka, [ALLOWANCE])
+    await original.link('reverse', { from: standby, excludePattern: 'orders' })
+    expect(await listAcls(original.kafka)).toEqual([ALLOWANCE])
+    await deleteTopics(original.kafka, ['orders'])
+    await original.link('set', { excludePattern: '' })
+    await original.untilCopied(standby, 'orders')
+    expect(await listAcls(original.kafka)).toEqual([])
+  }))
+
+test('a recreated topic neither opens its old copy nor delays other revocations', () =>
+  withCopiedAcl(async (source, target) => {
+    await source.fill('logs', 1)
+    await target.untilCopied(source, 'logs')
+    await deleteTopics(source.kafka, ['logs'])
+    await source.fill('logs', 1)
+    await createAcls(source.kafka, [{ ...ALLOWANCE, resourceName: 'logs' }])
+    await deleteAcls(source.kafka, [ALLOWANCE])
+    await target.sleep(SYNC_MS)
+    expect(await listAcls(target.kafka)).toEqual([])
   }))

@@ -1,21 +1,46 @@
 /** Scripted scenarios of differences between the clusters that a cutover or a reversal must repair or report. */
 import { deleteGroup, deleteTopics } from '@kavka/client'
+import { nodeId } from '@kavka/protocol'
 import { Position } from '../tiering/tiered-cluster.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+/** The link has copied the log start offset 3, but the group's copied offset is still 1. */
+function withOutdatedOffset(scenario: (target: LinkedCluster) => Promise<void>): Promise<void> {
+  return withTwoClusters({ target: { properties: { 'kavka.backup.enable': 'true' } } }, async (source, target) => {
+    await source.fill('orders', 5)
+    await target.follow(source, 'orders')
+    await source.commit('group', 'orders', 1)
+    await target.until(async () => (await target.committed('group', 'orders')) === 1)
+    await source.commit('group', 'orders', 3)
+    await source.trim('orders', 3)
+    await target.until(async () => (await target.offsetAt('orders', Position.earliest)) === 3)
+    target.disconnect(source)
+    expect(await target.committed('group', 'orders')).toBe(1)
+    await scenario(target)
+  })
+}
 
 describe('committed offsets', () => {
-  test('a failover leaves no copied offset below the log start offset', () =>
-    withLinkedOrders(5, async (source, target) => {
-      await source.commit('group', 'orders', 1)
-      await target.until(async () => (await target.committed('group', 'orders')) === 1)
-      await source.commit('group', 'orders', 3)
-      await source.trim('orders', 3)
-      await target.until(async () => (await target.offsetAt('orders', Position.earliest)) === 3)
-      target.disconnect(source)
-      expect(await target.committed('group', 'orders')).toBe(1)
+  test('a failover leaves none below the log start offset, also after the trash', () =>
+    withOutdatedOffset(async (target) => {
       await target.link('failover')
       await target.restart('kill')
       expect(await target.committed('group', 'orders')).toBe(3)
+      const topicId = target.hosts.image.topics.byName.get('orders')!.id
+      await deleteTopics(target.kafka, ['orders'])
+      await target.succeed('RestoreTopic', 0, { topicId, name: 'orders' })
+      await target.until(() => target.hosts.image.topics.byName.has('orders'))
+      await target.sleep(SYNC_MS)
+      expect(await target.committed('group', 'orders')).toBe(3)
+    }))
+
+  test('a restore of the standby leaves none below the log start offset', () =>
+    withOutdatedOffset(async (target) => {
+      await target.createPoint()
+      const next = await target.successor()
+      await next.restore()
+      expect(await next.restorer.committedOffset('group', { topic: 'orders', partition: 0 })).toBe(3)
     }))
 
   test('a reversal names a deleted group that still has a member here', () =>
@@ -116,6 +141,39 @@ describe('late writes', () => {
       await standby.produce('orders', 1)
       await original.link('reverse', { from: standby })
       await original.untilCopied(standby, 'orders')
+      await original.link('promote')
       expect((await standby.link('promote')).warnings).toEqual([])
+    }))
+
+  test('a failed-over topic counts too, also after its deletion here', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await target.link('failover', { topics: ['orders'] })
+      await deleteTopics(target.kafka, ['orders'])
+      await source.produce('orders', 1)
+      expect((await target.link('promote')).warnings).toEqual(LATE)
+    }))
+
+  test('a source that ends below the cut is reported instead of counted', () =>
+    withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+      await source.fill('orders', 1, { 'min.insync.replicas': '1' }, [2, 3])
+      await source.hosts.stop(nodeId(3), 'clean')
+      await source.produce('orders', 2)
+      await target.follow(source, 'orders')
+      await target.link('promote')
+      await source.electUnclean('orders', 3)
+      expect(await target.link('promote')).toMatchObject({
+        warnings: [expect.stringContaining('recreated or truncated')],
+        partitions: [{ missingRecords: null }],
+      })
+    }))
+
+  test('an empty new partition of a promoted topic does not prevent the last promotion', () =>
+    withLinkedOrders(2, async (source, target) => {
+      await target.link('promote', { topics: ['orders'] })
+      await source.succeed('CreatePartitions', 3, {
+        topics: [{ name: 'orders', count: 2, assignments: null }],
+        timeoutMs: 5_000,
+      })
+      expect(await target.link('promote')).toMatchObject({ obstacles: [], warnings: [] })
     }))
 })

@@ -6,6 +6,7 @@ import { attempt } from '../attempts.ts'
 import { topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
+import { adoptionRule } from '../sync/access-scope.ts'
 import { coversTopic } from '../sync/promoted-access.ts'
 
 export async function mergedAccessFindings(
@@ -15,11 +16,12 @@ export async function mergedAccessFindings(
   copied: readonly { readonly name: string }[],
 ): Promise<LinkFinding[]> {
   const image = ports.image()
-  const others = topicsOfOtherSources(image, { ...link, sourceClusterId: source.cluster.clusterId ?? '' })
+  const identified = { ...link, sourceClusterId: source.cluster.clusterId ?? '' }
+  const others = topicsOfOtherSources(image, identified)
+  const isAdoptable = adoptionRule(image, identified)
   const own = [...image.topics.byName.values()]
     .filter(({ id, name }) => !name.startsWith('__') && !image.links.topics.has(id))
     .map(({ name }) => name)
-  if (others.size + own.length === 0) return []
   // Another finding reports a failure to read the ACLs.
   const read = await attempt(() => Promise.all([aclsOf(source), aclsOf(ports.local)]))
   const [theirs, ours] = read.ok ? read.value : []
@@ -39,10 +41,16 @@ export async function mergedAccessFindings(
         `ACLs of the source also give access to these topics of this cluster: ${names}. To prevent that, use --no-acls`,
     ),
     ...findingOf(
-      allowancesOnlyIn(ours, theirs),
+      theirs == null && others.size + own.length === 0 ? [] : allowancesOnlyIn(ours, theirs),
       copied.map(({ name }) => name),
       (names) =>
-        `ACLs of this cluster that the source lacks give access to these topics of the source: ${names}. They may come from another source. Check them with \`kavka acl list\``,
+        `ACLs of this cluster that the source lacks give access to these topics of the source: ${names}. They may come from an earlier link or another source. Check them with \`kavka acl list\``,
+    ),
+    ...findingOf(
+      allowancesOnlyIn(link.copiesAcls ? theirs : [], added).filter((acl) => !isAdoptable(acl)),
+      copied.map(({ name }) => name),
+      (names) =>
+        `Both clusters already have wildcard or prefixed ACLs for these topics: ${names}. They also cover other topics here, so revoke them in both clusters`,
     ),
   ]
 }

@@ -2,7 +2,7 @@
 import { counted, listed } from '@kavka/client'
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
-import { topicPartitionName } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { gapEndOf } from '../copy/release.ts'
 import { changeLink, discardedTopicsOf, partitionsOf } from '../link-metadata.ts'
@@ -12,9 +12,10 @@ import type { Source } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { accessWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
-import { promotionWarnings, truncationWarnings } from './group-warnings.ts'
+import { movedGroupWarnings, promotionWarnings, truncationWarnings } from './group-warnings.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
 import { awaitAgreement } from './source-agreement.ts'
@@ -51,16 +52,19 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
   if (obstacles.length > 0) return refused(obstacles)
   const warnings = [
     ...promotionWarnings(runner.groups.groups, linked),
+    ...movedGroupWarnings(runner.groups.groups, linked),
     ...truncationWarnings(runner.groups.groups, linked),
   ]
-  const [partitions, leftovers] = await Promise.all([
+  const [partitions, ...leftovers] = await Promise.all([
     release(command, link, topics, 'promoted'),
     leftoverOffsets(command, link, source.client, linked),
+    accessWarnings(command.ports, link, linked),
   ])
-  return { obstacles, warnings: [...warnings, ...leftovers], partitions }
+  return { obstacles, warnings: [...warnings, ...leftovers.flat()], partitions }
 }
 
 export async function failOver(command: Command): Promise<LinkCutover> {
+  const { ports } = command
   const link = linkOf(command)
   const topics = cutoverTopics(command, link)
   const runner = command.runnerOf(link.linkId)
@@ -69,7 +73,11 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again`,
-    ...problems.filter(({ name, subject }) => name !== null || subject === 'acls').map(textOf),
+    ...(runner.hasIncompleteAcls
+      ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']
+      : []),
+    ...problems.filter(({ name }) => name !== null).map(textOf),
+    ...movedGroupWarnings(runner.groups.groups, topics),
     ...truncationWarnings(runner.groups.groups, topics),
     ...topics
       .flatMap(partitionsOf)
@@ -78,7 +86,11 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   ]
   const partitions = await release(command, link, topics, 'failed-over')
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
-  return { obstacles: [], warnings: shortened([...unfinished, ...warnings]), partitions }
+  return {
+    obstacles: [],
+    warnings: shortened([...unfinished, ...(await accessWarnings(ports, link, topics)), ...warnings]),
+    partitions,
+  }
 }
 
 function formerCopies({ ports }: Command, link: LinkRecord, partitions: LinkCutover['partitions']): string[] {
@@ -123,7 +135,13 @@ async function obstaclesToPromotion(
   const names = new Set(topics.map(({ name }) => name))
   const stopped = partitions.filter(({ stopReason }) => stopReason !== '')
   if (stopped.length > 0) return stopped.map(stopText)
-  await source.topics([...names])
+  const deleted = [...(await source.topics([...names])).values()].filter(
+    ({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  )
+  if (deleted.length > 0)
+    return [
+      `The source no longer has these topics: ${listed(deleted.map(({ name }) => name))}. See \`kavka link status ${link.name}\``,
+    ]
   const ends = await sourceEnds(client, partitions)
   const sinceMs = ports.scheduler.monotonicMs()
   await client.pause(Math.max(0, request.quietMs))
@@ -159,7 +177,9 @@ async function uncopied({ ports, request }: Command, link: LinkRecord, source: S
   const partitions = await uncopiedPartitions(ports, link, source, request.topics)
   return partitions.length === 0
     ? []
-    : [`The source has new partitions that were not copied: ${listed(partitions.map(topicPartitionName))}`]
+    : [
+        `The source has new partitions that were not copied: ${listed(partitions.map(topicPartitionName))}. Repeat the command. If their topic or the link is past its cutover, send their records again and delete the topic in the source`,
+      ]
 }
 
 function incomplete(progress: ClusterProgress, { partitions, endOffsets }: SourceEnds, sinceMs: number): string[] {

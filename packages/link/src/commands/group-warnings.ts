@@ -8,11 +8,25 @@ import type { SyncedGroup } from '../sync/sync-groups.ts'
 export function promotionWarnings(groups: readonly SyncedGroup[], promoted: readonly LinkedTopic[]): string[] {
   const names = new Set(promoted.map(({ name }) => name))
   const warnings: string[] = []
-  for (const { groupId, hasSourceMembers, topics, ahead, behind, withheldTopics } of names.size === 0 ? [] : groups) {
+  for (const { groupId, hasSourceMembers, topics, behind } of names.size === 0 ? [] : groups) {
     if (hasSourceMembers && topics.some((name) => names.has(name)))
       warnings.push(
         `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again`,
       )
+    // The application that writes a promoted topic can read one that stays linked.
+    if (!hasSourceMembers && behind.length > 0)
+      warnings.push(
+        `The offsets of group ${groupId} in ${listed(behind)} are not completely copied. Start it here only when \`kavka link status\` shows it as ready, or it processes records again`,
+      )
+  }
+  return warnings
+}
+
+/** Names the groups whose own commits have kept the link from copying their offsets. */
+export function movedGroupWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
+  const names = new Set(topics.map(({ name }) => name))
+  const warnings: string[] = []
+  for (const { groupId, ahead, withheldTopics } of groups) {
     if (ahead.some((name) => names.has(name)))
       warnings.push(
         `Group ${groupId} has higher offsets here than in the source. If it has not moved yet, reset them before you start it, or it skips records`,
@@ -21,11 +35,6 @@ export function promotionWarnings(groups: readonly SyncedGroup[], promoted: read
     if (withheld.length > 0)
       warnings.push(
         `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${listed(withheld)} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
-      )
-    // The application that writes a promoted topic can read one that stays linked.
-    if (!hasSourceMembers && behind.length > 0)
-      warnings.push(
-        `The offsets of group ${groupId} in ${listed(behind)} are not completely copied. Start it here only when \`kavka link status\` shows it as ready, or it processes records again`,
       )
   }
   return warnings

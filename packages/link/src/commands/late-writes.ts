@@ -1,73 +1,97 @@
-/** A link only reads the source, so it cannot keep a producer from writing there after a promotion. */
-import { listed, offsetsAt, OffsetTime } from '@kavka/client'
+/** A link only reads the source, so it cannot keep a producer from writing there after a cutover. */
+import { describeLinkOrigins, listed, offsetsAt, OffsetTime } from '@kavka/client'
+import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
-import { oppositeLinks } from '../source/access-entries.ts'
 import type { Source } from '../source/source.ts'
 import { copiesOf } from '../source/topic-identity.ts'
-import { selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 
-type Partitions = LinkCutover['partitions']
-
-/** Adds the uncopied records of all selected topics to the report, also of those that were promoted earlier. */
+/** Adds the uncopied records of all selected topics to the report, also of those with an earlier cutover. */
 export async function withLateWrites(
   command: Command,
   link: LinkRecord,
   source: Source,
-  cutover: LinkCutover,
+  { obstacles, warnings, partitions }: LinkCutover,
 ): Promise<LinkCutover> {
-  const { obstacles, warnings } = cutover
-  const isPreview = command.request.validateOnly
-  const reported = new Set(cutover.partitions.map(({ topic }) => topic))
-  const earlier = selectedTopics(command, link)
-    .filter(({ name, state }) => state === 'promoted' && !reported.has(name))
-    .flatMap(partitionsOf)
-    .filter(({ nextOffset }) => nextOffset >= 0)
-    .map(({ topic, partition, cutOffset }) => ({
+  const result = await attempt(() => recordsAfterCut(command, link, source, partitions))
+  const checked = result.ok ? result.value : []
+  const counts = new Map(checked.map((one) => [topicPartitionName(one), one.missingRecords]))
+  const reported = new Set(partitions.map(({ topic }) => topic))
+  const late = checked.filter(({ missingRecords }) => (missingRecords ?? 0) > 0)
+  const replaced = checked.filter(({ missingRecords }) => missingRecords === null)
+  const found: string[] = []
+  if (!result.ok)
+    found.push(`Failed to check the source for late writes: ${result.error.message}. Repeat the command to check again`)
+  if (late.length > 0)
+    found.push(
+      `The source has records that were not copied: ${listed(late.map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`))}. Stop their producer, and send them again`,
+    )
+  if (replaced.length > 0)
+    found.push(
+      `The source has recreated or truncated these partitions, so any of their records there may be missing here: ${listed(replaced.map(topicPartitionName))}`,
+    )
+  return {
+    obstacles,
+    warnings: [...found, ...warnings],
+    partitions: [
+      ...partitions.map((one) =>
+        command.request.validateOnly && !one.isWritable
+          ? one
+          : { ...one, missingRecords: counts.get(topicPartitionName(one)) ?? null },
+      ),
+      ...late.filter(({ topic }) => obstacles.length === 0 && !reported.has(topic)),
+    ],
+  }
+}
+
+/** The count is null if the source's offsets no longer continue the copied ones. */
+async function recordsAfterCut(
+  command: Command,
+  link: LinkRecord,
+  source: Source,
+  reported: LinkCutover['partitions'],
+): Promise<LinkCutover['partitions']> {
+  const pendingCuts = new Map(reported.map((one) => [topicPartitionName(one), one.cutOffset]))
+  const records = (await formerCopies(command, link, source)).flatMap(partitionsOf).flatMap((record) => {
+    const cutOffset = record.cutOffset < 0 ? pendingCuts.get(topicPartitionName(record)) : record.cutOffset
+    return cutOffset == null ? [] : [{ ...record, cutOffset }]
+  })
+  const ends = await offsetsAt(source.client, records, OffsetTime.LATEST, { isLogEnd: true })
+  return records.map(({ topic, partition, cutOffset, nextOffset, stopReason }, index) => {
+    const isReplaced = ends[index]! < cutOffset || stopReason === 'truncated' || stopReason === 'recreated'
+    const missingRecords = isReplaced ? null : ends[index]! - cutOffset
+    return {
       topic,
       partition,
       cutOffset,
-      isWritable: true,
-      missingRecords: null,
+      isWritable: nextOffset >= 0,
+      missingRecords,
       lagMs: 0,
       abortedTransactions: 0,
-    }))
-  const released = [...earlier, ...cutover.partitions.filter(({ isWritable }) => isWritable || !isPreview)]
-  if (released.length === 0) return cutover
-  const counts = await attempt(() => lateRecords(command, link, source, released))
-  const checked = new Map(
-    released.map((one) => [
-      one,
-      { ...one, missingRecords: counts.ok ? (counts.value.get(topicPartitionName(one)) ?? null) : null },
-    ]),
-  )
-  const late = [...checked.values()].filter(({ missingRecords }) => (missingRecords ?? 0) > 0)
-  const partitions = [
-    ...cutover.partitions.map((one) => checked.get(one) ?? one),
-    ...late.filter(({ topic }) => obstacles.length === 0 && !reported.has(topic)),
-  ]
-  if (counts.ok && late.length === 0) return { ...cutover, partitions }
-  const names = late.map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`)
-  const warning = counts.ok
-    ? `The source has records that were not copied: ${listed(names)}. Stop their producer, and send them again`
-    : `Failed to check the source for late writes: ${counts.error.message}. Repeat the command to check again`
-  return { obstacles, warnings: [warning, ...warnings], partitions }
+    }
+  })
 }
 
-/** Omits the topics that the source has deleted, recreated or reversed, because their offsets are not comparable. */
-async function lateRecords({ ports }: Command, link: LinkRecord, source: Source, partitions: Partitions) {
+/** The selected topics past their cutover, except those that the source has deleted or reversed since. */
+async function formerCopies({ ports, request }: Command, link: LinkRecord, source: Source): Promise<LinkedTopic[]> {
+  const names = new Set(request.topics)
+  const isSelected = ({ linkId, state, name }: LinkedTopic): boolean =>
+    linkId === link.linkId && state !== 'linked' && (names.size === 0 || names.has(name))
+  if (![...ports.image().links.topics.values()].some(isSelected)) return []
   await source.reachFresh()
-  const [sources, opposite] = await Promise.all([
+  // Apache Kafka has no origins.
+  const [sources, origins] = await Promise.all([
     source.topics('all'),
-    attempt(() => oppositeLinks(ports, source.client)),
+    attempt(() => describeLinkOrigins(source.client)),
   ])
-  const copies = copiesOf(ports.image(), link, sources)
-  for (const { name, state } of opposite.ok ? opposite.value.flatMap(({ topics }) => topics) : [])
-    if (state === 'linked') copies.delete(name)
-  const comparable = partitions.filter(({ topic, cutOffset }) => copies.has(topic) && cutOffset !== null)
-  const ends = await offsetsAt(source.client, comparable, OffsetTime.LATEST, { isLogEnd: true })
-  return new Map(comparable.map((one, index) => [topicPartitionName(one), Math.max(0, ends[index]! - one.cutOffset!)]))
+  // Each link raises the epochs, so the higher one belongs to the later link.
+  const theirEpochs = new Map(
+    (origins.ok ? origins.value : []).map((one) => [one.sourceTopicId, one.partitions[0]!.firstEpoch]),
+  )
+  return [...copiesOf(ports.image(), link, sources).values()].filter(
+    (topic) => isSelected(topic) && (theirEpochs.get(topic.topicId) ?? -1) < topic.partitions.get(0)!.firstEpoch,
+  )
 }

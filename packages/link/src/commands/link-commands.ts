@@ -14,7 +14,7 @@ import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { failOver, promote } from './cutover.ts'
 import { newLink } from './link-settings.ts'
-import { createLink, setLink, setState } from './manage.ts'
+import { createLink, resumeLink, setLink, setState } from './manage.ts'
 import { resolveStops } from './resolve.ts'
 import { reverse } from './reverse.ts'
 
@@ -32,7 +32,7 @@ const ACTIONS: { readonly [Action in keyof LinkResults]: (command: Command) => P
   reverse,
   set: setLink,
   pause: (command) => setState(command, 'paused'),
-  resume: (command) => setState(command, 'active'),
+  resume: resumeLink,
   delete: (command) => setState(command, 'removed'),
   promote,
   failover: failOver,

@@ -53,16 +53,20 @@ export async function setLink(command: Command): Promise<object> {
   )
 }
 
+/** The records from the pause must not arrive under the ACLs and the cleanup policy from before it. */
+export async function resumeLink(command: Command): Promise<LinkResults['resume']> {
+  const { linkId, state } = linkOf(command)
+  const runner = command.runnerOf(linkId)
+  const problems = state === 'paused' ? await Promise.all([runner.sync('topics'), runner.sync('acls')]) : []
+  command.checkAwaited()
+  await setState(command, 'active')
+  return { problems: problems.flat() }
+}
+
 export async function setState(command: Command, state: 'active' | 'paused' | 'removed'): Promise<object> {
   const link = linkOf(command)
   if (link.state === 'ended' && state !== 'removed')
     throw invalid(`Link ${link.name} has ended, because all its topics were promoted or failed over`)
-  if (link.state === 'paused' && state === 'active') {
-    // The records from the pause must not arrive under the ACLs and the cleanup policy from before it.
-    const runner = command.runnerOf(link.linkId)
-    await Promise.all([runner.sync('topics'), runner.sync('acls')])
-    command.checkAwaited()
-  }
   const properties = state === 'removed' ? [] : link.properties
   return put(
     command,

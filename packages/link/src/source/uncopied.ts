@@ -1,3 +1,4 @@
+import { offsetsAt, OffsetTime } from '@kavka/client'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from './link-scope.ts'
@@ -14,11 +15,16 @@ export async function uncopiedPartitions(
   const topics = await source.topics(names.length === 0 ? 'all' : names)
   const scope = scopeOf(link)
   const own = copiesOf(ports.image(), link, topics)
-  return [...topics.values()]
+  const absent = [...topics.values()]
     .filter(({ name }) => own.has(name) || scope.topic(name))
     .flatMap(({ name, partitions }) =>
       partitions
         .slice(own.get(name)?.partitions.size ?? 0)
         .map(({ partitionIndex }) => ({ topic: name, partition: partitionIndex })),
     )
+  // A partition that the source adds after its topic's cutover matters only if it gets records.
+  const late = absent.filter(({ topic }) => own.has(topic) && own.get(topic)!.state !== 'linked')
+  const ends = await offsetsAt(source.client, late, OffsetTime.LATEST, { isLogEnd: true })
+  const empty = new Set(late.filter((_, index) => ends[index] === 0))
+  return absent.filter((one) => !empty.has(one))
 }

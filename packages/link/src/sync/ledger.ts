@@ -8,7 +8,15 @@ import type { LinkPorts } from '../link-ports.ts'
 
 export const ENTRIES_PER_REQUEST = 500
 
-type EntryKind = 'acl' | 'quota' | 'group' | 'group-topic' | 'old-offset' | 'uncopied-topic' | 'replaced-topic'
+type EntryKind =
+  | 'acl'
+  | 'quota'
+  | 'group'
+  | 'group-topic'
+  | 'old-offset'
+  | 'uncopied-topic'
+  | 'replaced-topic'
+  | 'failed-subject'
 
 export class Ledger<Entry> {
   readonly #ports: LinkPorts
@@ -32,14 +40,21 @@ export class Ledger<Entry> {
   }
 
   /**
-   * Lists the missing entries, and those that another link could delete. A reversed link lists all entries of its
-   * source, which has copied them from this cluster.
+   * Lists the missing entries, the adoptable ones, and those that another link could delete. A reversed link lists all
+   * entries of its source, which has copied them from this cluster.
    */
-  async compare(theirs: readonly Entry[], ours: readonly Entry[]): Promise<{ missing: Entry[]; obsolete: Entry[] }> {
+  async compare(
+    theirs: readonly Entry[],
+    ours: readonly Entry[],
+    isAdoptable?: (entry: Entry) => boolean,
+  ): Promise<{ missing: Entry[]; obsolete: Entry[] }> {
     const { isReversed } = this.#link
     const present = new Set(ours.map((one) => this.#textOf(one)))
     const isMissing = (one: Entry): boolean => !present.has(this.#textOf(one))
-    await this.add(theirs.filter((one) => !this.has(one) && (isReversed || isMissing(one) || this.#isShared(one))))
+    const unlisted = theirs.filter((one) => !this.has(one))
+    await this.add(
+      unlisted.filter((one) => isReversed || isMissing(one) || this.#isShared(one) || isAdoptable?.(one) === true),
+    )
     return { missing: theirs.filter(isMissing), obsolete: this.#except(theirs) }
   }
 

@@ -7,6 +7,7 @@ import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
 import { Source } from '../source/source.ts'
 import { AbsentTopics } from './absent-topics.ts'
+import { Ledger } from './ledger.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
 import { GroupSync } from './sync-groups.ts'
 import { syncTopics } from './sync-topics.ts'
@@ -29,6 +30,7 @@ export class LinkRunner {
   readonly groups: GroupSync
   readonly #ports: LinkPorts
   readonly #absent: AbsentTopics
+  readonly #failed: Ledger<Subject>
   readonly #tasks = new Map(
     SUBJECTS.map((subject) => [
       subject,
@@ -44,6 +46,7 @@ export class LinkRunner {
     this.source = new Source(ports, link)
     this.groups = new GroupSync(ports)
     this.#absent = new AbsentTopics(ports, link)
+    this.#failed = new Ledger(ports, link, 'failed-subject')
   }
 
   get report(): LinkSync {
@@ -59,19 +62,27 @@ export class LinkRunner {
     }
   }
 
+  /** Whether the last round that reached the source, on any broker, had a problem with the ACLs. */
+  get hasIncompleteAcls(): boolean {
+    return this.link.copiesAcls && this.#failed.has('acls')
+  }
+
   tick(): void {
     if (this.link.state !== 'active') return
     for (const [subject, { dueMs }] of this.#tasks)
       if (this.#ports.scheduler.monotonicMs() >= dueMs) void this.sync(subject)
   }
 
-  /** Runs a round after the one in flight, which could otherwise write older values later. */
-  sync(subject: Subject, promoting: ReadonlySet<string> = new Set()): Promise<LinkProblem[]> {
+  /**
+   * Runs a round after the one in flight, which could otherwise write older values later. `topics` are about to be
+   * promoted (for groups) or created (for ACLs).
+   */
+  sync(subject: Subject, topics: ReadonlySet<string> = new Set()): Promise<LinkProblem[]> {
     const { scheduler, logger } = this.#ports
     const task = this.#tasks.get(subject)!
     task.dueMs = Infinity
     task.last = task.last.then(async () => {
-      const problems = await this.#problemsOf(subject, promoting)
+      const problems = await this.#problemsOf(subject, topics)
       const known = new Set(task.problems.map(({ name }) => name))
       const link = this.link.name
       for (const { name, message } of this.#isClosed ? [] : problems.filter((one) => !known.has(one.name)))
@@ -79,9 +90,7 @@ export class LinkRunner {
           { event: 'link-sync-failed', link, subject },
           `Cluster link ${link} cannot follow the ${subject} of its source${name === null ? '' : ` (${name})`}: ${message}`,
         )
-      // A failover must report the ACLs that differed when the source was last reached.
-      const earlier = problems.some((one) => one.subject === 'source') ? task.problems : []
-      task.problems = [...problems, ...earlier.filter((one) => one.subject === 'acls')]
+      task.problems = problems
       task.dueMs = scheduler.monotonicMs() + INTERVAL_MS
       return problems
     })
@@ -93,24 +102,27 @@ export class LinkRunner {
     this.source.close()
   }
 
-  async #problemsOf(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
+  async #problemsOf(subject: Subject, topics: ReadonlySet<string>): Promise<LinkProblem[]> {
     const reached = await attempt(() => this.source.reachFresh())
     if (!reached.ok) return [{ subject: 'source', name: null, message: reached.error.message }]
-    const result = await attempt(() => this.#round(subject, promoting))
+    const result = await attempt(() => this.#round(subject, topics))
     if (result.ok) return result.value
     const isDenied = result.error instanceof BrokerError && result.error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
     const cause = isDenied ? `the link's principal lacks ${DENIED[subject]}` : result.error.message
     return [{ subject, name: null, message: `Failed to copy the ${subject === 'acls' ? 'ACLs' : subject}: ${cause}` }]
   }
 
-  async #round(subject: Subject, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
+  async #round(subject: Subject, topics: ReadonlySet<string>): Promise<LinkProblem[]> {
     const { link, source } = this
     if (subject === 'topics')
-      return this.#absent.track(() => syncTopics(this.#ports, link, source, () => this.sync('acls')))
-    if (subject === 'groups') return this.groups.run(link, source, promoting)
+      return this.#absent.track(() => syncTopics(this.#ports, link, source, (joining) => this.sync('acls', joining)))
+    if (subject === 'groups') return this.groups.run(link, source, topics)
     if (subject === 'quotas') return syncQuotas(this.#ports, link, source)
     const users = await attempt(() => missingUsersOf(this.#ports, source.client))
     this.#missingUsers = users.ok ? users.value : null
-    return syncAcls(this.#ports, link, source)
+    const result = await attempt(() => syncAcls(this.#ports, link, source, [...topics]))
+    if (!this.#isClosed) await this.#failed.set(result.ok && result.value.length === 0 ? [] : ['acls'])
+    if (!result.ok) throw result.error
+    return result.value
   }
 }

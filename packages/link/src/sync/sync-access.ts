@@ -4,6 +4,7 @@
  */
 import { alterQuotasRequest, ClientError, counted, createAclsRequest, deleteAclsRequest, listed } from '@kavka/client'
 import type { Acl } from '@kavka/client'
+import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach, chunksOf } from '../attempts.ts'
 import { topicsOf, topicsOfOtherSources } from '../link-metadata.ts'
@@ -11,38 +12,36 @@ import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
 import { readAgreed } from '../source/broker-agreement.ts'
-import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
+import { adoptionRule, independentTopics } from './access-scope.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
 import { coversTopic, PromotedAccess } from './promoted-access.ts'
 
-/** `reversing` are the local topics that are about to follow the source. */
+const EMPTIED =
+  'the source lacks a linked topic, so it may have lost its data. Nothing is deleted until you resolve or fail over that topic'
+
+/** The link is about to create or reverse the topics in `joining`. */
 export async function syncAcls(
   ports: LinkPorts,
   link: LinkRecord,
   source: Source,
-  reversing: readonly string[] = [],
+  joining: readonly string[] = [],
 ): Promise<LinkProblem[]> {
   if (!link.copiesAcls) return []
   const theirs = await readAgreed(source, 'ACLs', aclsOf)
   const ours = await aclsOf(ports.local)
   if (theirs === null || (ours === null && theirs.length === 0)) return []
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
-  const topics = topicsOf(ports.image(), link)
-  const promoted = new PromotedAccess(
-    [
-      ...topics.flatMap(({ name, state }) => (state === 'linked' ? [] : [name])),
-      ...unreversedTopics(ports, link, reversing),
-    ],
-    theirs,
-    ours,
-  )
+  const { lost, isIntact } = await lostTopics(ports, link, source, joining)
+  const topics = topicsOf(ports.image(), link).filter(({ name }) => !lost.includes(name))
+  const promoted = new PromotedAccess([...independentTopics(ports.image(), link, joining), ...lost], theirs, ours)
   const ledger = new Ledger<Acl>(ports, link, 'acl')
   const foreign = topicsOfOtherSources(ports.image(), link)
   const { missing, obsolete } = await ledger.compare(
     theirs.filter((acl) => promoted.isFollowed(acl) && !allowsOneOf(acl, foreign)),
     ours,
+    adoptionRule(ports.image(), link),
   )
   const allowed = missing.filter(({ permission }) => permission === 'ALLOW')
   const withheld = promoted.withheld(allowed)
@@ -65,8 +64,7 @@ export async function syncAcls(
     await create(missing.filter(({ permission }) => permission === 'DENY'))
     await create(allowed.filter((acl) => !withheld.includes(acl)))
   })
-  // A reversal has just found the copies of its topics in the source.
-  if (revoked.length > 0 && reversing.length === 0) await checkIntact(ports, link, source)
+  if (obsolete.length > 0 && !isIntact) throw new ClientError(EMPTIED)
   const dropped = await ledger.releaseShared(revoked)
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
   if (!created.ok) throw created.error
@@ -76,22 +74,14 @@ export async function syncAcls(
     ...problemOf(
       withheld,
       (names) =>
-        `These ACLs are not copied, because only the source denies their access to a promoted topic: ${names}. Create the DENY in this cluster too, or create these ACLs yourself`,
+        `These ACLs are not copied, because only the source denies their access to a promoted or stopped topic: ${names}. Create the DENY in this cluster too, or create these ACLs yourself`,
     ),
     ...problemOf(
       outdated,
       (names) =>
-        `The source has deleted these ACLs, but they stay here because they protect a promoted topic: ${names}. Give that topic its own ACLs, and then delete these`,
+        `The source has deleted these ACLs, but they stay here because they protect a promoted or stopped topic: ${names}. Give that topic its own ACLs, and then delete these`,
     ),
   ]
-}
-
-/** The local topics that a reversal has excluded or skipped. Like promoted topics, they keep their own ACLs. */
-function unreversedTopics(ports: LinkPorts, link: LinkRecord, reversing: readonly string[]): string[] {
-  if (!link.isReversed) return []
-  const image = ports.image()
-  const own = new Set([...topicsOf(image, link).map(({ name }) => name), ...reversing])
-  return [...image.topics.byName.keys()].filter((name) => !name.startsWith('__') && !own.has(name))
 }
 
 function allowsOneOf(
@@ -102,7 +92,7 @@ function allowsOneOf(
 }
 
 function problemOf(acls: readonly Acl[], messageOf: (names: string) => string): LinkProblem[] {
-  return acls.length === 0 ? [] : [{ subject: 'acls', name: null, message: messageOf(listed(acls.map(textOf))) }]
+  return acls.length === 0 ? [] : [{ subject: 'acls', name: null, message: messageOf(listed(acls.map(entryText))) }]
 }
 
 export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Source): Promise<LinkProblem[]> {
@@ -112,7 +102,7 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   if (theirs === null) return []
   const ledger = new Ledger<QuotaValue>(ports, link, 'quota')
   const { missing, obsolete } = await ledger.compare(theirs, ours ?? [])
-  if (obsolete.length > 0) await checkIntact(ports, link, source)
+  if (obsolete.length > 0 && !(await lostTopics(ports, link, source)).isIntact) throw new ClientError(EMPTIED)
   const nameOf = ({ entity, key }: QuotaValue): string => JSON.stringify([entity, key])
   const remaining = new Set(theirs.map(nameOf))
   const dropped = (await ledger.releaseShared(obsolete)).filter((one) => !remaining.has(nameOf(one)))
@@ -140,25 +130,32 @@ function logDeletions({ logger }: LinkPorts, { name }: LinkRecord, entries: read
   for (const entry of entries)
     logger.info(
       { link: name, entry },
-      `Cluster link ${name} deleted ${'principal' in entry ? 'ACL' : 'quota'} ${textOf(entry)}, because its source has deleted it`,
+      `Cluster link ${name} deleted ${'principal' in entry ? 'ACL' : 'quota'} ${entryText(entry)}, because its source has deleted it`,
     )
 }
 
-function textOf(entry: Acl | QuotaValue): string {
+export function entryText(entry: Acl | QuotaValue): string {
   return 'principal' in entry
     ? `${entry.principal} ${entry.operation} ${entry.resourceName}`
     : `${entry.key} of ${entry.entity.map(({ name }) => name ?? 'default').join('/')}`
 }
 
-/** A source that has lost its disks can return empty, with the same cluster ID. */
-async function checkIntact(ports: LinkPorts, link: LinkRecord, source: Source): Promise<void> {
-  const linked = topicsOf(ports.image(), link).filter(({ state }) => state === 'linked')
+/**
+ * The linked topics that the source has deleted or recreated. A source that has lost its disks can return empty, with
+ * the same cluster ID. One known topic ID rules that out, and so does a local topic that a reversal has found there.
+ */
+async function lostTopics(ports: LinkPorts, link: LinkRecord, source: Source, joining: readonly string[] = []) {
+  const image = ports.image()
+  const own = topicsOf(image, link)
   const topics = await source.topics('all')
-  const lost = linked.find((topic) => !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId))
-  if (lost !== undefined)
-    throw new ClientError(
-      'the source lacks a linked topic, so it may have lost its data. Nothing is deleted until you resolve or fail over that topic',
-    )
+  const lost = own
+    .filter(({ state }) => state === 'linked')
+    .filter((topic) => !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId))
+  const isIntact =
+    lost.length === 0 ||
+    own.some(({ name, sourceTopicId }) => sourceTopicId !== ZERO_UUID && topics.get(name)?.topicId === sourceTopicId) ||
+    joining.some((name) => image.topics.byName.has(name))
+  return { lost: lost.map(({ name }) => name), isIntact }
 }
 
 /**
@@ -173,10 +170,8 @@ export async function entriesDeletedInSource(
 ) {
   const former = link.copiesAcls || link.copiesQuotas ? await oppositeLinks(ports, client) : []
   const warnings: string[] = []
-  const scope = scopeOf(link)
-  const unreversed = unreversedTopics(ports, link, reversing)
-  // The ACLs of a skipped topic are listed too, so that they are deleted if the link replaces that topic.
-  const excluded = unreversed.filter((name) => !scope.topic(name))
+  // The ACLs of these topics are listed too, so that they are deleted if the link replaces the topic.
+  const unreversed = new PromotedAccess(independentTopics(ports.image(), link, reversing), [], [])
   const adoptions: (() => Promise<void>)[] = []
   for (const [kind, setting, read] of [
     ['acl', 'copiesAcls', aclsOf],
@@ -185,22 +180,19 @@ export async function entriesDeletedInSource(
     const theirs = link[setting] ? await read(client) : null
     if (theirs === null) continue
     const kept = new Set(theirs.map((one) => JSON.stringify(one)))
-    const ours = withoutAclsOf(excluded, (await read(ports.local)) ?? [])
+    const ours = [...((await read(ports.local)) ?? [])]
     const wasCopied = former.some((one) => one[setting])
     // The source can delete a shared entry before the link's first round.
     const adopted = ours.filter((one) => wasCopied || kept.has(JSON.stringify(one)))
     adoptions.push(() => new Ledger(ports, link, kind).add(adopted))
-    const extra = withoutAclsOf(unreversed, ours).filter((one) => !kept.has(JSON.stringify(one)))
+    const extra = ours.filter(
+      (one) => !kept.has(JSON.stringify(one)) && (!('permission' in one) || unreversed.isFollowed(one)),
+    )
     if (extra.length === 0) continue
-    const names = listed(extra.map(textOf))
+    const names = listed(extra.map(entryText))
     warnings.push(
       `The link ${wasCopied ? 'deletes' : 'keeps'} ${counted(extra.length, kind === 'acl' ? 'ACL' : kind)} that only this cluster has: ${names}`,
     )
   }
   return { warnings, adopt: () => Promise.all(adoptions.map((adopt) => adopt())) }
-}
-
-function withoutAclsOf(topics: readonly string[], entries: readonly (Acl | QuotaValue)[]): (Acl | QuotaValue)[] {
-  const access = new PromotedAccess(topics, [], [])
-  return entries.filter((one) => !('permission' in one) || access.isFollowed(one))
 }

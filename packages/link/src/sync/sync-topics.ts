@@ -14,12 +14,13 @@ export async function syncTopics(
   ports: LinkPorts,
   link: LinkRecord,
   source: Source,
-  copyAcls: () => Promise<unknown>,
+  copyAcls: (joining: ReadonlySet<string>) => Promise<unknown>,
 ): Promise<LinkProblem[]> {
   const topics = await surveyTopics(ports, link, source)
   const due = topics.filter((topic) => topic.obstacle === null && !isCurrent(ports.image(), topic))
+  const joining = new Set(due.filter(({ linked }) => linked === null).map(({ name }) => name))
   // A wildcard ACL could otherwise give access to a new topic that the source denies.
-  if (link.copiesAcls && due.some(({ linked }) => linked === null)) await copyAcls()
+  if (link.copiesAcls && joining.size > 0) await copyAcls(joining)
   const results = await attemptEach(due, (topic) => follow(ports, link, source, topic))
   return [
     ...topics,

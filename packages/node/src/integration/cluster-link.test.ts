@@ -93,6 +93,7 @@ test('ACLs and quotas follow the source, except for local ones and those of a pr
     { user: 'ann', credentials: [] },
     { password: 'a long password', mechanisms: ['SCRAM-SHA-512'] },
   )
+  await createTopics(client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
   await createAcls(client, [acl('bob')])
   expect(await alterLink(client, 'create', { name, properties: source.properties() })).toEqual({
     topics: ['payments'],
@@ -137,7 +138,7 @@ test('a DENY that protects a promoted topic stays when the source deletes it', a
   await alterLink(client, 'promote', { name, quietMs: 0, topics: ['hr.payroll'] })
   await deleteAcls(source.client, [denial])
   const { obstacles } = await alterLink(client, 'promote', { name, quietMs: 0, validateOnly: true })
-  expect(obstacles.join()).toContain('protect a promoted topic: User:ann WRITE hr.')
+  expect(obstacles.join()).toContain('protect a promoted or stopped topic: User:ann WRITE hr.')
   expect(await listAcls(client)).toContainEqual(denial)
   await deleteAcls(client, [denial])
   await synchronize(client)
@@ -219,7 +220,7 @@ test('an ACL that is revoked after a failover does not return with the reversal'
   ).rejects.toThrow('latest cutover')
 })
 
-test('a deleted group loses its copied offsets, but a source that lacks a linked topic deletes no ACL', async () => {
+test('a deleted group loses its copied offsets, but a deleted topic keeps its ACLs', async () => {
   const [source, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
   await createTopics(source.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
   await createAcls(source.client, [acl('ann')])
@@ -237,7 +238,7 @@ test('a deleted group loses its copied offsets, but a source that lacks a linked
   const denial: Acl = { ...acl('bob', 'later'), permission: 'DENY' }
   await createAcls(source.client, [denial])
   expect((await alterLink(client, 'promote', { name })).obstacles).toEqual([
-    expect.stringContaining('may have lost its data'),
+    expect.stringContaining('The source no longer has these topics: orders'),
   ])
   expect(new Set(await listAcls(client))).toEqual(new Set([acl('ann'), denial]))
 })

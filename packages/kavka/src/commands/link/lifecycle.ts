@@ -8,7 +8,6 @@ import { objectTable } from '../../output/table.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import type { CommandResult } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 import { definitionFields, scopeFields, withDefinitionOptions } from './link-options.ts'
 import type { DefinitionOptions } from './link-options.ts'
@@ -68,17 +67,24 @@ async function changedFields(
 }
 
 export function addLinkStateCommands(link: Command): void {
-  for (const [action, description] of [
-    ['pause', 'stop copying until the link is resumed; its topics stay read-only'],
-    ['resume', 'continue copying after a pause'],
-  ] as const) {
-    clientCommand(link, `${action} <link>`, description).action((name: string, options: ClientOptions) =>
+  clientCommand(link, 'pause <link>', 'stop copying until the link is resumed; its topics stay read-only').action(
+    (name: string, options: ClientOptions) =>
       runAndPrint(options, async (client) => {
-        await alterLink(client, action, { name })
-        return resultOf(name, `${action}d`)
+        await alterLink(client, 'pause', { name })
+        return resultOf(name, 'paused')
       }),
-    )
-  }
+  )
+  clientCommand(link, 'resume <link>', 'continue copying after a pause').action(
+    (name: string, options: ClientOptions) =>
+      runAndPrint(options, async (client) => {
+        const { problems } = await alterLink(client, 'resume', { name })
+        const { json, text } = resultOf(name, 'resumed')
+        return {
+          json: { ...json, problems },
+          text: paragraphs(text, optionalSection('PROBLEMS', shortList(linkProblemTexts(problems)))),
+        }
+      }),
+  )
   clientCommand(link, 'delete <link>', 'delete a link after a promotion or failover; its topics remain')
     .option('-y, --yes', 'skip the confirmation prompt')
     .action((name: string, options: ClientOptions & ConfirmOptions) =>
@@ -90,6 +96,6 @@ export function addLinkStateCommands(link: Command): void {
     )
 }
 
-function resultOf(link: string, status: string): CommandResult {
+function resultOf(link: string, status: string) {
   return { json: { link, status }, text: objectTable(['LINK', 'STATUS'], [{ link, status }]) }
 }
