@@ -324,8 +324,14 @@ export class ReplicaHosting {
   }
 
   #followOrigin(partition: Partition, log: PartitionLog | null): void {
-    partition.backupOrigin = backupOriginOf(this.#image!, partition.topicId, partition.partition)
-    if (partition.backupOrigin !== null && log !== null) applyBackupOrigin(log, partition.backupOrigin)
+    const { topicId, partition: index } = partition
+    const backup = (partition.backupOrigin = backupOriginOf(this.#image!, topicId, index))
+    const trash = this.#image!.restoredTopics.byId.get(topicId)?.partitions[index]
+    partition.restoredStartOffset = Math.max(
+      trash?.logStartOffset ?? 0,
+      backup?.isLoading === false ? backup.startOffset : 0,
+    )
+    if (backup !== null && log !== null) applyBackupOrigin(log, backup)
   }
 
   /** Marks the old log as stray if the topic was deleted and recreated while this broker was down. */

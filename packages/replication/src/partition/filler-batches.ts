@@ -29,8 +29,13 @@ export function openTransactionsOf(log: PartitionLog): ProducerStateView[] {
 }
 
 /** Empty batches from the log end offset up to `markersOffset`, and then an abort marker for each open transaction. */
-export function gapAndAborts(log: PartitionLog, markersOffset: number, stamp: Stamp): Buffer {
-  const markers = openTransactionsOf(log).map(({ producerId, producerEpoch, coordinatorEpoch }, index) =>
+export function gapAndAborts(
+  log: PartitionLog,
+  markersOffset: number,
+  stamp: Stamp,
+  open = openTransactionsOf(log),
+): Buffer {
+  const markers = open.map(({ producerId, producerEpoch, coordinatorEpoch }, index) =>
     buildEndTransactionMarker({
       ...stamp,
       outcome: 'abort',

@@ -3,7 +3,7 @@ import type { Logger, Scheduler } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
-import type { PartitionLog } from '@kavka/storage'
+import type { PartitionLog, ProducerStateView } from '@kavka/storage'
 import { epochBefore } from '../core/followed-log.ts'
 import type { PartitionTier } from '../tier-port.ts'
 import { gapAndAborts, openTransactionsOf } from './filler-batches.ts'
@@ -13,10 +13,11 @@ interface ElectedReplica {
   readonly log: PartitionLog
   readonly records: { readonly tier: PartitionTier | null }
   readonly linkOrigin: LinkOrigin | null
+  readonly restoredStartOffset: number
 }
 
 export function startLeading(
-  { log, records: { tier }, linkOrigin }: ElectedReplica,
+  { log, records: { tier }, linkOrigin, restoredStartOffset }: ElectedReplica,
   epoch: LeaderEpoch,
   { logger, scheduler }: { readonly logger: Logger; readonly scheduler: Scheduler },
 ): void {
@@ -27,8 +28,28 @@ export function startLeading(
     log.assignEpochStart(epoch)
     if (log.tiering?.lacksProducers === true) tier.loadProducers()
   }
-  if (linkOrigin !== null && log.logEndOffset < linkOrigin.nextOffset)
-    continueAfterCutover(log, epoch, linkOrigin.nextOffset, Math.floor(scheduler.wallMs()), logger)
+  const stamp = { partitionLeaderEpoch: epoch, timestamp: Math.floor(scheduler.wallMs()) }
+  // An unclean election can choose an empty log. The next restart would delete new records below this offset.
+  if (log.logEndOffset < restoredStartOffset) log.appendAsFollower(gapAndAborts(log, restoredStartOffset, stamp), epoch)
+  if (linkOrigin === null) return
+  if (log.logEndOffset < linkOrigin.nextOffset)
+    continueAfterCutover(log, epoch, linkOrigin.nextOffset, stamp.timestamp, logger)
+  else {
+    const orphans = sourceTransactions(log, linkOrigin.nextOffset)
+    if (orphans.length > 0) log.appendAsFollower(gapAndAborts(log, log.logEndOffset, stamp, orphans), epoch)
+  }
+}
+
+/**
+ * The open transactions of a link's source. An earlier leader that continued after the tier did not know them, so it
+ * has not aborted them. One that a local producer with the same ID has continued is left to its coordinator.
+ */
+function sourceTransactions(log: PartitionLog, nextOffset: number): ProducerStateView[] {
+  const find = (): ProducerStateView[] =>
+    openTransactionsOf(log).filter(({ currentTransactionStartOffset }) => currentTransactionStartOffset < nextOffset)
+  if (find().length === 0) return []
+  log.forgetProducersBelow(nextOffset as Offset)
+  return find().filter(({ lastSequence }) => log.logEndOffset === nextOffset || lastSequence < 0)
 }
 
 /**

@@ -17,6 +17,8 @@ export abstract class PartitionStatus {
   readonly name: string
   readonly topicId: Uuid
   backupOrigin: BackupOrigin | null = null
+  /** The log start offset of a completed restore, from the trash or a backup. */
+  restoredStartOffset = 0
   linkOrigin: LinkOrigin | null = null
   readonly #localId: NodeId
   #registration: PartitionRegistration

@@ -1,0 +1,35 @@
+import { silentLogger } from '@kavka/kernel'
+import { buildBatch } from '@kavka/protocol'
+import type { LeaderEpoch, Offset } from '@kavka/protocol'
+import type { PartitionLog } from '@kavka/storage'
+import { LogFixture } from '@kavka/storage/testing'
+import { openTransactionsOf } from './filler-batches.ts'
+import { startLeading } from './leader-start.ts'
+import type { LinkOrigin } from './link-origin.ts'
+
+function elect({ scheduler }: LogFixture, log: PartitionLog, facts: Partial<Parameters<typeof startLeading>[0]>): void {
+  const replica = { log, records: { tier: null }, linkOrigin: null, restoredStartOffset: 0, ...facts }
+  startLeading(replica, 5 as LeaderEpoch, { logger: silentLogger, scheduler })
+}
+
+test('an empty leader of a restored topic gives no record an offset below the restored start', async () => {
+  const fixture = new LogFixture()
+  const log = await fixture.log()
+  elect(fixture, log, { restoredStartOffset: 50 })
+  expect(log.logEndOffset).toBe(50)
+})
+
+test("a leader aborts an open transaction of a link's source, but none with local records", async () => {
+  const fixture = new LogFixture()
+  const log = await fixture.log()
+  const append = (producerId: number, baseSequence = 0): void => {
+    const record = { timestamp: fixture.scheduler.wallMs(), key: null, value: Buffer.alloc(1) }
+    const batch = buildBatch([record], { producerId, producerEpoch: 0, baseSequence, transactional: true })
+    log.appendAsLeader(batch, 0 as LeaderEpoch, 'client')
+  }
+  log.forgetProducersBelow(2 as Offset)
+  for (const producerId of [1, 2, 3]) append(producerId)
+  append(2, 1)
+  elect(fixture, log, { linkOrigin: { nextOffset: 2 } as LinkOrigin })
+  expect(openTransactionsOf(log).map(({ producerId }) => producerId)).toEqual([2, 3])
+})
