@@ -105,8 +105,9 @@ test('a topic that a reversal has excluded loses a revoked ACL when the link cop
     await standby.link('promote')
     await deleteAcls(standby.kafka, [ALLOWANCE])
     await original.link('reverse', { from: standby, excludePattern: 'orders' })
-    expect(await listAcls(original.kafka)).toEqual([ALLOWANCE])
     await deleteTopics(original.kafka, ['orders'])
+    await original.sleep(SYNC_MS)
+    expect(await listAcls(original.kafka)).toEqual([ALLOWANCE])
     await original.link('set', { excludePattern: '' })
     await original.untilCopied(standby, 'orders')
     expect(await listAcls(original.kafka)).toEqual([])
@@ -116,10 +117,36 @@ test('a recreated topic neither opens its old copy nor delays other revocations'
   withCopiedAcl(async (source, target) => {
     await source.fill('logs', 1)
     await target.untilCopied(source, 'logs')
+    await target.link('create', { from: source, name: 'second', topicPattern: 'jobs' })
     await deleteTopics(source.kafka, ['logs'])
     await source.fill('logs', 1)
     await createAcls(source.kafka, [{ ...ALLOWANCE, resourceName: 'logs' }])
     await deleteAcls(source.kafka, [ALLOWANCE])
     await target.sleep(SYNC_MS)
     expect(await listAcls(target.kafka)).toEqual([])
+  }))
+
+test('a second reversed link does not keep a revoked ACL, even while it is paused', () =>
+  withCopiedAcl(async (original, standby) => {
+    await original.fill('logs', 1)
+    await createAcls(original.kafka, [{ ...ALLOWANCE, resourceName: '*' }])
+    await standby.link('promote')
+    for (const name of ['logs', 'orders']) await original.link('reverse', { from: standby, name, topicPattern: name })
+    await original.link('pause', { name: 'logs' })
+    await deleteAcls(standby.kafka, [{}])
+    await original.sleep(SYNC_MS)
+    expect(await listAcls(original.kafka)).toEqual([])
+  }))
+
+test('the copy of a topic that the link no longer sees gets a new DENY, and keeps it', () =>
+  withCopiedAcl(async (source, target) => {
+    const denial: Acl = { ...ALLOWANCE, principal: 'User:*', permission: 'DENY' }
+    await source.fill('logs', 1)
+    await target.untilCopied(source, 'logs')
+    await deleteTopics(source.kafka, ['orders'])
+    await createAcls(source.kafka, [denial])
+    await target.sleep(SYNC_MS)
+    await deleteAcls(source.kafka, [{}])
+    await target.sleep(SYNC_MS)
+    expect(await listAcls(target.kafka)).toEqual([denial])
   }))

@@ -122,3 +122,17 @@ test('ACLs do not change while a broker that is not fenced yet has other ones, a
     },
     SLOW_FENCING,
   ))
+
+test('a new topic waits while the brokers disagree on the ACLs', () =>
+  withThreeBrokers(
+    [2, 3],
+    async (source, target) => {
+      await target.link('pause')
+      await addPayments(source, source.kafka)
+      await createAcls(await isolate(source), [{ ...ALLOWANCE, resourceName: 'payments', permission: 'DENY' }])
+      expect((await target.link('resume')).problems).toContainEqual(expect.objectContaining({ name: 'payments' }))
+      await target.sleep(SYNC_MS)
+      expect(target.hosts.image.topics.byName.has('payments')).toBe(false)
+    },
+    SLOW_FENCING,
+  ))

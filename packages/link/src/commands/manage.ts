@@ -14,7 +14,7 @@ export async function createLink(command: Command): Promise<LinkResults['create'
   const link = await prepareLink(command)
   await storeNewLink(command, link)
   const runner = command.runnerOf(link.linkId)
-  const problems = await Promise.all([runner.sync('topics'), runner.sync('acls'), runner.sync('quotas')])
+  const problems = [await runner.sync('topics'), ...(await Promise.all([runner.sync('acls'), runner.sync('quotas')]))]
   void runner.sync('groups')
   return { topics: topicsOf(command.ports.image(), link).map(({ name }) => name), problems: problems.flat() }
 }

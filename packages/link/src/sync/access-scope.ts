@@ -1,9 +1,15 @@
 /** Finds the local topics whose access a link's source governs, and those that keep their own ACLs. Pure. */
 import type { Acl } from '@kavka/client'
-import type { MetadataImage } from '@kavka/controller'
+import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
-import { topicsOf } from '../link-metadata.ts'
 import { coversTopic } from './promoted-access.ts'
+
+/** The topics that this link, or another one, copies from its source. */
+export function linkedFromSource({ links }: MetadataImage, link: LinkRecord): LinkedTopic[] {
+  return [...links.topics.values()].filter(
+    ({ state, sourceClusterId }) => state === 'linked' && sourceClusterId === link.sourceClusterId,
+  )
+}
 
 /**
  * The topics that are past the cutover of any link, and those that a reversal has excluded or skipped. ACLs refer to
@@ -14,8 +20,10 @@ export function independentTopics(image: MetadataImage, link: LinkRecord, joinin
   const names = new Set(entries.filter(({ state }) => state !== 'discarded').map(({ name }) => name))
   for (const { name, state } of entries) if (state === 'linked') names.delete(name)
   if (link.isReversed) {
-    const own = new Set(topicsOf(image, link).map(({ name }) => name))
-    for (const name of image.topics.byName.keys()) if (!name.startsWith('__') && !own.has(name)) names.add(name)
+    const own = new Set(linkedFromSource(image, link).map(({ name }) => name))
+    const trashed = Array.from(image.trash.values(), ({ topic }) => topic.name)
+    for (const name of [...image.topics.byName.keys(), ...trashed])
+      if (!name.startsWith('__') && !own.has(name)) names.add(name)
   }
   for (const name of joining) names.delete(name)
   return [...names]
@@ -25,11 +33,9 @@ export function independentTopics(image: MetadataImage, link: LinkRecord, joinin
  * An ALLOW that both clusters already have can come from an earlier link, or from the tool that manages both. It
  * follows the source's revocation, unless the applications of other local topics may need it.
  */
-export function adoptionRule({ topics, links }: MetadataImage, link: LinkRecord): (acl: Acl) => boolean {
-  const others = [...topics.byName.values()].filter(({ id, name }) => {
-    const copy = links.topics.get(id)
-    return !name.startsWith('__') && !(copy?.state === 'linked' && copy.sourceClusterId === link.sourceClusterId)
-  })
+export function adoptionRule(image: MetadataImage, link: LinkRecord): (acl: Acl) => boolean {
+  const linked = new Set(linkedFromSource(image, link).map(({ name }) => name))
+  const others = [...image.topics.byName.values()].filter(({ name }) => !name.startsWith('__') && !linked.has(name))
   return (acl) =>
     acl.permission === 'ALLOW' && !others.some(({ name }) => acl.resourceType !== 'TOPIC' || coversTopic(acl, name))
 }

@@ -53,16 +53,20 @@ export class Ledger<Entry> {
     const isMissing = (one: Entry): boolean => !present.has(this.#textOf(one))
     const unlisted = theirs.filter((one) => !this.has(one))
     await this.add(
-      unlisted.filter((one) => isReversed || isMissing(one) || this.#isShared(one) || isAdoptable?.(one) === true),
+      unlisted.filter(
+        (one) => isReversed || isMissing(one) || this.#sharers(one).length > 0 || isAdoptable?.(one) === true,
+      ),
     )
     return { missing: theirs.filter(isMissing), obsolete: this.#except(theirs) }
   }
 
-  /** Leaves shared entries to the other links that list them. Returns the rest, which this link must delete. */
+  /** Leaves entries to the links of other sources that list them. Returns the rest, which this link must delete. */
   async releaseShared(obsolete: readonly Entry[]): Promise<Entry[]> {
-    await this.remove(obsolete.filter((one) => this.#isShared(one)))
+    const isShared = (entry: Entry): boolean =>
+      this.#sharers(entry).some(({ sourceClusterId }) => sourceClusterId !== this.#link.sourceClusterId)
+    await this.remove(obsolete.filter(isShared))
     // Two links can release an entry at the same time.
-    const own = obsolete.filter((one) => !this.#isShared(one))
+    const own = obsolete.filter((one) => !isShared(one))
     await this.add(own.filter((one) => !this.has(one)))
     return own
   }
@@ -98,8 +102,8 @@ export class Ledger<Entry> {
     return this.entries.filter((one) => !texts.has(this.#textOf(one)))
   }
 
-  #isShared(entry: Entry): boolean {
-    return [...this.#ports.image().links.byId.values()].some(
+  #sharers(entry: Entry): LinkRecord[] {
+    return [...this.#ports.image().links.byId.values()].filter(
       (other) =>
         other.linkId !== this.#link.linkId &&
         (other.state !== 'ended' || !succeedsLink(this.#link, other)) &&

@@ -15,8 +15,8 @@ export class PromotedAccess {
   }
 
   /** Operators lock a topic in the source after its promotion. */
-  isFollowed({ resourceType, patternType, resourceName }: Acl): boolean {
-    return !(resourceType === 'TOPIC' && patternType === 'LITERAL' && this.#topics.has(resourceName))
+  isFollowed(acl: Acl): boolean {
+    return !namesOneOf(acl, this.#topics)
   }
 
   /** Returns the new ALLOW entries that the source limits with a DENY that this cluster lacks. */
@@ -49,6 +49,10 @@ export class PromotedAccess {
   #has(acl: Acl): boolean {
     return this.#own.has(JSON.stringify(acl))
   }
+}
+
+export function namesOneOf({ resourceType, patternType, resourceName }: Acl, topics: ReadonlySet<string>): boolean {
+  return resourceType === 'TOPIC' && patternType === 'LITERAL' && topics.has(resourceName)
 }
 
 export function coversTopic({ resourceType, resourceName, patternType }: Acl, topic: string): boolean {

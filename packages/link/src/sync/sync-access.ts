@@ -14,9 +14,9 @@ import type { QuotaValue } from '../source/access-entries.ts'
 import { readAgreed } from '../source/broker-agreement.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
-import { adoptionRule, independentTopics } from './access-scope.ts'
+import { adoptionRule, independentTopics, linkedFromSource } from './access-scope.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
-import { coversTopic, PromotedAccess } from './promoted-access.ts'
+import { coversTopic, namesOneOf, PromotedAccess } from './promoted-access.ts'
 
 const EMPTIED =
   'the source lacks a linked topic, so it may have lost its data. Nothing is deleted until you resolve or fail over that topic'
@@ -34,18 +34,21 @@ export async function syncAcls(
   if (theirs === null || (ours === null && theirs.length === 0)) return []
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
   const { lost, isIntact } = await lostTopics(ports, link, source, joining)
-  const topics = topicsOf(ports.image(), link).filter(({ name }) => !lost.includes(name))
+  const linked = topicsOf(ports.image(), link).flatMap(({ name, state }) => (state === 'linked' ? name : []))
   const promoted = new PromotedAccess([...independentTopics(ports.image(), link, joining), ...lost], theirs, ours)
   const ledger = new Ledger<Acl>(ports, link, 'acl')
   const foreign = topicsOfOtherSources(ports.image(), link)
+  // The copy of a lost topic gets the source's restrictions, but no access that may be meant for a new topic.
+  const isFollowed = (acl: Acl): boolean =>
+    namesOneOf(acl, lost) ? acl.permission === 'DENY' || ledger.has(acl) : promoted.isFollowed(acl)
   const { missing, obsolete } = await ledger.compare(
-    theirs.filter((acl) => promoted.isFollowed(acl) && !allowsOneOf(acl, foreign)),
+    theirs.filter((acl) => isFollowed(acl) && !(acl.permission === 'ALLOW' && namesOneOf(acl, foreign))),
     ours,
     adoptionRule(ports.image(), link),
   )
   const allowed = missing.filter(({ permission }) => permission === 'ALLOW')
   const withheld = promoted.withheld(allowed)
-  const deleted = obsolete.filter((acl) => promoted.isFollowed(acl))
+  const deleted = obsolete.filter(isFollowed)
   const kept = promoted.kept(deleted, ports.config().allowEveryoneIfNoAclFound)
   const revoked = deleted.filter((acl) => !kept.includes(acl))
   const create = async (acls: readonly Acl[]): Promise<void> => {
@@ -65,16 +68,19 @@ export async function syncAcls(
     await create(allowed.filter((acl) => !withheld.includes(acl)))
   })
   if (obsolete.length > 0 && !isIntact) throw new ClientError(EMPTIED)
-  const dropped = await ledger.releaseShared(revoked)
+  // Only this source decides who can use its topics.
+  const own = new Set([...linked, ...joining])
+  const isOwn = (acl: Acl): boolean => acl.permission === 'ALLOW' && namesOneOf(acl, own)
+  const dropped = [...revoked.filter(isOwn), ...(await ledger.releaseShared(revoked.filter((acl) => !isOwn(acl))))]
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
   if (!created.ok) throw created.error
   await remove(dropped.filter(({ permission }) => permission === 'DENY'))
-  const outdated = kept.filter((acl) => topics.some(({ name, state }) => state === 'linked' && coversTopic(acl, name)))
+  const outdated = kept.filter((acl) => linked.some((name) => !lost.has(name) && coversTopic(acl, name)))
   return [
     ...problemOf(
       withheld,
       (names) =>
-        `These ACLs are not copied, because only the source denies their access to a promoted or stopped topic: ${names}. Create the DENY in this cluster too, or create these ACLs yourself`,
+        `These ACLs are not copied, because only the source denies their access to a promoted topic: ${names}. If that DENY only locks the old topic in the source, create these ACLs here yourself. Otherwise create the DENY here too`,
     ),
     ...problemOf(
       outdated,
@@ -82,13 +88,6 @@ export async function syncAcls(
         `The source has deleted these ACLs, but they stay here because they protect a promoted or stopped topic: ${names}. Give that topic its own ACLs, and then delete these`,
     ),
   ]
-}
-
-function allowsOneOf(
-  { permission, resourceType, patternType, resourceName }: Acl,
-  topics: ReadonlySet<string>,
-): boolean {
-  return permission === 'ALLOW' && resourceType === 'TOPIC' && patternType === 'LITERAL' && topics.has(resourceName)
 }
 
 function problemOf(acls: readonly Acl[], messageOf: (names: string) => string): LinkProblem[] {
@@ -141,21 +140,21 @@ export function entryText(entry: Acl | QuotaValue): string {
 }
 
 /**
- * The linked topics that the source has deleted or recreated. A source that has lost its disks can return empty, with
- * the same cluster ID. One known topic ID rules that out, and so does a local topic that a reversal has found there.
+ * The topics of all links that the source has deleted, recreated or hidden. A source that has lost its disks can return
+ * empty, with the same cluster ID. One known topic ID rules that out, and so does a topic that a reversal has found.
  */
 async function lostTopics(ports: LinkPorts, link: LinkRecord, source: Source, joining: readonly string[] = []) {
   const image = ports.image()
   const own = topicsOf(image, link)
   const topics = await source.topics('all')
-  const lost = own
-    .filter(({ state }) => state === 'linked')
-    .filter((topic) => !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId))
+  const lost = linkedFromSource(image, link).filter(
+    (topic) => !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId),
+  )
   const isIntact =
-    lost.length === 0 ||
+    lost.every(({ linkId }) => linkId !== link.linkId) ||
     own.some(({ name, sourceTopicId }) => sourceTopicId !== ZERO_UUID && topics.get(name)?.topicId === sourceTopicId) ||
     joining.some((name) => image.topics.byName.has(name))
-  return { lost: lost.map(({ name }) => name), isIntact }
+  return { lost: new Set(lost.map(({ name }) => name)), isIntact }
 }
 
 /**

@@ -1,11 +1,13 @@
 /** Creates the source's new topics and partitions, and follows their settings. */
-import { listOffsets, OffsetTime } from '@kavka/client'
+import { BrokerError, listOffsets, OffsetTime } from '@kavka/client'
 import { isFollowedSetting, topicOverrides } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
-import { attemptEach } from '../attempts.ts'
+import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { aclsOf } from '../source/access-entries.ts'
+import { readAgreed } from '../source/broker-agreement.ts'
 import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
@@ -20,12 +22,23 @@ export async function syncTopics(
   const due = topics.filter((topic) => topic.obstacle === null && !isCurrent(ports.image(), topic))
   const joining = new Set(due.filter(({ linked }) => linked === null).map(({ name }) => name))
   // A wildcard ACL could otherwise give access to a new topic that the source denies.
-  if (link.copiesAcls && joining.size > 0) await copyAcls(joining)
-  const results = await attemptEach(due, (topic) => follow(ports, link, source, topic))
+  const needsAcls = link.copiesAcls && joining.size > 0
+  const delay = needsAcls ? await staleAclsError(source) : null
+  if (needsAcls && delay === null) await copyAcls(joining)
+  const results = await attemptEach(due, (topic) =>
+    delay !== null && joining.has(topic.name) ? Promise.reject(delay) : follow(ports, link, source, topic),
+  )
   return [
     ...topics,
     ...results.map(([{ name }, result]) => ({ name, obstacle: result.ok ? null : result.error.message })),
   ].flatMap(({ name, obstacle }) => (obstacle === null ? [] : [{ subject: 'topics', name, message: obstacle }]))
+}
+
+/** The ACLs must be as recent as the topics. A source that refuses to list them must not hold back the records. */
+async function staleAclsError(source: Source): Promise<Error | null> {
+  source.agreedDigests.delete('ACLs')
+  const read = await attempt(() => readAgreed(source, 'ACLs', aclsOf))
+  return read.ok || read.error instanceof BrokerError ? null : read.error
 }
 
 function isCurrent(image: MetadataImage, { name, linked, partitions, configs }: SurveyedTopic): boolean {

@@ -220,7 +220,7 @@ test('an ACL that is revoked after a failover does not return with the reversal'
   ).rejects.toThrow('latest cutover')
 })
 
-test('a deleted group loses its copied offsets, but a deleted topic keeps its ACLs', async () => {
+test('a deleted group loses its copied offsets, and a deleted topic does not delay the ACLs', async () => {
   const [source, { client }] = await Promise.all([start(AUTHORIZER), start(AUTHORIZER)])
   await createTopics(source.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
   await createAcls(source.client, [acl('ann')])
@@ -240,7 +240,7 @@ test('a deleted group loses its copied offsets, but a deleted topic keeps its AC
   expect((await alterLink(client, 'promote', { name })).obstacles).toEqual([
     expect.stringContaining('The source no longer has these topics: orders'),
   ])
-  expect(new Set(await listAcls(client))).toEqual(new Set([acl('ann'), denial]))
+  expect(await listAcls(client)).toEqual([denial])
 })
 
 test('a reversal of the source does not reset a group that runs on a second standby', async () => {
