@@ -155,6 +155,8 @@ export class Admin {
     const body = { topics: [{ name, partitions: [{ partitionIndex, offset }] }], timeoutMs }
     const request = { apiKey: ApiKey.DeleteRecords, apiVersion: 2, oldestApiVersion: 0, body }
     const { tierHistory, replication } = this.client.cluster
+    const endings: (() => void)[] = []
+    let hasEnded = false
     const answer = await ask<DeleteRecordsResponse>(this.client, leader, request, timeoutMs + EXTRA_WAIT_MS, {
       arriving: (node) => {
         const view = tierHistory && node.replicas?.partition({ topic: name, partition: partitionIndex })
@@ -162,9 +164,13 @@ export class Admin {
         const topicId = view?.topicId ?? this.client.cluster.image.topics.byName.get(name)?.id
         if (tierHistory === null || topicId === undefined) return
         const truth = replication.truth.of(topicId, name, partitionIndex)
-        tierHistory.deletionRequested(truth, offset < 0 ? truth.committedEnd : Math.min(offset, truth.committedEnd))
+        const end = tierHistory.deletionArrived(truth, offset)
+        if (hasEnded) end()
+        else endings.push(end)
       },
     })
+    hasEnded = true
+    for (const end of endings) end()
     return answer?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NONE
   }
 

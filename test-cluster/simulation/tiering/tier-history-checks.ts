@@ -19,6 +19,7 @@ interface Allowance {
 export class TierHistoryChecks implements TierListener {
   readonly #cluster: Cluster
   readonly #allowances = new Map<PartitionTruth, Allowance>()
+  readonly #deletions = new Set<{ readonly truth: PartitionTruth; readonly offset: number }>()
   readonly #names = new Map<Uuid, string>()
 
   constructor(cluster: Cluster) {
@@ -34,6 +35,15 @@ export class TierHistoryChecks implements TierListener {
   deletionRequested(truth: PartitionTruth, offset: number): void {
     const allowance = this.#allowanceOf(truth)
     allowance.deletedBelow = Math.max(allowance.deletedBelow, offset)
+  }
+
+  /** A request can wait for memory while the high watermark advances. Call the result when it has ended. */
+  deletionArrived(truth: PartitionTruth, offset: number): () => void {
+    const deletion = { truth, offset: offset < 0 ? Infinity : offset }
+    this.#deletions.add(deletion)
+    return () => {
+      if (this.#deletions.delete(deletion)) this.deletionRequested(truth, Math.min(deletion.offset, truth.committedEnd))
+    }
   }
 
   appended(replica: ObservedReplica): void {
@@ -130,7 +140,11 @@ export class TierHistoryChecks implements TierListener {
 
   #allowanceOf(truth: PartitionTruth): Allowance {
     if (!this.#allowances.has(truth)) this.#allowances.set(truth, { deletedBelow: 0, uncommittedBytesMax: 0 })
-    return this.#allowances.get(truth)!
+    const allowance = this.#allowances.get(truth)!
+    for (const one of this.#deletions)
+      if (one.truth === truth)
+        allowance.deletedBelow = Math.max(allowance.deletedBelow, Math.min(one.offset, truth.committedEnd))
+    return allowance
   }
 
   #truthOf({ topicId, topicPartition: { topic, partition } }: ObservedReplica): PartitionTruth {
