@@ -150,3 +150,40 @@ test('the copy of a topic that the link no longer sees gets a new DENY, and keep
     await target.sleep(SYNC_MS)
     expect(await listAcls(target.kafka)).toEqual([denial])
   }))
+
+test('a link without topics deletes no ACL while the source lacks the topics of another link', () =>
+  withCopiedAcl(async (source, target) => {
+    await target.link('create', { from: source, name: 'second', topicPattern: 'jobs' })
+    await createAcls(source.kafka, [{ ...ALLOWANCE, resourceType: 'GROUP' }])
+    await target.sleep(SYNC_MS)
+    await deleteTopics(source.kafka, ['orders'])
+    await deleteAcls(source.kafka, [{}])
+    await target.sleep(SYNC_MS)
+    expect(await listAcls(target.kafka)).toHaveLength(2)
+  }))
+
+describe('with a principal that is no super user in the source', () => {
+  const OPEN = { properties: { ...SECURED.properties, 'allow.everyone.if.no.acl.found': 'true', 'super.users': '' } }
+
+  test('the first ALLOW of a topic locks its copy, although it hides the topic from the link', () =>
+    withTwoClusters({ source: OPEN, target: OPEN }, async (source, target) => {
+      await source.fill('orders', 1)
+      await target.follow(source, 'orders')
+      await createAcls(source.kafka, [ALLOWANCE])
+      await target.sleep(SYNC_MS)
+      expect(await listAcls(target.kafka)).toEqual([ALLOWANCE])
+    }))
+
+  test("a link does not take another link's topic for lost because it cannot describe it", () =>
+    withTwoClusters({ source: OPEN, target: SECURED }, async (source, target) => {
+      await source.fill('orders', 1)
+      await target.follow(source, 'orders', { topicPattern: 'orders' })
+      await target.link('pause')
+      await createAcls(source.kafka, [{ ...ALLOWANCE, patternType: 'PREFIXED', permission: 'DENY' }, ALLOWANCE])
+      await target.link('create', { from: source, name: 'second', topicPattern: 'jobs' })
+      expect(await listAcls(target.kafka)).toHaveLength(1)
+      await deleteAcls(source.kafka, [{ permission: 'DENY' }])
+      await target.sleep(SYNC_MS)
+      expect(await listAcls(target.kafka)).toEqual([])
+    }))
+})

@@ -4,7 +4,6 @@
  */
 import { alterQuotasRequest, ClientError, counted, createAclsRequest, deleteAclsRequest, listed } from '@kavka/client'
 import type { Acl } from '@kavka/client'
-import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach, chunksOf } from '../attempts.ts'
 import { topicsOf, topicsOfOtherSources } from '../link-metadata.ts'
@@ -13,9 +12,9 @@ import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access
 import type { QuotaValue } from '../source/access-entries.ts'
 import { readAgreed } from '../source/broker-agreement.ts'
 import type { Source } from '../source/source.ts'
-import { isRecreated } from '../source/topic-identity.ts'
-import { adoptionRule, independentTopics, linkedFromSource } from './access-scope.ts'
+import { adoptionRule, independentTopics } from './access-scope.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
+import { lostTopics } from './lost-topics.ts'
 import { coversTopic, namesOneOf, PromotedAccess } from './promoted-access.ts'
 
 const EMPTIED =
@@ -33,14 +32,17 @@ export async function syncAcls(
   const ours = await aclsOf(ports.local)
   if (theirs === null || (ours === null && theirs.length === 0)) return []
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
-  const { lost, isIntact } = await lostTopics(ports, link, source, joining)
+  const { lost, unconfirmed, isIntact } = await lostTopics(ports, link, source, joining)
   const linked = topicsOf(ports.image(), link).flatMap(({ name, state }) => (state === 'linked' ? name : []))
   const promoted = new PromotedAccess([...independentTopics(ports.image(), link, joining), ...lost], theirs, ours)
   const ledger = new Ledger<Acl>(ports, link, 'acl')
   const foreign = topicsOfOtherSources(ports.image(), link)
+  const { allowEveryoneIfNoAclFound } = ports.config()
+  const isRestriction = ({ permission, resourceName }: Acl): boolean =>
+    permission === 'DENY' || (allowEveryoneIfNoAclFound && !ours.some((acl) => coversTopic(acl, resourceName)))
   // The copy of a lost topic gets the source's restrictions, but no access that may be meant for a new topic.
   const isFollowed = (acl: Acl): boolean =>
-    namesOneOf(acl, lost) ? acl.permission === 'DENY' || ledger.has(acl) : promoted.isFollowed(acl)
+    namesOneOf(acl, unconfirmed) ? isRestriction(acl) || ledger.has(acl) : promoted.isFollowed(acl)
   const { missing, obsolete } = await ledger.compare(
     theirs.filter((acl) => isFollowed(acl) && !(acl.permission === 'ALLOW' && namesOneOf(acl, foreign))),
     ours,
@@ -49,7 +51,7 @@ export async function syncAcls(
   const allowed = missing.filter(({ permission }) => permission === 'ALLOW')
   const withheld = promoted.withheld(allowed)
   const deleted = obsolete.filter(isFollowed)
-  const kept = promoted.kept(deleted, ports.config().allowEveryoneIfNoAclFound)
+  const kept = promoted.kept(deleted, allowEveryoneIfNoAclFound)
   const revoked = deleted.filter((acl) => !kept.includes(acl))
   const create = async (acls: readonly Acl[]): Promise<void> => {
     const chunks = [...chunksOf(acls, ENTRIES_PER_REQUEST)]
@@ -137,24 +139,6 @@ export function entryText(entry: Acl | QuotaValue): string {
   return 'principal' in entry
     ? `${entry.principal} ${entry.operation} ${entry.resourceName}`
     : `${entry.key} of ${entry.entity.map(({ name }) => name ?? 'default').join('/')}`
-}
-
-/**
- * The topics of all links that the source has deleted, recreated or hidden. A source that has lost its disks can return
- * empty, with the same cluster ID. One known topic ID rules that out, and so does a topic that a reversal has found.
- */
-async function lostTopics(ports: LinkPorts, link: LinkRecord, source: Source, joining: readonly string[] = []) {
-  const image = ports.image()
-  const own = topicsOf(image, link)
-  const topics = await source.topics('all')
-  const lost = linkedFromSource(image, link).filter(
-    (topic) => !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId),
-  )
-  const isIntact =
-    lost.every(({ linkId }) => linkId !== link.linkId) ||
-    own.some(({ name, sourceTopicId }) => sourceTopicId !== ZERO_UUID && topics.get(name)?.topicId === sourceTopicId) ||
-    joining.some((name) => image.topics.byName.has(name))
-  return { lost: new Set(lost.map(({ name }) => name)), isIntact }
 }
 
 /**
