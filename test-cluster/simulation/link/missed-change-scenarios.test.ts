@@ -102,6 +102,24 @@ test('a group skips no new record if an unclean election has lost copied records
     expect(await committed()).toBe(5)
   }))
 
+test('a failover moves an idle group back to the cut, and names an active one that is ahead', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 2)
+    await target.follow(source, 'orders')
+    for (const group of ['idle', 'running']) await target.commit(group, 'orders', 4)
+    await target.heartbeat('running', 0)
+    for (const validateOnly of [true, false]) {
+      const warnings = (await target.link('failover', { validateOnly })).warnings.join('\n')
+      expect(warnings).toMatch(/Group idle .* moves it back to offset 2 of orders-0/)
+      expect(warnings).toMatch(/Group running .* reset it to offset 2 of orders-0/)
+      expect(await target.committed('idle', 'orders')).toBe(validateOnly ? 4 : 2)
+    }
+    await target.produce('orders', 3)
+    await target.commit('idle', 'orders', 5)
+    await target.link('failover')
+    expect(await target.committed('idle', 'orders')).toBe(5)
+  }))
+
 describe('a second standby learns where its records have diverged', () => {
   test.each(['delete', 'compact'])('after two reversals (cleanup.policy=%s)', (policy) =>
     withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {

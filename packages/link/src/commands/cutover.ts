@@ -16,6 +16,7 @@ import { accessWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { movedGroupWarnings, promotionWarnings, truncationWarnings } from './group-warnings.ts'
+import { offsetsBeforeFailover, rewindGroupsAhead } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
 import { awaitAgreement } from './source-agreement.ts'
@@ -84,11 +85,13 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       .filter(({ stopReason }) => stopReason !== '')
       .map(stopText),
   ]
+  const localOffsets = await offsetsBeforeFailover(command, topics)
   const partitions = await release(command, link, topics, 'failed-over')
+  const ahead = await rewindGroupsAhead(command, localOffsets, partitions)
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
   return {
     obstacles: [],
-    warnings: shortened([...unfinished, ...(await accessWarnings(ports, link, topics)), ...warnings]),
+    warnings: shortened([...unfinished, ...(await accessWarnings(ports, link, topics)), ...ahead, ...warnings]),
     partitions,
   }
 }
