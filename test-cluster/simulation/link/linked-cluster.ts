@@ -146,6 +146,13 @@ export class LinkedCluster extends BackedUpCluster {
     return { producerId, producerEpoch }
   }
 
+  /** Node 1 receives the requests of the producer, so it must become the coordinator. */
+  async coordinateOnFirstNode(transactionalId: string): Promise<void> {
+    await this.succeed('FindCoordinator', 3, { key: transactionalId, keyType: 1 })
+    for (const id of this.cluster.nodeIds.slice(1)) await this.hosts.stop(id, 'clean')
+    await this.heal()
+  }
+
   /** Writes one record whose key is the transactional ID. The returned function ends the transaction. */
   async beginTransaction(topic: string, transactionalId: string): Promise<(committed: boolean) => Promise<void>> {
     const producer = { transactionalId, ...(await this.initProducer(transactionalId)) }

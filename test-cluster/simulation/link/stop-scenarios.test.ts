@@ -219,10 +219,7 @@ test.each(['recopy', 'retry'] as const)('a partition that has lost copied record
 /** The source loses the commit marker of a transaction whose records the target has uploaded. */
 function withLostMarker(scenario: Scenario): Promise<void> {
   return withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
-    // Node 1 receives the requests of the producer, so it must become the coordinator.
-    await source.succeed('FindCoordinator', 3, { key: 'spanning', keyType: 1 })
-    for (const id of [2, 3]) await source.hosts.stop(id as NodeId, 'clean')
-    await source.heal()
+    await source.coordinateOnFirstNode('spanning')
     await source.createTopic('orders', {}, [2, 3])
     const end = await source.beginTransaction('orders', 'spanning')
     await source.produce('orders', 9)

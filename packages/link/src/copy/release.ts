@@ -1,6 +1,7 @@
 /** Makes a partition writable after a promotion or failover. A new leader continues from the metadata and its log. */
+import { tierOf } from '@kavka/controller'
 import type { LinkedPartitionRecord } from '@kavka/protocol'
-import { gapAndAborts, openTransactionsOf } from '@kavka/replication'
+import { closingMarkers, gapAndMarkers } from '@kavka/replication'
 import type { LedPartition } from './led-partition.ts'
 
 /**
@@ -19,7 +20,8 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   const { view, position, leaderEpoch, record } = led
   if (view.highWatermark < position) return
   const timestamp = Math.floor(led.ports.calendar.wallMs())
-  const open = openTransactionsOf(view.log)
+  const tier = tierOf(led.ports.image(), record.topicId)?.partitions.get(record.partition) ?? null
+  const markers = closingMarkers(view.log, tier)
   const gapEndOffset = gapEndOf(record, position)
   const markersOffset = Math.max(position, gapEndOffset)
   // A follower can still have further batches from an earlier leader, and must drop them before it leads.
@@ -31,8 +33,9 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
     gapEndOffset,
     failoverStartOffset: led.topic.state === 'failed-over' ? view.records.startOffset : 0,
   }
-  if (open.length === 0 && markersOffset === position) return void (await led.update({ ...cut, nextOffset: position }))
+  if (markers.length === 0 && markersOffset === position)
+    return void (await led.update({ ...cut, nextOffset: position }))
   // A reversal must know where the source's records end, so the cut is stored before any other batch.
   if (cut.cutOffset !== record.cutOffset && !(await led.update(cut))) return
-  view.appendCopied(gapAndAborts(view.log, markersOffset, { partitionLeaderEpoch: leaderEpoch, timestamp }))
+  view.appendCopied(gapAndMarkers(view.log, markersOffset, { partitionLeaderEpoch: leaderEpoch, timestamp }, markers))
 }

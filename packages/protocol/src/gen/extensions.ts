@@ -45,7 +45,7 @@
 //   schema/extensions/update-restore-response.kschema
 //   schema/extensions/update-trash-request.kschema
 //   schema/extensions/update-trash-response.kschema
-import { NO_BYTES, ZERO_UUID, defineCodec } from '../wire/generated-code.ts'
+import { NO_BYTES, NO_UNKNOWN_TAGS, ZERO_UUID, defineCodec } from '../wire/generated-code.ts'
 import type { Encodable, MessageCodec, Reader, UnknownTag, Uuid, Writer } from '../wire/generated-code.ts'
 
 export interface AlterLinkRequest {
@@ -1901,6 +1901,15 @@ export interface CommitTierRequest {
   readonly manifestAttempt: string
   readonly sizeBytes: number
   readonly maxTimestampMs: number
+  readonly spanningTransactions: readonly CommitTierRequestSpanningTransaction[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CommitTierRequestSpanningTransaction {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly firstOffset: number
+  readonly isAborted: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1923,10 +1932,11 @@ export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCod
         manifestAttempt: '',
         sizeBytes: 0,
         maxTimestampMs: 0,
+        spanningTransactions: [],
       }
     }
 
-    function readCommitTierRequest(r: Reader, _v: number): CommitTierRequest {
+    function readCommitTierRequest(r: Reader, v: number): CommitTierRequest {
       const brokerId: number = r.int32()
       const tierId: Uuid = r.uuid()
       const partition: number = r.int32()
@@ -1938,7 +1948,20 @@ export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCod
       const manifestAttempt: string = r.compactString()
       const sizeBytes: number = r.int64()
       const maxTimestampMs: number = r.float64()
-      const unknownTags = r.unknownTags()
+      let spanningTransactions: readonly CommitTierRequestSpanningTransaction[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            spanningTransactions = readCommitTierRequestSpanningTransactionList(r, v, r.compactArrayCount(20))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           brokerId,
@@ -1952,6 +1975,7 @@ export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCod
           manifestAttempt,
           sizeBytes,
           maxTimestampMs,
+          spanningTransactions,
           unknownTags,
         }
       }
@@ -1967,10 +1991,11 @@ export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCod
         manifestAttempt,
         sizeBytes,
         maxTimestampMs,
+        spanningTransactions,
       }
     }
 
-    function writeCommitTierRequest(w: Writer, x: Encodable<CommitTierRequest>, _v: number): void {
+    function writeCommitTierRequest(w: Writer, x: Encodable<CommitTierRequest>, v: number): void {
       const brokerId = x.brokerId ?? 0
       w.int32(brokerId)
       const tierId = x.tierId ?? ZERO_UUID
@@ -1993,7 +2018,54 @@ export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCod
       w.int64(sizeBytes)
       const maxTimestampMs = x.maxTimestampMs ?? 0
       w.float64(maxTimestampMs)
+      const spanningTransactions = x.spanningTransactions ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (spanningTransactions.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (spanningTransactions.length !== 0) {
+        const start = w.beginTag(0)
+        w.unsignedVarint(spanningTransactions.length + 1)
+        writeCommitTierRequestSpanningTransactionList(w, spanningTransactions, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readCommitTierRequestSpanningTransaction(r: Reader, _v: number): CommitTierRequestSpanningTransaction {
+      const producerId: number = r.int64()
+      const producerEpoch: number = r.int16()
+      const firstOffset: number = r.int64()
+      const isAborted: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { producerId, producerEpoch, firstOffset, isAborted, unknownTags }
+      }
+      return { producerId, producerEpoch, firstOffset, isAborted }
+    }
+
+    function readCommitTierRequestSpanningTransactionList(r: Reader, v: number, count: number): CommitTierRequestSpanningTransaction[] {
+      const list: CommitTierRequestSpanningTransaction[] = []
+      for (let i = 0; i < count; i++) list.push(readCommitTierRequestSpanningTransaction(r, v))
+      return list
+    }
+
+    function writeCommitTierRequestSpanningTransaction(w: Writer, x: Encodable<CommitTierRequestSpanningTransaction>, _v: number): void {
+      const producerId = x.producerId ?? 0
+      w.int64(producerId)
+      const producerEpoch = x.producerEpoch ?? 0
+      w.int16(producerEpoch)
+      const firstOffset = x.firstOffset ?? 0
+      w.int64(firstOffset)
+      const isAborted = x.isAborted ?? false
+      w.bool(isAborted)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCommitTierRequestSpanningTransactionList(w: Writer, list: readonly Encodable<CommitTierRequestSpanningTransaction>[], v: number): void {
+      for (const item of list) writeCommitTierRequestSpanningTransaction(w, item, v)
     }
 
     return { read: readCommitTierRequest, write: writeCommitTierRequest, defaults: defaultCommitTierRequest }

@@ -3259,6 +3259,15 @@ export interface TierPartitionRecord {
   readonly maxTimestampMs: number
   readonly manifestVersion: number
   readonly manifestAttempt: string
+  readonly spanningTransactions: readonly TierPartitionRecordSpanningTransaction[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface TierPartitionRecordSpanningTransaction {
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly firstOffset: number
+  readonly isAborted: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -3279,10 +3288,11 @@ export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defin
         maxTimestampMs: 0,
         manifestVersion: 0,
         manifestAttempt: '',
+        spanningTransactions: [],
       }
     }
 
-    function readTierPartitionRecord(r: Reader, _v: number): TierPartitionRecord {
+    function readTierPartitionRecord(r: Reader, v: number): TierPartitionRecord {
       const tierId: Uuid = r.uuid()
       const partition: number = r.int32()
       const startOffset: number = r.int64()
@@ -3292,7 +3302,20 @@ export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defin
       const maxTimestampMs: number = r.float64()
       const manifestVersion: number = r.int64()
       const manifestAttempt: string = r.compactString()
-      const unknownTags = r.unknownTags()
+      let spanningTransactions: readonly TierPartitionRecordSpanningTransaction[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            spanningTransactions = readTierPartitionRecordSpanningTransactionList(r, v, r.compactArrayCount(20))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           tierId,
@@ -3304,6 +3327,7 @@ export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defin
           maxTimestampMs,
           manifestVersion,
           manifestAttempt,
+          spanningTransactions,
           unknownTags,
         }
       }
@@ -3317,10 +3341,11 @@ export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defin
         maxTimestampMs,
         manifestVersion,
         manifestAttempt,
+        spanningTransactions,
       }
     }
 
-    function writeTierPartitionRecord(w: Writer, x: Encodable<TierPartitionRecord>, _v: number): void {
+    function writeTierPartitionRecord(w: Writer, x: Encodable<TierPartitionRecord>, v: number): void {
       const tierId = x.tierId ?? ZERO_UUID
       w.uuid(tierId)
       const partition = x.partition ?? 0
@@ -3339,7 +3364,54 @@ export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defin
       w.int64(manifestVersion)
       const manifestAttempt = x.manifestAttempt ?? ''
       w.compactString(manifestAttempt)
+      const spanningTransactions = x.spanningTransactions ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (spanningTransactions.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (spanningTransactions.length !== 0) {
+        const start = w.beginTag(0)
+        w.unsignedVarint(spanningTransactions.length + 1)
+        writeTierPartitionRecordSpanningTransactionList(w, spanningTransactions, v)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readTierPartitionRecordSpanningTransaction(r: Reader, _v: number): TierPartitionRecordSpanningTransaction {
+      const producerId: number = r.int64()
+      const producerEpoch: number = r.int16()
+      const firstOffset: number = r.int64()
+      const isAborted: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { producerId, producerEpoch, firstOffset, isAborted, unknownTags }
+      }
+      return { producerId, producerEpoch, firstOffset, isAborted }
+    }
+
+    function readTierPartitionRecordSpanningTransactionList(r: Reader, v: number, count: number): TierPartitionRecordSpanningTransaction[] {
+      const list: TierPartitionRecordSpanningTransaction[] = []
+      for (let i = 0; i < count; i++) list.push(readTierPartitionRecordSpanningTransaction(r, v))
+      return list
+    }
+
+    function writeTierPartitionRecordSpanningTransaction(w: Writer, x: Encodable<TierPartitionRecordSpanningTransaction>, _v: number): void {
+      const producerId = x.producerId ?? 0
+      w.int64(producerId)
+      const producerEpoch = x.producerEpoch ?? 0
+      w.int16(producerEpoch)
+      const firstOffset = x.firstOffset ?? 0
+      w.int64(firstOffset)
+      const isAborted = x.isAborted ?? false
+      w.bool(isAborted)
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeTierPartitionRecordSpanningTransactionList(w: Writer, list: readonly Encodable<TierPartitionRecordSpanningTransaction>[], v: number): void {
+      for (const item of list) writeTierPartitionRecordSpanningTransaction(w, item, v)
     }
 
     return { read: readTierPartitionRecord, write: writeTierPartitionRecord, defaults: defaultTierPartitionRecord }

@@ -1,10 +1,15 @@
 /** Batches that a leader appends in place of records and transaction markers that it lacks. */
+import type { TierPartition } from '@kavka/controller'
 import { buildBatch, buildEndTransactionMarker } from '@kavka/protocol'
 import type { PartitionLog, ProducerStateView } from '@kavka/storage'
 
 interface Stamp {
   readonly partitionLeaderEpoch: number
   readonly timestamp: number
+}
+
+export interface Marker extends Pick<ProducerStateView, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'> {
+  readonly outcome: 'commit' | 'abort'
 }
 
 /** The offset delta of a batch is a 32-bit integer. */
@@ -28,22 +33,49 @@ export function openTransactionsOf(log: PartitionLog): ProducerStateView[] {
   return log.activeProducers.filter(({ currentTransactionStartOffset }) => currentTransactionStartOffset >= 0)
 }
 
-/** Empty batches from the log end offset up to `markersOffset`, and then an abort marker for each open transaction. */
-export function gapAndAborts(
+/**
+ * The markers that an unclean election has lost, of transactions that have uploaded records. The bucket serves those
+ * records with the original outcome, so a replica or cluster link that has them must get the same one.
+ */
+function lostMarkers(log: PartitionLog, tier: TierPartition | null): Marker[] {
+  if (tier === null || tier.spanningTransactions.length === 0) return []
+  const open = new Map(openTransactionsOf(log).map((one) => [one.producerId, one]))
+  return tier.spanningTransactions.flatMap(({ producerId, producerEpoch, firstOffset, isAborted }) => {
+    const known = open.get(producerId)
+    const isLost = log.logEndOffset === tier.endOffset || known?.currentTransactionStartOffset === firstOffset
+    return isLost
+      ? { producerId, producerEpoch, coordinatorEpoch: 0, ...known, outcome: isAborted ? 'abort' : 'commit' }
+      : []
+  })
+}
+
+/** The lost markers, and an abort marker for each other transaction in `open`. */
+export function closingMarkers(
+  log: PartitionLog,
+  tier: TierPartition | null,
+  open = openTransactionsOf(log),
+): Marker[] {
+  const markers = new Map<number, Marker>(open.map((one) => [one.producerId, { ...one, outcome: 'abort' }]))
+  for (const marker of lostMarkers(log, tier)) markers.set(marker.producerId, marker)
+  return [...markers.values()]
+}
+
+/** Empty batches from the log end offset up to `markersOffset`, and then the markers. */
+export function gapAndMarkers(
   log: PartitionLog,
   markersOffset: number,
   stamp: Stamp,
-  open = openTransactionsOf(log),
+  markers: readonly Marker[],
 ): Buffer {
-  const markers = open.map(({ producerId, producerEpoch, coordinatorEpoch }, index) =>
+  const batches = markers.map(({ producerId, producerEpoch, coordinatorEpoch, outcome }, index) =>
     buildEndTransactionMarker({
       ...stamp,
-      outcome: 'abort',
+      outcome,
       baseOffset: markersOffset + index,
       producerId,
       producerEpoch,
       coordinatorEpoch: Math.max(0, coordinatorEpoch),
     }),
   )
-  return Buffer.concat([...emptyBatches(log.logEndOffset, markersOffset, { ...stamp, timestamp: -1 }), ...markers])
+  return Buffer.concat([...emptyBatches(log.logEndOffset, markersOffset, { ...stamp, timestamp: -1 }), ...batches])
 }

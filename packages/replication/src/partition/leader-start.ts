@@ -6,7 +6,8 @@ import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { PartitionLog, ProducerStateView } from '@kavka/storage'
 import { epochBefore } from '../core/followed-log.ts'
 import type { PartitionTier } from '../tier-port.ts'
-import { gapAndAborts, openTransactionsOf } from './filler-batches.ts'
+import { closingMarkers, gapAndMarkers, openTransactionsOf } from './filler-batches.ts'
+import type { Marker } from './filler-batches.ts'
 import type { LinkOrigin } from './link-origin.ts'
 
 interface ElectedReplica {
@@ -30,19 +31,21 @@ export function startLeading(
   }
   const stamp = { partitionLeaderEpoch: epoch, timestamp: Math.floor(scheduler.wallMs()) }
   // An unclean election can choose an empty log. The next restart would delete new records below this offset.
-  if (log.logEndOffset < restoredStartOffset) log.appendAsFollower(gapAndAborts(log, restoredStartOffset, stamp), epoch)
-  if (linkOrigin === null) return
-  if (log.logEndOffset < linkOrigin.nextOffset)
-    continueAfterCutover(log, epoch, linkOrigin.nextOffset, stamp.timestamp, logger)
-  else {
-    const orphans = sourceTransactions(log, linkOrigin.nextOffset)
-    if (orphans.length > 0) log.appendAsFollower(gapAndAborts(log, log.logEndOffset, stamp, orphans), epoch)
-  }
+  if (log.logEndOffset < restoredStartOffset)
+    log.appendAsFollower(gapAndMarkers(log, restoredStartOffset, stamp, closingMarkers(log, null)), epoch)
+  // The link copies missing markers, or writes them at the cutover.
+  if (linkOrigin?.readOnlyReason != null) return
+  const nextOffset = linkOrigin?.nextOffset ?? -1
+  const tierState = tier?.state ?? null
+  if (log.logEndOffset < nextOffset)
+    return continueAfterCutover(log, stamp, nextOffset, closingMarkers(log, tierState), logger)
+  const markers = closingMarkers(log, tierState, linkOrigin === null ? [] : sourceTransactions(log, nextOffset))
+  if (markers.length > 0) log.appendAsFollower(gapAndMarkers(log, log.logEndOffset, stamp, markers), epoch)
 }
 
 /**
- * The open transactions of a link's source. An earlier leader that continued after the tier did not know them, so it
- * has not aborted them. One that a local producer with the same ID has continued is left to its coordinator.
+ * The open transactions of a link's source. An earlier leader that continued after the tier may not have known
+ * them. One that a local producer with the same ID has continued is left to its coordinator.
  */
 function sourceTransactions(log: PartitionLog, nextOffset: number): ProducerStateView[] {
   const find = (): ProducerStateView[] =>
@@ -58,22 +61,19 @@ function sourceTransactions(log: PartitionLog, nextOffset: number): ProducerStat
  */
 function continueAfterCutover(
   log: PartitionLog,
-  epoch: LeaderEpoch,
+  stamp: { readonly partitionLeaderEpoch: LeaderEpoch; readonly timestamp: number },
   nextOffset: number,
-  timestamp: number,
+  markers: readonly Marker[],
   logger: Logger,
 ): void {
   const { logEndOffset } = log
-  const aborted = openTransactionsOf(log).length
-  const batches = gapAndAborts(log, Math.max(logEndOffset, nextOffset - aborted), {
-    partitionLeaderEpoch: epoch,
-    timestamp,
-  })
-  if (log.appendAsFollower(batches, epoch).kind !== 'appended') return
+  const aborted = markers.filter(({ outcome }) => outcome === 'abort').length
+  const batches = gapAndMarkers(log, Math.max(logEndOffset, nextOffset - markers.length), stamp, markers)
+  if (log.appendAsFollower(batches, stamp.partitionLeaderEpoch).kind !== 'appended') return
   const partition = topicPartitionName(log.topicPartition)
   logger.warn(
     { event: 'leader-behind-cutover', partition, logEndOffset, nextOffset, aborted },
-    `The new leader of partition ${partition} lacks offsets ${logEndOffset} to ${nextOffset - 1}, which a cluster link had copied. It has aborted the transactions that end among them, and new records get higher offsets`,
+    `The new leader of partition ${partition} lacks offsets ${logEndOffset} to ${nextOffset - 1}, which a cluster link had copied. It has aborted the transactions that end among them and have no uploaded records. New records get higher offsets`,
   )
 }
 

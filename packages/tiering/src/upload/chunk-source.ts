@@ -10,6 +10,8 @@ import { chunkName, ChunkSuffix } from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
 import { maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
 import type { AbortedContent, Block, Chunk } from '../manifest/manifest.ts'
+import { spanningAfter } from './spanning-transactions.ts'
+import type { SpanningTransactions } from './spanning-transactions.ts'
 
 /** One request uploads a chunk, so no multipart upload can be left unfinished. */
 export const CHUNK_BYTES = 16 * 2 ** 20
@@ -38,7 +40,8 @@ export async function readChunk(
   log: PartitionLog,
   range: ChunkRange,
   options: ChunkOptions,
-): Promise<Result<ChunkUpload, string>> {
+  spanning: SpanningTransactions = [],
+): Promise<Result<ChunkUpload & { readonly spanningTransactions: SpanningTransactions }, string>> {
   const read = await readRecords(log, range, { ...options, source: 'files' })
   if (!read.ok) return read
   const { name, endOffset } = read.value.chunk
@@ -56,6 +59,7 @@ export async function readChunk(
   return success({
     chunk: { ...read.value.chunk, hasCheckpoint, hasAborted: ranges.length > 0, producersCrc32c },
     objects,
+    spanningTransactions: spanningAfter(spanning, objects.get(name + ChunkSuffix.records) ?? [], ranges),
   })
 }
 

@@ -23,6 +23,7 @@ const NO_CHANGE = {
   manifestAttempt: '',
   sizeBytes: 0,
   maxTimestampMs: -1,
+  spanningTransactions: [],
 }
 
 interface CommitPorts {

@@ -274,7 +274,7 @@ export class TierLeader {
     const expired = this.#dependencies.isInheriting() ? IDLE : await draft.expire(expiry, stored.readPage)
     if (!expired.ok) return expired
     const wasContested = this.#isContested
-    const uploaded = isRestoreMark ? success({}) : await this.#uploadChunks(draft, attempt, tier.endOffset)
+    const uploaded = isRestoreMark ? success({}) : await this.#uploadChunks(draft, attempt, tier)
     if (!uploaded.ok) return uploaded
     // The manifest records DeleteRecords too, or a restore of older metadata would bring the records back.
     const hasNewStart = nodes.length > 0 && tier.startOffset > logStartOffset
@@ -303,26 +303,30 @@ export class TierLeader {
   }
 
   /** Only records below the last stable offset are uploaded, so each chunk knows the outcome of its transactions. */
-  async #uploadChunks(draft: ManifestDraft, attempt: Attempt, from: number): Promise<Result<TierChange, StepError>> {
+  async #uploadChunks(
+    draft: ManifestDraft,
+    attempt: Attempt,
+    tier: TierPartition,
+  ): Promise<Result<TierChange, StepError>> {
     const { view, uploads, config, clock, isLeading } = this.#dependencies
     const { log } = view
     let change: TierChange = {}
     for (let count = 0; count < this.#chunksMax && isLeading() && !config().remoteLogCopyDisable; count++) {
-      const startOffset = change.endOffset ?? from
+      const { endOffset: startOffset, spanningTransactions: spanning } = { ...tier, ...change }
       const [segment] = segmentsToUpload(log.tiering!.segments(), startOffset)
       if (segment === undefined || segment.endOffset > log.lastStableOffset) break
       const range = { startOffset, endOffset: segment.endOffset }
-      const read = await readChunk(log, range, { attempt, nowMs: clock.wallMs() })
+      const read = await readChunk(log, range, { attempt, nowMs: clock.wallMs() }, spanning)
       // DeleteRecords has removed the records, so the next step starts after them.
       if (!isLeading() || startOffset < log.logStartOffset) break
       if (!read.ok) return failure({ kind: 'local', message: read.error })
-      const { chunk, objects } = read.value
+      const { chunk, objects, spanningTransactions } = read.value
       const lastEpoch = epochBefore(log, chunk.endOffset) ?? -1
       await uploads.throttle(chunk.sizeBytes)
       const written = await this.#put(objects)
       if (!written.ok) return written
       draft.add(chunk)
-      change = { endOffset: chunk.endOffset, lastEpoch }
+      change = { endOffset: chunk.endOffset, lastEpoch, spanningTransactions }
     }
     return success(change)
   }

@@ -118,7 +118,19 @@ function topicRecords(
 /** The new tier continues the manifests of the point, and ends where the local log starts. */
 function tierRecords(tierId: Uuid, topicId: Uuid, { partitions }: StartRestoreRequestTopic): MetadataRecord[] {
   const states = partitions.flatMap(({ tier, startOffset: endOffset }, partition) =>
-    tier === null ? [] : [{ ...tier, kind: 'tier-partition', tierId, partition, endOffset, lastEpoch: -1 } as const],
+    tier === null
+      ? []
+      : [
+          {
+            ...tier,
+            kind: 'tier-partition',
+            tierId,
+            partition,
+            endOffset,
+            lastEpoch: -1,
+            spanningTransactions: [],
+          } as const,
+        ],
   )
   return [tierRecord({ id: tierId, topicId }, 'active'), ...states]
 }

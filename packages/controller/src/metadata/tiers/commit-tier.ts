@@ -17,6 +17,7 @@ const NOTHING_UPLOADED = {
   maxTimestampMs: -1,
   manifestVersion: 0,
   manifestAttempt: '',
+  spanningTransactions: [],
 }
 
 /**
@@ -40,7 +41,8 @@ export function decideCommitTier({ image }: DecisionContext, request: CommitTier
 function changed(before: TierPartition, request: CommitTierRequest): TierPartition {
   const startOffset = Math.max(before.startOffset, request.startOffset)
   const endOffset = Math.max(before.endOffset, request.endOffset, startOffset)
-  const lastEpoch = [before, request].find((one) => one.endOffset === endOffset)?.lastEpoch ?? -1
+  const { lastEpoch, spanningTransactions } =
+    [before, request].find((one) => one.endOffset === endOffset) ?? NOTHING_UPLOADED
   const { manifestVersion, manifestAttempt, sizeBytes, maxTimestampMs } = request.manifestVersion < 0 ? before : request
   const { tierId, partition } = before
   return {
@@ -53,6 +55,7 @@ function changed(before: TierPartition, request: CommitTierRequest): TierPartiti
     maxTimestampMs,
     manifestVersion,
     manifestAttempt,
+    spanningTransactions,
   }
 }
 

@@ -47,7 +47,14 @@ class TierCluster extends TestCluster {
   }
 
   commitTier(brokerId: number, change: Partial<CommitTierRequest>): string {
-    const unchanged = { startOffset: 0, endOffset: 0, lastEpoch: -1, sizeBytes: 0, maxTimestampMs: -1 }
+    const unchanged = {
+      startOffset: 0,
+      endOffset: 0,
+      lastEpoch: -1,
+      sizeBytes: 0,
+      maxTimestampMs: -1,
+      spanningTransactions: [],
+    }
     const ids = { tierId: this.tier?.id, partition: 0, leaderEpoch: this.partition('orders').leaderEpoch }
     return this.send(ApiKey.CommitTier, { brokerId, ...ids, ...unchanged, manifestVersion: -1, ...change })
   }
