@@ -6,6 +6,7 @@ import type { LinkedCluster } from './linked-cluster.ts'
 
 const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
 const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:ann', host: '*', operation: 'READ', permission: 'ALLOW' }
+const DENIAL: Acl = { ...ALLOWANCE, permission: 'DENY' }
 
 function withCopiedAcl(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>): Promise<void> {
   return withTwoClusters({ source: SECURED, target: SECURED }, async (source, target) => {
@@ -159,6 +160,8 @@ test('a link without topics deletes no ACL while the source lacks the topics of 
     await deleteTopics(source.kafka, ['orders'])
     await deleteAcls(source.kafka, [{}])
     await target.sleep(SYNC_MS)
+    await target.link('failover')
+    await target.sleep(SYNC_MS)
     expect(await listAcls(target.kafka)).toHaveLength(2)
   }))
 
@@ -174,16 +177,30 @@ describe('with a principal that is no super user in the source', () => {
       expect(await listAcls(target.kafka)).toEqual([ALLOWANCE])
     }))
 
-  test("a link does not take another link's topic for lost because it cannot describe it", () =>
+  test("a link keeps the DENY of another link's topic that it cannot describe", () =>
     withTwoClusters({ source: OPEN, target: SECURED }, async (source, target) => {
       await source.fill('orders', 1)
       await target.follow(source, 'orders', { topicPattern: 'orders' })
       await target.link('pause')
-      await createAcls(source.kafka, [{ ...ALLOWANCE, patternType: 'PREFIXED', permission: 'DENY' }, ALLOWANCE])
+      await createAcls(source.kafka, [DENIAL, ALLOWANCE, { ...DENIAL, resourceType: 'GROUP' }])
       await target.link('create', { from: source, name: 'second', topicPattern: 'jobs' })
-      expect(await listAcls(target.kafka)).toHaveLength(1)
+      expect(await listAcls(target.kafka)).toHaveLength(2)
       await deleteAcls(source.kafka, [{ permission: 'DENY' }])
       await target.sleep(SYNC_MS)
-      expect(await listAcls(target.kafka)).toEqual([])
+      expect(await listAcls(target.kafka)).toEqual([DENIAL])
     }))
 })
+
+test('a copy in the trash keeps its DENY until the link copies that name again', () =>
+  withCopiedAcl(async (source, target) => {
+    await createAcls(source.kafka, [DENIAL])
+    await deleteTopics(source.kafka, ['orders'])
+    await target.untilStopped('orders')
+    await deleteAcls(source.kafka, [{}])
+    await target.link('resolve', { choice: 'recopy' })
+    await target.sleep(SYNC_MS)
+    expect(await listAcls(target.kafka)).toEqual([DENIAL])
+    await source.fill('orders', 1)
+    await target.untilCopied(source, 'orders')
+    expect(await listAcls(target.kafka)).toEqual([])
+  }))

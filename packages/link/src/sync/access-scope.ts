@@ -5,7 +5,7 @@ import type { LinkRecord } from '@kavka/protocol'
 import { coversTopic } from './promoted-access.ts'
 
 /** The topics that this link, or another one, copies from its source. */
-export function linkedFromSource({ links }: MetadataImage, link: LinkRecord): LinkedTopic[] {
+function linkedFromSource({ links }: MetadataImage, link: LinkRecord): LinkedTopic[] {
   return [...links.topics.values()].filter(
     ({ state, sourceClusterId }) => state === 'linked' && sourceClusterId === link.sourceClusterId,
   )

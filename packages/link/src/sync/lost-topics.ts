@@ -1,16 +1,14 @@
 /** Finds the linked topics, of all links from one source, that the source has deleted, recreated or hidden. */
+import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
-import { partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
-import { linkedFromSource } from './access-scope.ts'
 
 interface LostTopics {
+  /** It includes other links' topics that this link cannot describe, and the copies that `recopy` has dropped. */
   readonly lost: ReadonlySet<string>
-  /** The lost topics, and the topics of other links that this link's principal cannot describe. */
-  readonly unconfirmed: ReadonlySet<string>
   /**
    * A source that has lost its disks can return empty, with the same cluster ID. One known topic ID rules that out, and
    * so does a topic that a reversal has found.
@@ -25,22 +23,27 @@ export async function lostTopics(
   joining: readonly string[] = [],
 ): Promise<LostTopics> {
   const image = ports.image()
-  const linked = linkedFromSource(image, link)
+  const entries = [...image.links.topics.values()]
+  const known = entries.filter(({ sourceClusterId }) => sourceClusterId === link.sourceClusterId)
   const topics = await source.topics('all')
-  const unconfirmed = linked.filter(
-    (topic) => !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId),
-  )
-  const others = unconfirmed.filter(
-    (topic) => topic.linkId !== link.linkId && partitionsOf(topic).every(({ stopReason }) => stopReason === ''),
-  )
-  const byName = others.length === 0 ? null : await source.topics(others.map(({ name }) => name))
-  const lost = unconfirmed.filter(({ name }) => byName?.get(name)?.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-  const hasKnownTopic = [...linked, ...topicsOf(image, link)].some(
-    ({ name, sourceTopicId }) => sourceTopicId !== ZERO_UUID && topics.get(name)?.topicId === sourceTopicId,
-  )
-  return {
-    lost: new Set(lost.map(({ name }) => name)),
-    unconfirmed: new Set(unconfirmed.map(({ name }) => name)),
-    isIntact: lost.length === 0 || hasKnownTopic || joining.some((name) => image.topics.byName.has(name)),
-  }
+  const isMissing = (topic: LinkedTopic): boolean =>
+    !topics.has(topic.name) || isRecreated(topic, topics.get(topic.name)!.topicId)
+  const linked = known.filter(({ state }) => state === 'linked')
+  const taken = new Set([...joining, ...entries.flatMap(({ name, state }) => (state === 'discarded' ? [] : name))])
+  const dropped = known.filter(({ name }) => !taken.has(name))
+  const lost = new Set([...linked.filter(isMissing), ...dropped].map(({ name }) => name))
+  const hasKnownTopic =
+    known.some(
+      ({ name, sourceTopicId }) => sourceTopicId !== ZERO_UUID && topics.get(name)?.topicId === sourceTopicId,
+    ) || joining.some((name) => image.topics.byName.has(name))
+  // The applications of a topic that has failed over still need the ACLs that an emptied source lacks.
+  const missing = (linked.length > 0 ? linked : known.filter(({ state }) => state === 'failed-over')).filter(isMissing)
+  return { lost, isIntact: hasKnownTopic || missing.length === 0 || (await areOnlyHidden(source, link, missing)) }
+}
+
+/** Each link can have a principal that sees only the link's own topics. */
+async function areOnlyHidden(source: Source, link: LinkRecord, missing: readonly LinkedTopic[]): Promise<boolean> {
+  if (missing.some(({ linkId }) => linkId === link.linkId)) return false
+  const topics = await source.topics(missing.map(({ name }) => name))
+  return [...topics.values()].every(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
 }

@@ -18,7 +18,7 @@ import { lostTopics } from './lost-topics.ts'
 import { coversTopic, namesOneOf, PromotedAccess } from './promoted-access.ts'
 
 const EMPTIED =
-  'the source lacks a linked topic, so it may have lost its data. Nothing is deleted until you resolve or fail over that topic'
+  'the source lacks a copied topic, so it may have lost its data. Nothing is deleted until you resolve or fail over that topic and the link has another one'
 
 /** The link is about to create or reverse the topics in `joining`. */
 export async function syncAcls(
@@ -32,7 +32,7 @@ export async function syncAcls(
   const ours = await aclsOf(ports.local)
   if (theirs === null || (ours === null && theirs.length === 0)) return []
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]
-  const { lost, unconfirmed, isIntact } = await lostTopics(ports, link, source, joining)
+  const { lost, isIntact } = await lostTopics(ports, link, source, joining)
   const linked = topicsOf(ports.image(), link).flatMap(({ name, state }) => (state === 'linked' ? name : []))
   const promoted = new PromotedAccess([...independentTopics(ports.image(), link, joining), ...lost], theirs, ours)
   const ledger = new Ledger<Acl>(ports, link, 'acl')
@@ -42,7 +42,7 @@ export async function syncAcls(
     permission === 'DENY' || (allowEveryoneIfNoAclFound && !ours.some((acl) => coversTopic(acl, resourceName)))
   // The copy of a lost topic gets the source's restrictions, but no access that may be meant for a new topic.
   const isFollowed = (acl: Acl): boolean =>
-    namesOneOf(acl, unconfirmed) ? isRestriction(acl) || ledger.has(acl) : promoted.isFollowed(acl)
+    namesOneOf(acl, lost) ? isRestriction(acl) || ledger.has(acl) : promoted.isFollowed(acl)
   const { missing, obsolete } = await ledger.compare(
     theirs.filter((acl) => isFollowed(acl) && !(acl.permission === 'ALLOW' && namesOneOf(acl, foreign))),
     ours,
@@ -87,7 +87,7 @@ export async function syncAcls(
     ...problemOf(
       outdated,
       (names) =>
-        `The source has deleted these ACLs, but they stay here because they protect a promoted or stopped topic: ${names}. Give that topic its own ACLs, and then delete these`,
+        `The source has deleted these ACLs, but they stay here because they protect a topic that is promoted, or that this link does not see in the source: ${names}. Give that topic the ACLs that it needs, and then delete these`,
     ),
   ]
 }
