@@ -110,8 +110,8 @@ test('a failover moves an idle group back to the cut, and names an active one th
     await target.heartbeat('running', 0)
     for (const validateOnly of [true, false]) {
       const warnings = (await target.link('failover', { validateOnly })).warnings.join('\n')
-      expect(warnings).toMatch(/Group idle .* moves it back to offset 2 of orders-0/)
-      expect(warnings).toMatch(/Group running .* reset it to offset 2 of orders-0/)
+      expect(warnings).toMatch(/moves them back .*: idle/)
+      expect(warnings).toMatch(/reset them: running to offset 2 of orders-0/)
       expect(await target.committed('idle', 'orders')).toBe(validateOnly ? 4 : 2)
     }
     await target.produce('orders', 3)

@@ -2,8 +2,8 @@
  * A group can have committed more records than a failover keeps: it has read them in the source, or before an unclean
  * election in this cluster. It would skip the new records that get those offsets.
  */
-import { ClientError, listed } from '@kavka/client'
-import { copyEpochOf } from '@kavka/controller'
+import { ClientError } from '@kavka/client'
+import type { CommittedOffset } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { failure } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
@@ -13,11 +13,12 @@ import { attempt, attemptEach } from '../attempts.ts'
 import { gapEndOf } from '../copy/release.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
-import { writeOffsets } from '../source/group-offsets.ts'
+import { isShareGroup, writeOffsets } from '../source/group-offsets.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
 
-type LocalOffsets = Result<Awaited<ReturnType<typeof localGroups<NamedPartition>>>, Error>
+type LocalGroup = Awaited<ReturnType<typeof localGroups<NamedPartition>>>[number]
+type LocalOffsets = Result<readonly LocalGroup[], Error>
 
 /** A failover must work without the group coordinators. */
 const READ_TIMEOUT_MS = 3_000
@@ -46,24 +47,37 @@ export async function rewindGroupsAhead(
       `The local committed offsets were not checked, so a group that is ahead of the copy can skip new records. ${before.error.message}`,
     ]
   const cuts = new Map(released.map((one) => [topicPartitionName(one), one.cutOffset]))
-  const ahead = before.value.flatMap(({ group, isActive, offsets }) => {
-    const rewound = offsets.flatMap(({ committed, partition }) => {
-      const cutOffset = cuts.get(topicPartitionName(partition)) ?? Infinity
-      const offset = Math.max(cutOffset, gapEndOf(partition, cutOffset))
-      // OffsetFetch caps the link's own copies.
-      const isAhead = committed.offset > offset && committed.leaderEpoch !== copyEpochOf(partition)
-      return isAhead ? [{ ...committed, offset, leaderEpoch: -1, metadata: '' }] : []
-    })
-    return rewound.length === 0 ? [] : [{ group, isActive, rewound }]
+  const plans = before.value.map((local) => planOf(local, cuts))
+  const results = await attemptEach(plans, async ({ group, isActive, writes }) => {
+    if (!isActive && !request.validateOnly) await writeOffsets(ports.local, group, writes)
   })
-  const results = await attemptEach(ahead, async ({ group, isActive, rewound }) => {
-    if (!isActive && !request.validateOnly) await writeOffsets(ports.local, group, rewound)
-  })
-  return results.map(([{ group, isActive, rewound }, written]) => {
-    const places = listed(rewound.map((one) => `offset ${one.offset} of ${topicPartitionName(one)}`))
-    const subject = `Group ${group.groupId} has committed records that this cluster lacks`
-    return written.ok && !isActive
-      ? `${subject}. The failover moves it back to ${places}`
-      : `${subject}, so it can skip new records. Stop its consumers, and reset it to ${places}`
-  })
+  const [moved, stuck]: [string[], string[]] = [[], []]
+  for (const [{ group, isActive, ahead }, written] of results) {
+    if (ahead.length === 0) continue
+    const places = ahead.map((one) => `offset ${one.offset} of ${topicPartitionName(one)}`).join(', ')
+    if (written.ok && !isActive) moved.push(group.groupId)
+    else stuck.push(`${group.groupId} to ${places}`)
+  }
+  const subject = 'These groups have committed records that this cluster lacks'
+  // A repeated command cannot find these groups again, so the lists are complete.
+  return [
+    stuck.length === 0
+      ? []
+      : `${subject}, so they can skip new records. Stop their consumers, and reset them: ${stuck.join('; ')}`,
+    moved.length === 0
+      ? []
+      : `${subject}, so the failover moves them back to the end of the copy. Restart their consumers that assign their own partitions: ${moved.join(', ')}`,
+  ].flat()
+}
+
+function planOf({ group, isActive, offsets }: LocalGroup, cuts: ReadonlyMap<string, number | null>) {
+  const [ahead, rewritten]: [CommittedOffset[], CommittedOffset[]] = [[], []]
+  for (const { committed, partition } of offsets) {
+    const cutOffset = cuts.get(topicPartitionName(partition)) ?? Infinity
+    const offset = Math.max(cutOffset, gapEndOf(partition, cutOffset))
+    if (committed.offset > offset) ahead.push({ ...committed, offset, leaderEpoch: -1, metadata: '' })
+    // A share group also remembers acknowledgements above its start offset, until that is written again.
+    else if (isShareGroup(group)) rewritten.push(committed)
+  }
+  return { group, isActive, ahead, writes: [...ahead, ...rewritten] }
 }

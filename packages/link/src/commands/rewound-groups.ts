@@ -1,7 +1,7 @@
 /** Moves committed offsets back before a rewind, or groups would skip the records that get those offsets. */
 import { listed } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
-import { topicPartitionName } from '@kavka/protocol'
+import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
@@ -18,10 +18,17 @@ export interface Rewind extends TopicPartition {
 
 /** Returns all local groups, with their offsets in these partitions. */
 export async function localGroups<Partition extends TopicPartition>(
-  { ports: { local } }: Command,
+  { ports: { local, image } }: Command,
   partitions: readonly Partition[],
   requireStable: boolean,
 ) {
+  // No broker lists the groups of an offline coordinator.
+  if (
+    image()
+      .topics.byName.get(GROUP_METADATA_TOPIC)
+      ?.partitions.some(({ leader }) => leader === null) === true
+  )
+    throw invalid(`This cluster has an offline partition of ${GROUP_METADATA_TOPIC}. Run \`kavka cluster health\``)
   const byName = new Map(partitions.map((one) => [topicPartitionName(one), one]))
   const results = await attemptEach(await groupsOf(local), async (group) => ({
     isActive: await hasMembers(local, group),
