@@ -204,8 +204,13 @@ export interface LogTiering {
   producersAt(baseOffset: number): Buffer | null
   /** True if the log is empty, starts above offset 0, and knows nothing of the producers of the earlier records. */
   readonly lacksProducers: boolean
-  /** Durably gives such a log a result of `producersAt`. Null stands for no producers. */
-  loadProducers(snapshot: Buffer | null): void
+  /**
+   * Durably gives such a log a result of `producersAt(offset)`, and applies the batches that it has appended meanwhile.
+   * Null stands for no producers. It does nothing if the log has rolled, starts elsewhere, or has that state.
+   */
+  loadProducers(snapshot: Buffer | null, offset: number): void
+  /** Returns those of the producers that have no transaction marker at or above `offset`, or null if it is unknown. */
+  producersWithoutMarker(producerIds: readonly number[], offset: number): readonly number[] | null
   /** Advances the log start offset to `startOffset`, and sets aside committed records from `keptOffset` up to it. */
   setAsideBefore(startOffset: number, keptOffset: number): void
   /** Keeps the committed records readable as they are now. */

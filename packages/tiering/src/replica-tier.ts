@@ -224,10 +224,8 @@ export class ReplicaTier implements PartitionTier {
       this.#reportRead(read.error)
       if (!isLost(read.error)) return
     }
-    const isCurrent =
-      this.#context.stopped.count === 0 && this.view.role !== 'offline' && log.logEndOffset === logEndOffset
-    if (isCurrent && log.tiering!.lacksProducers)
-      log.tiering!.loadProducers(read.ok && Buffer.isBuffer(read.value) ? read.value : null)
+    if (this.#context.stopped.count === 0 && this.view.role !== 'offline')
+      log.tiering!.loadProducers(read.ok && Buffer.isBuffer(read.value) ? read.value : null, logEndOffset)
   }
 
   #until(condition: () => boolean, timeoutMs = METADATA_WAIT_MS): Promise<boolean> {

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const linkMutants: readonly Mutant[] = [
   {
     name: 'a link overlooks a truncation of its source',
-    seed: 10_000_000_100,
+    seed: 10_000_000_113,
     takes: 'source-unclean',
     file: 'packages/link/src/copy/source-checks.ts',
     find: '  if (common < led.position) return stopTruncated(led, common)\n',
@@ -16,7 +16,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link copies across expired tombstones',
-    seed: 10_000_000_677,
+    seed: 10_000_000_789,
     takes: 'link-pause',
     file: 'packages/link/src/copy/append-fetched.ts',
     find: 'gapEnd > record.acceptedOffset &&',
@@ -34,7 +34,7 @@ export const linkMutants: readonly Mutant[] = [
     seed: 10_000_000_019,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
-    find: 'if (open.length === 0 &&',
+    find: 'if (markers.length === 0 &&',
     replace: 'if (',
   },
   {
@@ -56,7 +56,7 @@ export const linkMutants: readonly Mutant[] = [
     name: 'an unclean election reuses the offsets that a link has copied',
     seed: 10_000_000_108,
     file: 'packages/replication/src/partition/leader-start.ts',
-    find: 'log.logEndOffset < linkOrigin.nextOffset',
+    find: 'log.logEndOffset < nextOffset',
     replace: 'false',
   },
   {

@@ -1908,7 +1908,6 @@ export interface CommitTierRequest {
 export interface CommitTierRequestSpanningTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  readonly firstOffset: number
   readonly isAborted: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
@@ -1955,7 +1954,7 @@ export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCod
         const end = r.tagEnd()
         switch (tag) {
           case 0:
-            spanningTransactions = readCommitTierRequestSpanningTransactionList(r, v, r.compactArrayCount(20))
+            spanningTransactions = readCommitTierRequestSpanningTransactionList(r, v, r.compactArrayCount(12))
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -2037,13 +2036,12 @@ export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCod
     function readCommitTierRequestSpanningTransaction(r: Reader, _v: number): CommitTierRequestSpanningTransaction {
       const producerId: number = r.int64()
       const producerEpoch: number = r.int16()
-      const firstOffset: number = r.int64()
       const isAborted: boolean = r.bool()
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { producerId, producerEpoch, firstOffset, isAborted, unknownTags }
+        return { producerId, producerEpoch, isAborted, unknownTags }
       }
-      return { producerId, producerEpoch, firstOffset, isAborted }
+      return { producerId, producerEpoch, isAborted }
     }
 
     function readCommitTierRequestSpanningTransactionList(r: Reader, v: number, count: number): CommitTierRequestSpanningTransaction[] {
@@ -2057,8 +2055,6 @@ export const commitTierRequestCodec: MessageCodec<CommitTierRequest> = defineCod
       w.int64(producerId)
       const producerEpoch = x.producerEpoch ?? 0
       w.int16(producerEpoch)
-      const firstOffset = x.firstOffset ?? 0
-      w.int64(firstOffset)
       const isAborted = x.isAborted ?? false
       w.bool(isAborted)
       w.unknownTagsOnly(x.unknownTags)

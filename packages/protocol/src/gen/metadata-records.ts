@@ -3266,7 +3266,6 @@ export interface TierPartitionRecord {
 export interface TierPartitionRecordSpanningTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  readonly firstOffset: number
   readonly isAborted: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
@@ -3309,7 +3308,7 @@ export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defin
         const end = r.tagEnd()
         switch (tag) {
           case 0:
-            spanningTransactions = readTierPartitionRecordSpanningTransactionList(r, v, r.compactArrayCount(20))
+            spanningTransactions = readTierPartitionRecordSpanningTransactionList(r, v, r.compactArrayCount(12))
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -3383,13 +3382,12 @@ export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defin
     function readTierPartitionRecordSpanningTransaction(r: Reader, _v: number): TierPartitionRecordSpanningTransaction {
       const producerId: number = r.int64()
       const producerEpoch: number = r.int16()
-      const firstOffset: number = r.int64()
       const isAborted: boolean = r.bool()
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { producerId, producerEpoch, firstOffset, isAborted, unknownTags }
+        return { producerId, producerEpoch, isAborted, unknownTags }
       }
-      return { producerId, producerEpoch, firstOffset, isAborted }
+      return { producerId, producerEpoch, isAborted }
     }
 
     function readTierPartitionRecordSpanningTransactionList(r: Reader, v: number, count: number): TierPartitionRecordSpanningTransaction[] {
@@ -3403,8 +3401,6 @@ export const tierPartitionRecordCodec: MessageCodec<TierPartitionRecord> = defin
       w.int64(producerId)
       const producerEpoch = x.producerEpoch ?? 0
       w.int16(producerEpoch)
-      const firstOffset = x.firstOffset ?? 0
-      w.int64(firstOffset)
       const isAborted = x.isAborted ?? false
       w.bool(isAborted)
       w.unknownTagsOnly(x.unknownTags)

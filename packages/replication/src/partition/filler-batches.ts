@@ -39,13 +39,16 @@ export function openTransactionsOf(log: PartitionLog): ProducerStateView[] {
  */
 function lostMarkers(log: PartitionLog, tier: TierPartition | null): Marker[] {
   if (tier === null || tier.spanningTransactions.length === 0) return []
-  const open = new Map(openTransactionsOf(log).map((one) => [one.producerId, one]))
-  return tier.spanningTransactions.flatMap(({ producerId, producerEpoch, firstOffset, isAborted }) => {
-    const known = open.get(producerId)
-    const isLost = log.logEndOffset === tier.endOffset || known?.currentTransactionStartOffset === firstOffset
-    return isLost
-      ? { producerId, producerEpoch, coordinatorEpoch: 0, ...known, outcome: isAborted ? 'abort' : 'commit' }
-      : []
+  const producerIds = tier.spanningTransactions.map(({ producerId }) => producerId)
+  const lost = new Set(log.tiering?.producersWithoutMarker(producerIds, tier.endOffset))
+  if (lost.size === 0) return []
+  const producers = new Map(log.activeProducers.map((one) => [one.producerId, one]))
+  return tier.spanningTransactions.flatMap(({ producerId, producerEpoch, isAborted }) => {
+    const known = producers.get(producerId)
+    // A marker must not end a later transaction.
+    if (!lost.has(producerId) || (known?.producerEpoch ?? producerEpoch) !== producerEpoch) return []
+    const coordinatorEpoch = known?.coordinatorEpoch ?? 0
+    return { producerId, producerEpoch, coordinatorEpoch, outcome: isAborted ? 'abort' : 'commit' }
   })
 }
 

@@ -3,6 +3,7 @@ import { buildBatch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import { LogFixture } from '@kavka/storage/testing'
+import type { PartitionTier } from '../tier-port.ts'
 import { openTransactionsOf } from './filler-batches.ts'
 import { startLeading } from './leader-start.ts'
 import type { LinkOrigin } from './link-origin.ts'
@@ -32,4 +33,30 @@ test("a leader aborts an open transaction of a link's source, but none with loca
   append(2, 1)
   elect(fixture, log, { linkOrigin: { nextOffset: 2 } as LinkOrigin })
   expect(openTransactionsOf(log).map(({ producerId }) => producerId)).toEqual([2, 3])
+})
+
+describe('a committed transaction of producer 7 spans the end of the tier at offset 2', () => {
+  const spanningTransactions = [{ producerId: 7, producerEpoch: 0, isAborted: false }]
+  const state = { startOffset: 0, endOffset: 2, lastEpoch: 1, spanningTransactions }
+  const records = { tier: { state, elected() {}, loadProducers() {} } as unknown as PartitionTier }
+
+  test.each([
+    ['commits the part that its log starts with', { start: 2, producerId: 7, epoch: 1 }, 6],
+    ['appends the marker to a diverged log', { start: 0, producerId: 8, epoch: 0 }, 4],
+    ['sets aside a diverged log that has the same producer', { start: 0, producerId: 7, epoch: 0 }, 3],
+  ])('a leader %s, and only once', async (_, { start, producerId, epoch }, endOffset) => {
+    const fixture = new LogFixture()
+    const log = await fixture.log()
+    log.truncateFullyAndStartAt(start as Offset, 'out-of-range')
+    for (const baseSequence of [0, 1, 2]) {
+      const record = { timestamp: fixture.scheduler.wallMs(), key: null, value: Buffer.alloc(1) }
+      const batch = buildBatch([record], { producerId, producerEpoch: 0, baseSequence, transactional: true })
+      log.appendAsLeader(batch, epoch as LeaderEpoch, 'client')
+    }
+    elect(fixture, log, { records })
+    elect(fixture, log, { records })
+    expect(log.logEndOffset).toBe(endOffset)
+    expect(log.hasOpenTransaction(7, 0)).toBe(false)
+    expect(log.tiering.abortedRanges(2, endOffset)).toEqual([])
+  })
 })

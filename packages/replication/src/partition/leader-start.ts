@@ -25,7 +25,7 @@ export function startLeading(
   log.assignEpochStart(epoch)
   log.repair?.skipMissingTail(epoch)
   tier?.elected()
-  if (tier?.state != null && continueTier(log, tier.state, logger)) {
+  if (tier?.state != null && continueTier(log, tier.state, linkOrigin, logger)) {
     log.assignEpochStart(epoch)
     if (log.tiering?.lacksProducers === true) tier.loadProducers()
   }
@@ -83,7 +83,8 @@ function continueAfterCutover(
  */
 function continueTier(
   log: PartitionLog,
-  { startOffset, endOffset, lastEpoch }: TierPartition,
+  { startOffset, endOffset, lastEpoch, spanningTransactions }: TierPartition,
+  linkOrigin: LinkOrigin | null,
   logger: Logger,
 ): boolean {
   const { logStartOffset, logEndOffset } = log
@@ -97,7 +98,11 @@ function continueTier(
   )
   // An election does not wait for the bucket, so only the epoch of the last upload can show that it has these records.
   const keptOffset = isShort && epochBefore(log, logEndOffset) === lastEpoch ? endOffset : startOffset
-  if (isShort) log.truncateFullyAndStartAt(endOffset as Offset, 'tier-divergence', keptOffset)
+  // The batches of another history must not continue or end an uploaded transaction. A link copies only one history.
+  const isCopy = linkOrigin !== null && (linkOrigin.cutOffset < 0 || endOffset <= linkOrigin.nextOffset)
+  const spanning = new Set(spanningTransactions.map(({ producerId }) => producerId))
+  const isConflicting = !isCopy && log.activeProducers.some(({ producerId }) => spanning.has(producerId))
+  if (isShort || isConflicting) log.truncateFullyAndStartAt(endOffset as Offset, 'tier-divergence', keptOffset)
   else log.tiering!.setAsideBefore(endOffset, keptOffset)
   void log.syncLogStartOffset()
   return true

@@ -21,11 +21,10 @@ export function spanningAfter(
       const batch = new BatchView(block, position)
       if (!batch.isTransactional) continue
       const { producerId, producerEpoch, baseOffset } = batch
-      const firstOffset = open.get(producerId)?.firstOffset ?? baseOffset
       // This is exact for a producer's last transaction in the blocks, and no other one stays open.
       const isAborted = baseOffset < (lastAborts.get(producerId) ?? -1)
       if (batch.isControl) open.delete(producerId)
-      else open.set(producerId, { producerId, producerEpoch, firstOffset, isAborted })
+      else open.set(producerId, { producerId, producerEpoch, isAborted })
     }
   return [...open.values()]
 }

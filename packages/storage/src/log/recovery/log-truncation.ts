@@ -98,6 +98,25 @@ export class LogTruncation {
     })
   }
 
+  /**
+   * Rebuilds the producer state at the new log end from a snapshot and the batches after the snapshot. Batches below
+   * the log start offset are included, because their producers can still retry them and the log start offset can move
+   * back.
+   */
+  rebuildProducers(): void {
+    const log = this.#log
+    log.snapshots.load(log.producers, log.segments.first.baseOffset, log.logEndOffset)
+    const foundCorruption = replayProducers(log.segments, log.ports.files, log.producers, log.logEndOffset)
+    if (foundCorruption !== null)
+      log.integrity.markCorrupt(
+        foundCorruption.segment,
+        foundCorruption.position,
+        foundCorruption.offset,
+        foundCorruption.message,
+      )
+    log.producers.onHighWatermark(log.highWatermark as Offset)
+  }
+
   #truncate(endOffset: number, reason: TruncationReason, replacedEndOffset: number): void {
     const log = this.#log
     if (!log.writer.write()) return
@@ -129,7 +148,7 @@ export class LogTruncation {
     log.snapshots.removeAbove(cut.endOffset)
     // A deleted snapshot must not reappear after a crash once the recovery point has passed its offset again.
     log.writer.coverDirectory(log.directory)
-    this.#rebuildProducers()
+    this.rebuildProducers()
   }
 
   /** Committed records at and above `startOffset` are set aside, except in a repair. */
@@ -190,25 +209,6 @@ export class LogTruncation {
     segment.dropAbortedFrom(endOffset)
     segment.writeIndexes()
     for (const path of segment.indexPaths()) log.writer.coverPath(path)
-  }
-
-  /**
-   * Rebuilds the producer state at the new log end from a snapshot and the batches after the snapshot. Batches below
-   * the log start offset are included, because their producers can still retry them and the log start offset can move
-   * back.
-   */
-  #rebuildProducers(): void {
-    const log = this.#log
-    log.snapshots.load(log.producers, log.segments.first.baseOffset, log.logEndOffset)
-    const foundCorruption = replayProducers(log.segments, log.ports.files, log.producers, log.logEndOffset)
-    if (foundCorruption !== null)
-      log.integrity.markCorrupt(
-        foundCorruption.segment,
-        foundCorruption.position,
-        foundCorruption.offset,
-        foundCorruption.message,
-      )
-    log.producers.onHighWatermark(log.highWatermark as Offset)
   }
 
   /**

@@ -21,7 +21,7 @@ async function continued(isTransactional = false) {
   const log = await fixture.log()
   log.truncateFullyAndStartAt(4 as Offset, 'out-of-range')
   expect(log.tiering.lacksProducers).toBe(true)
-  log.tiering.loadProducers(source.tiering.producersAt(4))
+  log.tiering.loadProducers(source.tiering.producersAt(4), 4)
   return { fixture, log, source }
 }
 
@@ -45,6 +45,32 @@ test('a truncation to the log start offset restores the loaded producers', async
   log.truncateTo(4 as Offset)
   expect(append(log, 4)).toMatchObject({ kind: 'appended', firstOffset: 4 })
   expect(append(log, 9)).toMatchObject({ kind: 'refused' })
+})
+
+function appendMarker(log: DiskLog, producerId: number): void {
+  const marker = { producerId, producerEpoch: 0, coordinatorEpoch: 0, outcome: 'commit', timestamp } as const
+  log.appendAsLeader(buildEndTransactionMarker(marker), EPOCH, 'transaction-marker')
+}
+
+test('a log that has appended a marker during the download still gets the producers', async () => {
+  const { log, source } = await continued()
+  log.truncateFullyAndStartAt(4 as Offset, 'repair')
+  appendMarker(log, 8)
+  log.tiering.loadProducers(source.tiering.producersAt(4), 4)
+  expect(append(log, 3)).toMatchObject({ kind: 'duplicate', firstOffset: 3 })
+  expect(log.activeProducers.map(({ producerId }) => producerId)).toEqual([7, 8])
+})
+
+test('a log finds the markers above an offset, also after a restart', async () => {
+  const fixture = new LogFixture()
+  const log = await fixture.log()
+  for (const producerId of [1, 2, 3]) {
+    appendMarker(log, producerId)
+    if (producerId === 2) log.tiering.roll()
+  }
+  expect(log.tiering.producersWithoutMarker([1, 2, 3, 4], 1)).toEqual([1, 4])
+  await fixture.close()
+  expect((await fixture.log()).tiering.producersWithoutMarker([1, 2, 3, 4], 1)).toEqual([1, 4])
 })
 
 test('a reset forgets the loaded producers', async () => {
@@ -89,7 +115,7 @@ test.each(['local retention and a crash', 'a start from the bucket'])(
     expect(source.applyRetention()).not.toEqual([])
     const replica = await second.log()
     replica.truncateFullyAndStartAt(source.logEndOffset, 'out-of-range')
-    replica.tiering.loadProducers(source.tiering.producersAt(source.logEndOffset))
+    replica.tiering.loadProducers(source.tiering.producersAt(source.logEndOffset), source.logEndOffset)
     first.crash()
     const log = cause === 'a start from the bucket' ? replica : await first.log()
     for (const sequence of [1, 2, 3, 4, 5])

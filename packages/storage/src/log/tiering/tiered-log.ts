@@ -1,5 +1,4 @@
 /** Implements `LogTiering`. A disk error fails the log directory, and the result is then unknown. */
-import { assert } from '@kavka/kernel'
 import type { AbortedRange, LogTiering, PinnedLog } from '../../partition-log.ts'
 import { rollSegment } from '../append/segment-roll.ts'
 import type { LogState } from '../log-state.ts'
@@ -10,6 +9,7 @@ import { LogTruncation } from '../recovery/log-truncation.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
 import { retentionViews } from '../retention/log-retention.ts'
 import type { RetentionSegment } from '../retention/retention-plan.ts'
+import { producersWithoutMarker } from './marker-search.ts'
 
 export class TieredLog implements LogTiering {
   readonly #log: LogState
@@ -84,14 +84,27 @@ export class TieredLog implements LogTiering {
     return isEmpty && !snapshots.has(logEndOffset) && this.#log.unavailable() === null
   }
 
-  loadProducers(snapshot: Buffer | null): void {
+  loadProducers(snapshot: Buffer | null, offset: number): void {
     const log = this.#log
-    assert(this.lacksProducers, 'only an empty log without producer state loads it', { log: log.name })
+    if (
+      log.unavailable() !== null ||
+      log.segments.count > 1 ||
+      log.segments.first.baseOffset !== offset ||
+      log.snapshots.has(offset)
+    )
+      return
+    if (!log.writer.write()) return
     const decoded = snapshot === null ? null : decodeProducerSnapshot(snapshot)
     log.guarded(() => {
       log.syncIdentity()
-      log.snapshots.store(decoded?.ok === true ? decoded.value : [], log.logEndOffset)
-      log.snapshots.load(log.producers, log.logEndOffset, log.logEndOffset)
+      log.snapshots.store(decoded?.ok === true ? decoded.value : [], offset)
+      new LogTruncation(log).rebuildProducers()
     })
+  }
+
+  producersWithoutMarker(producerIds: readonly number[], offset: number): readonly number[] | null {
+    const log = this.#log
+    if (log.unavailable() !== null || log.producers.hasGap || offset < log.logStartOffset) return null
+    return log.writer.write() ? log.guarded(() => producersWithoutMarker(log, producerIds, offset)) : null
   }
 }
