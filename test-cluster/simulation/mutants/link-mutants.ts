@@ -54,14 +54,14 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'an unclean election reuses the offsets that a link has copied',
-    seed: 10_000_000_108,
+    seed: 10_000_000_159,
     file: 'packages/replication/src/partition/leader-start.ts',
     find: 'log.logEndOffset < nextOffset',
     replace: 'false',
   },
   {
     name: 'a link rewinds a log that has copied compacted records',
-    seed: 10_000_000_056,
+    seed: 10_000_000_285,
     takes: 'reverse',
     file: 'packages/storage/src/log/recovery/log-truncation.ts',
     find: 'dropsCommitted ? log.compaction.knownReplacedEndOffset : log.replacedEndOffset',
@@ -69,7 +69,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link empties an idle replica in each leader epoch',
-    seed: 10_000_000_005,
+    seed: 10_000_000_063,
     takes: 'reverse',
     file: 'packages/storage/src/log/state/compaction-progress.ts',
     find: 'this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset',
