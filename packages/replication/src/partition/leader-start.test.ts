@@ -40,23 +40,32 @@ describe('a committed transaction of producer 7 spans the end of the tier at off
   const state = { startOffset: 0, endOffset: 2, lastEpoch: 1, spanningTransactions }
   const records = { tier: { state, elected() {}, loadProducers() {} } as unknown as PartitionTier }
 
-  test.each([
-    ['commits the part that its log starts with', { start: 2, producerId: 7, epoch: 1 }, 6],
-    ['appends the marker to a diverged log', { start: 0, producerId: 8, epoch: 0 }, 4],
-    ['sets aside a diverged log that has the same producer', { start: 0, producerId: 7, epoch: 0 }, 3],
-  ])('a leader %s, and only once', async (_, { start, producerId, epoch }, endOffset) => {
+  async function withOpenTransaction(start: number, producerId: number, epoch: number) {
     const fixture = new LogFixture()
     const log = await fixture.log()
     log.truncateFullyAndStartAt(start as Offset, 'out-of-range')
-    for (const baseSequence of [0, 1, 2]) {
+    for (const baseSequence of [0, 1, 2, 3]) {
       const record = { timestamp: fixture.scheduler.wallMs(), key: null, value: Buffer.alloc(1) }
       const batch = buildBatch([record], { producerId, producerEpoch: 0, baseSequence, transactional: true })
       log.appendAsLeader(batch, epoch as LeaderEpoch, 'client')
     }
     elect(fixture, log, { records })
+    return { fixture, log }
+  }
+
+  test.each([
+    ['commits the part that its log starts with', { start: 2, producerId: 7, epoch: 1 }],
+    ['appends the marker to a diverged log', { start: 0, producerId: 8, epoch: 0 }],
+  ])('a leader %s, and only once', async (_, { start, producerId, epoch }) => {
+    const { fixture, log } = await withOpenTransaction(start, producerId, epoch)
     elect(fixture, log, { records })
-    expect(log.logEndOffset).toBe(endOffset)
+    expect(log.logEndOffset).toBe(start + 5)
     expect(log.hasOpenTransaction(7, 0)).toBe(false)
-    expect(log.tiering.abortedRanges(2, endOffset)).toEqual([])
+    expect(log.tiering.abortedRanges(2, log.logEndOffset)).toEqual([])
+  })
+
+  test('a leader whose epochs differ from the tier keeps its later records and its open transaction', async () => {
+    const { log } = await withOpenTransaction(0, 7, 0)
+    expect([log.logStartOffset, log.logEndOffset, log.hasOpenTransaction(7, 0)]).toEqual([2, 4, true])
   })
 })

@@ -25,7 +25,8 @@ export function startLeading(
   log.assignEpochStart(epoch)
   log.repair?.skipMissingTail(epoch)
   tier?.elected()
-  if (tier?.state != null && continueTier(log, tier.state, linkOrigin, logger)) {
+  const hasChanged = tier?.state != null && continueTier(log, tier.state, logger)
+  if (hasChanged) {
     log.assignEpochStart(epoch)
     if (log.tiering?.lacksProducers === true) tier.loadProducers()
   }
@@ -39,7 +40,13 @@ export function startLeading(
   const tierState = tier?.state ?? null
   if (log.logEndOffset < nextOffset)
     return continueAfterCutover(log, stamp, nextOffset, closingMarkers(log, tierState), logger)
-  const markers = closingMarkers(log, tierState, linkOrigin === null ? [] : sourceTransactions(log, nextOffset))
+  const orphans = linkOrigin === null ? [] : sourceTransactions(log, nextOffset)
+  // An open transaction of a diverged log is not the uploaded one, so its coordinator decides the outcome.
+  const isLocal = ({ producerId, producerEpoch }: Marker): boolean =>
+    hasChanged &&
+    log.hasOpenTransaction(producerId, producerEpoch) &&
+    !orphans.some((one) => one.producerId === producerId)
+  const markers = closingMarkers(log, tierState, orphans).filter((marker) => !isLocal(marker))
   if (markers.length > 0) log.appendAsFollower(gapAndMarkers(log, log.logEndOffset, stamp, markers), epoch)
 }
 
@@ -83,8 +90,7 @@ function continueAfterCutover(
  */
 function continueTier(
   log: PartitionLog,
-  { startOffset, endOffset, lastEpoch, spanningTransactions }: TierPartition,
-  linkOrigin: LinkOrigin | null,
+  { startOffset, endOffset, lastEpoch }: TierPartition,
   logger: Logger,
 ): boolean {
   const { logStartOffset, logEndOffset } = log
@@ -98,11 +104,7 @@ function continueTier(
   )
   // An election does not wait for the bucket, so only the epoch of the last upload can show that it has these records.
   const keptOffset = isShort && epochBefore(log, logEndOffset) === lastEpoch ? endOffset : startOffset
-  // The batches of another history must not continue or end an uploaded transaction. A link copies only one history.
-  const isCopy = linkOrigin !== null && (linkOrigin.cutOffset < 0 || endOffset <= linkOrigin.nextOffset)
-  const spanning = new Set(spanningTransactions.map(({ producerId }) => producerId))
-  const isConflicting = !isCopy && log.activeProducers.some(({ producerId }) => spanning.has(producerId))
-  if (isShort || isConflicting) log.truncateFullyAndStartAt(endOffset as Offset, 'tier-divergence', keptOffset)
+  if (isShort) log.truncateFullyAndStartAt(endOffset as Offset, 'tier-divergence', keptOffset)
   else log.tiering!.setAsideBefore(endOffset, keptOffset)
   void log.syncLogStartOffset()
   return true
