@@ -73,11 +73,11 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const warnings = [
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown'
-      : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again`,
+      : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
     ...(runner.hasIncompleteAcls
       ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']
       : []),
-    ...problems.filter(({ name }) => name !== null).map(textOf),
+    ...problems.filter(({ subject }) => subject !== 'source' && subject !== 'acls').map(textOf),
     ...movedGroupWarnings(runner.groups.groups, topics),
     ...truncationWarnings(runner.groups.groups, topics),
     ...topics

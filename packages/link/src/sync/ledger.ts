@@ -17,6 +17,8 @@ type EntryKind =
   | 'uncopied-topic'
   | 'replaced-topic'
   | 'failed-subject'
+  | 'failure'
+  | 'emptied-topic'
 
 export class Ledger<Entry> {
   readonly #ports: LinkPorts

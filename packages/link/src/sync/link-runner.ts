@@ -8,6 +8,7 @@ import { missingUsersOf } from '../source/access-entries.ts'
 import { Source } from '../source/source.ts'
 import { AbsentTopics } from './absent-topics.ts'
 import { Ledger } from './ledger.ts'
+import { PROBLEMS_MAX, StoredFailures } from './stored-failures.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
 import { GroupSync } from './sync-groups.ts'
 import { syncTopics } from './sync-topics.ts'
@@ -16,7 +17,6 @@ const SUBJECTS = ['topics', 'groups', 'acls', 'quotas'] as const
 type Subject = (typeof SUBJECTS)[number]
 
 const INTERVAL_MS = 5_000
-const PROBLEMS_MAX = 100
 const DENIED: Record<Subject, string> = {
   topics: 'Describe on the topics in the source',
   groups: 'Describe on the source cluster',
@@ -31,6 +31,7 @@ export class LinkRunner {
   readonly #ports: LinkPorts
   readonly #absent: AbsentTopics
   readonly #failed: Ledger<Subject>
+  readonly #failures: StoredFailures
   readonly #tasks = new Map(
     SUBJECTS.map((subject) => [
       subject,
@@ -47,6 +48,7 @@ export class LinkRunner {
     this.groups = new GroupSync(ports)
     this.#absent = new AbsentTopics(ports, link)
     this.#failed = new Ledger(ports, link, 'failed-subject')
+    this.#failures = new StoredFailures(ports, link)
   }
 
   get report(): LinkSync {
@@ -58,7 +60,11 @@ export class LinkRunner {
       groups: groups.map(({ behind: _behind, ahead: _ahead, truncated: _truncated, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
       missingUsers: this.#missingUsers,
-      problems: [...absent, ...problems.filter((one) => one.subject !== 'source' || one === unreachable)],
+      problems: [
+        ...absent,
+        ...this.#failures.except(problems),
+        ...problems.filter((one) => one.subject !== 'source' || one === unreachable),
+      ],
     }
   }
 
@@ -106,10 +112,10 @@ export class LinkRunner {
     const reached = await attempt(() => this.source.reachFresh())
     if (!reached.ok) return [{ subject: 'source', name: null, message: reached.error.message }]
     const result = await attempt(() => this.#round(subject, topics))
-    if (result.ok) return result.value
-    const isDenied = result.error instanceof BrokerError && result.error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-    const cause = isDenied ? `the link's principal lacks ${DENIED[subject]}` : result.error.message
-    return [{ subject, name: null, message: `Failed to copy the ${subject === 'acls' ? 'ACLs' : subject}: ${cause}` }]
+    const problems = result.ok ? result.value : [roundFailure(subject, result.error)]
+    // The next round repeats a failed write.
+    if (subject !== 'acls' && !this.#isClosed) await attempt(() => this.#failures.store(subject, problems))
+    return problems
   }
 
   async #round(subject: Subject, topics: ReadonlySet<string>): Promise<LinkProblem[]> {
@@ -125,4 +131,10 @@ export class LinkRunner {
     if (!result.ok) throw result.error
     return result.value
   }
+}
+
+function roundFailure(subject: Subject, error: Error): LinkProblem {
+  const isDenied = error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+  const cause = isDenied ? `the link's principal lacks ${DENIED[subject]}` : error.message
+  return { subject, name: null, message: `Failed to copy the ${subject === 'acls' ? 'ACLs' : subject}: ${cause}` }
 }

@@ -1,10 +1,11 @@
 /** Finds the linked topics, of all links from one source, that the source has deleted, recreated or hidden. */
 import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
-import type { LinkRecord } from '@kavka/protocol'
+import type { LinkRecord, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
+import { Ledger } from './ledger.ts'
 
 interface LostTopics {
   /** It includes other links' topics that this link cannot describe, and the copies that `recopy` has dropped. */
@@ -32,13 +33,22 @@ export async function lostTopics(
   const taken = new Set([...joining, ...entries.flatMap(({ name, state }) => (state === 'discarded' ? [] : name))])
   const dropped = known.filter(({ name }) => !taken.has(name))
   const lost = new Set([...linked.filter(isMissing), ...dropped].map(({ name }) => name))
-  const hasKnownTopic =
-    known.some(
-      ({ name, sourceTopicId }) => sourceTopicId !== ZERO_UUID && topics.get(name)?.topicId === sourceTopicId,
-    ) || joining.some((name) => image.topics.byName.has(name))
+  const emptied = new Ledger<Uuid>(ports, link, 'emptied-topic')
+  const links = [...image.links.byId.values()]
+  const wasEmptied = ({ topicId }: LinkedTopic): boolean => links.some((one) => emptied.has(topicId, one))
   // The applications of a topic that has failed over still need the ACLs that an emptied source lacks.
   const missing = (linked.length > 0 ? linked : known.filter(({ state }) => state === 'failed-over')).filter(isMissing)
-  return { lost, isIntact: hasKnownTopic || missing.length === 0 || (await areOnlyHidden(source, link, missing)) }
+  // A topic that was created after the loss proves nothing.
+  const witnesses = missing.some(wasEmptied) ? known.filter(wasEmptied) : known
+  const isIntact =
+    missing.length === 0 ||
+    witnesses.some(
+      ({ name, sourceTopicId }) => sourceTopicId !== ZERO_UUID && topics.get(name)?.topicId === sourceTopicId,
+    ) ||
+    joining.some((name) => image.topics.byName.has(name)) ||
+    (await areOnlyHidden(source, link, missing))
+  await emptied.set(isIntact ? [] : missing.map(({ topicId }) => topicId))
+  return { lost, isIntact }
 }
 
 /** Each link can have a principal that sees only the link's own topics. */

@@ -1,7 +1,8 @@
 /** Creates the source's new topics and partitions, and follows their settings. */
-import { BrokerError, listOffsets, OffsetTime } from '@kavka/client'
+import { BrokerError, ClientError, listOffsets, OffsetTime } from '@kavka/client'
 import { isFollowedSetting, topicOverrides } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
+import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
@@ -26,7 +27,7 @@ export async function syncTopics(
   const delay = needsAcls ? await staleAclsError(source) : null
   if (needsAcls && delay === null) await copyAcls(joining)
   const results = await attemptEach(due, (topic) =>
-    delay !== null && joining.has(topic.name) ? Promise.reject(delay) : follow(ports, link, source, topic),
+    delay !== null && joining.has(topic.name) ? Promise.reject(delay) : followSafely(ports, link, source, topic),
   )
   return [
     ...topics,
@@ -49,6 +50,20 @@ function isCurrent(image: MetadataImage, { name, linked, partitions, configs }: 
     ) &&
     [...own.keys(), ...Object.keys(configs)].filter(isFollowedSetting).every((key) => own.get(key) === configs[key])
   )
+}
+
+/** Rejected settings must not hold back new partitions, and the old ones must not delete what the source keeps. */
+async function followSafely(ports: LinkPorts, link: LinkRecord, source: Source, topic: SurveyedTopic): Promise<void> {
+  const followed = await attempt(() => follow(ports, link, source, topic))
+  if (followed.ok) return
+  const { error } = followed
+  if (topic.linked === null || !(error instanceof BrokerError) || error.code !== ErrorCode.INVALID_CONFIG) throw error
+  const own = Object.fromEntries(topicOverrides(ports.image(), topic.name))
+  const configs = { ...own, 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
+  if ([own, topic.configs].every((one) => one['cleanup.policy']?.includes('compact')))
+    configs['cleanup.policy'] = 'compact'
+  if (!isCurrent(ports.image(), { ...topic, configs })) await follow(ports, link, source, { ...topic, configs })
+  throw new ClientError(`The source's settings are rejected, so the copy has unlimited retention: ${error.message}`)
 }
 
 async function follow(ports: LinkPorts, link: LinkRecord, { client }: Source, topic: SurveyedTopic): Promise<void> {

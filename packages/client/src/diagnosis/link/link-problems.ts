@@ -23,7 +23,9 @@ export function linkProblemTexts(problems: readonly Problem[]): string[] {
     const { subject, message } = same[0]!
     const names = same.flatMap(({ name }) => name ?? [])
     if (names.length === 0) return message
-    if (names.length === 1) return message.includes(names[0]!) ? message : `${names[0]}: ${message}`
+    const words = message.split(/[\s'"`,:]+|\.(?: |$)/)
+    const isNamed = words.some((word, at) => word === names[0] && `${words[at - 1]?.toLowerCase()}s` === subject)
+    if (names.length === 1) return isNamed ? message : `${names[0]}: ${message}`
     return `${names.length} ${subject} (${listed(names)}): ${message}`
   })
 }

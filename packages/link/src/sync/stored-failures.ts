@@ -1,0 +1,48 @@
+/** The problems of the last rounds that reached the source. They still matter when the source is lost. */
+import type { LinkProblem, LinkRecord } from '@kavka/protocol'
+import { topicsOf } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { Ledger } from './ledger.ts'
+
+export const PROBLEMS_MAX = 100
+const MESSAGE_LENGTH_MAX = 500
+
+export class StoredFailures {
+  readonly #ports: LinkPorts
+  readonly #link: LinkRecord
+  readonly #ledger: Ledger<LinkProblem>
+
+  constructor(ports: LinkPorts, link: LinkRecord) {
+    this.#ports = ports
+    this.#link = link
+    this.#ledger = new Ledger(ports, link, 'failure')
+  }
+
+  /** A problem keeps its first message, so that a changing one does not fill the metadata log. */
+  async store(subject: LinkProblem['subject'], problems: readonly LinkProblem[]): Promise<void> {
+    const stored = this.#ledger.entries.filter((one) => one.subject === subject)
+    const names = new Set(problems.map(({ name }) => name))
+    // A round that has failed as a whole shows nothing about single topics and groups.
+    const solved = names.has(null) ? [] : stored.filter(({ name }) => !names.has(name))
+    const added = this.#relevant(problems)
+      .filter(({ name }) => !stored.some((one) => one.name === name))
+      .slice(0, Math.max(0, PROBLEMS_MAX - stored.length + solved.length))
+    await this.#ledger.add(added.map((one) => ({ ...one, message: one.message.slice(0, MESSAGE_LENGTH_MAX) })))
+    await this.#ledger.remove(solved)
+  }
+
+  /** Returns the problems that are not among the `current` ones. */
+  except(current: readonly LinkProblem[]): LinkProblem[] {
+    return this.#relevant(this.#link.state === 'ended' ? [] : this.#ledger.entries)
+      .filter(({ subject, name }) => !current.some((one) => one.subject === subject && one.name === name))
+      .map((one) => ({ ...one, message: `At the last contact with the source: ${one.message}` }))
+  }
+
+  /** `AbsentTopics` has the topics without a copy. */
+  #relevant(problems: readonly LinkProblem[]): LinkProblem[] {
+    if (problems.length === 0) return []
+    const topics = topicsOf(this.#ports.image(), this.#link)
+    const linked = new Set(topics.flatMap(({ name, state }) => (state === 'linked' ? name : [])))
+    return problems.filter(({ subject, name }) => subject !== 'topics' || name === null || linked.has(name))
+  }
+}
