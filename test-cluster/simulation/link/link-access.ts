@@ -21,6 +21,8 @@ export class LinkAccess {
   readonly #deletedByLink = new Set<string>()
   /** The users that this cluster's administrator has changed. A request can take effect late, or twice. */
   readonly #requested = { created: new Set<string>(), deleted: new Set<string>() }
+  /** The administrator's ALLOW has arrived after a reversed link deleted the DENY. */
+  readonly #late = new Set<string>()
   readonly #unlimited = new Set<string>()
 
   constructor(site: Site) {
@@ -61,7 +63,10 @@ export class LinkAccess {
     for (const user of Array.from(entries, userOf).filter((one) => entries.has(`${one} ALLOW`))) {
       const isLimited = entries.has(`${user} DENY`)
       if (!isLimited) this.#unlimited.add(user)
-      const isLateRequest = this.#requested.created.has(user) && this.#deletedByLink.has(`${user} ALLOW`)
+      if (!before.has(`${user} ALLOW`) && !before.has(`${user} DENY`) && this.#deletedByLink.has(`${user} DENY`))
+        this.#late.add(user)
+      const isLateRequest =
+        this.#requested.created.has(user) && (this.#late.has(user) || this.#deletedByLink.has(`${user} ALLOW`))
       const hasCause = isLateRequest || this.#requested.deleted.has(user) || other.#unlimited.has(user)
       cluster.world.judge('X9 DenialStaysInForce', isLimited || hasCause, { name, user })
     }
