@@ -16,6 +16,11 @@ const openFindings: readonly OpenFinding[] = [
     seeds: [123240],
     what: 'Older metadata erases a restored tier if the cluster stopped before a leader recorded the restore in the bucket',
   },
+  {
+    predicate: 'X2 StopHasCause',
+    seeds: [10_000_001_222],
+    what: 'A linked partition stops as truncated instead of recreated if its topic is recreated during a leader change',
+  },
 ]
 
 export function isOpen(seed: number, { name }: Violation): boolean {

@@ -25,6 +25,8 @@ export class LinkOperator {
   target: Site
   #name = 'link-0'
   #reversals = 0
+  /** A promotion without a response can still take effect, and then owes only the changes of access before it. */
+  #unansweredPromotion: (() => string | undefined) | null = null
   #error = ''
 
   constructor(source: Site, target: Site) {
@@ -129,8 +131,9 @@ export class LinkOperator {
       const { owed, rewinds } = history.of(id)
       return { id, records: [...owed.values()].filter(({ epoch }) => epoch >= (rewinds.at(-1)?.epoch ?? 0)) }
     })
-    const missedChange = this.target.access.expectChangesOf(this.source.access)
+    const missedChange = this.#unansweredPromotion ?? this.target.access.expectChangesOf(this.source.access)
     const result = await this.#run('promote', { timeoutMs: WAIT_MS })
+    this.#unansweredPromotion = result === null ? missedChange : null
     if (result === null || result.obstacles.length > 0) return
     if (result.partitions.some(({ isWritable, missingRecords }) => !isWritable || (missingRecords ?? 0) > 0)) return
     cluster.world.probes.hit(this.#reversals === 0 ? 'link: promoted' : 'link: promoted back')
