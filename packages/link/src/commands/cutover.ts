@@ -1,5 +1,5 @@
 /** Promotion and failover. Both can be repeated: topics that are no longer linked are only reported. */
-import { counted, listed } from '@kavka/client'
+import { listed } from '@kavka/client'
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
@@ -23,16 +23,13 @@ import { awaitAgreement } from './source-agreement.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
 
-const SENTENCES_MAX = 20
-
 export function promote(command: Command): Promise<LinkCutover> {
   const link = linkOf(command)
   return withSource(command.ports, link, async (source) => {
     if (link.state === 'paused') return refused([`Link ${link.name} is paused. Run \`kavka link resume ${link.name}\``])
     const disagreements = await awaitAgreement(command, link, source)
     if (disagreements.length > 0) return refused(disagreements)
-    const cutover = await withLateWrites(command, link, source, await promoteTopics(command, link, source))
-    return { ...cutover, warnings: shortened(cutover.warnings) }
+    return withLateWrites(command, link, source, await promoteTopics(command, link, source))
   })
 }
 
@@ -70,20 +67,25 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const topics = cutoverTopics(command, link)
   const runner = command.runnerOf(link.linkId)
   const { groupsAgeMs, problems } = runner.report
+  const { topics: selected } = command.request
+  const isRelevant = ({ subject, name }: LinkProblem): boolean =>
+    subject === 'topics'
+      ? name === null || selected.length === 0 || selected.includes(name)
+      : subject !== 'source' && subject !== 'acls'
   const warnings = [
     groupsAgeMs === null
-      ? 'The age of the copied committed offsets is unknown'
+      ? 'The age of the copied committed offsets is unknown, because the link has not read the groups since its last pause, change or restart. It cannot name the groups whose offsets differ from those in the source, so check them'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
     ...(runner.hasIncompleteAcls
       ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']
       : []),
-    ...problems.filter(({ subject }) => subject !== 'source' && subject !== 'acls').map(textOf),
     ...movedGroupWarnings(runner.groups.groups, topics),
     ...truncationWarnings(runner.groups.groups, topics),
     ...topics
       .flatMap(partitionsOf)
       .filter(({ stopReason }) => stopReason !== '')
       .map(stopText),
+    ...problems.filter(isRelevant).map(textOf),
   ]
   const localOffsets = await offsetsBeforeFailover(command, topics)
   const partitions = await release(command, link, topics, 'failed-over')
@@ -91,7 +93,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
   return {
     obstacles: [],
-    warnings: shortened([...unfinished, ...(await accessWarnings(ports, link, topics)), ...ahead, ...warnings]),
+    warnings: [...unfinished, ...(await accessWarnings(ports, link, topics)), ...ahead, ...warnings],
     partitions,
   }
 }
@@ -250,14 +252,7 @@ async function release(
 }
 
 function refused(obstacles: readonly string[]): LinkCutover {
-  return { obstacles: shortened([...new Set(obstacles)]), warnings: [], partitions: [] }
-}
-
-function shortened(sentences: readonly string[]): readonly string[] {
-  const omitted = sentences.length - SENTENCES_MAX
-  return omitted <= 0
-    ? sentences
-    : [...sentences.slice(0, SENTENCES_MAX), `This list omits ${counted(omitted, 'line')}`]
+  return { obstacles: [...new Set(obstacles)], warnings: [], partitions: [] }
 }
 
 function stopText(record: NamedPartition): string {
