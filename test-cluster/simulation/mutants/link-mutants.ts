@@ -11,7 +11,7 @@ export const linkMutants: readonly Mutant[] = [
     replace: '',
     also: [
       { file: 'packages/link/src/copy/source-checks.ts', find: 'if (endOffset < led.position)', replace: 'if (false)' },
-      { file: 'packages/link/src/copy/append-fetched.ts', find: 'read.sizeBytes === 0 ? null', replace: 'true ? null' },
+      { file: 'packages/link/src/copy/shared-history.ts', find: 'read.sizeBytes === 0 ? null', replace: 'true ? null' },
     ],
   },
   {

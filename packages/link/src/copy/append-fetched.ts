@@ -1,14 +1,16 @@
 /** Applies one partition of a Fetch response to the local log. */
-import { ClientError } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
 import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
 import type { FetchResponsePartitionData, Offset } from '@kavka/protocol'
 import { emptyBatches, openTransactionsOf } from '@kavka/replication'
-import { conflictBetween, inspectFetched, stamped } from './fetched-run.ts'
+import { inspectFetched, stamped } from './fetched-run.ts'
 import type { FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
+import { findConflict, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 
 export interface Fetched {
+  readonly client: KafkaClient
   readonly data: FetchResponsePartitionData
   readonly sentMs: number
   readonly sentWallMs: number
@@ -27,7 +29,8 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   const inspected = inspectFetched(data.records ?? NO_RECORDS, position, data.highWatermark, led.record.sourceEpochs)
   if (!inspected.ok) return unreadable(led, inspected.error)
   const run = inspected.value
-  if (run.overlap !== null && !(await hasSameLastBatch(led, run.overlap))) return
+  const isUnchecked = run.overlap !== null || (route.check === 'overlap' && run.batches.length > 0)
+  if (isUnchecked && !(await hasSameHistory(led, run, fetched))) return
   // Kavka lets readers pass deleted offsets that had no records, but a copy needs the abort markers among them.
   if (data.logStartOffset > position && (run.batches.length === 0 || batchBaseOffset(run.batches, 0) > position))
     return expired(led, data.logStartOffset)
@@ -87,18 +90,10 @@ function orphanedTransaction(
     .find((offset) => offset < Math.min(logStartOffset, record.formerEndOffset))
 }
 
-async function hasSameLastBatch(led: LedPartition, overlap: Buffer): Promise<boolean> {
-  const { position, view } = led
-  const read = await view.log.read({
-    startOffset: (position - 1) as Offset,
-    endOffsetMax: position as Offset,
-    bytesMax: 1,
-    minimum: 'at-least-one-batch',
-  })
-  if (read.kind === 'failed') throw new ClientError(`Failed to read the local log: ${read.message}`)
-  if (read.kind !== 'read') return led.isCopying
-  const conflict = read.sizeBytes === 0 ? null : conflictBetween(Buffer.concat(read.records), overlap)
-  read.memory?.giveBack()
+async function hasSameHistory(led: LedPartition, { overlap }: FetchedRun, { client, data }: Fetched): Promise<boolean> {
+  if (overlap !== null && (await replacesRecords(led, overlap)) && led.isCopying)
+    return stopTruncated(led, batchBaseOffset(overlap, 0)).then(() => false)
+  const conflict = await findConflict(led, overlap, { client, startOffset: data.logStartOffset })
   if (conflict !== null && led.isCopying)
     await led.stop(
       'recreated',

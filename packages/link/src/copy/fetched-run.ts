@@ -12,14 +12,12 @@ import {
   batchRecordCount,
   batchSizeBytes,
   DELETE_HORIZON_BIT,
-  recordsOf,
   sealBatchCrc,
   setAttributes,
   setBaseOffsetAndLeaderEpoch,
   verifyBatchCrc,
 } from '@kavka/protocol'
 import { emptyBatches } from '@kavka/replication'
-import { isSameRecord } from '../same-record.ts'
 import { withCurrentFormat } from '../source/legacy-messages.ts'
 import { withEpoch } from '../source/source-epochs.ts'
 import type { SourceEpochs } from '../source/source-epochs.ts'
@@ -110,12 +108,4 @@ function clearDeleteHorizon(batches: Buffer, at: number): void {
   if ((attributes & DELETE_HORIZON_BIT) === 0 || !verifyBatchCrc(batches, at)) return
   setAttributes(batches, at, attributes & ~DELETE_HORIZON_BIT)
   sealBatchCrc(batches, at)
-}
-
-/** Returns an offset at which the two batches have different records, or null. */
-export function conflictBetween(one: Buffer, other: Buffer): number | null {
-  const [ours, theirs] = [recordsOf(one, 0), recordsOf(other, 0)]
-  if (!ours.ok || !theirs.ok) return null
-  const byOffset = new Map(ours.value.map((record) => [record.offset, record]))
-  return theirs.value.find((record) => !isSameRecord(record, byOffset.get(record.offset) ?? record))?.offset ?? null
 }

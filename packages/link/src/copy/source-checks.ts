@@ -150,9 +150,10 @@ export async function expired(led: LedPartition, startOffset: number): Promise<v
 }
 
 export function stopTruncated(led: LedPartition, offset: number): Promise<void> {
+  const cause = led.topic.sourceTopicId === ZERO_UUID ? 'a recreated topic' : 'a reversal'
   return led.stop(
     'truncated',
-    `The source no longer has the records that were copied at offsets ${offset} to ${led.position - 1}. An unclean leader election or a reversal can cause this`,
+    `The source no longer has the records that were copied at offsets ${offset} to ${led.position - 1}. An unclean leader election or ${cause} can cause this`,
     offset,
   )
 }

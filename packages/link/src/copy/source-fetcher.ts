@@ -77,7 +77,7 @@ export class SourceFetcher {
   /** Returns how long to wait before the next fetch. */
   async #fetch(connection: BrokerConnection, routes: readonly Routed[], maxWaitMs: number): Promise<number> {
     const { scheduler, calendar } = this.#ports
-    const sent = { sentMs: scheduler.monotonicMs(), sentWallMs: calendar.wallMs() }
+    const sent = { client: this.#source.client, sentMs: scheduler.monotonicMs(), sentWallMs: calendar.wallMs() }
     const versionMax = routes.some(([, { topicId }]) => topicId === ZERO_UUID) ? BY_NAME_VERSION : BY_ID_VERSION
     const request = {
       maxWaitMs,
