@@ -1,6 +1,9 @@
-/** Scripted scenarios of changes in the source that the standby rejects. */
-import { commitOffsets } from '@kavka/client'
+/** Scripted scenarios of changes in the source that the standby must not follow. */
+import { alterReassignments, commitOffsets } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
+import { nodeId } from '@kavka/protocol'
+import { filesIn } from '../operator/disk-copies.ts'
+import { Position, TIERED } from '../tiering/tiered-cluster.ts'
 import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -23,6 +26,8 @@ test('a topic with rejected settings keeps its records and gets new partitions, 
     expect(await warningsAfterLoss(source, target)).toMatch(/Topic orders: .* unlimited retention/)
     expect(topicOverrides(target.hosts.image, 'orders').get('retention.ms')).toBe('-1')
     expect(target.hosts.image.topics.byName.get('orders')!.partitions).toHaveLength(2)
+    const untiered = { 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' }
+    await expect(target.configure('orders', untiered)).rejects.toThrow('Cannot disable')
     await source.configure('orders', { 'cleanup.policy': 'delete', 'retention.ms': '900000' })
     await target.until(async () => (await target.linkStatus()).sync?.problems.length === 0)
     expect(topicOverrides(target.hosts.image, 'orders').get('retention.ms')).toBe('900000')
@@ -34,4 +39,65 @@ test('a failover names a group whose offsets were rejected before the source was
     await target.follow(source, 'orders')
     await commitOffsets(source.kafka, 'billing', [{ topic: 'orders', partition: 0, offset: 1, metadata: 'long' }])
     expect(await warningsAfterLoss(source, target)).toMatch(/Group billing: At the last contact/)
+  }))
+
+test('a stopped copy gets a shorter retention only when it continues', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 1, { 'retention.ms': '-1' })
+    await target.follow(source, 'orders')
+    const reconnect = target.disconnect(source)
+    await source.produce('orders', 3)
+    await source.trim('orders', 3)
+    await source.configure('orders', { 'retention.ms': '900000' })
+    reconnect()
+    await target.untilStopped('orders')
+    await target.sleep(SYNC_MS)
+    const retention = () => topicOverrides(target.hosts.image, 'orders').get('retention.ms')
+    expect(retention()).toBe('-1')
+    await target.link('resolve', { choice: 'skip' })
+    await target.until(() => retention() === '900000')
+  }))
+
+test('a reversed link stops if the source has lost records and has only the bucket for those offsets', () =>
+  withTwoClusters({ target: { nodeCount: 3 } }, async (original, standby) => {
+    await original.fill('orders', 1)
+    await standby.follow(original, 'orders', { replicationFactor: 2 })
+    await alterReassignments(standby.kafka, [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
+    await standby.sleep(SYNC_MS)
+    await standby.hosts.stop(nodeId(3), 'clean')
+    await original.produce('orders', 3)
+    await standby.link('promote')
+    await standby.electUnclean('orders', 3)
+    await standby.produce('orders', 2)
+    await standby.configure('orders', TIERED)
+    await standby.until(async () => (await standby.offsetAt('orders', Position.earliestLocal)) === 6)
+    await original.link('reverse', { from: standby })
+    expect(await original.untilStopped('orders')).toMatchObject({ reason: 'truncated' })
+    await original.link('resolve', { choice: 'rewind' })
+    await original.untilEqual(standby, 'orders')
+  }))
+
+test('a link notices a restored source that has compacted the offset of the last copied record', () =>
+  withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (source, target) => {
+    const [id, machine] = [nodeId(1), source.cluster.machine(nodeId(1))]
+    await source.fill('orders', 1, { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' })
+    await source.hosts.stop(id, 'clean')
+    const metadata = new Map(machine.store.content)
+    const files = Array.from(filesIn(machine.disk), (path) => [path, Buffer.from(machine.disk.peek(path))] as const)
+    await source.heal()
+    for (const key of ['undone', 'undone-too']) await source.produce('orders', 1, { key })
+    await target.follow(source, 'orders')
+    await target.link('pause')
+    await source.hosts.stop(id, 'clean')
+    source.hosts.replaceStore(id, metadata)
+    for (const path of Array.from(filesIn(machine.disk))) machine.disk.removeFile(path)
+    for (const [path, content] of files) machine.disk.writeFile(path, content)
+    await source.heal()
+    await source.produce('orders', 1, { key: 'cold' })
+    await source.until(async () => {
+      await source.produce('orders', 1, { key: 'hot' })
+      return (await source.records('orders')).every(({ offset }) => offset !== 2)
+    })
+    await target.link('resume')
+    expect((await target.untilStopped('orders')).message).toContain('different record at offset 1')
   }))

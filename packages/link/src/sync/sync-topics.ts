@@ -5,13 +5,20 @@ import type { MetadataImage } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
-import { changeLink } from '../link-metadata.ts'
+import { changeLink, partitionsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
 import { readAgreed } from '../source/broker-agreement.ts'
 import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
+import { awaitProgress } from '../status/cluster-progress.ts'
+import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { cautiousCleanup } from './cleanup-settings.ts'
+
+const CONFIRMATION_MS = 2_000
+const UNCONFIRMED =
+  "The source's new retention or cleanup policy applies once all partitions are being copied. Until then, the copy has settings that delete only what both the old and the new ones would"
 
 export async function syncTopics(
   ports: LinkPorts,
@@ -26,13 +33,39 @@ export async function syncTopics(
   const needsAcls = link.copiesAcls && joining.size > 0
   const delay = needsAcls ? await staleAclsError(source) : null
   if (needsAcls && delay === null) await copyAcls(joining)
-  const results = await attemptEach(due, (topic) =>
-    delay !== null && joining.has(topic.name) ? Promise.reject(delay) : followSafely(ports, link, source, topic),
-  )
+  const withheld = await withheldCleanups(ports, link, due)
+  const results = await attemptEach(due, async (topic) => {
+    if (delay !== null && joining.has(topic.name)) throw delay
+    const cautious = withheld.get(topic)
+    if (cautious === undefined) return followSafely(ports, link, source, topic)
+    if (!isCurrent(ports.image(), cautious)) await followSafely(ports, link, source, cautious)
+    throw new ClientError(UNCONFIRMED)
+  })
   return [
     ...topics,
     ...results.map(([{ name }, result]) => ({ name, obstacle: result.ok ? null : result.error.message })),
   ].flatMap(({ name, obstacle }) => (obstacle === null ? [] : [{ subject: 'topics', name, message: obstacle }]))
+}
+
+/**
+ * The settings can belong to a recreated or restored topic, and the copy then has the only records. Settings that
+ * delete more therefore wait for a later fetch of each partition. Returns what these topics get meanwhile.
+ */
+async function withheldCleanups(
+  ports: LinkPorts,
+  { linkId, state }: LinkRecord,
+  due: readonly SurveyedTopic[],
+): Promise<Map<SurveyedTopic, SurveyedTopic>> {
+  const readMs = ports.scheduler.monotonicMs()
+  const stricter = due.flatMap((topic) => {
+    const cleanup = topic.linked && cautiousCleanup(ports.topicConfig(topic.name), topic.configs, ports.topicConfig(''))
+    return cleanup === null ? [] : [[topic, { ...topic, configs: { ...topic.configs, ...cleanup } }] as const]
+  })
+  if (stricter.length === 0 || state !== 'active') return new Map(stricter)
+  const unconfirmed = (progress: ClusterProgress) =>
+    stricter.filter(([{ linked }]) => !partitionsOf(linked!).every((one) => progress.isConfirmedSince(one, readMs)))
+  const wait = { linkId, timeoutMs: CONFIRMATION_MS }
+  return new Map(unconfirmed(await awaitProgress(ports, wait, (progress) => unconfirmed(progress).length === 0)))
 }
 
 /** The ACLs must be as recent as the topics. A source that refuses to list them must not hold back the records. */

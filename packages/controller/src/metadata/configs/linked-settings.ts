@@ -7,6 +7,8 @@ import { readOnlyReason } from '../links-part.ts'
 
 type Overrides = ReadonlyMap<string, string>
 
+const TIERED = 'remote.storage.enable'
+
 /** Each cluster decides on its own durability, disks and bucket. */
 const OF_DEPLOYMENT =
   /^(flush\.|remote\.|local\.retention\.|(leader|follower)\.replication\.|file\.|preallocate|unclean\.|min\.insync\.)/
@@ -25,6 +27,11 @@ export function checkLinkedSettings(
   const topicId = image.topics.byName.get(topic)?.id
   const reason = topicId === undefined ? null : readOnlyReason(image.links, topicId)
   if (reason === null) return null
+  if (before.get(TIERED)?.toLowerCase() === 'true' && after.get(TIERED)?.toLowerCase() !== 'true')
+    return apiError(
+      ErrorCode.POLICY_VIOLATION,
+      `Cannot disable ${TIERED}, because the link would not copy the uploaded records again. ${reason}`,
+    )
   const changed = [...before.keys(), ...after.keys()].find(
     (name) => isFollowedSetting(name) && before.get(name) !== after.get(name),
   )
