@@ -102,6 +102,7 @@ export class LinkOperator {
     if (this.state !== 'ended') return
     ;[this.source, this.target] = [this.target, this.source]
     this.#name = `link-${++this.#reversals}`
+    this.#unansweredPromotion = null
     this.target.isStandby = true
     let isDone = false
     let excludePattern = ''
