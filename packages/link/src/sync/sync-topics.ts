@@ -18,7 +18,7 @@ import { cautiousCleanup } from './cleanup-settings.ts'
 
 const CONFIRMATION_MS = 2_000
 const UNCONFIRMED =
-  "The source's new retention or cleanup policy applies once all partitions are being copied. Until then, the copy has settings that delete only what both the old and the new ones would"
+  "The source's new settings for retention or compaction apply once all partitions are being copied. Until then, the copy has settings that delete only what both the old and the new ones would"
 
 export async function syncTopics(
   ports: LinkPorts,
@@ -58,7 +58,8 @@ async function withheldCleanups(
 ): Promise<Map<SurveyedTopic, SurveyedTopic>> {
   const readMs = ports.scheduler.monotonicMs()
   const stricter = due.flatMap((topic) => {
-    const cleanup = topic.linked && cautiousCleanup(ports.topicConfig(topic.name), topic.configs, ports.topicConfig(''))
+    const current = Object.fromEntries(topicOverrides(ports.image(), topic.name))
+    const cleanup = topic.linked && cautiousCleanup(current, topic.configs, ports.topicConfig(''))
     return cleanup === null ? [] : [[topic, { ...topic, configs: { ...topic.configs, ...cleanup } }] as const]
   })
   if (stricter.length === 0 || state !== 'active') return new Map(stricter)
