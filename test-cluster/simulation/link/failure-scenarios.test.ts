@@ -43,7 +43,7 @@ test('a failover names a group whose offsets were rejected before the source was
 
 test('a stopped copy gets a shorter retention only when it continues', () =>
   withTwoClusters({}, async (source, target) => {
-    await source.fill('orders', 1, { 'retention.ms': '-1' })
+    await source.fill('orders', 1, { 'retention.ms': '1800000' })
     await target.follow(source, 'orders')
     const reconnect = target.disconnect(source)
     await source.produce('orders', 3)
@@ -53,7 +53,7 @@ test('a stopped copy gets a shorter retention only when it continues', () =>
     await target.untilStopped('orders')
     await target.sleep(SYNC_MS)
     const retention = () => topicOverrides(target.hosts.image, 'orders').get('retention.ms')
-    expect(retention()).toBe('-1')
+    expect(retention()).toBe('1800000')
     await target.link('resolve', { choice: 'skip' })
     await target.until(() => retention() === '900000')
   }))
@@ -77,27 +77,73 @@ test('a reversed link stops if the source has lost records and has only the buck
     await original.untilEqual(standby, 'orders')
   }))
 
-test('a link notices a restored source that has compacted the offset of the last copied record', () =>
-  withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (source, target) => {
-    const [id, machine] = [nodeId(1), source.cluster.machine(nodeId(1))]
-    await source.fill('orders', 1, { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' })
-    await source.hosts.stop(id, 'clean')
-    const metadata = new Map(machine.store.content)
-    const files = Array.from(filesIn(machine.disk), (path) => [path, Buffer.from(machine.disk.peek(path))] as const)
-    await source.heal()
-    for (const key of ['undone', 'undone-too']) await source.produce('orders', 1, { key })
-    await target.follow(source, 'orders')
-    await target.link('pause')
+/** Makes a cold backup of a single node. The returned function restores it. */
+async function coldBackup(source: LinkedCluster): Promise<() => Promise<void>> {
+  const [id, machine] = [nodeId(1), source.cluster.machine(nodeId(1))]
+  await source.hosts.stop(id, 'clean')
+  const metadata = new Map(machine.store.content)
+  const files = Array.from(filesIn(machine.disk), (path) => [path, Buffer.from(machine.disk.peek(path))] as const)
+  await source.heal()
+  return async () => {
     await source.hosts.stop(id, 'clean')
     source.hosts.replaceStore(id, metadata)
     for (const path of Array.from(filesIn(machine.disk))) machine.disk.removeFile(path)
     for (const [path, content] of files) machine.disk.writeFile(path, content)
     await source.heal()
-    await source.produce('orders', 1, { key: 'cold' })
-    await source.until(async () => {
-      await source.produce('orders', 1, { key: 'hot' })
-      return (await source.records('orders')).every(({ offset }) => offset !== 2)
-    })
-    await target.link('resume')
-    expect((await target.untilStopped('orders')).message).toContain('different record at offset 1')
-  }))
+  }
+}
+
+describe('a link notices a source that was restored from a cold backup', () => {
+  test('if compaction has removed the offset of the last copied record', () =>
+    withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (source, target) => {
+      await source.fill('orders', 1, { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' })
+      const restore = await coldBackup(source)
+      for (const key of ['undone', 'undone-too']) await source.produce('orders', 1, { key })
+      await target.follow(source, 'orders')
+      await target.link('pause')
+      await restore()
+      await source.produce('orders', 1, { key: 'cold' })
+      await source.until(async () => {
+        await source.produce('orders', 1, { key: 'hot' })
+        return (await source.records('orders')).every(({ offset }) => offset !== 2)
+      })
+      await target.link('resume')
+      expect((await target.untilStopped('orders')).message).toContain('different record at offset 1')
+    }))
+
+  test('if only the bucket has the copied records', () =>
+    withTwoClusters({}, async (source, target) => {
+      await source.fill('orders', 1)
+      const restore = await coldBackup(source)
+      await source.produce('orders', 2, { key: 'undone' })
+      await target.follow(source, 'orders')
+      await target.configure('orders', { 'remote.storage.enable': 'true', 'local.retention.ms': '1' })
+      await target.until(async () => (await target.offsetAt('orders', Position.earliestLocal)) === 3)
+      await target.link('pause')
+      await restore()
+      await source.produce('orders', 4)
+      await target.link('resume')
+      expect(await target.untilStopped('orders')).toMatchObject({ reason: 'recreated' })
+    }))
+
+  test('before it follows the log start offset of a partition that a full response has left out', () =>
+    withTwoClusters({ source: { properties: { 'fetch.max.bytes': '1024' } } }, async (source, target) => {
+      const topics = ['orders', 'payments']
+      for (const topic of topics) await source.fill(topic, 1)
+      const restore = await coldBackup(source)
+      for (const topic of topics) await source.produce(topic, 2, { key: 'undone' })
+      await target.follow(source, 'orders')
+      await target.untilCopied(source, 'payments')
+      await target.link('pause')
+      await restore()
+      for (const topic of topics) {
+        await source.produce(topic, 4, { valueBytes: 700 })
+        await source.trim(topic, 2)
+      }
+      await target.link('resume')
+      for (const topic of topics) {
+        await target.untilStopped(topic)
+        expect(await target.consume(topic)).toEqual([0, 1, 2])
+      }
+    }))
+})

@@ -29,17 +29,21 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   const inspected = inspectFetched(data.records ?? NO_RECORDS, position, data.highWatermark, led.record.sourceEpochs)
   if (!inspected.ok) return unreadable(led, inspected.error)
   const run = inspected.value
-  const isUnchecked = run.overlap !== null || (route.check === 'overlap' && run.batches.length > 0)
-  if (isUnchecked && !(await hasSameHistory(led, run, fetched))) return
+  const isUnchecked = route.check === 'overlap' && position > Math.max(led.startOffset, data.logStartOffset)
+  // Other partitions can fill the response. This one then has nothing to compare, and confirms nothing.
+  const isInformative =
+    run.overlap !== null || run.batches.length > 0 || (fetched.isExhaustive && position <= data.highWatermark)
+  if (isUnchecked && isInformative && !(await hasSameHistory(led, run, fetched))) return
   // Kavka lets readers pass deleted offsets that had no records, but a copy needs the abort markers among them.
   if (data.logStartOffset > position && (run.batches.length === 0 || batchBaseOffset(run.batches, 0) > position))
     return expired(led, data.logStartOffset)
   if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
+  if (isUnchecked && !isInformative) return
   if (run.batches.length > 0 && !(await append(led, route, run, data.highWatermark))) return
   if (!led.isCopying) return
   const isEmpty = (data.records?.length ?? 0) === 0
-  if (run.overlap !== null || run.batches.length > 0) route.check = 'passed'
+  if (isInformative) route.check = 'passed'
   noteEmptiness(led, route, fetched, isEmpty)
   const orphanOffset = orphanedTransaction(led, data)
   if (orphanOffset !== undefined)
@@ -105,8 +109,7 @@ async function hasSameHistory(led: LedPartition, { overlap }: FetchedRun, { clie
 async function append(led: LedPartition, route: Route, run: FetchedRun, sourceEnd: number): Promise<boolean> {
   const { view, position, ports } = led
   const baseOffset = batchBaseOffset(run.batches, 0)
-  if (baseOffset < position && position > view.log.logStartOffset)
-    return stopTruncated(led, baseOffset).then(() => false)
+  if (baseOffset < position && position > led.startOffset) return stopTruncated(led, baseOffset).then(() => false)
   if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, sourceEnd).then(() => false)
   const successors = run.gapEnd >= 0 && view.log.cleaner.isCompacted ? successorsOf(led, route, sourceEnd) : null
   if (run.epochs !== led.record.sourceEpochs || successors !== null) {

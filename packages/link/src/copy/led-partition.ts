@@ -94,15 +94,19 @@ export class LedPartition {
     return this.view.log.logEndOffset
   }
 
+  /** The start of the copied records, including those that only the bucket has. */
+  get startOffset(): number {
+    const { view, record } = this
+    return Math.min(view.log.logStartOffset, Math.max(view.records.startOffset, record.startOffset))
+  }
+
   /** True while the log has gaps whose replacing records may not have arrived. */
   get awaitsSuccessors(): boolean {
     return this.position < this.record.successorEnd && this.position > this.view.log.logStartOffset
   }
 
   get fetchOffset(): number {
-    return this.route?.check === 'overlap' && this.position > this.view.log.logStartOffset
-      ? this.position - 1
-      : this.position
+    return this.route?.check === 'overlap' && this.position > this.startOffset ? this.position - 1 : this.position
   }
 
   /** The lowest value that the source has had since `tombstonesMs`. */

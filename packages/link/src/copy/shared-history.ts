@@ -11,7 +11,7 @@ import { withCurrentFormat } from '../source/legacy-messages.ts'
 import type { LedPartition } from './led-partition.ts'
 
 /** A number is an offset with different records. `unknown`: no offset has a record in both clusters. */
-type Verdict = 'same' | 'unknown' | number
+type Verdict = 'same' | 'unreadable' | 'unknown' | number
 
 const READ = { isolation: 'read_uncommitted', bytesMax: 256 << 10 } as const
 const FIRST_WINDOW_OFFSETS = 64
@@ -25,8 +25,8 @@ export async function findConflict(
   overlap: Buffer | null,
   source: { readonly client: KafkaClient; readonly startOffset: number },
 ): Promise<number | null> {
-  const { log, topicPartition } = led.view
-  const floor = Math.max(log.logStartOffset, source.startOffset)
+  const { topicPartition } = led.view
+  const floor = Math.max(led.startOffset, source.startOffset)
   let verdict = overlap === null ? 'unknown' : await compare(led, overlap)
   let [end, reads] = [led.position, 0]
   // Compaction has removed the last copied records, so the search goes back in growing windows.
@@ -49,9 +49,9 @@ async function compare(led: LedPartition, sourceBatch: Buffer): Promise<Verdict>
   const converted = withCurrentFormat(sourceBatch)
   const theirs = converted.ok && converted.value.length > 0 ? recordsOf(converted.value, 0) : null
   if (theirs?.ok !== true || theirs.value.length === 0 || !led.isCopying) return 'unknown'
-  const byOffset = new Map(
-    (await localBatch(led, theirs.value.at(-1)!.offset)).map((record) => [record.offset, record]),
-  )
+  const ours = await localBatch(led, theirs.value.at(-1)!.offset)
+  if (ours === null) return 'unreadable'
+  const byOffset = new Map(ours.map((record) => [record.offset, record]))
   const shared = theirs.value.filter(({ offset }) => byOffset.has(offset))
   if (shared.length === 0) return 'unknown'
   return shared.find((record) => !isSameRecord(record, byOffset.get(record.offset)!))?.offset ?? 'same'
@@ -65,16 +65,18 @@ export async function replacesRecords(led: LedPartition, overlap: Buffer): Promi
   if (led.view.log.cleaner.isCompacted || batchRecordCount(overlap, 0) > 0 || batchMaxTimestamp(overlap, 0) >= 0)
     return false
   const lastOffset = batchLastOffset(overlap, 0)
-  return (await localBatch(led, lastOffset)).some(({ offset }) => offset === lastOffset)
+  return (await localBatch(led, lastOffset))?.some(({ offset }) => offset === lastOffset) === true
 }
 
-async function localBatch({ view, position }: LedPartition, offset: number): Promise<readonly LogRecord[]> {
-  const read = await view.log.read({
+/** Returns null if the bucket fails, which must not end the copy. */
+async function localBatch({ view, position }: LedPartition, offset: number): Promise<readonly LogRecord[] | null> {
+  const read = await view.records.readOrWait({
     startOffset: offset as Offset,
     endOffsetMax: position as Offset,
     bytesMax: 1,
     minimum: 'at-least-one-batch',
   })
+  if (read.kind === 'failed' && offset < view.log.logStartOffset) return null
   if (read.kind === 'failed') throw new ClientError(`Failed to read the local log: ${read.message}`)
   if (read.kind !== 'read') return []
   const records = read.sizeBytes === 0 ? null : recordsOf(Buffer.concat(read.records), 0)
