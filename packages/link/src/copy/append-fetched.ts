@@ -3,6 +3,7 @@ import type { KafkaClient } from '@kavka/client'
 import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
 import type { FetchResponsePartitionData, Offset } from '@kavka/protocol'
 import { emptyBatches, openTransactionsOf } from '@kavka/replication'
+import { epochBefore } from '../source/source-epochs.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'
 import type { FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
@@ -39,7 +40,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
     return expired(led, data.logStartOffset)
   if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
-  if (isUnchecked && !isInformative) return
+  if (isUnchecked && !isInformative) return checkEnd(led, data.highWatermark)
   if (run.batches.length > 0 && !(await append(led, route, run, data.highWatermark))) return
   if (!led.isCopying) return
   const isEmpty = (data.records?.length ?? 0) === 0
@@ -66,6 +67,14 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
     await led.update({ isRewinding: false })
   else if (startOffset > view.records.startOffset) await followStart(led, startOffset)
   else if (isCheckpointDue(led)) await led.update(led.tombstonesUpdate)
+}
+
+/** The fetch of the last copied offset is still in range if the source has lost only that one. */
+async function checkEnd(led: LedPartition, sourceEnd: number): Promise<void> {
+  const { position, record } = led
+  if (sourceEnd >= position || epochBefore(record.sourceEpochs, position) >= 0) return
+  const message = `The source ends at offset ${sourceEnd}, but the copy at ${position}. It has recreated the topic or lost records`
+  await led.suspect('truncated', message, PATIENCE_MS, sourceEnd)
 }
 
 function isCheckpointDue({ tombstonesMs, record, topic, position, deleteRetentionMs }: LedPartition): boolean {

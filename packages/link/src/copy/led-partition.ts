@@ -47,6 +47,8 @@ export class LedPartition {
   successorsMs = -Infinity
   /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
   sourceRetention = { valueMs: Infinity, localMs: -1 }
+  /** On the monotonic clock: since when the bucket has failed to return the records for a comparison. */
+  uncomparedSinceMs: number | null = null
   readonly #updates: PartitionUpdates
   #isBusy = false
   #failures = 0

@@ -106,6 +106,8 @@ export class LinkCopier {
       const leaderId = topics.value.get(topic)?.partitions[partition]?.leaderId
       if (led.route === route && leaderId !== route.brokerId)
         led.fail(`Broker ${route.brokerId} of the source is not the leader of the partition`)
+      // Kafka 2.8 and 3.0 list topic IDs, but fetch by name.
+      else if (led.route === route && topics.value.get(topic)?.topicId !== route.topicId) led.route = null
     }
   }
 

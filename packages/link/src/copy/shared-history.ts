@@ -9,6 +9,7 @@ import type { LogRecord, Offset } from '@kavka/protocol'
 import { isSameRecord } from '../same-record.ts'
 import { withCurrentFormat } from '../source/legacy-messages.ts'
 import type { LedPartition } from './led-partition.ts'
+import { PATIENCE_MS } from './source-checks.ts'
 
 /** A number is an offset with different records. `unknown`: no offset has a record in both clusters. */
 type Verdict = 'same' | 'unreadable' | 'unknown' | number
@@ -27,6 +28,7 @@ export async function findConflict(
 ): Promise<number | null> {
   const { topicPartition } = led.view
   const floor = Math.max(led.startOffset, source.startOffset)
+  const startedMs = led.ports.scheduler.monotonicMs()
   let verdict = overlap === null ? 'unknown' : await compare(led, overlap)
   let [end, reads] = [led.position, 0]
   // Compaction has removed the last copied records, so the search goes back in growing windows.
@@ -42,7 +44,20 @@ export async function findConflict(
     while (verdict === 'unknown' && newest.length > 0) verdict = await compare(led, newest.pop()!)
     end = start
   }
+  if (verdict === 'unreadable') retryOrSkip(led, startedMs)
+  led.uncomparedSinceMs = null
   return typeof verdict === 'number' ? verdict : null
+}
+
+/** A bucket that keeps failing must not end the copy, because the standby would fall behind. */
+function retryOrSkip(led: LedPartition, startedMs: number): void {
+  const { scheduler, logger } = led.ports
+  const problem = 'Failed to read the last copied records from the bucket, to compare them with the source'
+  if (scheduler.monotonicMs() - (led.uncomparedSinceMs ??= startedMs) < PATIENCE_MS) throw new ClientError(problem)
+  logger.warn(
+    { event: 'link-comparison-skipped', partition: led.name },
+    `${problem}. Linked partition ${led.name} continues without that check. Run \`kavka link verify\` when the bucket works again`,
+  )
 }
 
 async function compare(led: LedPartition, sourceBatch: Buffer): Promise<Verdict> {
@@ -68,7 +83,7 @@ export async function replacesRecords(led: LedPartition, overlap: Buffer): Promi
   return (await localBatch(led, lastOffset))?.some(({ offset }) => offset === lastOffset) === true
 }
 
-/** Returns null if the bucket fails, which must not end the copy. */
+/** Returns null if the bucket fails. */
 async function localBatch({ view, position }: LedPartition, offset: number): Promise<readonly LogRecord[] | null> {
   const read = await view.records.readOrWait({
     startOffset: offset as Offset,
