@@ -111,7 +111,7 @@ describe('a link notices a source that was restored from a cold backup', () => {
       expect((await target.untilStopped('orders')).message).toContain('different record at offset 1')
     }))
 
-  test('if only the bucket has the copied records', () =>
+  test('if only the bucket has the copied records, and fails for a while', () =>
     withTwoClusters({}, async (source, target) => {
       await source.fill('orders', 1)
       const restore = await coldBackup(source)
@@ -122,7 +122,11 @@ describe('a link notices a source that was restored from a cold backup', () => {
       await target.link('pause')
       await restore()
       await source.produce('orders', 4)
+      target.bucket.faults.denied = true
       await target.link('resume')
+      await target.sleep(SYNC_MS)
+      expect((await target.partitionStatus('orders'))?.progress?.problem).toContain('from the bucket')
+      target.bucket.faults.denied = false
       expect(await target.untilStopped('orders')).toMatchObject({ reason: 'recreated' })
     }))
 
