@@ -12,6 +12,7 @@ const RANDOM_BLOCKS_MAX = 1_000
  * A failover or a reversal of the schemas topic can lose registrations whose IDs are in records and in the caches of
  * clients. The registry continues above a reservation (`OWNER:FLOOR:CEILING`) that its topic does not own. The
  * ceiling is stale if the registry has not run, so the owner `linked+GAP` also has it skip from the topic's highest ID.
+ * A promotion needs the gap too, because the link does not copy the reservation of a source that has lost schemas.
  */
 export function schemaIdGap({ image, settings, random }: DecisionContext, topic: string): MetadataRecord[] {
   if (topic !== settings.config.kavkaSchemaRegistryTopic) return []

@@ -103,9 +103,17 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
       ErrorCode.INVALID_UPDATE_VERSION,
       `Link ${link.name} has got a new topic meanwhile. Repeat the command`,
     )
+  // The source can have registered schemas although the link has not copied their topic.
+  const schemasTopic = context.settings.config.kavkaSchemaRegistryTopic
+  const lacksSchemas =
+    change.state === 'failed-over' &&
+    change.endsLink &&
+    released.length > 0 &&
+    !context.image.topics.byName.has(schemasTopic)
   return updated([
     ...released.map((topic) => linkedTopicRecord(topic, change.state, change.nowMs)),
-    ...(change.state === 'failed-over' ? released.flatMap(({ name }) => schemaIdGap(context, name)) : []),
+    ...released.flatMap(({ name }) => schemaIdGap(context, name)),
+    ...(lacksSchemas ? schemaIdGap(context, schemasTopic) : []),
     ...(change.endsLink ? [{ ...link, kind: 'link', version: link.version + 1, state: 'ended' } as const] : []),
   ])
 }
