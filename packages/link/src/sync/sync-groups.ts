@@ -17,7 +17,7 @@ import { ConfirmedOffsets } from './confirmed-offsets.ts'
 import { deleteOffsets, offsetsDeletedInSource } from './deleted-offsets.ts'
 import { Ledger } from './ledger.ts'
 import { isBeyondItsEpoch, isLocalCommit, offsetToCommit } from './offset-rule.ts'
-import { copyShareSettings } from './share-settings.ts'
+import { copyPreparedSettings, copyShareSettings } from './share-settings.ts'
 import { UnusedGroups } from './unused-groups.ts'
 
 export interface SyncedGroup extends LinkGroupStatus {
@@ -92,6 +92,10 @@ export class GroupSync {
       await deleteOffsets(ports, link, group, confirmed)
       await unused.release(group, confirmed)
     }
+    const scope = scopeOf(link)
+    const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
+    const isPrepared = (id: string): boolean => scope.group(id) && !handled.has(id) && !localGroups.has(id)
+    if (link.groupPattern !== '') problems.push(...(await copyPreparedSettings(ports, source.client, isPrepared)))
     this.groups = results.map(([{ groupId, offsets, hasSourceMembers }, result]) => {
       const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
       const linked = names.filter((name) => topics.has(name))

@@ -296,13 +296,16 @@ test('a reversal keeps the ACLs of excluded and skipped topics, and names the of
   expect(await fetchCommitted(east.client, 'shop', null)).toEqual([])
 })
 
-test('a share group without a start offset gets its settings', async () => {
+test.each([
+  ['a start offset', [0, -1]],
+  ['any member so far', []],
+])('a share group without %s gets its settings', async (_, memberEpochs) => {
   const [source, { client }] = await Promise.all([start(), start()])
   const resource = { type: ConfigResourceType.GROUP, name: 'workers' }
   await createTopics(source.client, [{ name: 'jobs', partitions: 1, replicationFactor: 1 }])
   await alterConfigs(source.client, resource, [['share.auto.offset.reset', 'earliest']])
   const member = { groupId: 'workers', memberId: 'member', subscribedTopicNames: ['absent'] }
-  for (const memberEpoch of [0, -1])
+  for (const memberEpoch of memberEpochs)
     await source.client.toCoordinator({ type: 'group', key: 'workers' }, 'ShareGroupHeartbeat', {
       ...member,
       memberEpoch,
@@ -323,7 +326,16 @@ test('schemas keep their IDs, and the registry accepts changes only after the pr
   expect(await registry.register('orders-value', avro('Order'))).toBe(id)
   await expect(registry.register('payments-value', avro('Payment'))).rejects.toThrow('cluster link old')
   await alterLink(target.client, 'promote', { name, quietMs: 0 })
-  expect(await registry.register('payments-value', avro('Payment'))).toBeGreaterThan(id)
+  expect(await registry.register('payments-value', avro('Payment'))).toBeGreaterThan(10_000)
+})
+
+test('a failover skips schema IDs although the link has not copied the schemas topic', async () => {
+  const [east, west] = await Promise.all([start(ANONYMOUS_REGISTRY), start(ANONYMOUS_REGISTRY)])
+  await createTopics(east.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
+  await alterLink(west.client, 'create', { name, properties: east.properties() })
+  await alterLink(west.client, 'failover', { name })
+  const lostId = await new RegistryClient(east.nodes).register('lost', avro('Refund'))
+  expect(await new RegistryClient(west.nodes).register('new', avro('Payment'))).toBeGreaterThan(lostId)
 })
 
 test('the IDs of schemas that a failover loses are not reused, and a reversal removes those schemas', async () => {
