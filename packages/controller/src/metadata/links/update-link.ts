@@ -106,10 +106,7 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
   // The source can have registered schemas although the link has not copied their topic.
   const schemasTopic = context.settings.config.kavkaSchemaRegistryTopic
   const lacksSchemas =
-    change.state === 'failed-over' &&
-    change.endsLink &&
-    released.length > 0 &&
-    !context.image.topics.byName.has(schemasTopic)
+    change.state === 'failed-over' && released.length > 0 && !context.image.topics.byName.has(schemasTopic)
   return updated([
     ...released.map((topic) => linkedTopicRecord(topic, change.state, change.nowMs)),
     ...released.flatMap(({ name }) => schemaIdGap(context, name)),
