@@ -13,6 +13,7 @@ type EntryKind =
   | 'quota'
   | 'group'
   | 'group-topic'
+  | 'group-setting'
   | 'old-offset'
   | 'uncopied-topic'
   | 'replaced-topic'

@@ -95,7 +95,7 @@ export class GroupSync {
     const scope = scopeOf(link)
     const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
     const isPrepared = (id: string): boolean => scope.group(id) && !handled.has(id) && !localGroups.has(id)
-    if (link.groupPattern !== '') problems.push(...(await copyPreparedSettings(ports, source.client, isPrepared)))
+    if (link.groupPattern !== '') problems.push(...(await copyPreparedSettings(ports, link, source.client, isPrepared)))
     this.groups = results.map(([{ groupId, offsets, hasSourceMembers }, result]) => {
       const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
       const linked = names.filter((name) => topics.has(name))

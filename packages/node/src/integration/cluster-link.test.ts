@@ -317,6 +317,20 @@ test.each([
   )
 })
 
+test('a share group that has not run follows deleted settings, and keeps local ones', async () => {
+  const [source, { client }] = await Promise.all([start(), start()])
+  const resource = { type: ConfigResourceType.GROUP, name: 'workers' }
+  await createTopics(source.client, [{ name: 'jobs', partitions: 1, replicationFactor: 1 }])
+  await alterConfigs(client, resource, [['share.isolation.level', 'read_committed']])
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  for (const reset of ['earliest', null]) {
+    await alterConfigs(source.client, resource, [['share.auto.offset.reset', reset]])
+    await synchronize(client)
+    const values = (await describeConfigs(client, resource)).map(({ value }) => value)
+    expect(values).toEqual(expect.arrayContaining([reset ?? 'latest', 'read_committed']))
+  }
+})
+
 test('schemas keep their IDs, and the registry accepts changes only after the promotion', async () => {
   const [source, target] = await Promise.all([start(ANONYMOUS_REGISTRY), start(ANONYMOUS_REGISTRY)])
   const registry = new RegistryClient(target.nodes)
