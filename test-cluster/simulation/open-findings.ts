@@ -18,11 +18,6 @@ const openFindings: readonly OpenFinding[] = [
   },
   {
     predicate: 'X2 StopHasCause',
-    seeds: [10_000_001_222],
-    what: 'A linked partition stops as truncated instead of recreated if its topic is recreated during a leader change',
-  },
-  {
-    predicate: 'X2 StopHasCause',
     seeds: [10_000_002_148],
     what: 'A compacted partition stops as tombstones without a cause if its leader crashes just after a reversal',
   },

@@ -508,6 +508,7 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   { seed: 10000000094, found: 'X5: the cleaner dropped segments that the disk had emptied, and the replica led' },
   { seed: 10000000323, found: 'X8: a repeated reversal failed while the source lacked a linked topic' },
+  { seed: 10000001222, found: 'X2: a topic that was recreated during a leader change stopped as truncated' },
   {
     seed: 549,
     hasOperator: true,

@@ -3,6 +3,7 @@ import { abortHangingTransaction, alterReassignments, commitOffsets, deleteTopic
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
 import { filesIn } from '../operator/disk-copies.ts'
+import { Position } from '../tiering/tiered-cluster.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -179,6 +180,16 @@ describe('a source without topic IDs', () => {
 
   afterEach(() => jest.restoreAllMocks())
 
+  test('the copy stops if the topic is recreated and refilled between two throttled fetches', () =>
+    withOldSource(async (source, target) => {
+      await target.link('set', { throttle: 100 })
+      await source.produce('orders', 1)
+      await target.untilEqual(source, 'orders')
+      await causes.recreated(source)
+      expect(await target.untilStopped('orders')).toMatchObject({ reason: 'recreated' })
+      expect(await target.consume('orders')).toEqual([0, 1, 2])
+    }))
+
   test.each([0, 2])('the copy continues after %d restarts, and stops when the topic is recreated', (restarts) =>
     withOldSource(async (source, target) => {
       for (let count = 0; count < restarts; count++) {
@@ -227,7 +238,7 @@ function withLostMarker(scenario: Scenario): Promise<void> {
     await end(true)
     const configs = [{ name: 'remote.storage.enable', value: 'true' }]
     await target.follow(source, 'orders', { replicationFactor: 1, configs })
-    await target.until(() => target.chunkOffsets().length > 0)
+    await target.until(async () => (await target.offsetAt('orders', Position.latestTiered)) >= 0)
     await source.electUnclean('orders', 3)
     await target.untilStopped('orders')
     await scenario(source, target)

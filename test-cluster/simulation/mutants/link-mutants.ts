@@ -7,7 +7,7 @@ export const linkMutants: readonly Mutant[] = [
     seed: 10_000_000_113,
     takes: 'source-unclean',
     file: 'packages/link/src/copy/source-checks.ts',
-    find: '  if (common < led.position) return stopTruncated(led, common)\n',
+    find: '  if (common < led.position) return stopShorter(led, route, source, common)\n',
     replace: '',
     also: [
       { file: 'packages/link/src/copy/source-checks.ts', find: 'if (endOffset < led.position)', replace: 'if (false)' },

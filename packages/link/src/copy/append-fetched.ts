@@ -7,7 +7,7 @@ import { epochBefore } from '../source/source-epochs.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'
 import type { FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
-import { findConflict, replacesRecords } from './shared-history.ts'
+import { findConflict, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 
 export interface Fetched {
@@ -34,7 +34,12 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   // Other partitions can fill the response. This one then has nothing to compare, and confirms nothing.
   const isInformative =
     run.overlap !== null || run.batches.length > 0 || (fetched.isExhaustive && position <= data.highWatermark)
-  if (isUnchecked && isInformative && !(await hasSameHistory(led, run, fetched))) return
+  const changesLog = run.batches.length > 0 || data.logStartOffset > view.records.startOffset
+  if (isUnchecked ? isInformative : route.wasInterrupted && changesLog) {
+    const overlap = isUnchecked ? run.overlap : await lastCopiedInSource(led, fetched.client, data.logStartOffset)
+    if (!led.isCopying || !(await hasSameHistory(led, overlap, fetched))) return
+    route.wasInterrupted = false
+  }
   // Kavka lets readers pass deleted offsets that had no records, but a copy needs the abort markers among them.
   if (data.logStartOffset > position && (run.batches.length === 0 || batchBaseOffset(run.batches, 0) > position))
     return expired(led, data.logStartOffset)
@@ -103,7 +108,7 @@ function orphanedTransaction(
     .find((offset) => offset < Math.min(logStartOffset, record.formerEndOffset))
 }
 
-async function hasSameHistory(led: LedPartition, { overlap }: FetchedRun, { client, data }: Fetched): Promise<boolean> {
+async function hasSameHistory(led: LedPartition, overlap: Buffer | null, { client, data }: Fetched): Promise<boolean> {
   if (overlap !== null && (await replacesRecords(led, overlap)) && led.isCopying)
     return stopTruncated(led, batchBaseOffset(overlap, 0)).then(() => false)
   const conflict = await findConflict(led, overlap, { client, startOffset: data.logStartOffset })

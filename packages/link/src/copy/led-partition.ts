@@ -18,6 +18,8 @@ export interface Route {
   leaderEpoch: number
   readonly topicId: Uuid
   check: 'epoch' | 'successors' | 'overlap' | 'passed'
+  /** Fetches by topic name have paused since the last comparison, so the source may have recreated the topic. */
+  wasInterrupted: boolean
   /** Since this time, the source has returned nothing between the position and its high watermark. */
   emptySinceMs: number | null
   /** The source has only offsets without records from the position up to here. */

@@ -49,6 +49,20 @@ export async function findConflict(
   return typeof verdict === 'number' ? verdict : null
 }
 
+/** Reads the source's batch that ends at the position. Returns null if it has none. */
+export async function lastCopiedInSource(
+  { view, position, startOffset }: LedPartition,
+  client: KafkaClient,
+  sourceStart: number,
+): Promise<Buffer | null> {
+  if (position <= Math.max(startOffset, sourceStart)) return null
+  const { batches } = await readBatches(leaderSource(client, view.topicPartition), position - 1, {
+    ...READ,
+    bytesMax: 1,
+  })
+  return batches.find(({ lastOffset }) => lastOffset < position)?.bytes ?? null
+}
+
 /** A bucket that keeps failing must not end the copy, because the standby would fall behind. */
 function retryOrSkip(led: LedPartition, startedMs: number): void {
   const { scheduler, logger } = led.ports

@@ -50,6 +50,7 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
     leaderEpoch: leaderEpoch < 0 ? leaderEpoch : Math.max(leaderEpoch, lastEpoch),
     topicId,
     check: firstCheck(led),
+    wasInterrupted: false,
     emptySinceMs: null,
     emptyEnd: null,
   }
@@ -79,13 +80,18 @@ function reopenedInTier({ ports, record, view }: LedPartition): number | undefin
 }
 
 /** `end` is absent if the source does not support OffsetForLeaderEpoch. */
-export async function checkEpoch(led: LedPartition, route: Route, end: EpochEnd | undefined): Promise<void> {
+export async function checkEpoch(
+  led: LedPartition,
+  route: Route,
+  source: Source,
+  end: EpochEnd | undefined,
+): Promise<void> {
   // Before Kafka 2.3, the request needs ClusterAction.
   const isUnknown = end === undefined || end.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   if (!isUnknown && end.errorCode !== ErrorCode.NONE) return checkError(led, route, end.errorCode)
   if (route.check === 'successors') return checkSuccessors(led, route, isUnknown ? -1 : end.endOffset)
   const common = isUnknown || end.endOffset < 0 ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
-  if (common < led.position) return stopTruncated(led, common)
+  if (common < led.position) return stopShorter(led, route, source, common)
   route.check = checkAfterEpoch(led)
 }
 
@@ -121,16 +127,26 @@ export async function checkError(led: LedPartition, route: Route, errorCode: num
   route.emptySinceMs = route.emptyEnd = null
 }
 
-export async function checkRange(led: LedPartition, route: Route, { client }: Source): Promise<void> {
+export async function checkRange(led: LedPartition, route: Route, source: Source): Promise<void> {
+  const { client } = source
   const [[startOffset = 0], [endOffset = 0]] = await Promise.all([
     offsetsAt(client, [led.view.topicPartition], OffsetTime.EARLIEST),
     offsetsAt(client, [led.view.topicPartition], OffsetTime.LATEST),
   ])
   if (!led.isCopying) return
   if (startOffset > led.position) return expired(led, startOffset)
-  if (endOffset < led.position) return stopTruncated(led, endOffset)
+  if (endOffset < led.position) return stopShorter(led, route, source, endOffset)
   if (startOffset > led.fetchOffset) route.check = 'passed'
   else failWith(led, ErrorCode.OFFSET_OUT_OF_RANGE)
+}
+
+/** OffsetForLeaderEpoch and ListOffsets have no topic ID, so the shorter log can belong to a new topic. */
+async function stopShorter(led: LedPartition, route: Route, { client }: Source, offset: number): Promise<void> {
+  const request = { topics: [{ name: led.topic.name }], allowAutoTopicCreation: false }
+  const { topics } = await client.toBroker(route.brokerId, 'Metadata', request)
+  if (!led.isCopying) return
+  if (topics.some(({ topicId }) => isRecreated(led.topic, topicId))) failWith(led, ErrorCode.INCONSISTENT_TOPIC_ID)
+  else await stopTruncated(led, offset)
 }
 
 /** Kafka Streams deletes the records of a repartition topic as soon as it has processed them. */

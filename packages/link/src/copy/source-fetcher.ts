@@ -21,6 +21,8 @@ const WAIT_MS = 250
 const SHORT_WAIT_MS = 10
 const SMALL_RESPONSE_BYTES = 256 << 10
 const REPLICATION_MS = 1_000
+/** Longer than two fetches that wait. */
+const INTERRUPTION_MS = 1_000
 const BY_NAME_VERSION = 12
 const BY_ID_VERSION = 13
 
@@ -68,7 +70,7 @@ export class SourceFetcher {
     const pauseMs = ready.length === 0 ? waitMs / 4 : Math.min(WAIT_MS, this.#rate.waitMs())
     if (pauseMs > 0) return client.pause(Math.ceil(pauseMs))
     const unchecked = ready.filter((routed) => epochToCheck(...routed) !== null)
-    if (unchecked.length > 0) await checkEpochs(connection, unchecked)
+    if (unchecked.length > 0) await checkEpochs(this.#source, connection, unchecked)
     const checked =
       unchecked.length === 0 ? ready : ready.filter((routed) => isCurrent(routed) && epochToCheck(...routed) === null)
     await client.pause(checked.length === 0 ? SHORT_WAIT_MS : await this.#fetch(connection, checked, waitMs))
@@ -88,6 +90,7 @@ export class SourceFetcher {
     const response = await connection.request('Fetch', request, { versionMax })
     throwUnlessNone(response.errorCode)
     const results = resultsOf(response)
+    const receivedMs = scheduler.monotonicMs()
     let sizeBytes = 0
     for (const routed of routes) {
       const [led, route] = routed
@@ -98,6 +101,8 @@ export class SourceFetcher {
       const isExhaustive = sizeBytes === 0 && response.throttleTimeMs === 0 && !connection.versions.hasExtensions
       sizeBytes += data.records?.length ?? 0
       if (!isCurrent(routed)) continue
+      if (results.has(topic) && receivedMs - (led.fetchedMs ?? receivedMs) > INTERRUPTION_MS)
+        route.wasInterrupted = true
       if ((data.records?.length ?? 0) > 0 && this.partitions.delete(led)) this.partitions.set(led, route)
       if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, { ...sent, data, isExhaustive }))
       else if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) led.run(() => checkRange(led, route, this.#source))
@@ -112,7 +117,7 @@ function isCurrent([led, route]: Routed): boolean {
   return led.route === route && led.isCopying
 }
 
-async function checkEpochs(connection: BrokerConnection, routes: readonly Routed[]): Promise<void> {
+async function checkEpochs(source: Source, connection: BrokerConnection, routes: readonly Routed[]): Promise<void> {
   const queries = routes.map(([led, route]) => ({
     ...led.view.topicPartition,
     currentLeaderEpoch: route.leaderEpoch,
@@ -121,7 +126,7 @@ async function checkEpochs(connection: BrokerConnection, routes: readonly Routed
   const ends = await attempt(() => epochEnds(connection, queries))
   if (!ends.ok && !(ends.error instanceof UnsupportedVersionError)) throw ends.error
   for (const [led, route] of routes.filter(isCurrent))
-    led.run(() => checkEpoch(led, route, ends.ok ? ends.value.get(led.name) : undefined))
+    led.run(() => checkEpoch(led, route, source, ends.ok ? ends.value.get(led.name) : undefined))
 }
 
 /** Keeps the order of the partitions, so a topic can appear more than once. */
