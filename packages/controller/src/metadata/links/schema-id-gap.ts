@@ -31,3 +31,14 @@ export function schemaIdGap({ image, settings, random }: DecisionContext, topic:
     },
   ]
 }
+
+/**
+ * Records can have schema IDs although no schemas topic has arrived. One unused gap is enough, and a gap for the
+ * cutover of each topic could exhaust the IDs.
+ */
+export function absentSchemasGap(context: DecisionContext): MetadataRecord[] {
+  const { image, settings } = context
+  const topic = settings.config.kavkaSchemaRegistryTopic
+  const reservation = clusterOverrides(image).get(brokerConfigKeys.kavkaSchemaRegistryReservedIds.name) ?? ''
+  return image.topics.byName.has(topic) || reservation.startsWith('linked+') ? [] : schemaIdGap(context, topic)
+}

@@ -14,7 +14,7 @@ import { decideCopiedAccess } from './copied-access.ts'
 import type { LinkChange } from './link-change.ts'
 import { decideResolve, partitionUpdates } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
-import { schemaIdGap } from './schema-id-gap.ts'
+import { absentSchemasGap, schemaIdGap } from './schema-id-gap.ts'
 
 const LINKS_MAX = 32
 const RECORDS_PER_PASS_MAX = 1_000
@@ -103,14 +103,10 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
       ErrorCode.INVALID_UPDATE_VERSION,
       `Link ${link.name} has got a new topic meanwhile. Repeat the command`,
     )
-  // The source can have registered schemas although the link has not copied their topic.
-  const schemasTopic = context.settings.config.kavkaSchemaRegistryTopic
-  const lacksSchemas =
-    change.state === 'failed-over' && released.length > 0 && !context.image.topics.byName.has(schemasTopic)
   return updated([
     ...released.map((topic) => linkedTopicRecord(topic, change.state, change.nowMs)),
     ...released.flatMap(({ name }) => schemaIdGap(context, name)),
-    ...(lacksSchemas ? schemaIdGap(context, schemasTopic) : []),
+    ...(released.length > 0 ? absentSchemasGap(context) : []),
     ...(change.endsLink ? [{ ...link, kind: 'link', version: link.version + 1, state: 'ended' } as const] : []),
   ])
 }
