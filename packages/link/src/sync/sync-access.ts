@@ -104,9 +104,8 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   const ledger = new Ledger<QuotaValue>(ports, link, 'quota')
   const { missing, obsolete } = await ledger.compare(theirs, ours ?? [])
   if (obsolete.length > 0 && !(await lostTopics(ports, link, source)).isIntact) throw new ClientError(EMPTIED)
-  const nameOf = ({ entity, key }: QuotaValue): string => JSON.stringify([entity, key])
-  const remaining = new Set(theirs.map(nameOf))
-  const dropped = (await ledger.releaseShared(obsolete)).filter((one) => !remaining.has(nameOf(one)))
+  const remaining = new Set(theirs.map(quotaKeyOf))
+  const dropped = (await ledger.releaseShared(obsolete)).filter((one) => !remaining.has(quotaKeyOf(one)))
   const results = [
     ...(await attemptEach(missing, (one) =>
       ledger.apply('create', [one], alterQuotasRequest(one.entity, [[one.key, one.value]])),
@@ -124,6 +123,10 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   if (problems.length > 0) return problems.slice(0, 1)
   await ledger.remove(obsolete.filter((one) => ledger.has(one)))
   return []
+}
+
+function quotaKeyOf({ entity, key }: QuotaValue): string {
+  return JSON.stringify([entity, key])
 }
 
 /** Each line has the whole entry, so that an operator can restore it. */
@@ -168,8 +171,9 @@ export async function entriesDeletedInSource(
     // The source can delete a shared entry before the link's first round.
     const adopted = ours.filter((one) => wasCopied || kept.has(JSON.stringify(one)))
     adoptions.push(() => new Ledger(ports, link, kind).add(adopted))
-    const extra = ours.filter(
-      (one) => !kept.has(JSON.stringify(one)) && (!('permission' in one) || unreversed.isFollowed(one)),
+    const quotas = new Set(theirs.flatMap((one) => ('permission' in one ? [] : quotaKeyOf(one))))
+    const extra = ours.filter((one) =>
+      'permission' in one ? !kept.has(JSON.stringify(one)) && unreversed.isFollowed(one) : !quotas.has(quotaKeyOf(one)),
     )
     if (extra.length === 0) continue
     const names = listed(extra.map(entryText))
