@@ -15,7 +15,7 @@ import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { accessWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
-import { movedGroupWarnings, promotionWarnings, truncationWarnings } from './group-warnings.ts'
+import { groupDifferences, promotionWarnings } from './group-warnings.ts'
 import { offsetsBeforeFailover, rewindGroupsAhead } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
@@ -48,11 +48,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
       ? await uncopied(command, link, source)
       : await obstaclesToPromotion(command, link, source, linked)
   if (obstacles.length > 0) return refused(obstacles)
-  const warnings = [
-    ...promotionWarnings(runner.groups.groups, linked),
-    ...movedGroupWarnings(runner.groups.groups, linked),
-    ...truncationWarnings(runner.groups.groups, linked),
-  ]
+  const warnings = [...promotionWarnings(runner.groups.groups, linked), ...groupDifferences(runner.groups, linked)]
   const [partitions, ...leftovers] = await Promise.all([
     release(command, link, topics, 'promoted'),
     leftoverOffsets(command, link, source.client, linked),
@@ -79,8 +75,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     ...(runner.hasIncompleteAcls
       ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']
       : []),
-    ...movedGroupWarnings(runner.groups.groups, topics),
-    ...truncationWarnings(runner.groups.groups, topics),
+    ...groupDifferences(runner.groups, topics),
     ...topics
       .flatMap(partitionsOf)
       .filter(({ stopReason }) => stopReason !== '')

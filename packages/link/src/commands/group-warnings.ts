@@ -3,7 +3,7 @@ import { listed } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
-import type { SyncedGroup } from '../sync/sync-groups.ts'
+import type { GroupSync, SyncedGroup } from '../sync/sync-groups.ts'
 
 export function promotionWarnings(groups: readonly SyncedGroup[], promoted: readonly LinkedTopic[]): string[] {
   const names = new Set(promoted.map(({ name }) => name))
@@ -22,8 +22,18 @@ export function promotionWarnings(groups: readonly SyncedGroup[], promoted: read
   return warnings
 }
 
+/** For both kinds of cutover. */
+export function groupDifferences({ groups, differentSettings }: GroupSync, topics: readonly LinkedTopic[]): string[] {
+  const settings = Array.from(
+    topics.length === 0 ? [] : differentSettings,
+    ([groupId, names]) =>
+      `Share group ${groupId} has other values for ${listed(names)} here than in the source. The link keeps local changes and the settings of a group that has moved, so check them before you start the group`,
+  )
+  return [...movedGroupWarnings(groups, topics), ...truncationWarnings(groups, topics), ...settings]
+}
+
 /** Names the groups whose own commits have kept the link from copying their offsets. */
-export function movedGroupWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
+function movedGroupWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
   const names = new Set(topics.map(({ name }) => name))
   const warnings: string[] = []
   for (const { groupId, ahead, withheldTopics } of groups) {
@@ -40,7 +50,7 @@ export function movedGroupWarnings(groups: readonly SyncedGroup[], topics: reado
   return warnings
 }
 
-export function truncationWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
+function truncationWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
   const names = new Set(topics.flatMap(partitionsOf).map(topicPartitionName))
   return groups.flatMap(({ groupId, truncated }) => {
     const affected = truncated.filter((name) => names.has(name))

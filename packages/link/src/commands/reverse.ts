@@ -9,6 +9,7 @@ import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
+import { ShareSettings } from '../sync/share-settings.ts'
 import { entriesDeletedInSource, syncAcls } from '../sync/sync-access.ts'
 import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
@@ -66,6 +67,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     await storeNewLink(command, link)
     await new UnusedGroups(ports, link).adopt(groups)
     await entries.adopt()
+    if (link.groupPattern !== '') await new ShareSettings(ports, link, source.client).adopt()
     // A principal that has lost its access since the cutover must not read the new records.
     if (names.length > 0) await syncAcls(ports, link, source, names)
   }

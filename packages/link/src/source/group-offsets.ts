@@ -6,9 +6,11 @@ import {
   describeShareGroupOffsets,
   fetchCommitted,
   listGroups,
+  offsetsAt,
+  OffsetTime,
 } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 
 /** Kafka Connect's workers and schema registries use groups only for elections. */
@@ -40,14 +42,27 @@ export async function offsetsOf(
 ): Promise<readonly CommittedOffset[]> {
   try {
     if (!isShareGroup(group)) return await fetchCommitted(client, group.groupId, null, { requireStable })
-    const described = await describeShareGroupOffsets(client, group.groupId, { isComplete: true })
-    return described.flatMap(({ topic, partition, startOffset }) =>
-      startOffset === null ? [] : [{ topic, partition, offset: startOffset, leaderEpoch: -1, metadata: '' }],
-    )
+    return await startOffsetsOf(client, group.groupId)
   } catch (error) {
     if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return []
     throw error
   }
+}
+
+/** Kavka stores offset 0 for a group that has polled an empty partition, but reports it only after the first record. */
+async function startOffsetsOf(client: KafkaClient, groupId: string): Promise<CommittedOffset[]> {
+  const describe = () => describeShareGroupOffsets(client, groupId, { isComplete: true })
+  const first = await describe()
+  const unset = first.filter(({ startOffset }) => startOffset === null)
+  const ends = unset.length === 0 ? [] : await offsetsAt(client, unset, OffsetTime.LATEST)
+  const empty = new Set(unset.filter((_, index) => ends[index] === 0).map(topicPartitionName))
+  // The first record can arrive between the two requests.
+  const described = empty.size === unset.length ? first : await describe()
+  return described.flatMap(({ topic, partition, startOffset }) =>
+    startOffset === null && !empty.has(topicPartitionName({ topic, partition }))
+      ? []
+      : [{ topic, partition, offset: startOffset ?? 0, leaderEpoch: -1, metadata: '' }],
+  )
 }
 
 /** The coordinator rejects this for a group that has members. */

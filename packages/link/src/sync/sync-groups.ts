@@ -17,7 +17,7 @@ import { ConfirmedOffsets } from './confirmed-offsets.ts'
 import { deleteOffsets, offsetsDeletedInSource } from './deleted-offsets.ts'
 import { Ledger } from './ledger.ts'
 import { isBeyondItsEpoch, isLocalCommit, offsetToCommit } from './offset-rule.ts'
-import { copyPreparedSettings, copyShareSettings } from './share-settings.ts'
+import { ShareSettings } from './share-settings.ts'
 import { UnusedGroups } from './unused-groups.ts'
 
 export interface SyncedGroup extends LinkGroupStatus {
@@ -34,6 +34,11 @@ interface SourceGroup extends ListedGroup {
   readonly hasSourceMembers: boolean
 }
 
+interface Copied extends Pick<SyncedGroup, 'behind' | 'ahead'> {
+  readonly withheld: readonly string[]
+  readonly isMoved: boolean
+}
+
 interface Round {
   readonly topics: ReadonlyMap<string, LinkedTopic>
   readonly localGroups: ReadonlyMap<string, ListedGroup>
@@ -48,6 +53,7 @@ const CONFIRMATION_MS = 2_000
 
 export class GroupSync {
   groups: readonly SyncedGroup[] = []
+  differentSettings: ShareSettings['differences'] = new Map()
   readMs: number | null = null
   readonly #ports: LinkPorts
   readonly #confirmed = new ConfirmedOffsets()
@@ -82,9 +88,12 @@ export class GroupSync {
     )
     const oldOffsets: Round['oldOffsets'] = new Ledger(ports, link, 'old-offset')
     this.#confirmed.beginRound()
-    const results = await attemptEach(relevant, (group) =>
-      this.#copy(group, source, { topics, localGroups, unused, oldOffsets, progress, readMs }),
-    )
+    const settings = new ShareSettings(ports, link, source.client)
+    const results = await attemptEach(relevant, async (group) => {
+      const copied = await this.#copy(group, { topics, localGroups, unused, oldOffsets, progress, readMs })
+      if (isShareGroup(group)) await settings.copyListed(group.groupId, copied.isMoved)
+      return copied
+    })
     for (const { group, offsets } of deleted) {
       const confirmed = offsets.filter(
         (one) => this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs),
@@ -92,42 +101,46 @@ export class GroupSync {
       await deleteOffsets(ports, link, group, confirmed)
       await unused.release(group, confirmed)
     }
-    const scope = scopeOf(link)
     const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
-    const isPrepared = (id: string): boolean => scope.group(id) && !handled.has(id) && !localGroups.has(id)
-    if (link.groupPattern !== '') problems.push(...(await copyPreparedSettings(ports, link, source.client, isPrepared)))
-    this.groups = results.map(([{ groupId, offsets, hasSourceMembers }, result]) => {
-      const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
-      const linked = names.filter((name) => topics.has(name))
+    if (link.groupPattern !== '')
+      problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(localGroups.get(id)))))
+    this.differentSettings = settings.differences
+    for (const [{ groupId: name }, result] of results)
       if (!result.ok)
-        problems.push({
-          subject: 'groups',
-          name: groupId,
-          message: `Failed to copy the group: ${result.error.message}`,
-        })
-      const failed = { behind: linked, ahead: [], withheld: [], isMoved: false }
-      const { behind, ahead, withheld, isMoved } = result.ok ? result.value : failed
-      const state = isMoved ? 'moved' : behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
-      return {
-        groupId,
-        state,
-        hasSourceMembers,
-        behind,
-        ahead,
-        truncated: offsets
-          .filter((one) => isBeyondItsEpoch(one, this.#recordOf(topics, one)?.sourceEpochs ?? []))
-          .map(topicPartitionName),
-        withheldTopics: withheld,
-        topics: linked,
-        unlinkedTopics: names.filter((name) => !topics.has(name)),
-      }
-    })
+        problems.push({ subject: 'groups', name, message: `Failed to copy the group: ${result.error.message}` })
+    this.groups = results.map(([group, result]) => this.#statusOf(group, result.ok ? result.value : null, topics))
     this.#previous = new Map([
       ...[...this.#previous].filter(([id]) => problems.some(({ name }) => name === id)),
       ...relevant.map((one) => [one.groupId, one] as const),
     ])
     this.readMs = readMs
     return problems
+  }
+
+  /** `copied` is null after a failure. */
+  #statusOf(
+    { groupId, offsets, hasSourceMembers }: SourceGroup,
+    copied: Copied | null,
+    topics: Round['topics'],
+  ): SyncedGroup {
+    const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
+    const linked = names.filter((name) => topics.has(name))
+    const failed = { behind: linked, ahead: [], withheld: [], isMoved: false }
+    const { behind, ahead, withheld, isMoved } = copied ?? failed
+    const state = isMoved ? 'moved' : behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
+    return {
+      groupId,
+      state,
+      hasSourceMembers,
+      behind,
+      ahead,
+      truncated: offsets
+        .filter((one) => isBeyondItsEpoch(one, this.#recordOf(topics, one)?.sourceEpochs ?? []))
+        .map(topicPartitionName),
+      withheldTopics: withheld,
+      topics: linked,
+      unlinkedTopics: names.filter((name) => !topics.has(name)),
+    }
   }
 
   async #read(
@@ -195,9 +208,8 @@ export class GroupSync {
 
   async #copy(
     group: SourceGroup,
-    from: Source,
     { topics, localGroups, unused, oldOffsets, progress, readMs }: Round,
-  ): Promise<{ behind: string[]; ahead: string[]; withheld: string[]; isMoved: boolean }> {
+  ): Promise<Copied> {
     const client = this.#ports.local
     const own = localGroups.get(group.groupId)
     if (own !== undefined && (await hasMembers(client, own))) {
@@ -250,8 +262,14 @@ export class GroupSync {
     })
     await writeOffsets(client, group, commits)
     await oldOffsets.add(old)
-    if (isShareGroup(group) && !isMoved) await copyShareSettings(this.#ports, from.client, group.groupId)
     return { behind: [...behind], ahead: [...ahead], withheld: [...withheld], isMoved }
+  }
+
+  /** A group remains after the deletion of its last offset. */
+  async #isUnstarted(group: ListedGroup | undefined): Promise<boolean> {
+    if (group === undefined) return true
+    const { local } = this.#ports
+    return !(await hasMembers(local, group)) && (await offsetsOf(local, group, false)).length === 0
   }
 
   /** Uses the latest metadata, because a failover does not wait for a round. */

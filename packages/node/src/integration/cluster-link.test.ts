@@ -1,17 +1,12 @@
-/** What a link copies besides records, between two real nodes. The simulation covers the records. */
-import { randomBytes } from 'node:crypto'
+/** A link copies ACLs, quotas and committed offsets between real nodes. The simulation covers the records. */
 import { afterEach, expect, jest, test } from '@jest/globals'
 import {
   alterLink,
   alterQuotas,
-  alterShareGroupOffsets,
-  alterConfigs,
   commitOffsets,
-  Consumer,
   deleteGroup,
   deleteGroupOffsets,
   deleteTopics,
-  describeConfigs,
   fetchCommitted,
   createAcls,
   createTopics,
@@ -19,52 +14,19 @@ import {
   describeLinkOrigins,
   describeLinks,
   describeQuotas,
-  describeShareGroupOffsets,
-  KafkaClient,
   listAcls,
   Producer,
   setUserPassword,
 } from '@kavka/client'
 import type { Acl } from '@kavka/client'
-import { redrive } from '@kavka/coordinator'
-import { ConfigResourceType, uuidFromBytes } from '@kavka/protocol'
-import { ANONYMOUS_REGISTRY, avro, RegistryClient } from '../testing/registry-client.ts'
-import { TestNodes } from '../testing/test-nodes.ts'
+import { cleanUp, LINK_NAME as name, start, synchronize } from '../testing/linked-nodes.ts'
 
 jest.setTimeout(60_000)
+afterEach(cleanUp)
 
 const AUTHORIZER = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
-}
-const SHARE_STATE = {
-  'share.coordinator.state.topic.num.partitions': '1',
-  'share.coordinator.state.topic.replication.factor': '1',
-  'share.coordinator.state.topic.min.isr': '1',
-}
-const name = 'old'
-const cleanups: (() => unknown)[] = []
-
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup()
-})
-
-async function start(settings: Record<string, string> = {}) {
-  const nodes = new TestNodes(settings)
-  nodes.clusterId = uuidFromBytes(randomBytes(16))
-  cleanups.push(() => nodes.clear())
-  await nodes.startAll(1)
-  const address = { 'bootstrap.servers': `127.0.0.1:${nodes.nodes.get(1)!.port}` }
-  const client = new KafkaClient(address)
-  cleanups.push(() => client.close())
-  const properties = (extra: Record<string, string> = {}) =>
-    Object.entries({ ...address, ...extra }).map(([key, value]) => ({ name: key, value: Buffer.from(value) }))
-  return { nodes, client, address, properties }
-}
-
-/** A dry run of a promotion waits until everything is copied. */
-async function synchronize(client: KafkaClient): Promise<void> {
-  expect((await alterLink(client, 'promote', { name, quietMs: 0, validateOnly: true })).obstacles).toEqual([])
 }
 
 function acl(user: string, resourceName = 'orders'): Acl {
@@ -211,6 +173,8 @@ test('an ACL that is revoked after a failover does not return with the reversal'
   )
   await alterLink(west.client, 'failover', { name })
   await deleteAcls(west.client, [acl('bob')])
+  for (const [index, { client }] of [east, west].entries())
+    await alterQuotas(client, [{ type: 'user', name: 'ann' }], [['producer_byte_rate', 100 + index]])
   const { warnings } = await alterLink(east.client, 'reverse', { name, quietMs: 0, properties: west.properties() })
   expect(warnings).toEqual([expect.stringContaining('deletes 1 ACL')])
   await alterLink(east.client, 'promote', { name, quietMs: 0 })
@@ -296,135 +260,6 @@ test('a reversal keeps the ACLs of excluded and skipped topics, and names the of
   expect(await fetchCommitted(east.client, 'shop', null)).toEqual([])
 })
 
-test.each([
-  ['a start offset', [0, -1]],
-  ['any member so far', []],
-])('a share group without %s gets its settings', async (_, memberEpochs) => {
-  const [source, { client }] = await Promise.all([start(), start()])
-  const resource = { type: ConfigResourceType.GROUP, name: 'workers' }
-  await createTopics(source.client, [{ name: 'jobs', partitions: 1, replicationFactor: 1 }])
-  await alterConfigs(source.client, resource, [['share.auto.offset.reset', 'earliest']])
-  const member = { groupId: 'workers', memberId: 'member', subscribedTopicNames: ['absent'] }
-  for (const memberEpoch of memberEpochs)
-    await source.client.toCoordinator({ type: 'group', key: 'workers' }, 'ShareGroupHeartbeat', {
-      ...member,
-      memberEpoch,
-    })
-  await alterLink(client, 'create', { name, properties: source.properties() })
-  await synchronize(client)
-  expect(await describeConfigs(client, resource)).toContainEqual(
-    expect.objectContaining({ name: 'share.auto.offset.reset', value: 'earliest' }),
-  )
-})
-
-test('a share group that has not run follows deleted settings, and keeps local ones', async () => {
-  const [source, { client }] = await Promise.all([start(), start()])
-  const resource = { type: ConfigResourceType.GROUP, name: 'workers' }
-  await createTopics(source.client, [{ name: 'jobs', partitions: 1, replicationFactor: 1 }])
-  await alterConfigs(client, resource, [['share.isolation.level', 'read_committed']])
-  await alterLink(client, 'create', { name, properties: source.properties() })
-  for (const reset of ['earliest', null]) {
-    await alterConfigs(source.client, resource, [['share.auto.offset.reset', reset]])
-    await synchronize(client)
-    const values = (await describeConfigs(client, resource)).map(({ value }) => value)
-    expect(values).toEqual(expect.arrayContaining([reset ?? 'latest', 'read_committed']))
-  }
-})
-
-test('schemas keep their IDs, and the registry accepts changes only after the promotion', async () => {
-  const [source, target] = await Promise.all([start(ANONYMOUS_REGISTRY), start(ANONYMOUS_REGISTRY)])
-  const registry = new RegistryClient(target.nodes)
-  const id = await new RegistryClient(source.nodes).register('orders-value', avro('Order'))
-  await alterLink(target.client, 'create', { name, properties: source.properties() })
-  await synchronize(target.client)
-  expect(await registry.register('orders-value', avro('Order'))).toBe(id)
-  await expect(registry.register('payments-value', avro('Payment'))).rejects.toThrow('cluster link old')
-  await alterLink(target.client, 'promote', { name, quietMs: 0 })
-  expect(await registry.register('payments-value', avro('Payment'))).toBeGreaterThan(10_000)
-})
-
-test('a failover skips schema IDs although the link has not copied the schemas topic', async () => {
-  const [east, west] = await Promise.all([start(ANONYMOUS_REGISTRY), start(ANONYMOUS_REGISTRY)])
-  await createTopics(east.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
-  await alterLink(west.client, 'create', { name, properties: east.properties() })
-  await alterLink(west.client, 'failover', { name })
-  const lostId = await new RegistryClient(east.nodes).register('lost', avro('Refund'))
-  expect(await new RegistryClient(west.nodes).register('new', avro('Payment'))).toBeGreaterThan(lostId)
-})
-
-test('the IDs of schemas that a failover loses are not reused, and a reversal removes those schemas', async () => {
-  const [east, west] = await Promise.all([start(ANONYMOUS_REGISTRY), start(ANONYMOUS_REGISTRY)])
-  const [eastern, western] = [new RegistryClient(east.nodes), new RegistryClient(west.nodes)]
-  await eastern.register('copied', avro('Order'))
-  await alterLink(west.client, 'create', { name, properties: east.properties() })
-  await synchronize(west.client)
-  await alterLink(west.client, 'failover', { name })
-  const lostId = await eastern.register('lost', avro('Refund'))
-  expect(await eastern.send('GET /subjects')).toEqual(['copied', 'lost'])
-  expect(await western.register('new', avro('Payment'))).toBeGreaterThan(lostId)
-  await alterLink(east.client, 'reverse', { name, quietMs: 0, properties: west.properties() })
-  await synchronize(east.client)
-  expect(await eastern.send('GET /subjects')).toEqual(['copied', 'new'])
-  await alterLink(east.client, 'promote', { name, quietMs: 0 })
-  expect(await eastern.register('returned', avro('Invoice'))).toBeGreaterThan(lostId)
-})
-
-test('a registry that is enabled after the failover does not reuse the IDs of lost schemas', async () => {
-  const [east, west] = await Promise.all([start(ANONYMOUS_REGISTRY), start()])
-  const eastern = new RegistryClient(east.nodes)
-  await eastern.send('PUT /mode/copied', { mode: 'IMPORT' })
-  await eastern.register('copied', { ...avro('Order'), id: 2_000_000, version: 1 })
-  await alterLink(west.client, 'create', { name, properties: east.properties() })
-  await synchronize(west.client)
-  await alterLink(west.client, 'failover', { name })
-  const lostId = await eastern.register('lost', avro('Refund'))
-  await west.nodes.restartWith(1, ANONYMOUS_REGISTRY)
-  expect(await new RegistryClient(west.nodes).register('new', avro('Payment'))).toBeGreaterThan(lostId)
-})
-
-test('a share group gets its settings, and follows a seek during a pause and a deletion', async () => {
-  const [source, { client }] = await Promise.all([start(SHARE_STATE), start(SHARE_STATE)])
-  const producer = new Producer(source.address)
-  for (const job of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', value: Buffer.from(job) })
-  await producer.close()
-  const group = { type: ConfigResourceType.GROUP, name: 'workers' }
-  await alterConfigs(source.client, group, [['share.isolation.level', 'read_committed']])
-  await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 2 }])
-  await alterLink(client, 'create', { name, properties: source.properties() })
-  await synchronize(client)
-  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'jobs', startOffset: 2 }])
-  expect(await describeConfigs(client, group)).toContainEqual(
-    expect.objectContaining({ name: 'share.isolation.level', value: 'read_committed' }),
-  )
-  await alterLink(client, 'pause', { name })
-  await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 1 }])
-  await alterLink(client, 'resume', { name })
-  await synchronize(client)
-  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ startOffset: 1 }])
-  await createTopics(source.client, [{ name: 'later', partitions: 1, replicationFactor: 1 }])
-  await synchronize(client)
-  await alterShareGroupOffsets(client, 'workers', [{ topic: 'later', partition: 0, offset: 0 }])
-  await deleteGroup(source.client, 'workers')
-  await synchronize(client)
-  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'later' }])
-})
-
-test('a share group that has moved keeps a local seek', async () => {
-  const [source, { client }] = await Promise.all([start(SHARE_STATE), start(SHARE_STATE)])
-  const producer = new Producer(source.address)
-  for (const job of ['a', 'b', 'c']) await producer.send({ topic: 'jobs', value: Buffer.from(job) })
-  await producer.close()
-  await alterShareGroupOffsets(source.client, 'workers', [{ topic: 'jobs', partition: 0, offset: 2 }])
-  await alterLink(client, 'create', { name, properties: source.properties() })
-  await synchronize(client)
-  const member = { groupId: 'workers', memberId: 'member', subscribedTopicNames: ['jobs'] }
-  for (const memberEpoch of [0, -1])
-    await client.toCoordinator({ type: 'group', key: 'workers' }, 'ShareGroupHeartbeat', { ...member, memberEpoch })
-  await alterShareGroupOffsets(client, 'workers', [{ topic: 'jobs', partition: 0, offset: 0 }])
-  await synchronize(client)
-  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ startOffset: 0 }])
-})
-
 test('unsafe or invalid links are refused, and credentials are not returned', async () => {
   const [source, target] = await Promise.all([start(AUTHORIZER), start()])
   await createAcls(source.client, [acl('ann')])
@@ -447,34 +282,4 @@ test('unsafe or invalid links are refused, and credentials are not returned', as
   await create({ copiesAcls: 0 })
   await expect(create({ copiesAcls: 0 })).rejects.toThrow('already exists')
   expect(JSON.stringify(await describeLinks(target.client, name))).not.toContain('hunter2')
-})
-
-test('a redrive waits for the original of a reference, and finds it by its timestamp after several hops', async () => {
-  const [source, { client, address }] = await Promise.all([start(), start()])
-  const timestamp = Date.now()
-  const producer = new Producer(source.address)
-  cleanups.push(() => producer.close())
-  await producer.send({ topic: 'jobs', value: Buffer.from('job'), timestamp })
-  const origin = { topic: 'jobs', 'topic.id': uuidFromBytes(randomBytes(16)), partition: 0, offset: 0 }
-  for (const fields of [
-    { ...origin, offset: 1, timestamp },
-    { ...origin, timestamp },
-    { ...origin, timestamp: timestamp - 1 },
-    origin,
-  ]) {
-    const headers = Object.entries(fields).map(([key, value]) => ({
-      key: `__dlq.errors.${key}`,
-      value: Buffer.from(String(value)),
-    }))
-    await producer.send({ topic: 'dlq.jobs', value: null, headers })
-  }
-  await alterLink(client, 'create', { name, properties: source.properties() })
-  await synchronize(client)
-  const [deadLetters, originals] = [new Consumer(address), new Consumer(address)]
-  cleanups.push(() => Promise.all([deadLetters.close(), originals.close()]))
-  const clients = { deadLetters, originals, properties: address, warn: () => {} }
-  const run = () => redrive('dlq.jobs', {}, { ...clients, openProducer: (one) => new Producer(one) })
-  await expect(run()).rejects.toThrow('has not copied the original record at offset 1')
-  await alterLink(client, 'promote', { name, quietMs: 0 })
-  expect(await run()).toMatchObject({ sent: new Map([['jobs', 1]]), skipped: 3 })
 })
