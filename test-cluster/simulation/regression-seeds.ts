@@ -509,6 +509,7 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 10000000094, found: 'X5: the cleaner dropped segments that the disk had emptied, and the replica led' },
   { seed: 10000000323, found: 'X8: a repeated reversal failed while the source lacked a linked topic' },
   { seed: 10000001222, found: 'X2: a topic that was recreated during a leader change stopped as truncated' },
+  { seed: 10000003393, found: 'X2: a source hid the empty batch of its lost records from a reversed link' },
   {
     seed: 549,
     hasOperator: true,

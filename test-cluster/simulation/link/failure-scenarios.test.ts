@@ -58,24 +58,30 @@ test('a stopped copy gets a shorter retention only when it continues', () =>
     await target.until(() => retention() === '900000')
   }))
 
-test('a reversed link stops if the source has lost records and has only the bucket for those offsets', () =>
-  withTwoClusters({ target: { nodeCount: 3 } }, async (original, standby) => {
-    await original.fill('orders', 1)
-    await standby.follow(original, 'orders', { replicationFactor: 2 })
-    await alterReassignments(standby.kafka, [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
-    await standby.sleep(SYNC_MS)
-    await standby.hosts.stop(nodeId(3), 'clean')
-    await original.produce('orders', 3)
-    await standby.link('promote')
-    await standby.electUnclean('orders', 3)
-    await standby.produce('orders', 2)
-    await standby.configure('orders', TIERED)
-    await standby.until(async () => (await standby.offsetAt('orders', Position.earliestLocal)) === 6)
-    await original.link('reverse', { from: standby })
-    expect(await original.untilStopped('orders')).toMatchObject({ reason: 'truncated' })
-    await original.link('resolve', { choice: 'rewind' })
-    await original.untilEqual(standby, 'orders')
-  }))
+test.each([100, 2_000])(
+  'a reversed link stops if the source has lost records and uploaded those offsets (record size: %d)',
+  (valueBytes) =>
+    withTwoClusters(
+      { target: { nodeCount: 3, properties: { 'fetch.max.bytes': '1024' } } },
+      async (original, standby) => {
+        await original.fill('orders', 1)
+        await standby.follow(original, 'orders', { replicationFactor: 2 })
+        await alterReassignments(standby.kafka, [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
+        await standby.sleep(SYNC_MS)
+        await standby.hosts.stop(nodeId(3), 'clean')
+        await original.produce('orders', 3)
+        await standby.link('promote')
+        await standby.electUnclean('orders', 3)
+        await standby.produce('orders', 2, { valueBytes })
+        await standby.configure('orders', TIERED)
+        await standby.until(async () => (await standby.offsetAt('orders', Position.earliestLocal)) === 6)
+        await original.link('reverse', { from: standby })
+        expect(await original.untilStopped('orders')).toMatchObject({ reason: 'truncated' })
+        await original.link('resolve', { choice: 'rewind' })
+        await original.untilEqual(standby, 'orders')
+      },
+    ),
+)
 
 /** Makes a cold backup of a single node. The returned function restores it. */
 async function coldBackup(source: LinkedCluster): Promise<() => Promise<void>> {

@@ -4,7 +4,7 @@
  */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import { BATCH_HEADER_BYTES, batchSizeBytes, ErrorCode } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, batchSizeBytes, ErrorCode, SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { LogReadOutcome, LogReadRequest, TimestampedOffset } from '@kavka/storage'
 import type { PartitionView, RecordSource } from '../api.ts'
@@ -60,12 +60,14 @@ export class PartitionRecords implements RecordSource {
     )
   }
 
-  read(request: LogReadRequest): Reading {
+  read(request: LogReadRequest & { readonly clientId?: string }): Reading {
     const { backupOrigin, linkOrigin, log } = this.#partition
     if (linkOrigin == null && request.startOffset >= (backupOrigin?.nextOffset ?? -Infinity)) return this.#read(request)
     if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
     const reading = this.#read(request)
-    if (linkOrigin == null && !log.cleaner.isCompacted) return reading
+    // Without compaction, an empty batch shows the link of another cluster that this log has lost records.
+    const keepsEmptyBatches = linkOrigin == null || request.clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true
+    if (keepsEmptyBatches && !log.cleaner.isCompacted) return reading
     return reading instanceof Promise
       ? reading.then((read) => this.#pastEmptyBatches(request, read))
       : this.#pastEmptyBatches(request, reading)
