@@ -1,5 +1,12 @@
 /** Each reason for which a linked partition stops, with each choice of the operator. */
-import { abortHangingTransaction, alterReassignments, commitOffsets, deleteTopics, KafkaClient } from '@kavka/client'
+import {
+  abortHangingTransaction,
+  alterReassignments,
+  BrokerConnection,
+  commitOffsets,
+  deleteTopics,
+  KafkaClient,
+} from '@kavka/client'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
 import { filesIn } from '../operator/disk-copies.ts'
@@ -187,6 +194,23 @@ describe('a source without topic IDs', () => {
       await target.untilEqual(source, 'orders')
       await causes.recreated(source)
       expect(await target.untilStopped('orders')).toMatchObject({ reason: 'recreated' })
+      expect(await target.consume('orders')).toEqual([0, 1, 2])
+    }))
+
+  test('the copy continues under a quota that rejects all large fetches', () =>
+    withOldSource(async (source, target) => {
+      const { request } = BrokerConnection.prototype
+      jest.spyOn(BrokerConnection.prototype, 'request').mockImplementation(async function (
+        this: BrokerConnection,
+        ...args
+      ) {
+        const response = await request.apply(this, args)
+        const isLarge = 'maxBytes' in args[1] && Number(args[1].maxBytes) > 2 << 20
+        return isLarge ? { ...response, throttleTimeMs: 1_000, responses: [] } : response
+      })
+      await source.sleep(SYNC_MS)
+      await source.produce('orders', 1)
+      await target.untilCopied(source, 'orders')
       expect(await target.consume('orders')).toEqual([0, 1, 2])
     }))
 

@@ -15,6 +15,7 @@ import { checkEpoch, checkError, checkRange, epochToCheck } from './source-check
 type Routed = readonly [LedPartition, Route]
 
 const RESPONSE_BYTES_MAX = 8 << 20
+const RESPONSE_BYTES_MIN = 16 << 10
 const PARTITION_BYTES_MAX = 4 << 20
 const WAIT_MS = 250
 /** Applies while a partition is about to rejoin the request, and between small responses. */
@@ -33,6 +34,7 @@ export class SourceFetcher {
   readonly #ports: LinkPorts
   readonly #source: Source
   readonly #rate: CopyRate
+  #responseBytes = RESPONSE_BYTES_MAX
 
   constructor(ports: LinkPorts, source: Source, rate: CopyRate) {
     this.#ports = ports
@@ -84,7 +86,7 @@ export class SourceFetcher {
     const request = {
       maxWaitMs,
       minBytes: 1,
-      maxBytes: Math.min(RESPONSE_BYTES_MAX, this.#rate.burstBytes),
+      maxBytes: Math.min(this.#responseBytes, this.#rate.burstBytes),
       topics: fetchTopicsOf(routes),
     }
     const response = await connection.request('Fetch', request, { versionMax })
@@ -109,6 +111,11 @@ export class SourceFetcher {
       else led.run(() => checkError(led, route, data.errorCode))
     }
     this.#rate.take(sizeBytes)
+    // Old versions of Kafka never serve a response that exceeds the whole window of a quota.
+    this.#responseBytes =
+      sizeBytes === 0 && response.throttleTimeMs > 0
+        ? Math.max(RESPONSE_BYTES_MIN, this.#responseBytes >> 1)
+        : Math.min(RESPONSE_BYTES_MAX, this.#responseBytes + (sizeBytes >> 2))
     return Math.max(response.throttleTimeMs, sizeBytes < SMALL_RESPONSE_BYTES ? SHORT_WAIT_MS : 0)
   }
 }
