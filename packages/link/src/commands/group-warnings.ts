@@ -27,7 +27,7 @@ export function groupDifferences({ groups, differentSettings }: GroupSync, topic
   const settings = Array.from(
     topics.length === 0 ? [] : differentSettings,
     ([groupId, names]) =>
-      `Share group ${groupId} has other values for ${listed(names)} here than in the source. The link keeps local changes and the settings of a group that has moved, so check them before you start the group`,
+      `Share group ${groupId} has other values for ${listed(names)} here than in the source. Check them before you start the group. The link replaces no value that was set here, none of a group that has moved, and none while a partition is not being copied`,
   )
   return [...movedGroupWarnings(groups, topics), ...truncationWarnings(groups, topics), ...settings]
 }

@@ -67,7 +67,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     await storeNewLink(command, link)
     await new UnusedGroups(ports, link).adopt(groups)
     await entries.adopt()
-    if (link.groupPattern !== '') await new ShareSettings(ports, link, source.client).adopt()
+    if (link.groupPattern !== '') await new ShareSettings(ports, link, source).adopt()
     // A principal that has lost its access since the cutover must not read the new records.
     if (names.length > 0) await syncAcls(ports, link, source, names)
   }

@@ -18,6 +18,11 @@ const WITH_OFFSETS = ['', 'consumer', 'streams', 'share']
 /** One commit is one batch of the offsets topic. */
 const OFFSETS_PER_COMMIT = 200
 
+export interface GroupOffset extends CommittedOffset {
+  /** True for offset 0 of an empty partition, if the cluster may not have stored it. */
+  readonly isAssumed?: boolean
+}
+
 export async function groupsOf(client: KafkaClient): Promise<ListedGroup[]> {
   return (await listGroups(client)).filter(({ protocolType }) => WITH_OFFSETS.includes(protocolType))
 }
@@ -39,7 +44,7 @@ export async function offsetsOf(
   client: KafkaClient,
   group: ListedGroup,
   requireStable: boolean,
-): Promise<readonly CommittedOffset[]> {
+): Promise<readonly GroupOffset[]> {
   try {
     if (!isShareGroup(group)) return await fetchCommitted(client, group.groupId, null, { requireStable })
     return await startOffsetsOf(client, group.groupId)
@@ -50,7 +55,7 @@ export async function offsetsOf(
 }
 
 /** Kavka stores offset 0 for a group that has polled an empty partition, but reports it only after the first record. */
-async function startOffsetsOf(client: KafkaClient, groupId: string): Promise<CommittedOffset[]> {
+async function startOffsetsOf(client: KafkaClient, groupId: string): Promise<GroupOffset[]> {
   const describe = () => describeShareGroupOffsets(client, groupId, { isComplete: true })
   const first = await describe()
   const unset = first.filter(({ startOffset }) => startOffset === null)
@@ -61,7 +66,16 @@ async function startOffsetsOf(client: KafkaClient, groupId: string): Promise<Com
   return described.flatMap(({ topic, partition, startOffset }) =>
     startOffset === null && !empty.has(topicPartitionName({ topic, partition }))
       ? []
-      : [{ topic, partition, offset: startOffset ?? 0, leaderEpoch: -1, metadata: '' }],
+      : [
+          {
+            topic,
+            partition,
+            offset: startOffset ?? 0,
+            leaderEpoch: -1,
+            metadata: '',
+            isAssumed: startOffset === null,
+          },
+        ],
   )
 }
 

@@ -13,6 +13,8 @@ export interface ClusterProgress {
   readonly sync: LinkSync | null
 }
 
+/** How long a round of the runner waits for the fetches that confirm what it has read in the source. */
+export const CONFIRMATION_MS = 2_000
 const RESPONSE_TIMEOUT_MS = 3_000
 const POLL_MS = 100
 

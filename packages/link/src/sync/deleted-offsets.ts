@@ -36,6 +36,18 @@ export async function offsetsDeletedInSource(
   return ours.filter((one) => !kept.has(topicPartitionName(one)))
 }
 
+/**
+ * The topics in which the source has only some of a share group's start offsets. Deleting the others would delete all
+ * of them for a moment, and a failover could make that permanent.
+ */
+export function undeletableTopics(ours: readonly CommittedOffset[], theirs: readonly CommittedOffset[]): string[] {
+  const topics = new Set(theirs.map(({ topic }) => topic))
+  const kept = new Set(theirs.map(topicPartitionName))
+  return ours
+    .filter((one) => one.offset > 0 && topics.has(one.topic) && !kept.has(topicPartitionName(one)))
+    .map(({ topic }) => topic)
+}
+
 export async function deleteOffsets(
   { local, logger }: LinkPorts,
   { name }: LinkRecord,

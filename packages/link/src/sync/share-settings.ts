@@ -13,10 +13,15 @@ import { resourceKey } from '@kavka/controller'
 import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
+import { partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { groupsOf, isShareGroup } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import type { Source } from '../source/source.ts'
+import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
+import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { Ledger } from './ledger.ts'
+import { lostTopics } from './lost-topics.ts'
 
 /** The last value that the link has seen in the source. */
 type Setting = readonly [groupId: string, name: string, value: string]
@@ -30,14 +35,17 @@ export class ShareSettings {
   /** By group: the names of the settings that have another value in the source. */
   readonly differences = new Map<string, string[]>()
   readonly #ports: LinkPorts
-  readonly #source: KafkaClient
+  readonly #link: LinkRecord
+  readonly #source: Source
   readonly #isSelected: (groupId: string) => boolean
   readonly #ledger: Ledger<Setting>
   readonly #known: ReadonlyMap<string, readonly Setting[]>
+  #isDoubted = false
 
-  constructor(ports: LinkPorts, link: LinkRecord, source: KafkaClient) {
+  constructor(ports: LinkPorts, link: LinkRecord, source: Source) {
     const scope = scopeOf(link)
     this.#ports = ports
+    this.#link = link
     this.#source = source
     this.#isSelected = (groupId) => scope.group(groupId)
     this.#ledger = new Ledger(ports, link, 'group-setting')
@@ -58,7 +66,7 @@ export class ShareSettings {
     skipped: ReadonlySet<string>,
     isFollowed: (groupId: string) => Promise<boolean>,
   ): Promise<LinkProblem[]> {
-    const groupIds = await attempt(() => configuredGroups(this.#source))
+    const groupIds = await attempt(() => configuredGroups(this.#source.client))
     if (!groupIds.ok)
       return [
         {
@@ -67,8 +75,12 @@ export class ShareSettings {
           message: `Failed to list the groups with settings: ${groupIds.error.message}`,
         },
       ]
+    // The source may have deleted all settings of a group before the reversal, or may never have got them.
+    const own = this.#link.isReversed ? await configuredGroups(this.#ports.local) : []
     const results = await attemptEach(
-      [...new Set([...groupIds.value, ...this.#known.keys()])].filter((id) => this.#isSelected(id) && !skipped.has(id)),
+      [...new Set([...groupIds.value, ...own, ...this.#known.keys()])].filter(
+        (id) => this.#isSelected(id) && !skipped.has(id),
+      ),
       async (id) => this.#copy(id, await isFollowed(id)),
     )
     return results.flatMap(([name, result]): LinkProblem[] =>
@@ -78,9 +90,9 @@ export class ShareSettings {
 
   /** For a reversal: the source has copied the local settings of the groups that it knows, so they follow it now. */
   async adopt(): Promise<void> {
-    const listed = (await groupsOf(this.#source)).filter(isShareGroup).map(({ groupId }) => groupId)
+    const listed = (await groupsOf(this.#source.client)).filter(isShareGroup).map(({ groupId }) => groupId)
     await this.#ledger.add(
-      [...new Set([...listed, ...(await configuredGroups(this.#source))])]
+      [...new Set([...listed, ...(await configuredGroups(this.#source.client))])]
         .filter((id) => this.#isSelected(id) && !this.#known.has(id))
         .flatMap((id) => Array.from(this.#ownOf(id), ([name, value]): Setting => [id, name, value])),
     )
@@ -88,24 +100,55 @@ export class ShareSettings {
 
   /** A setting that a user has changed in this cluster stays. Returns false if the source denies the request. */
   async #copy(groupId: string, isFollowed: boolean): Promise<boolean> {
-    const theirs = await overridesOf(this.#source, groupId)
+    const theirs = await overridesOf(this.#source.client, groupId)
     if (theirs === null) return false
     const known = this.#known.get(groupId) ?? []
     const before = new Map(known.map(([, name, value]) => [name, value]))
     const own = this.#ownOf(groupId)
     const differing = theirs.filter(([name, value]) => (own.get(name) ?? null) !== value)
-    const applied = differing.filter(([name]) => isFollowed && own.get(name) === before.get(name))
+    const due = differing.filter(([name]) => isFollowed && own.get(name) === before.get(name))
+    const replacing = due.filter(([name]) => own.has(name))
+    const withheld = replacing.length === 0 || (await this.#hasSameHistory()) ? [] : replacing
+    const applied = due.filter((one) => !withheld.includes(one))
     const kept = differing.filter((one) => !applied.includes(one)).map(([name]) => name)
     if (kept.length > 0) this.differences.set(groupId, kept)
     if (!isFollowed) return true
-    if (applied.length > 0)
-      await alterConfigs(this.#ports.local, { type: ConfigResourceType.GROUP, name: groupId }, applied)
-    const changed = theirs.filter(([name, value]) => (before.get(name) ?? null) !== value)
+    if (applied.length > 0) await this.#apply(groupId, applied)
+    const changed = theirs
+      .filter((one) => !withheld.includes(one))
+      .filter(([name, value]) => (before.get(name) ?? null) !== value)
     await this.#ledger.remove(known.filter(([, name]) => changed.some(([other]) => other === name)))
     await this.#ledger.add(
       changed.flatMap(([name, value]): Setting[] => (value === null ? [] : [[groupId, name, value]])),
     )
     return true
+  }
+
+  /** A source that has lost its data or was restored has lost settings too. Only later fetches rule that out. */
+  async #hasSameHistory(): Promise<boolean> {
+    const [ports, link] = [this.#ports, this.#link]
+    const readMs = ports.scheduler.monotonicMs()
+    const partitions = topicsOf(ports.image(), link)
+      .filter(({ state }) => state === 'linked')
+      .flatMap(partitionsOf)
+    if (this.#isDoubted || partitions.length === 0 || partitions.some(({ stopReason }) => stopReason !== ''))
+      return false
+    const isConfirmed = (progress: ClusterProgress): boolean =>
+      partitions.every((one) => progress.isConfirmedSince(one, readMs))
+    const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, isConfirmed)
+    if (!isConfirmed(progress) || !(await lostTopics(ports, link, this.#source)).isIntact) this.#isDoubted = true
+    return !this.#isDoubted
+  }
+
+  async #apply(groupId: string, changes: readonly Override[]): Promise<void> {
+    const { local, logger } = this.#ports
+    const link = this.#link.name
+    const before = Object.fromEntries(this.#ownOf(groupId))
+    await alterConfigs(local, { type: ConfigResourceType.GROUP, name: groupId }, changes)
+    logger.info(
+      { link, group: groupId, before, changes: Object.fromEntries(changes) },
+      `Cluster link ${link} changed the settings of share group ${groupId} to those of its source`,
+    )
   }
 
   #ownOf(groupId: string): ReadonlyMap<string, string> {

@@ -11,10 +11,10 @@ import type { LinkPorts } from '../link-ports.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
-import { awaitProgress } from '../status/cluster-progress.ts'
+import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { ConfirmedOffsets } from './confirmed-offsets.ts'
-import { deleteOffsets, offsetsDeletedInSource } from './deleted-offsets.ts'
+import { deleteOffsets, offsetsDeletedInSource, undeletableTopics } from './deleted-offsets.ts'
 import { Ledger } from './ledger.ts'
 import { isBeyondItsEpoch, isLocalCommit, offsetToCommit } from './offset-rule.ts'
 import { ShareSettings } from './share-settings.ts'
@@ -48,8 +48,6 @@ interface Round {
   readonly progress: ClusterProgress
   readonly readMs: number
 }
-
-const CONFIRMATION_MS = 2_000
 
 export class GroupSync {
   groups: readonly SyncedGroup[] = []
@@ -88,7 +86,7 @@ export class GroupSync {
     )
     const oldOffsets: Round['oldOffsets'] = new Ledger(ports, link, 'old-offset')
     this.#confirmed.beginRound()
-    const settings = new ShareSettings(ports, link, source.client)
+    const settings = new ShareSettings(ports, link, source)
     const results = await attemptEach(relevant, async (group) => {
       const copied = await this.#copy(group, { topics, localGroups, unused, oldOffsets, progress, readMs })
       if (isShareGroup(group)) await settings.copyListed(group.groupId, copied.isMoved)
@@ -163,7 +161,8 @@ export class GroupSync {
         name: null,
         message: `The source has an offline partition of ${GROUP_METADATA_TOPIC}, so groups may be missing`,
       })
-    const listed = new Map([...this.#previous.values(), ...(await groupsOf(client))].map((one) => [one.groupId, one]))
+    const known = [...this.#previous.values()].filter(({ offsets }) => offsets.length > 0)
+    const listed = new Map([...known, ...(await groupsOf(client))].map((one) => [one.groupId, one]))
     const results = await attemptEach(
       [...listed.keys()].filter((id) => scope.group(id)).toSorted(),
       async (groupId) => {
@@ -221,13 +220,13 @@ export class GroupSync {
       )
       return { behind: [], ahead: [], withheld: [...new Set(later.map(({ topic }) => topic))], isMoved: true }
     }
-    const locals = byPartition(await offsetsOf(client, group, true))
+    const locals = byPartition((await offsetsOf(client, group, true)).filter(({ isAssumed }) => isAssumed !== true))
     if (isShareGroup(group)) await unused.claim(group, group.offsets)
     // No leader epoch marks the copied offsets of a share group, so they all count as copies until it has run here.
     const isCopiedShare = isShareGroup(group) && (own === undefined || (await unused.check(own)))
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
-    const ahead = new Set<string>()
+    const ahead = new Set(isShareGroup(group) ? undeletableTopics([...locals.values()], group.offsets) : [])
     const withheld = new Set<string>()
     const old: string[][] = []
     let isMoved = group.offsets.length === 0 && locals.size > 0

@@ -84,7 +84,7 @@ test('a share group gets its settings, and follows a seek during a pause and a d
   await alterShareGroupOffsets(client, 'workers', [{ topic: 'later', partition: 0, offset: 0 }])
   await deleteGroup(source.client, 'workers')
   await synchronize(client)
-  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'later' }])
+  expect(await describeShareGroupOffsets(client, 'workers')).toMatchObject([{ topic: 'later', startOffset: 0 }])
 })
 
 test('a share group that has moved keeps a local seek', async () => {

@@ -1,0 +1,65 @@
+/** Scripted scenarios of share groups that the source changes while the link does not see it. */
+import {
+  alterConfigs,
+  alterShareGroupOffsets,
+  createPartitions,
+  deleteGroup,
+  deleteTopics,
+  describeConfigs,
+} from '@kavka/client'
+import { ConfigResourceType } from '@kavka/protocol'
+import { SYNC_MS, withLinkedOrders } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+const GROUP = { type: ConfigResourceType.GROUP, name: 'workers' }
+const ISOLATION = 'share.isolation.level'
+const DIFFERENT = expect.stringContaining(`workers has other values for ${ISOLATION}`) as unknown
+
+async function isolationOf({ kafka }: LinkedCluster) {
+  return (await describeConfigs(kafka, GROUP)).find(({ name }) => name === ISOLATION)?.value
+}
+
+function seek({ kafka }: LinkedCluster, partition: number, offset: number): Promise<void> {
+  return alterShareGroupOffsets(kafka, GROUP.name, [{ topic: 'orders', partition, offset }])
+}
+
+test('a source that has lost its topics deletes no setting until the operator follows it', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await target.sleep(SYNC_MS)
+    await deleteTopics(source.kafka, ['orders'])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, null]])
+    await source.fill('orders', 3)
+    await target.untilStopped('orders')
+    await target.sleep(SYNC_MS)
+    expect(await isolationOf(target)).toBe('read_committed')
+    expect((await target.link('failover', { validateOnly: true })).warnings).toContainEqual(DIFFERENT)
+    await target.link('resolve', { choice: 'recopy' })
+    await target.sleep(SYNC_MS)
+    expect(await isolationOf(target)).toBe('read_uncommitted')
+  }))
+
+test('a promotion names settings that were all deleted before the reversal', () =>
+  withLinkedOrders(2, async (original, standby) => {
+    await alterConfigs(original.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await standby.link('promote')
+    await alterConfigs(standby.kafka, GROUP, [[ISOLATION, null]])
+    await original.link('reverse', { from: standby })
+    expect((await original.link('promote')).warnings).toEqual([DIFFERENT])
+  }))
+
+test('a promotion names a start offset that a recreated group lacks, and a deleted group leaves the status', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])
+    await seek(source, 0, 2)
+    await target.sleep(SYNC_MS)
+    await target.link('pause')
+    await deleteGroup(source.kafka, GROUP.name)
+    await seek(source, 1, 0)
+    await target.link('resume')
+    const { warnings } = await target.link('promote', { validateOnly: true })
+    expect(warnings).toEqual([expect.stringContaining('workers has higher offsets here')])
+    await deleteGroup(source.kafka, GROUP.name)
+    await target.sleep(2 * SYNC_MS)
+    expect((await target.linkStatus()).sync?.groups).toEqual([])
+  }))
