@@ -13,7 +13,7 @@ import type { LogFollower } from './log-follower.ts'
 const SETTING = 'kavka.schema.registry.reserved.ids'
 /** Only one registration in this many needs the controller. */
 const BLOCK_SIZE = 1_000
-/** A failover or reversal of a cluster link writes this owner, followed by the number of IDs to skip. */
+/** A cutover or reversal of a cluster link writes this owner, followed by the number of IDs to skip. */
 const AFTER_LINK = 'linked+'
 const ALL_BROKERS = { type: ConfigResourceType.BROKER, name: '' }
 const TIMEOUT_MS = 5_000
@@ -60,6 +60,8 @@ export class IdReservation {
     const topic = this.#node.topic()
     const nowMs = this.#node.scheduler.monotonicMs()
     if (topic?.leaderId !== this.#options.nodeId || nowMs < this.#nextUpkeepMs) return
+    // The cutover of a cluster link writes a gap, which a change in flight would overwrite.
+    if (topic.readOnlyReason != null) return
     const highest = (): number => this.#follower.current.state.highestIdOfAllContexts()
     if (this.#follower.current.topicId === topic.id && this.#covers(topic.id, highest())) return
     this.#nextUpkeepMs = nowMs + RETRY_MS
