@@ -36,7 +36,7 @@ export function swarmOf(seed: number): SwarmOptions {
     return withLink(
       chooseSwarm((purpose) => world.random(purpose), FOR_LINKS),
       world.random('link'),
-      world.random('link access').below(2) === 0,
+      { hasAcls: world.random('link access').below(2) === 0, hasShareGroup: seed % 5 === 1 },
     )
   const staysIntense = regressionSeeds.some((known) => known.seed === seed && known.staysIntense === true)
   const mayChangeVoters = regressionSeeds.every((known) => known.seed !== seed || known.changesVoters === true)

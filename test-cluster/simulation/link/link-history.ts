@@ -22,8 +22,8 @@ export class Lineage {
   readonly committed = new Set<string>()
   /** By key, the offset of the latest tombstone. */
   readonly tombstones = new Map<string | null, number>()
-  /** The values that the consumer group has processed, or that expired before it could. */
-  readonly processed = new Set<string | null>()
+  /** The values that each group has processed, or that expired before it could. */
+  readonly processed = { consumer: new Set<string | null>(), share: new Set<string | null>() }
   readonly written: PlainRecord[] = []
   /** The highest log start offset of a writable replica. */
   trimmedOffset = 0

@@ -52,6 +52,7 @@ export interface LinkLoad {
   readonly throttle: number
   /** Both clusters have an authorizer, and their ACLs and quotas change. */
   readonly hasAcls: boolean
+  readonly hasShareGroup: boolean
   /** The broker settings that differ from the defaults. */
   readonly properties: Readonly<Record<string, string>>
 }
@@ -64,7 +65,11 @@ const FOCUSES = {
   elections: { topics: [FRAGILE_TOPIC], steps: ['source-unclean', 'source-unclean', 'source-unclean'] },
 } as const
 
-export function withLink(chosen: SwarmOptions, random: Random, hasAcls: boolean): SwarmOptions {
+export function withLink(
+  chosen: SwarmOptions,
+  random: Random,
+  { hasAcls, hasShareGroup }: Pick<LinkLoad, 'hasAcls' | 'hasShareGroup'>,
+): SwarmOptions {
   const pick = <T>(...values: readonly T[]): T => pickFrom(random, values)
   const focus = pick<keyof typeof FOCUSES>('none', 'retention', 'compaction', 'elections')
   const size = (nodeCount: number = pick(1, 2, 3, 3, 3)): Size => {
@@ -100,6 +105,7 @@ export function withLink(chosen: SwarmOptions, random: Random, hasAcls: boolean)
         ...(hasAcls ? (['source-isolate'] as const) : []),
       ],
       hasAcls,
+      hasShareGroup,
       milestones: milestones.slice(0, pick(0, 1, 2, 3, 3, 4)),
       deleteRetentionMs: hasTrueClocks ? pick(null, 500, 3_000) : null,
       throttle: pick(0, 0, 0, 5_000),

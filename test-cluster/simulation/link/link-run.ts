@@ -50,7 +50,7 @@ export class LinkRun {
   readonly #random: Random
   readonly #history = new LinkHistory()
   readonly #sites: readonly [original: Site, standby: Site]
-  readonly #groups: ReadonlyMap<Site, LinkGroup>
+  readonly #groups: ReadonlyMap<Site, readonly LinkGroup[]>
   readonly #operator: LinkOperator
   /** The link is created, cut over and reversed in this order, while the faults continue. */
   #steps: Promise<unknown> = Promise.resolve()
@@ -75,7 +75,8 @@ export class LinkRun {
     this.#world = world
     this.#random = world.random('link run')
     this.#sites = [original, standby]
-    this.#groups = new Map(this.#sites.map((site) => [site, new LinkGroup(site)]))
+    const types = swarm.link!.hasShareGroup ? (['consumer', 'share'] as const) : (['consumer'] as const)
+    this.#groups = new Map(this.#sites.map((site) => [site, types.map((type) => new LinkGroup(site, type))]))
     this.#operator = new LinkOperator(original, standby)
   }
 
@@ -99,11 +100,11 @@ export class LinkRun {
     for (const { cluster } of this.#sites) for (const id of cluster.nodeIds) cluster.processes.start(id)
     for (const site of this.#sites) await eventually(site, 'L1 ClusterComesUp', () => unhealthy(site.cluster))
     for (const name of original.cluster.swarm.link!.topics) await createTopic(original, name)
-    for (const [site, group] of this.#groups) {
+    for (const [site, groups] of this.#groups) {
       void new LinkWriter(site, 'idempotent').runIdempotent(null)
       void new LinkWriter(site, 'colliding').runIdempotent(SHARED_PRODUCER_ID)
       void new LinkWriter(site, 'transactional').runTransactional()
-      void group.run()
+      for (const group of groups) void group.run()
       if (site.cluster.swarm.link!.hasAcls) void site.access.run()
     }
     if (standby.cluster.swarm.tiering !== null) void keepTiered(standby)
@@ -213,8 +214,10 @@ export class LinkRun {
     await Promise.all(this.#sites.map(untilQuiet))
     await this.#operator.resume()
     if (this.#operator.isLinked) await this.#judgeLink()
-    for (const [site, group] of this.#groups) {
-      await Promise.all(site.partitions.flatMap((id) => [judgeOwed(site, id), group.visit(id, false)]))
+    for (const [site, groups] of this.#groups) {
+      await Promise.all(
+        site.partitions.flatMap((id) => [judgeOwed(site, id), ...groups.map((group) => group.visit(id, false))]),
+      )
       await untilQuiet(site)
       for (const id of site.partitions) judgeReplicas(site, id)
       site.cluster.replication.atQuiescence()
@@ -236,13 +239,14 @@ export class LinkRun {
       // Retention and DeleteRecords also run in the former primary, until the reversal.
       const wasTrimmed = found?.message?.startsWith('This cluster has deleted') === true
       this.#world.judge('X2 CopyEqualsSource', found?.verdict !== 'different' || wasTrimmed, { verify: found })
-      await eventually(target, 'X6 OffsetArrives', async () => {
-        const theirs = await this.#groups.get(source)!.committed(origin)
-        const ours = await this.#groups.get(target)!.committed(copy)
-        return ours !== null && theirs !== null && ours >= theirs
-          ? null
-          : `${copy.topic}-${copy.partition}: ${ours} of ${theirs}`
-      })
+      for (const [index, group] of this.#groups.get(source)!.entries())
+        await eventually(target, 'X6 OffsetArrives', async () => {
+          const theirs = await group.committed(origin)
+          const ours = await this.#groups.get(target)![index]!.committed(copy)
+          return ours !== null && theirs !== null && ours >= theirs
+            ? null
+            : `group ${index} in ${copy.topic}-${copy.partition}: ${ours} of ${theirs}`
+        })
     }
   }
 }

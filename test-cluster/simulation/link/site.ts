@@ -38,6 +38,11 @@ export class Site {
     const properties = {
       ...swarm.link!.properties,
       ...(swarm.link!.hasAcls && AUTHORIZER),
+      ...(swarm.link!.hasShareGroup && {
+        'share.coordinator.state.topic.num.partitions': '1',
+        'share.coordinator.state.topic.replication.factor': String(nodeIds.length),
+        'share.coordinator.state.topic.min.isr': nodeIds.length < 3 ? '1' : '2',
+      }),
       'min.insync.replicas': String(swarm.minIsr),
       'log.index.interval.bytes': String(indexIntervalBytesOf(swarm)),
     }

@@ -83,4 +83,12 @@ export const linkMutants: readonly Mutant[] = [
     find: "reason === 'link-rewind' ? endOffset",
     replace: "reason === 'link-rewind' ? 0",
   },
+  {
+    name: 'a link leaves a share group beyond the rewound records',
+    seed: 10_000_000_251,
+    takes: 'reverse',
+    file: 'packages/link/src/commands/rewound-groups.ts',
+    find: 'if (committed.offset > offset)',
+    replace: 'if (committed.offset > offset && !isShareGroup(group))',
+  },
 ]
