@@ -1,7 +1,7 @@
 /** Scripted scenarios of changes in the source that the standby must not follow. */
-import { alterReassignments, commitOffsets } from '@kavka/client'
+import { alterConfigs, alterReassignments, commitOffsets, deleteTopics } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
-import { nodeId } from '@kavka/protocol'
+import { ConfigResourceType, nodeId } from '@kavka/protocol'
 import { filesIn } from '../operator/disk-copies.ts'
 import { Position, TIERED } from '../tiering/tiered-cluster.ts'
 import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
@@ -82,6 +82,21 @@ test.each([100, 2_000])(
       },
     ),
 )
+
+test('a recopy of the schemas skips IDs, and a late reservation does not undo that', () =>
+  withTwoClusters({}, async (source, target) => {
+    const reserve = (value: string) =>
+      alterConfigs(target.kafka, { type: ConfigResourceType.BROKER, name: '' }, [
+        ['kavka.schema.registry.reserved.ids', value],
+      ])
+    await source.fill('_schemas', 1)
+    await target.follow(source, '_schemas')
+    await deleteTopics(source.kafka, ['_schemas'])
+    await target.untilStopped('_schemas')
+    await target.link('resolve', { choice: 'recopy' })
+    await expect(reserve('topic:0:1000')).rejects.toThrow('has skipped the schema IDs')
+    await reserve('topic:2000000:2001000')
+  }))
 
 /** Makes a cold backup of a single node. The returned function restores it. */
 async function coldBackup(source: LinkedCluster): Promise<() => Promise<void>> {

@@ -60,8 +60,6 @@ export class IdReservation {
     const topic = this.#node.topic()
     const nowMs = this.#node.scheduler.monotonicMs()
     if (topic?.leaderId !== this.#options.nodeId || nowMs < this.#nextUpkeepMs) return
-    // The cutover of a cluster link writes a gap, which a change in flight would overwrite.
-    if (topic.readOnlyReason != null) return
     const highest = (): number => this.#follower.current.state.highestIdOfAllContexts()
     if (this.#follower.current.topicId === topic.id && this.#covers(topic.id, highest())) return
     this.#nextUpkeepMs = nowMs + RETRY_MS

@@ -32,6 +32,7 @@ import { checkBackupSettings } from './backup-settings.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
 import { checkSchemaValidation } from '../features/schema-validation.ts'
+import { checkSchemaIdGap } from '../links/schema-id-gap.ts'
 import { checkTiering, tiersDisabledBy } from '../tiers/tier-settings.ts'
 import { elrAfterMinIsrChange } from './min-isr-change.ts'
 
@@ -231,6 +232,7 @@ function checkOverrides(
   }
   if (type !== ConfigResourceType.BROKER) return null
   return (
+    checkSchemaIdGap(before, after) ??
     checkBackupSettings(context.image, resource, before, after) ??
     (elrEnabled(context.image) ? checkMinIsrWithElr(resource, before, after) : null)
   )

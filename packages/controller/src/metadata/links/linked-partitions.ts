@@ -18,6 +18,7 @@ import type { Update } from '../runner-updates.ts'
 import { tierOf } from '../tiers-part.ts'
 import { trashRecords } from '../trash/trashed-topics.ts'
 import type { PartitionUpdate, ResolvedStops } from './link-change.ts'
+import { schemaIdGap } from './schema-id-gap.ts'
 
 export const NOT_STOPPED = { stopReason: '', stopMessage: '', stopOffset: -1 } as const
 export const NO_SUCCESSORS = { successorEpoch: -1, successorEnd: -1 } as const
@@ -56,6 +57,7 @@ export function decideResolve(context: DecisionContext, { topicId, choice, parti
     )
   return updated([
     linkedTopicRecord(linked, 'discarded'),
+    ...schemaIdGap(context, linked.name),
     ...trashRecords(context, image.topics.byId.get(topicId)!, nowMs),
     { kind: 'remove-topic', topicId },
   ])

@@ -1,6 +1,7 @@
 import { brokerConfigKeys } from '@kavka/kernel'
-import { ConfigResourceType } from '@kavka/protocol'
-import type { DecisionContext } from '../decision.ts'
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import { apiError } from '../decision.ts'
+import type { ApiError, DecisionContext } from '../decision.ts'
 import { clusterOverrides } from '../effective-configs.ts'
 import type { MetadataRecord } from '../records.ts'
 
@@ -41,4 +42,20 @@ export function absentSchemasGap(context: DecisionContext): MetadataRecord[] {
   const topic = settings.config.kavkaSchemaRegistryTopic
   const reservation = clusterOverrides(image).get(brokerConfigKeys.kavkaSchemaRegistryReservedIds.name) ?? ''
   return image.topics.byName.has(topic) || reservation.startsWith('linked+') ? [] : schemaIdGap(context, topic)
+}
+
+/** A reservation that the registry has sent before a cutover must not replace the gap. */
+export function checkSchemaIdGap(
+  before: ReadonlyMap<string, string>,
+  after: ReadonlyMap<string, string>,
+): ApiError | null {
+  const { name } = brokerConfigKeys.kavkaSchemaRegistryReservedIds
+  const gapEnd = Number(/^linked\+.*:(\d+):\d+$/.exec(before.get(name) ?? '')?.[1] ?? 0)
+  const floor = Number(/:(\d+):\d+$/.exec(after.get(name) ?? '')?.[1] ?? gapEnd)
+  return floor >= gapEnd
+    ? null
+    : apiError(
+        ErrorCode.INVALID_CONFIG,
+        `A cluster link has skipped the schema IDs up to ${gapEnd}, so ${name} cannot start below that ID`,
+      )
 }
