@@ -14,7 +14,7 @@ import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 
 /** Kafka Connect's workers and schema registries use groups only for elections. */
-const WITH_OFFSETS = ['', 'consumer', 'streams', 'share']
+const WITHOUT_OFFSETS = ['connect', 'sr']
 /** One commit is one batch of the offsets topic. */
 const OFFSETS_PER_COMMIT = 200
 
@@ -24,7 +24,7 @@ export interface GroupOffset extends CommittedOffset {
 }
 
 export async function groupsOf(client: KafkaClient): Promise<ListedGroup[]> {
-  return (await listGroups(client)).filter(({ protocolType }) => WITH_OFFSETS.includes(protocolType))
+  return (await listGroups(client)).filter(({ protocolType }) => !WITHOUT_OFFSETS.includes(protocolType))
 }
 
 export function isShareGroup({ protocolType }: ListedGroup): boolean {

@@ -11,9 +11,10 @@ export interface LinkScope {
 export function scopeOf({ topicPattern, excludePattern, groupPattern }: LinkRecord): LinkScope {
   const topics = RE2JS.compile(topicPattern)
   const excluded = RE2JS.compile(excludePattern)
-  const groups = RE2JS.compile(groupPattern)
+  const groups = RE2JS.compile(groupPattern, RE2JS.DOTALL)
   return {
     topic: (name) => !name.startsWith('__') && topics.matches(name) && !excluded.matches(name),
-    group: (groupId) => groupId !== '' && groups.matches(groupId),
+    // The empty ID is the default of Java consumers before Kafka 2.2.
+    group: (groupId) => groupPattern !== '' && groups.matches(groupId),
   }
 }

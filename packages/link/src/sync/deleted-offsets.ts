@@ -15,6 +15,8 @@ export async function offsetsDeletedInSource(
   known: readonly CommittedOffset[] | undefined,
   { links, topics }: MetadataImage,
 ): Promise<CommittedOffset[]> {
+  // OffsetDelete rejects this ID. A promotion names the group instead.
+  if (group.groupId === '') return []
   const ours = await offsetsOf(local, group, true)
   if (ours.length === 0) return []
   const theirs = async (): Promise<readonly CommittedOffset[]> => known ?? offsetsOf(source, group, false)

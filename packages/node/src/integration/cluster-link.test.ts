@@ -283,3 +283,14 @@ test('unsafe or invalid links are refused, and credentials are not returned', as
   await expect(create({ copiesAcls: 0 })).rejects.toThrow('already exists')
   expect(JSON.stringify(await describeLinks(target.client, name))).not.toContain('hunter2')
 })
+
+test('groups with an empty ID or a line feed in it are copied', async () => {
+  const [source, { client }] = await Promise.all([start(), start()])
+  const groupIds = ['', 'shop\n']
+  await createTopics(source.client, [{ name: 'orders', partitions: 1, replicationFactor: 1 }])
+  for (const id of groupIds) await commitOffsets(source.client, id, [{ topic: 'orders', partition: 0, offset: 0 }])
+  await alterLink(client, 'create', { name, properties: source.properties() })
+  await synchronize(client)
+  expect(await synchronize(client)).toEqual([])
+  for (const id of groupIds) expect(await fetchCommitted(client, id, null)).toHaveLength(1)
+})
