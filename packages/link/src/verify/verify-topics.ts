@@ -1,7 +1,8 @@
 /** `kavka link verify`: the runner reads both sides as a `read_committed` consumer. */
-import { leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
+import { BrokerError, leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
+import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
@@ -34,7 +35,9 @@ export function verifyTopics(
     const compared = results.map(([{ topic, partition }, result]) => ({
       topic,
       partition,
-      ...(result.ok ? result.value : ({ ...NOT_COMPARED, verdict: 'unknown', message: result.error.message } as const)),
+      ...(result.ok
+        ? result.value
+        : ({ ...NOT_COMPARED, verdict: 'unknown', message: failureText(result.error) } as const)),
     }))
     const absent = uncopied.map(
       (one) =>
@@ -99,4 +102,11 @@ async function logOf(client: KafkaClient, partition: TopicPartition, checkAwaite
     return readBatches(leaderSource(client, partition), offset, READ)
   }
   return { startOffset, endOffset, read }
+}
+
+/** The client gives a throttled fetch the error code of another quota. */
+function failureText({ cause, message }: Error): string {
+  return cause instanceof BrokerError && cause.code === ErrorCode.THROTTLING_QUOTA_EXCEEDED
+    ? "The source has throttled the fetch until it timed out. Raise the link's consumer_byte_rate quota there"
+    : message
 }
