@@ -39,14 +39,14 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link keeps the producers of its source',
-    seed: 10_000_000_019,
+    seed: 10_000_000_023,
     file: 'packages/replication/src/hosting/linked-replicas.ts',
     find: 'Math.max(0, nextOffset) as Offset',
     replace: '0 as Offset',
   },
   {
     name: 'a link is reversed without its committed offsets',
-    seed: 10_000_000_038,
+    seed: 10_000_000_070,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
@@ -69,7 +69,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link empties an idle replica in each leader epoch',
-    seed: 10_000_000_063,
+    seed: 10_000_000_080,
     takes: 'reverse',
     file: 'packages/storage/src/log/state/compaction-progress.ts',
     find: 'this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset',
