@@ -70,7 +70,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       : subject !== 'source' && subject !== 'acls'
   const warnings = [
     groupsAgeMs === null
-      ? 'The age of the copied committed offsets is unknown, because the link has not read the groups since its last pause, change or restart. It cannot name the groups whose offsets differ from those in the source, so check them'
+      ? 'The age of the copied committed offsets is unknown, because the link has not read the groups since its last pause, change or restart. It cannot name the groups whose offsets or settings differ from those in the source, so check them'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
     ...(runner.hasIncompleteAcls
       ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']

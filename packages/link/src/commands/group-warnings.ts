@@ -27,7 +27,7 @@ export function groupDifferences({ groups, differentSettings }: GroupSync, topic
   const settings = Array.from(
     topics.length === 0 ? [] : differentSettings,
     ([groupId, names]) =>
-      `Share group ${groupId} has other values for ${listed(names)} here than in the source. Check them before you start the group. The link replaces no value that was set here, none of a group that has moved, and none while a partition is not being copied`,
+      `Share group ${groupId} has other values for ${listed(names)} here than in the source. Check them before you start the group. The link replaces no value that was set here, and none of a group that has moved`,
   )
   return [...movedGroupWarnings(groups, topics), ...truncationWarnings(groups, topics), ...settings]
 }

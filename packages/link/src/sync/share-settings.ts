@@ -110,7 +110,7 @@ export class ShareSettings {
     const replacing = due.filter(([name]) => own.has(name))
     const withheld = replacing.length === 0 || (await this.#hasSameHistory()) ? [] : replacing
     const applied = due.filter((one) => !withheld.includes(one))
-    const kept = differing.filter((one) => !applied.includes(one)).map(([name]) => name)
+    const kept = differing.filter((one) => !due.includes(one)).map(([name]) => name)
     if (kept.length > 0) this.differences.set(groupId, kept)
     if (!isFollowed) return true
     if (applied.length > 0) await this.#apply(groupId, applied)
@@ -121,7 +121,11 @@ export class ShareSettings {
     await this.#ledger.add(
       changed.flatMap(([name, value]): Setting[] => (value === null ? [] : [[groupId, name, value]])),
     )
-    return true
+    if (withheld.length === 0) return true
+    const changes = withheld.map(([name, value]) => (value === null ? `deleted ${name}` : `set ${name}=${value}`))
+    throw new ClientError(
+      `the source has ${changes.join(' and ')}. The link applies this only while it copies all its partitions, because the source may have lost its data. If the change is intended, make it here too`,
+    )
   }
 
   /** A source that has lost its data or was restored has lost settings too. Only later fetches rule that out. */
