@@ -32,7 +32,7 @@ import { checkBackupSettings } from './backup-settings.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
 import { checkSchemaValidation } from '../features/schema-validation.ts'
-import { checkSchemaIdGap } from '../links/schema-id-gap.ts'
+import { checkSchemaIdGap } from './schema-id-gap.ts'
 import { checkTiering, tiersDisabledBy } from '../tiers/tier-settings.ts'
 import { elrAfterMinIsrChange } from './min-isr-change.ts'
 

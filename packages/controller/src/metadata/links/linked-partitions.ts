@@ -18,7 +18,7 @@ import type { Update } from '../runner-updates.ts'
 import { tierOf } from '../tiers-part.ts'
 import { trashRecords } from '../trash/trashed-topics.ts'
 import type { PartitionUpdate, ResolvedStops } from './link-change.ts'
-import { schemaIdGap } from './schema-id-gap.ts'
+import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
 export const NOT_STOPPED = { stopReason: '', stopMessage: '', stopOffset: -1 } as const
 export const NO_SUCCESSORS = { successorEpoch: -1, successorEnd: -1 } as const

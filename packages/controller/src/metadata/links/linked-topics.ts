@@ -16,7 +16,7 @@ import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import type { FollowedTopic, ReversedTopic } from './link-change.ts'
 import { changedInEpoch, NO_SUCCESSORS, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
-import { schemaIdGap } from './schema-id-gap.ts'
+import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
 /** A client ignores metadata with a lower leader epoch than it has seen in the source. */
 const EPOCH_GAP = 1_000_000

@@ -14,7 +14,7 @@ import { decideCopiedAccess } from './copied-access.ts'
 import type { LinkChange } from './link-change.ts'
 import { decideResolve, partitionUpdates } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
-import { absentSchemasGap, schemaIdGap } from './schema-id-gap.ts'
+import { absentSchemasGap, schemaIdGap } from '../configs/schema-id-gap.ts'
 
 const LINKS_MAX = 32
 const RECORDS_PER_PASS_MAX = 1_000
