@@ -26,8 +26,11 @@ function seek({ kafka }: LinkedCluster, partition: number, offset: number): Prom
 test('a source that has lost its topics deletes no setting until the operator follows it', () =>
   withLinkedOrders(2, async (source, target) => {
     await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await alterConfigs(source.kafka, GROUP, [['share.auto.offset.reset', 'earliest']])
     await target.sleep(SYNC_MS)
     await deleteTopics(source.kafka, ['orders'])
+    await alterConfigs(source.kafka, GROUP, [['share.auto.offset.reset', null]])
+    await target.sleep(SYNC_MS)
     await alterConfigs(source.kafka, GROUP, [[ISOLATION, null]])
     await source.fill('orders', 3)
     await target.untilStopped('orders')

@@ -6,6 +6,7 @@ import { Ledger } from './ledger.ts'
 
 export const PROBLEMS_MAX = 100
 const MESSAGE_LENGTH_MAX = 500
+const MESSAGES_PER_NAME_MAX = 5
 
 export class StoredFailures {
   readonly #ports: LinkPorts
@@ -18,16 +19,20 @@ export class StoredFailures {
     this.#ledger = new Ledger(ports, link, 'failure')
   }
 
-  /** A problem keeps its first message, so that a changing one does not fill the metadata log. */
+  /** A problem keeps only its first few messages, so that a changing one does not fill the metadata log. */
   async store(subject: LinkProblem['subject'], problems: readonly LinkProblem[]): Promise<void> {
     const stored = this.#ledger.entries.filter((one) => one.subject === subject)
     const names = new Set(problems.map(({ name }) => name))
     // A round that has failed as a whole shows nothing about single topics and groups.
     const solved = names.has(null) ? [] : stored.filter(({ name }) => !names.has(name))
     const added = this.#relevant(problems)
-      .filter(({ name }) => !stored.some((one) => one.name === name))
+      .map((one) => ({ ...one, message: one.message.slice(0, MESSAGE_LENGTH_MAX) }))
+      .filter((one) => !this.#ledger.has(one))
+      .filter(
+        ({ name }) => stored.filter((one) => one.name === name).length < (name === null ? 1 : MESSAGES_PER_NAME_MAX),
+      )
       .slice(0, Math.max(0, PROBLEMS_MAX - stored.length + solved.length))
-    await this.#ledger.add(added.map((one) => ({ ...one, message: one.message.slice(0, MESSAGE_LENGTH_MAX) })))
+    await this.#ledger.add(added)
     await this.#ledger.remove(solved)
   }
 
