@@ -9,6 +9,7 @@ import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, quotasOf, sourceUsersOf } from '../source/access-entries.ts'
 import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import { HIDDEN_GROUPS, mayHideGroups } from '../source/permissions.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
@@ -143,13 +144,15 @@ async function checkGroups(link: LinkRecord, client: KafkaClient) {
   const reads = await attemptEach(all.ok ? all.value.filter(({ groupId }) => scope.group(groupId)) : [], (group) =>
     offsetsOf(client, group, false),
   )
+  const isPartial = (await mayHideGroups(link, client)) === true
   const failed = reads.filter(([, { ok }]) => !ok)
   return {
     count: all.ok
       ? reads.filter(([, read]) => read.ok && read.value.some(({ topic }) => scope.topic(topic))).length
       : null,
-    isGranted: isGranted(reads.map(([, read]) => read)),
+    isGranted: isPartial && failed.length === 0 ? null : isGranted(reads.map(([, read]) => read)),
     findings: [
+      ...(isPartial ? [{ level: 'warning', subject: 'groups', message: HIDDEN_GROUPS } as const] : []),
       ...errorOf('groups', 'the list of groups', all),
       ...failed
         .slice(0, 1)

@@ -56,6 +56,6 @@ function truncationWarnings(groups: readonly SyncedGroup[], topics: readonly Lin
     const affected = truncated.filter((name) => names.has(name))
     return affected.length === 0
       ? []
-      : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}. If the source had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
+      : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}, or beyond the end of the log. If the source has recreated the topic or had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
   })
 }

@@ -5,6 +5,7 @@ import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { changeLink, topicsOf } from '../link-metadata.ts'
 import { aclsOf, NO_AUTHORIZER, oppositeLinks } from '../source/access-entries.ts'
+import { isClusterDenial } from '../source/permissions.ts'
 import { propertiesOf, withSource } from '../source/source.ts'
 import { findLink, invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
@@ -86,8 +87,7 @@ function tested({ ports }: Command, link: LinkRecord): Promise<LinkRecord> {
     await source.reach()
     if (link.copiesAcls && (await aclsOf(ports.local)) === null) {
       const acls = await attempt(() => aclsOf(source.client))
-      const isDenied =
-        !acls.ok && acls.error instanceof BrokerError && acls.error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+      const isDenied = !acls.ok && isClusterDenial(acls.error)
       if (!acls.ok && !isDenied) throw acls.error
       if (!acls.ok || (acls.value?.length ?? 0) > 0) throw invalid(NO_AUTHORIZER)
     }

@@ -1,10 +1,9 @@
 /** The runner's periodic work for one version of a link. Only new topics wait for another subject. */
-import { BrokerError } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
+import { HIDDEN_GROUPS, isClusterDenial, mayHideGroups } from '../source/permissions.ts'
 import { Source } from '../source/source.ts'
 import { AbsentTopics } from './absent-topics.ts'
 import { Ledger } from './ledger.ts'
@@ -73,6 +72,10 @@ export class LinkRunner {
     return this.link.copiesAcls && this.#failed.has('acls')
   }
 
+  get permissionWarnings(): string[] {
+    return this.#failed.has('groups') ? [HIDDEN_GROUPS] : []
+  }
+
   tick(): void {
     if (this.link.state !== 'active') return
     for (const [subject, { dueMs }] of this.#tasks)
@@ -127,14 +130,16 @@ export class LinkRunner {
     const users = await attempt(() => missingUsersOf(this.#ports, source.client))
     this.#missingUsers = users.ok ? users.value : null
     const result = await attempt(() => syncAcls(this.#ports, link, source, [...topics]))
-    if (!this.#isClosed) await this.#failed.set(result.ok && result.value.length === 0 ? [] : ['acls'])
+    const failed: Subject[] = result.ok && result.value.length === 0 ? [] : ['acls']
+    const hidesGroups = link.copiesAcls && result.ok ? false : await mayHideGroups(link, source.client)
+    if (hidesGroups ?? this.#failed.has('groups')) failed.push('groups')
+    if (!this.#isClosed) await this.#failed.set(failed)
     if (!result.ok) throw result.error
     return result.value
   }
 }
 
 function roundFailure(subject: Subject, error: Error): LinkProblem {
-  const isDenied = error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-  const cause = isDenied ? `the link's principal lacks ${DENIED[subject]}` : error.message
+  const cause = isClusterDenial(error) ? `the link's principal lacks ${DENIED[subject]}` : error.message
   return { subject, name: null, message: `Failed to copy the ${subject === 'acls' ? 'ACLs' : subject}: ${cause}` }
 }

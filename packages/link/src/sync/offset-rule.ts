@@ -8,19 +8,16 @@ export interface OffsetFacts {
   /** No new record would get a lower offset after a failover. It is usually the local high watermark. */
   readonly endOffset: number
   readonly copyEpoch: number
-  /** The last local epoch before a reversal, once the link has replaced the group's offsets from that time. */
-  readonly formerEpoch?: number
+  /** The partition was reversed, and the link has not replaced the group's offset from before that yet. */
+  readonly mayBeOld: boolean
   /** Whether the group has committed another offset in the source since the previous round. */
   readonly hasAdvanced: boolean
 }
 
-/** A local consumer commits a local leader epoch, or none. */
-export function isLocalCommit({
-  local,
-  copyEpoch,
-  formerEpoch = -1,
-}: Pick<OffsetFacts, 'local' | 'copyEpoch' | 'formerEpoch'>): boolean {
-  return local !== undefined && (local.leaderEpoch <= formerEpoch || local.leaderEpoch > copyEpoch)
+/** A local consumer can commit any other leader epoch than that of the copies. Sarama's transactions always send 0. */
+export function isLocalCommit({ local, copyEpoch, mayBeOld }: OffsetFacts): boolean {
+  if (local === undefined) return false
+  return mayBeOld ? local.leaderEpoch < 0 || local.leaderEpoch > copyEpoch : local.leaderEpoch !== copyEpoch
 }
 
 /** Returns null if the local offset stays. */

@@ -5,7 +5,6 @@ import {
   ClientError,
   describeConfigs,
   groupBy,
-  throwUnlessNone,
   UnsupportedVersionError,
 } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
@@ -15,6 +14,7 @@ import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { isClusterDenial } from '../source/permissions.ts'
 import { groupsOf, isShareGroup } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
@@ -167,12 +167,12 @@ async function configuredGroups(source: KafkaClient): Promise<string[]> {
       version === 0 ? {} : { resourceTypes: [ConfigResourceType.GROUP] },
     ),
   )
-  if (!listed.ok && listed.error instanceof UnsupportedVersionError) return []
-  if (!listed.ok) throw listed.error
-  const { errorCode, configResources } = listed.value
   // A link without quotas does not need DescribeConfigs on the cluster.
-  if (errorCode !== ErrorCode.CLUSTER_AUTHORIZATION_FAILED) throwUnlessNone(errorCode)
-  return configResources.flatMap((one) => (one.resourceType === ConfigResourceType.GROUP ? one.resourceName : []))
+  if (!listed.ok && (listed.error instanceof UnsupportedVersionError || isClusterDenial(listed.error))) return []
+  if (!listed.ok) throw listed.error
+  return listed.value.configResources.flatMap((one) =>
+    one.resourceType === ConfigResourceType.GROUP ? one.resourceName : [],
+  )
 }
 
 /** Returns null if the source denies the request. */

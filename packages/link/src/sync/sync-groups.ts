@@ -25,7 +25,7 @@ export interface SyncedGroup extends LinkGroupStatus {
   readonly behind: readonly string[]
   /** The topics in which this idle group would start after its offsets in the source. */
   readonly ahead: readonly string[]
-  /** The partitions in which its offset in the source is beyond the end of the committed leader epoch. */
+  /** The partitions in which its offset in the source is beyond the end of the committed leader epoch or the log. */
   readonly truncated: readonly string[]
 }
 
@@ -87,10 +87,12 @@ export class GroupSync {
     const oldOffsets: Round['oldOffsets'] = new Ledger(ports, link, 'old-offset')
     this.#confirmed.beginRound()
     const settings = new ShareSettings(ports, link, source)
+    const round = { topics, localGroups, unused, oldOffsets, progress, readMs }
+    const copies = new Map<SourceGroup, Copied>()
     const results = await attemptEach(relevant, async (group) => {
-      const copied = await this.#copy(group, { topics, localGroups, unused, oldOffsets, progress, readMs })
+      const copied = await this.#copy(group, round)
+      copies.set(group, copied)
       if (isShareGroup(group)) await settings.copyListed(group.groupId, copied.isMoved)
-      return copied
     })
     for (const { group, offsets } of deleted) {
       const confirmed = offsets.filter(
@@ -106,7 +108,7 @@ export class GroupSync {
     for (const [{ groupId: name }, result] of results)
       if (!result.ok)
         problems.push({ subject: 'groups', name, message: `Failed to copy the group: ${result.error.message}` })
-    this.groups = results.map(([group, result]) => this.#statusOf(group, result.ok ? result.value : null, topics))
+    this.groups = results.map(([group, result]) => this.#statusOf(group, copies.get(group), !result.ok, round))
     this.#previous = new Map([
       ...[...this.#previous].filter(([id]) => problems.some(({ name }) => name === id)),
       ...relevant.map((one) => [one.groupId, one] as const),
@@ -115,17 +117,19 @@ export class GroupSync {
     return problems
   }
 
-  /** `copied` is null after a failure. */
   #statusOf(
     { groupId, offsets, hasSourceMembers }: SourceGroup,
-    copied: Copied | null,
-    topics: Round['topics'],
+    copied: Copied | undefined,
+    hasFailed: boolean,
+    { topics, progress, readMs }: Round,
   ): SyncedGroup {
     const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
     const linked = names.filter((name) => topics.has(name))
-    const failed = { behind: linked, ahead: [], withheld: [], isMoved: false }
-    const { behind, ahead, withheld, isMoved } = copied ?? failed
-    const state = isMoved ? 'moved' : behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
+    const { ahead = [], withheld = [], isMoved = false } = copied ?? {}
+    const behind = hasFailed ? linked : copied!.behind
+    const isBeyondTheLog = (one: CommittedOffset): boolean =>
+      progress.isConfirmedSince(one, readMs) && one.offset > (progress.of(one)!.sourceEndOffset ?? Infinity)
+    const state = isMoved ? 'moved' : hasFailed || behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
     return {
       groupId,
       state,
@@ -133,7 +137,7 @@ export class GroupSync {
       behind,
       ahead,
       truncated: offsets
-        .filter((one) => isBeyondItsEpoch(one, this.#recordOf(topics, one)?.sourceEpochs ?? []))
+        .filter((one) => isBeyondTheLog(one) || isBeyondItsEpoch(one, this.#recordOf(topics, one)?.sourceEpochs ?? []))
         .map(topicPartitionName),
       withheldTopics: withheld,
       topics: linked,
@@ -242,13 +246,14 @@ export class GroupSync {
       const hasAdvanced = isCopiedShare || previous.get(name)?.offset !== source.offset
       const isReset = isCopiedShare && own !== undefined && source.offset < (locals.get(name)?.offset ?? 0)
       const key = [group.groupId, name]
-      if (record.formerEndOffset > 0 && !oldOffsets.has(key)) old.push(key)
+      const mayBeOld = record.formerEpoch >= 0 && !oldOffsets.has(key)
+      if (mayBeOld) old.push(key)
       const facts = {
         source,
         local: isReset ? undefined : locals.get(name),
         endOffset: Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)),
         copyEpoch: copyEpochOf(record),
-        formerEpoch: oldOffsets.has(key) ? record.formerEpoch : -1,
+        mayBeOld,
         hasAdvanced,
       }
       const commit = offsetToCommit(facts)
