@@ -6,12 +6,12 @@ import { Ledger } from './ledger.ts'
 
 export const PROBLEMS_MAX = 100
 const MESSAGE_LENGTH_MAX = 500
-const MESSAGES_PER_NAME_MAX = 5
 
 export class StoredFailures {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
   readonly #ledger: Ledger<LinkProblem>
+  readonly #previous = new Map<LinkProblem['subject'], ReadonlySet<string>>()
 
   constructor(ports: LinkPorts, link: LinkRecord) {
     this.#ports = ports
@@ -19,21 +19,30 @@ export class StoredFailures {
     this.#ledger = new Ledger(ports, link, 'failure')
   }
 
-  /** A problem keeps only its first few messages, so that a changing one does not fill the metadata log. */
+  /** A new message replaces the stored one in its second round, so that a changing one does not fill the log. */
   async store(subject: LinkProblem['subject'], problems: readonly LinkProblem[]): Promise<void> {
     const stored = this.#ledger.entries.filter((one) => one.subject === subject)
     const names = new Set(problems.map(({ name }) => name))
     // A round that has failed as a whole shows nothing about single topics and groups.
     const solved = names.has(null) ? [] : stored.filter(({ name }) => !names.has(name))
-    const added = this.#relevant(problems)
-      .map((one) => ({ ...one, message: one.message.slice(0, MESSAGE_LENGTH_MAX) }))
-      .filter((one) => !this.#ledger.has(one))
-      .filter(
-        ({ name }) => stored.filter((one) => one.name === name).length < (name === null ? 1 : MESSAGES_PER_NAME_MAX),
-      )
+    const current = this.#relevant(problems).map((one) => ({
+      ...one,
+      message: one.message.slice(0, MESSAGE_LENGTH_MAX),
+    }))
+    const previous = this.#previous.get(subject)
+    this.#previous.set(subject, new Set(current.map(({ message }) => message)))
+    const isKnown = (one: LinkProblem): boolean => stored.some((other) => isSameFailure(one, other))
+    const added = current
+      .filter((one) => !isKnown(one))
       .slice(0, Math.max(0, PROBLEMS_MAX - stored.length + solved.length))
-    await this.#ledger.add(added)
-    await this.#ledger.remove(solved)
+    const changed = current.filter(
+      (one) => isKnown(one) && !this.#ledger.has(one) && previous?.has(one.message) === true,
+    )
+    await this.#ledger.add([...added, ...changed])
+    await this.#ledger.remove([
+      ...solved,
+      ...stored.filter((one) => changed.some((other) => isSameFailure(one, other))),
+    ])
   }
 
   /** Returns the problems that are not among the `current` ones. */
@@ -50,4 +59,9 @@ export class StoredFailures {
     const linked = new Set(topics.flatMap(({ name, state }) => (state === 'linked' ? name : [])))
     return problems.filter(({ subject, name }) => subject !== 'topics' || name === null || linked.has(name))
   }
+}
+
+/** The first words name the step, so a failed read of a failing source does not replace a failed copy. */
+function isSameFailure(one: LinkProblem, other: LinkProblem): boolean {
+  return one.name === other.name && one.message.split(' ', 3).join() === other.message.split(' ', 3).join()
 }
