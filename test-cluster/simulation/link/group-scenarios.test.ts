@@ -46,3 +46,19 @@ test('a link without permissions on the source cluster can be promoted, with a w
     expect(await target.link('promote')).toMatchObject({ obstacles: [], warnings: [expect.stringContaining(hidden)] })
   })
 })
+
+test.each([
+  [1, 3],
+  [4, 4],
+])('a group that runs during a reversal only moves forward (offset in the source: %d)', (offset, expected) =>
+  withLinkedOrders(4, async (original, standby) => {
+    await standby.link('promote')
+    await standby.commit('shop', 'orders', offset)
+    await commitOffsets(original.kafka, 'shop', [{ topic: 'orders', partition: 0, offset: 3, leaderEpoch: 0 }])
+    await original.heartbeat('shop', 0)
+    await original.link('reverse', { from: standby })
+    await original.heartbeat('shop', -1)
+    await original.sleep(SYNC_MS)
+    expect(await original.committed('shop', 'orders')).toBe(expected)
+  }),
+)

@@ -226,8 +226,9 @@ export class GroupSync {
     }
     const locals = byPartition((await offsetsOf(client, group, true)).filter(({ isAssumed }) => isAssumed !== true))
     if (isShareGroup(group)) await unused.claim(group, group.offsets)
+    const isUnused = own === undefined || (await unused.check(own))
     // No leader epoch marks the copied offsets of a share group, so they all count as copies until it has run here.
-    const isCopiedShare = isShareGroup(group) && (own === undefined || (await unused.check(own)))
+    const isCopiedShare = isShareGroup(group) && isUnused
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
     const ahead = new Set(isShareGroup(group) ? undeletableTopics([...locals.values()], group.offsets) : [])
@@ -253,7 +254,8 @@ export class GroupSync {
         local: isReset ? undefined : locals.get(name),
         endOffset: Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)),
         copyEpoch: copyEpochOf(record),
-        mayBeOld,
+        // A group that has run since the reversal can commit old epochs too, so it only moves forward.
+        mayBeOld: mayBeOld && (isUnused || source.offset >= (locals.get(name)?.offset ?? 0)),
         hasAdvanced,
       }
       const commit = offsetToCommit(facts)
