@@ -68,15 +68,20 @@ export interface LinkGroupStatus {
    * - `behind`: the group has committed records that have not arrived, or its offsets could not be copied.
    * - `active`: the offsets are copied, and the group still has members in the source.
    * - `ready`: the offsets are copied, and the group has no members in the source.
+   * - `review`: like `ready`, but the group may start at another offset or with other settings than in the source.
    * - `moved`: the group has members or its own commits in this cluster.
    */
-  readonly state: 'behind' | 'active' | 'ready' | 'moved'
+  readonly state: 'behind' | 'active' | 'ready' | 'review' | 'moved'
   readonly hasSourceMembers: boolean
   readonly topics: readonly string[]
   /** The source topics with offsets of this group that the link does not have. */
   readonly unlinkedTopics: readonly string[]
   /** The linked topics in which the source has later offsets, which are not copied because the group has moved. */
   readonly withheldTopics: readonly string[]
+  /** The linked topics in which this idle group would start after its offsets in the source. */
+  readonly aheadTopics: readonly string[]
+  /** The partitions in which its offset in the source is beyond the end of the committed leader epoch or the log. */
+  readonly truncatedPartitions: readonly TopicPartition[]
 }
 
 export interface LinkProblem {
@@ -91,6 +96,10 @@ export interface LinkSync {
   readonly groups: readonly LinkGroupStatus[]
   /** The time since the offsets of `groups` were read. */
   readonly groupsAgeMs: number | null
+  /** True if the source lists only the groups that the link's principal may describe. */
+  readonly mayHideGroups: boolean
+  /** The settings of share groups that have another value in the source. Such a group need not be in `groups`. */
+  readonly differentSettings: readonly { readonly groupId: string; readonly names: readonly string[] }[]
   /** The source's SCRAM users that this cluster lacks. */
   readonly missingUsers: readonly string[] | null
   readonly problems: readonly LinkProblem[]

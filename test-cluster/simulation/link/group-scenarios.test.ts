@@ -16,10 +16,12 @@ test.each([false, true])('a local commit with leader epoch 0 stays (reversed: %s
   }),
 )
 
-test('a promotion names a group whose offset is beyond the end of the source', () =>
+test('the status and a promotion name a group whose offset is beyond the end of the source', () =>
   withLinkedOrders(2, async (source, target) => {
     await source.commit('beyond', 'orders', 3)
     await source.commit('current', 'orders', 2)
+    await target.sleep(SYNC_MS)
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review' }, { state: 'ready' }])
     expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('Group beyond has committed')])
   }))
 
@@ -42,6 +44,7 @@ test('a link without permissions on the source cluster can be promoted, with a w
     const hidden = 'lists only the groups that it may describe'
     expect(JSON.stringify(await target.link('check', fields))).toContain(hidden)
     await target.link('create', fields)
+    expect((await target.linkStatus()).sync?.mayHideGroups).toBe(true)
     expect((await target.link('failover', { validateOnly: true })).warnings.join()).toContain(hidden)
     expect(await target.link('promote')).toMatchObject({ obstacles: [], warnings: [expect.stringContaining(hidden)] })
   })

@@ -44,6 +44,17 @@ test('a source that has lost its topics deletes no setting until the operator fo
     expect(await isolationOf(target)).toBe('read_uncommitted')
   }))
 
+test('a group with another local setting needs a review', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await seek(source, 0, 1)
+    await alterConfigs(target.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await target.sleep(SYNC_MS)
+    expect((await target.linkStatus()).sync).toMatchObject({
+      groups: [{ state: 'review' }],
+      differentSettings: [{ groupId: GROUP.name, names: [ISOLATION] }],
+    })
+  }))
+
 test('a promotion names settings that were all deleted before the reversal', () =>
   withLinkedOrders(2, async (original, standby) => {
     await alterConfigs(original.kafka, GROUP, [[ISOLATION, 'read_committed']])
@@ -53,7 +64,7 @@ test('a promotion names settings that were all deleted before the reversal', () 
     expect((await original.link('promote')).warnings).toEqual([DIFFERENT])
   }))
 
-test('a promotion names a start offset that a recreated group lacks, and a deleted group leaves the status', () =>
+test('a start offset that a recreated group lacks needs a review, and a deleted group leaves the status', () =>
   withLinkedOrders(2, async (source, target) => {
     await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])
     await seek(source, 0, 2)
@@ -61,9 +72,15 @@ test('a promotion names a start offset that a recreated group lacks, and a delet
     await target.link('pause')
     await deleteGroup(source.kafka, GROUP.name)
     await seek(source, 1, 0)
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
     await target.link('resume')
     const { warnings } = await target.link('promote', { validateOnly: true })
     expect(warnings).toEqual([expect.stringContaining('workers has higher offsets here')])
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', aheadTopics: ['orders'] }])
+    await deleteGroup(target.kafka, GROUP.name)
+    await target.sleep(SYNC_MS)
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'ready' }])
+    expect(await isolationOf(target)).toBe('read_committed')
     await deleteGroup(source.kafka, GROUP.name)
     await target.sleep(2 * SYNC_MS)
     expect((await target.linkStatus()).sync?.groups).toEqual([])

@@ -23,7 +23,7 @@ const linkSummary = z.object({
 })
 const linkGroup = z.object({
   groupId: z.string(),
-  state: z.enum(['behind', 'active', 'ready', 'moved', 'unknown']),
+  state: z.enum(['behind', 'active', 'ready', 'review', 'moved', 'unknown']),
   hasSourceMembers: z.boolean().nullable().describe('Null if the data from the source is stale'),
   topics: names,
   unlinkedTopics: names,

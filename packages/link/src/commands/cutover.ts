@@ -48,11 +48,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
       ? await uncopied(command, link, source)
       : await obstaclesToPromotion(command, link, source, linked)
   if (obstacles.length > 0) return refused(obstacles)
-  const warnings = [
-    ...promotionWarnings(runner.groups.groups, linked),
-    ...runner.permissionWarnings,
-    ...groupDifferences(runner.groups, linked),
-  ]
+  const warnings = [...promotionWarnings(runner.groups.groups, linked), ...groupDifferences(runner.report, linked)]
   const [partitions, ...leftovers] = await Promise.all([
     release(command, link, topics, 'promoted'),
     leftoverOffsets(command, link, source.client, linked),
@@ -79,8 +75,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     ...(runner.hasIncompleteAcls
       ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']
       : []),
-    ...runner.permissionWarnings,
-    ...groupDifferences(runner.groups, topics),
+    ...groupDifferences(runner.report, topics),
     ...topics
       .flatMap(partitionsOf)
       .filter(({ stopReason }) => stopReason !== '')

@@ -2,8 +2,10 @@
 import { listed } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
+import type { LinkSync } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
-import type { GroupSync, SyncedGroup } from '../sync/sync-groups.ts'
+import { HIDDEN_GROUPS } from '../source/permissions.ts'
+import type { SyncedGroup } from '../sync/sync-groups.ts'
 
 export function promotionWarnings(groups: readonly SyncedGroup[], promoted: readonly LinkedTopic[]): string[] {
   const names = new Set(promoted.map(({ name }) => name))
@@ -23,21 +25,28 @@ export function promotionWarnings(groups: readonly SyncedGroup[], promoted: read
 }
 
 /** For both kinds of cutover. */
-export function groupDifferences({ groups, differentSettings }: GroupSync, topics: readonly LinkedTopic[]): string[] {
-  const settings = Array.from(
-    topics.length === 0 ? [] : differentSettings,
-    ([groupId, names]) =>
+export function groupDifferences(
+  { groups, differentSettings, mayHideGroups }: LinkSync,
+  topics: readonly LinkedTopic[],
+): string[] {
+  const settings = (topics.length === 0 ? [] : differentSettings).map(
+    ({ groupId, names }) =>
       `Share group ${groupId} has other values for ${listed(names)} here than in the source. Check them before you start the group. The link replaces no value that was set here, and none of a group that has moved`,
   )
-  return [...movedGroupWarnings(groups, topics), ...truncationWarnings(groups, topics), ...settings]
+  return [
+    ...(mayHideGroups ? [HIDDEN_GROUPS] : []),
+    ...movedGroupWarnings(groups, topics),
+    ...truncationWarnings(groups, topics),
+    ...settings,
+  ]
 }
 
 /** Names the groups whose own commits have kept the link from copying their offsets. */
-function movedGroupWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
+function movedGroupWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {
   const names = new Set(topics.map(({ name }) => name))
   const warnings: string[] = []
-  for (const { groupId, ahead, withheldTopics } of groups) {
-    if (ahead.some((name) => names.has(name)))
+  for (const { groupId, aheadTopics, withheldTopics } of groups) {
+    if (aheadTopics.some((name) => names.has(name)))
       warnings.push(
         `Group ${groupId} has higher offsets here than in the source. If it has not moved yet, reset them before you start it, or it skips records`,
       )
@@ -50,10 +59,10 @@ function movedGroupWarnings(groups: readonly SyncedGroup[], topics: readonly Lin
   return warnings
 }
 
-function truncationWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
+function truncationWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {
   const names = new Set(topics.flatMap(partitionsOf).map(topicPartitionName))
-  return groups.flatMap(({ groupId, truncated }) => {
-    const affected = truncated.filter((name) => names.has(name))
+  return groups.flatMap(({ groupId, truncatedPartitions }) => {
+    const affected = truncatedPartitions.map(topicPartitionName).filter((name) => names.has(name))
     return affected.length === 0
       ? []
       : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}, or beyond the end of the log. If the source has recreated the topic or had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``

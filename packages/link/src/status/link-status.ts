@@ -119,7 +119,10 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
         topics: shown(group.topics),
         unlinkedTopics: shown(group.unlinkedTopics),
         withheldTopics: shown(group.withheldTopics),
+        aheadTopics: shown(group.aheadTopics),
+        truncatedPartitions: group.truncatedPartitions.filter(({ topic }) => visible.topic(topic)),
       })),
+    differentSettings: sync.differentSettings.filter(({ groupId }) => visible.group(groupId)),
     problems: sync.problems.filter(
       ({ subject, name }) => name === null || (subject === 'groups' ? visible.group(name) : visible.topic(name)),
     ),

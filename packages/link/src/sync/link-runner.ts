@@ -3,7 +3,7 @@ import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
-import { HIDDEN_GROUPS, isClusterDenial, mayHideGroups } from '../source/permissions.ts'
+import { isClusterDenial, mayHideGroups } from '../source/permissions.ts'
 import { Source } from '../source/source.ts'
 import { AbsentTopics } from './absent-topics.ts'
 import { Ledger } from './ledger.ts'
@@ -51,13 +51,15 @@ export class LinkRunner {
   }
 
   get report(): LinkSync {
-    const { groups, readMs } = this.groups
+    const { groups, readMs, differentSettings } = this.groups
     const problems = [...this.#tasks.values()].flatMap((task) => task.problems.slice(0, PROBLEMS_MAX))
     const absent = this.#absent.problems(this.#tasks.get('topics')!.problems).slice(0, PROBLEMS_MAX)
     const unreachable = problems.find(({ subject }) => subject === 'source')
     return {
-      groups: groups.map(({ behind: _behind, ahead: _ahead, truncated: _truncated, ...group }) => group),
+      groups: groups.map(({ behind: _behind, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
+      mayHideGroups: this.#failed.has('groups'),
+      differentSettings: Array.from(differentSettings, ([groupId, names]) => ({ groupId, names })),
       missingUsers: this.#missingUsers,
       problems: [
         ...absent,
@@ -70,10 +72,6 @@ export class LinkRunner {
   /** Whether the last round that reached the source, on any broker, had a problem with the ACLs. */
   get hasIncompleteAcls(): boolean {
     return this.link.copiesAcls && this.#failed.has('acls')
-  }
-
-  get permissionWarnings(): string[] {
-    return this.#failed.has('groups') ? [HIDDEN_GROUPS] : []
   }
 
   tick(): void {

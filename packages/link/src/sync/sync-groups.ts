@@ -23,10 +23,6 @@ import { UnusedGroups } from './unused-groups.ts'
 export interface SyncedGroup extends LinkGroupStatus {
   /** The topics whose offsets are not completely copied. */
   readonly behind: readonly string[]
-  /** The topics in which this idle group would start after its offsets in the source. */
-  readonly ahead: readonly string[]
-  /** The partitions in which its offset in the source is beyond the end of the committed leader epoch or the log. */
-  readonly truncated: readonly string[]
 }
 
 interface SourceGroup extends ListedGroup {
@@ -34,7 +30,8 @@ interface SourceGroup extends ListedGroup {
   readonly hasSourceMembers: boolean
 }
 
-interface Copied extends Pick<SyncedGroup, 'behind' | 'ahead'> {
+interface Copied extends Pick<SyncedGroup, 'behind'> {
+  readonly ahead: readonly string[]
   readonly withheld: readonly string[]
   readonly isMoved: boolean
 }
@@ -129,16 +126,18 @@ export class GroupSync {
     const behind = hasFailed ? linked : copied!.behind
     const isBeyondTheLog = (one: CommittedOffset): boolean =>
       progress.isConfirmedSince(one, readMs) && one.offset > (progress.of(one)!.sourceEndOffset ?? Infinity)
-    const state = isMoved ? 'moved' : hasFailed || behind.length > 0 ? 'behind' : hasSourceMembers ? 'active' : 'ready'
+    const truncated = offsets.filter(
+      (one) => isBeyondTheLog(one) || isBeyondItsEpoch(one, this.#recordOf(topics, one)?.sourceEpochs ?? []),
+    )
+    const needsReview = ahead.length > 0 || truncated.length > 0 || this.differentSettings.has(groupId)
+    const copiedState = hasSourceMembers ? 'active' : needsReview ? 'review' : 'ready'
     return {
       groupId,
-      state,
+      state: isMoved ? 'moved' : hasFailed || behind.length > 0 ? 'behind' : copiedState,
       hasSourceMembers,
       behind,
-      ahead,
-      truncated: offsets
-        .filter((one) => isBeyondTheLog(one) || isBeyondItsEpoch(one, this.#recordOf(topics, one)?.sourceEpochs ?? []))
-        .map(topicPartitionName),
+      aheadTopics: ahead,
+      truncatedPartitions: truncated.map(({ topic, partition }) => ({ topic, partition })),
       withheldTopics: withheld,
       topics: linked,
       unlinkedTopics: names.filter((name) => !topics.has(name)),
@@ -231,7 +230,8 @@ export class GroupSync {
     const isCopiedShare = isShareGroup(group) && isUnused
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
-    const ahead = new Set(isShareGroup(group) ? undeletableTopics([...locals.values()], group.offsets) : [])
+    const linked = [...locals.values()].filter((one) => this.#recordOf(topics, one) !== undefined)
+    const ahead = new Set(isShareGroup(group) ? undeletableTopics(linked, group.offsets) : [])
     const withheld = new Set<string>()
     const old: string[][] = []
     let isMoved = group.offsets.length === 0 && locals.size > 0

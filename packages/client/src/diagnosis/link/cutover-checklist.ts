@@ -1,25 +1,13 @@
 /** The steps before the promotion of a cluster link, for `kavka link status` and the console. */
-import type { LinkGroupStatus, LinkPartitionStatus, LinkStatus } from '@kavka/protocol'
+import type { LinkPartitionStatus, LinkStatus } from '@kavka/protocol'
 import { counted, durationText, listed } from '../wording.ts'
-import { hasStaleGroups } from './link-groups.ts'
+import { done, todo, unknown } from './cutover-step.ts'
+import type { CutoverStep, Finding } from './cutover-step.ts'
+import { groupSteps } from './group-steps.ts'
 import { isSourceFailing, linkProblemsOf } from './link-problems.ts'
-
-export interface CutoverStep {
-  readonly id: 'copying' | 'lag' | 'access' | 'users' | 'offsets' | 'consumers' | 'producers' | 'writable'
-  /** `unknown` if the status has no evidence either way. */
-  readonly state: 'done' | 'todo' | 'unknown'
-  readonly text: string
-  readonly command: string | null
-}
-
-type Finding = Omit<CutoverStep, 'id'>
 
 /** A promotion waits for the rest of the lag, so a link under load need not reach zero. */
 const CAUGHT_UP_MS = 5_000
-
-const done = (text: string): Finding => ({ state: 'done', text, command: null })
-const todo = (text: string, command: string | null = null): Finding => ({ state: 'todo', text, command })
-const unknown = (text: string, command: string | null = null): Finding => ({ state: 'unknown', text, command })
 
 export function cutoverChecklist(link: LinkStatus): CutoverStep[] {
   const linked = link.topics.filter(({ state }) => state === 'linked').flatMap(({ partitions }) => partitions)
@@ -80,45 +68,6 @@ function users({ sync }: LinkStatus): Finding {
   return missing.length === 0
     ? done("No SCRAM user of the source is missing. The link's own user is not checked.")
     : todo(`Create ${counted(missing.length, 'SCRAM user')}: ${listed(missing)}.`, 'kavka user create USER')
-}
-
-function groupSteps({ sync, groupPattern }: LinkStatus): CutoverStep[] {
-  const only = (finding: Finding): CutoverStep[] => [{ id: 'offsets', ...finding }]
-  if (groupPattern === '') return only(unknown('The link does not copy committed offsets.'))
-  if (sync?.problems.some(({ subject }) => subject === 'groups'))
-    return only(todo('Fix the problems with copying committed offsets.'))
-  if (sync === null || sync.groupsAgeMs === null) return only(unknown("The state of the source's groups is unknown."))
-  if (hasStaleGroups(sync))
-    return only(unknown(`The source's groups were last read ${durationText(sync.groupsAgeMs)} ago.`))
-  if (sync.groups.length === 0)
-    return only(
-      unknown('The link has found no group with committed offsets for these topics yet. It checks every 5 s.'),
-    )
-  const active = sync.groups.filter(({ hasSourceMembers }) => hasSourceMembers)
-  const consumers =
-    active.length === 0
-      ? done('No group of the link has members in the source.')
-      : todo(`Stop the consumers of ${groupsText(active)} in the source, and start them here when they are ready.`)
-  return [...only(offsets(sync.groups)), { id: 'consumers', ...consumers }]
-}
-
-function offsets(groups: readonly LinkGroupStatus[]): Finding {
-  const behind = groups.filter(({ state }) => state === 'behind')
-  if (behind.length > 0) return todo(`Wait for the committed offsets of ${groupsText(behind)}.`)
-  const withheld = groups.filter(({ withheldTopics }) => withheldTopics.length > 0)
-  if (withheld.length > 0)
-    return todo(
-      `The source has later offsets for ${groupsText(withheld)}. The link does not overwrite a group that has members or its own commits here. Set the offsets, unless the group should read those records again.`,
-      'kavka group seek GROUP',
-    )
-  const partial = groups.filter(({ state, unlinkedTopics }) => state !== 'moved' && unlinkedTopics.length > 0)
-  if (partial.length === 0) return done(`This cluster has the committed offsets of ${counted(groups.length, 'group')}.`)
-  const topics = [...new Set(partial.flatMap(({ unlinkedTopics }) => unlinkedTopics))]
-  return unknown(`Some offsets of ${groupsText(partial)} belong to topics outside the link: ${listed(topics)}.`)
-}
-
-function groupsText(groups: readonly LinkGroupStatus[]): string {
-  return `${counted(groups.length, 'group')} (${listed(groups.map(({ groupId }) => groupId))})`
 }
 
 /** One status cannot show that the producers have stopped. Only a promotion watches the source for a quiet period. */

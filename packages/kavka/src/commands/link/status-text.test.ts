@@ -31,8 +31,17 @@ const GROUP: LinkGroupStatus = {
   topics: ['orders'],
   unlinkedTopics: [],
   withheldTopics: [],
+  aheadTopics: [],
+  truncatedPartitions: [],
 }
-const SYNC: LinkSync = { groups: [GROUP], groupsAgeMs: 1_000, missingUsers: [], problems: [] }
+const SYNC: LinkSync = {
+  groups: [GROUP],
+  groupsAgeMs: 1_000,
+  mayHideGroups: false,
+  differentSettings: [],
+  missingUsers: [],
+  problems: [],
+}
 const LINK: LinkStatus = {
   name: 'old',
   state: 'active',
@@ -74,9 +83,19 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ['a group in both clusters', group({ state: 'moved', hasSourceMembers: true }), '[ ] Stop the consumers'],
   ['a group with other topics', group({ unlinkedTopics: ['audit'] }), 'outside the link: audit'],
   ['withheld offsets', group({ state: 'moved', withheldTopics: ['orders'] }), '[ ] The source has later offsets'],
+  ['hidden groups', sync({ groups: [], mayHideGroups: true }), '[?] The link copies only the groups that'],
+  ['an offset beyond the source', group({ truncatedPartitions: [PROGRESS] }), '(billing) in orders-0. In the source'],
+  ['old start offsets', group({ aheadTopics: ['orders'] }), '[ ] Review the offsets of 1 group (billing) in orders.'],
+  ['other settings', sync({ differentSettings: [{ groupId: 'jobs', names: ['a'] }] }), 'settings of 1 group (jobs)'],
   ['an incomplete promotion', partition({ state: 'releasing' }, 'promoted'), '[ ] Wait for 1 partition'],
 ])('the checklist for %s', (_, changes, line) => {
   expect(statusText({ ...LINK, ...changes }, {})).toContain(line)
+})
+
+test('a group that has moved needs no review', () => {
+  const groups = [{ ...GROUP, state: 'moved', aheadTopics: ['orders'], truncatedPartitions: [PROGRESS] }] as const
+  const differentSettings = [{ groupId: 'billing', names: ['share.isolation.level'] }]
+  expect(statusText({ ...LINK, ...sync({ groups, differentSettings }) }, {})).not.toContain('Review')
 })
 
 test('1,000 failing or stopped partitions fit into 100 lines', () => {

@@ -21,7 +21,7 @@ export interface StatusOptions extends ClientOptions {
 
 const STOPS_MAX = 5
 const MARKS: Readonly<Record<CutoverStep['state'], string>> = { done: '[x]', todo: '[ ]', unknown: '[?]' }
-const GROUP_ORDER: readonly LinkGroup['state'][] = ['ready', 'behind', 'active', 'unknown', 'moved']
+const GROUP_ORDER: readonly LinkGroup['state'][] = ['review', 'ready', 'behind', 'active', 'unknown', 'moved']
 
 export function statusText(link: LinkStatus, options: StatusOptions): string {
   const checklist = cutoverChecklist(link).map(

@@ -24,6 +24,7 @@ const GROUP_BADGES = {
   behind: <Badge tone="warning">Behind</Badge>,
   active: <Badge tone="info">Active in the source</Badge>,
   ready: <Badge tone="good">Ready to move</Badge>,
+  review: <Badge tone="warning">Needs review</Badge>,
   moved: <Badge>Moved</Badge>,
   unknown: <Badge>Unknown</Badge>,
 }

@@ -1,0 +1,80 @@
+/** The steps of the cutover checklist that concern groups. */
+import { topicPartitionName } from '@kavka/protocol'
+import type { LinkGroupStatus, LinkStatus, LinkSync } from '@kavka/protocol'
+import { counted, durationText, listed } from '../wording.ts'
+import { done, todo, unknown } from './cutover-step.ts'
+import type { CutoverStep, Finding } from './cutover-step.ts'
+import { hasStaleGroups } from './link-groups.ts'
+
+export function groupSteps({ sync, groupPattern }: LinkStatus): CutoverStep[] {
+  if (groupPattern === '') return [{ id: 'offsets', ...unknown('The link does not copy committed offsets.') }]
+  const reviews = sync === null ? [] : reviewSteps(sync)
+  const steps = (finding: Finding): CutoverStep[] => [{ id: 'offsets', ...finding }, ...reviews]
+  if (sync?.problems.some(({ subject }) => subject === 'groups'))
+    return steps(todo('Fix the problems with copying committed offsets.'))
+  if (sync === null || sync.groupsAgeMs === null) return steps(unknown("The state of the source's groups is unknown."))
+  if (hasStaleGroups(sync))
+    return steps(unknown(`The source's groups were last read ${durationText(sync.groupsAgeMs)} ago.`))
+  if (sync.groups.length === 0)
+    return steps(
+      unknown('The link has found no group with committed offsets for these topics yet. It checks every 5 s.'),
+    )
+  const active = sync.groups.filter(({ hasSourceMembers }) => hasSourceMembers)
+  const consumers =
+    active.length === 0
+      ? done('No group of the link has members in the source.')
+      : todo(`Stop the consumers of ${groupsText(active)} in the source, and start them here when they are ready.`)
+  return [...steps(offsets(sync.groups)), { id: 'consumers', ...consumers }]
+}
+
+function offsets(groups: readonly LinkGroupStatus[]): Finding {
+  const behind = groups.filter(({ state }) => state === 'behind')
+  if (behind.length > 0) return todo(`Wait for the committed offsets of ${groupsText(behind)}.`)
+  const withheld = groups.filter(({ withheldTopics }) => withheldTopics.length > 0)
+  if (withheld.length > 0)
+    return todo(
+      `The source has later offsets for ${groupsText(withheld)}. The link does not overwrite a group that has members or its own commits here. Set the offsets, unless the group should read those records again.`,
+      'kavka group seek GROUP',
+    )
+  const partial = groups.filter(({ state, unlinkedTopics }) => state !== 'moved' && unlinkedTopics.length > 0)
+  if (partial.length === 0) return done(`This cluster has the committed offsets of ${counted(groups.length, 'group')}.`)
+  const topics = namesText(partial.flatMap(({ unlinkedTopics }) => unlinkedTopics))
+  return unknown(`Some offsets of ${groupsText(partial)} belong to topics outside the link: ${topics}.`)
+}
+
+/** Consumers move before the promotion, so its warnings of the same differences can come too late. */
+function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): CutoverStep[] {
+  const moved = new Set(groups.filter(({ state }) => state === 'moved').map(({ groupId }) => groupId))
+  const waiting = groups.filter(({ groupId }) => !moved.has(groupId))
+  const steps: CutoverStep[] = []
+  if (mayHideGroups) {
+    const text =
+      'The link copies only the groups that its principal may describe in the source. Grant it Describe on the source cluster, or compare the groups with your own list. Other groups get no offsets.'
+    steps.push({ id: 'hidden-groups', ...unknown(text) })
+  }
+  const truncated = waiting.filter(({ truncatedPartitions }) => truncatedPartitions.length > 0)
+  if (truncated.length > 0) {
+    const partitions = truncated.flatMap(({ truncatedPartitions }) => truncatedPartitions.map(topicPartitionName))
+    const text = `Review the offsets of ${groupsText(truncated)} in ${namesText(partitions)}. In the source, they are beyond the end of the log or of their leader epoch. If the source has recreated the topic or had an unclean leader election, reset them there, or the group skips records.`
+    steps.push({ id: 'truncated-offsets', ...todo(text) })
+  }
+  const ahead = waiting.filter(({ aheadTopics }) => aheadTopics.length > 0)
+  if (ahead.length > 0) {
+    const text = `Review the offsets of ${groupsText(ahead)} in ${namesText(ahead.flatMap(({ aheadTopics }) => aheadTopics))}. This cluster keeps offsets that the source has deleted, so the group would skip records. Delete the group here. The link then copies it again.`
+    steps.push({ id: 'higher-offsets', ...todo(text, 'kavka group delete GROUP') })
+  }
+  const different = differentSettings.filter(({ groupId }) => !moved.has(groupId))
+  if (different.length > 0) {
+    const text = `Review the settings of ${groupsText(different)}. The source has other values for ${namesText(different.flatMap(({ names }) => names))}, and the link keeps the values that were set here.`
+    steps.push({ id: 'group-settings', ...unknown(text) })
+  }
+  return steps
+}
+
+function namesText(names: readonly string[]): string {
+  return listed([...new Set(names)])
+}
+
+function groupsText(groups: readonly { readonly groupId: string }[]): string {
+  return `${counted(groups.length, 'group')} (${listed(groups.map(({ groupId }) => groupId))})`
+}
