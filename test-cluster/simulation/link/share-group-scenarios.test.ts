@@ -44,6 +44,19 @@ test('a source that has lost its topics deletes no setting until the operator fo
     expect(await isolationOf(target)).toBe('read_uncommitted')
   }))
 
+test('a failover names a setting that the link has withheld for only one round', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_uncommitted']])
+    await target.sleep(SYNC_MS)
+    await deleteTopics(source.kafka, ['orders'])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, null]])
+    await target.sleep(SYNC_MS)
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await target.until(async () => JSON.stringify(await target.linkStatus()).includes('=read_committed'))
+    await target.link('pause')
+    expect((await target.link('failover')).warnings.join()).toContain(`set ${ISOLATION}=read_committed`)
+  }))
+
 test('a group with another local setting needs a review', () =>
   withLinkedOrders(2, async (source, target) => {
     await seek(source, 0, 1)

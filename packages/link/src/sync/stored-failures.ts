@@ -11,7 +11,6 @@ export class StoredFailures {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
   readonly #ledger: Ledger<LinkProblem>
-  readonly #previous = new Map<LinkProblem['subject'], ReadonlySet<string>>()
 
   constructor(ports: LinkPorts, link: LinkRecord) {
     this.#ports = ports
@@ -19,7 +18,6 @@ export class StoredFailures {
     this.#ledger = new Ledger(ports, link, 'failure')
   }
 
-  /** A new message replaces the stored one in its second round, so that a changing one does not fill the log. */
   async store(subject: LinkProblem['subject'], problems: readonly LinkProblem[]): Promise<void> {
     const stored = this.#ledger.entries.filter((one) => one.subject === subject)
     const names = new Set(problems.map(({ name }) => name))
@@ -29,15 +27,11 @@ export class StoredFailures {
       ...one,
       message: one.message.slice(0, MESSAGE_LENGTH_MAX),
     }))
-    const previous = this.#previous.get(subject)
-    this.#previous.set(subject, new Set(current.map(({ message }) => message)))
     const isKnown = (one: LinkProblem): boolean => stored.some((other) => isSameFailure(one, other))
     const added = current
       .filter((one) => !isKnown(one))
       .slice(0, Math.max(0, PROBLEMS_MAX - stored.length + solved.length))
-    const changed = current.filter(
-      (one) => isKnown(one) && !this.#ledger.has(one) && previous?.has(one.message) === true,
-    )
+    const changed = current.filter((one) => isKnown(one) && !this.#ledger.has(one))
     await this.#ledger.add([...added, ...changed])
     await this.#ledger.remove([
       ...solved,
