@@ -16,11 +16,6 @@ const openFindings: readonly OpenFinding[] = [
     seeds: [123240],
     what: 'Older metadata erases a restored tier if the cluster stopped before a leader recorded the restore in the bucket',
   },
-  {
-    predicate: 'X2 StopHasCause',
-    seeds: [10_000_002_148],
-    what: 'A compacted partition stops as tombstones without a cause if its leader crashes just after a reversal',
-  },
 ]
 
 export function isOpen(seed: number, { name }: Violation): boolean {

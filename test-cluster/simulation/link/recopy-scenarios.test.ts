@@ -42,6 +42,28 @@ test('no restore point is created until a compacted partition is copied again', 
     expect(recordsIn(await point, 'orders').map(({ key }) => key)).toEqual(['account', 'second', 'third'])
   }))
 
+test('a restart continues the copy of an emptied log, also if the clock is behind that of the source', () => {
+  const cleaning = { properties: { 'log.cleaner.backoff.ms': '500' } }
+  return withTwoClusters({ source: cleaning, target: cleaning }, async (original, standby) => {
+    original.cluster.machine(nodeId(1)).wallSkewMs = -600_000
+    await original.restart('clean')
+    await original.createTopic('orders', { 'cleanup.policy': 'compact' })
+    for (const key of ['first', 'second', 'third', 'account']) await original.produce('orders', 1, { key })
+    await standby.follow(original, 'orders')
+    await standby.link('failover')
+    for (const cluster of [original, standby]) {
+      await cluster.produce('orders', 6, { key: 'account' })
+      await cluster.until(async () => !(await cluster.consume('orders')).includes(3))
+    }
+    await original.link('reverse', { from: standby, throttle: 1 })
+    await original.sleep(SYNC_MS)
+    await original.restart('kill')
+    await original.link('set', { throttle: 0 })
+    await original.untilCopied(standby, 'orders')
+    expect(await original.consume('orders')).toEqual(expect.arrayContaining([0, 1, 2, 9]))
+  })
+})
+
 describe('a second standby', () => {
   async function epochEnd({ commands }: LinkedCluster, leaderEpoch: number, clientId = 'kavka-link-second') {
     const connection = await commands.connect({ 'client.id': clientId }).connectTo(1)

@@ -82,12 +82,13 @@ async function checkEnd(led: LedPartition, sourceEnd: number): Promise<void> {
   await led.suspect('truncated', message, PATIENCE_MS, sourceEnd)
 }
 
-function isCheckpointDue({ tombstonesMs, record, topic, position, deleteRetentionMs }: LedPartition): boolean {
+function isCheckpointDue(led: LedPartition): boolean {
+  const { tombstonesMs, storedTombstonesMs, record, topic, position, deleteRetentionMs } = led
   // The stored time would make the next leader stop without a cause.
   const isOutdated =
     position < record.tombstonesOffset || (record.tombstonesMs < topic.raisedAtMs && topic.raisedAtMs <= tombstonesMs)
   const intervalMs = isOutdated ? 0 : Math.max(CHECKPOINT_MS_MIN, deleteRetentionMs / 4)
-  return tombstonesMs - record.tombstonesMs > intervalMs
+  return tombstonesMs - storedTombstonesMs > intervalMs
 }
 
 /** A reversal reopens the transactions that span the cut. The failover has aborted only those whose records it had. */

@@ -124,15 +124,20 @@ export class LedPartition {
 
   /** The log lacks no tombstone that was written before this time. -1 after it has lost or rewound copied records. */
   get tombstonesMs(): number {
+    return Math.max(this.storedTombstonesMs, this.#observedMs)
+  }
+
+  /** The next leader would get this time. The record's own time can be later, if another clock has set it. */
+  get storedTombstonesMs(): number {
     const { record, position, view } = this
     const isShorter = position < record.tombstonesOffset && view.log.cleaner.isCompacted
-    return Math.max(isShorter ? -1 : record.tombstonesMs, this.#observedMs)
+    return isShorter ? -1 : record.tombstonesMs
   }
 
   /** The fields that pass this leader's knowledge on, if it is newer than the stored one. */
   get tombstonesUpdate(): PartitionUpdate['fields'] {
     const tombstonesMs = this.#observedMs
-    return tombstonesMs > this.record.tombstonesMs ? { tombstonesMs, tombstonesOffset: this.view.highWatermark } : {}
+    return tombstonesMs > this.storedTombstonesMs ? { tombstonesMs, tombstonesOffset: this.view.highWatermark } : {}
   }
 
   get #observedMs(): number {
