@@ -57,6 +57,7 @@ test('a restart continues the copy of an emptied log, also if the clock is behin
     }
     await original.link('reverse', { from: standby, throttle: 1 })
     await original.sleep(SYNC_MS)
+    expect((await original.linkStatus()).lagMs).toBeGreaterThan(0)
     await original.restart('kill')
     await original.link('set', { throttle: 0 })
     await original.untilCopied(standby, 'orders')

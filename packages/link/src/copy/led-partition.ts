@@ -209,6 +209,8 @@ export class LedPartition {
     const isCurrent = lagRecords === 0 && lastFetchAgeMs !== null && lastFetchAgeMs < CURRENT_MS
     // Before the partition first catches up, only the timestamps of its records show how far it is.
     const completeMs = lag.completeMs ?? this.lastAppend.timestampMs
+    // Timestamps can be in the future.
+    const lagMs = Math.max(lastFetchAgeMs ?? 0, Math.round(ports.calendar.wallMs() - completeMs))
     const { log } = view
     return {
       ...view.topicPartition,
@@ -217,7 +219,7 @@ export class LedPartition {
       endOffset,
       sourceEndOffset,
       lagRecords,
-      lagMs: isCurrent ? 0 : completeMs < 0 ? null : Math.max(0, Math.round(ports.calendar.wallMs() - completeMs)),
+      lagMs: isCurrent ? 0 : completeMs < 0 ? null : lagMs,
       lastFetchAgeMs,
       catchUpPerSecond: route === null || lagRecords === 0 ? 0 : lag.catchUpPerSecond,
       openTransactions: log.quietestTransactionMs === null ? 0 : openTransactionsOf(log).length,
