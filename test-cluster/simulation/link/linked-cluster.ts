@@ -49,6 +49,19 @@ export function withLinkedOrders(
   })
 }
 
+/** The source is under min ISR, and has acknowledged two records above its high watermark of 1. */
+export function withUnreplicatedOrders(
+  scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>,
+): Promise<void> {
+  return withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, { 'min.insync.replicas': '2' }, [2, 3])
+    await target.follow(source, 'orders')
+    await source.hosts.stop(3 as NodeId, 'clean')
+    await source.produce('orders', 2, { acks: 1 })
+    await scenario(source, target)
+  })
+}
+
 export class LinkedCluster extends BackedUpCluster {
   /** The product's client, for the functions of `@kavka/client`. */
   readonly kafka = this.commands.connect()
