@@ -5,6 +5,8 @@ import type { TopicPartition, Uuid } from './ids.ts'
 export const LINK_CLIENT_ID = 'kavka-link'
 /** With the link's name, it identifies the requests to the source. */
 export const SOURCE_CLIENT_ID_PREFIX = 'kavka-link-'
+/** A link gets this leader epoch from a Kavka source for a committed offset that another link has copied there. */
+export const UNCHANGED_COPY_EPOCH = -2
 
 export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' | 'tombstones' | 'unreadable'
 

@@ -1,7 +1,13 @@
 /** Scripted scenarios of unusual commits, and of groups that the source hides. */
-import { commitOffsets, createAcls } from '@kavka/client'
+import { commitOffsets, createAcls, deleteGroupOffsets } from '@kavka/client'
+import { nodeId } from '@kavka/protocol'
 import { AUTHORIZER } from './link-load.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+function commitInFirstEpoch({ kafka }: LinkedCluster, offset: number): Promise<void> {
+  return commitOffsets(kafka, 'shop', [{ topic: 'orders', partition: 0, offset, leaderEpoch: 0 }])
+}
 
 test.each([false, true])('a local commit with leader epoch 0 stays (reversed: %s)', (isReversed) =>
   withLinkedOrders(0, async (original, standby) => {
@@ -10,7 +16,7 @@ test.each([false, true])('a local commit with leader epoch 0 stays (reversed: %s
     await source.produce('orders', 3)
     await source.commit('shop', 'orders', 1)
     await target.sleep(SYNC_MS)
-    await commitOffsets(target.kafka, 'shop', [{ topic: 'orders', partition: 0, offset: 3, leaderEpoch: 0 }])
+    await commitInFirstEpoch(target, 3)
     await target.sleep(SYNC_MS)
     expect(await target.committed('shop', 'orders')).toBe(3)
   }),
@@ -50,18 +56,69 @@ test('a link without permissions on the source cluster can be promoted, with a w
   })
 })
 
-test.each([
-  [1, 3],
-  [4, 4],
-])('a group that runs during a reversal only moves forward (offset in the source: %d)', (offset, expected) =>
-  withLinkedOrders(4, async (original, standby) => {
-    await standby.link('promote')
-    await standby.commit('shop', 'orders', offset)
-    await commitOffsets(original.kafka, 'shop', [{ topic: 'orders', partition: 0, offset: 3, leaderEpoch: 0 }])
-    await original.heartbeat('shop', 0)
-    await original.link('reverse', { from: standby })
-    await original.heartbeat('shop', -1)
-    await original.sleep(SYNC_MS)
-    expect(await original.committed('shop', 'orders')).toBe(expected)
-  }),
-)
+describe.each([1, 5])('a group that was copied at offset 3 and then commits %d', (offset) => {
+  test.each([
+    { place: 'in the source', hasMembers: false, expected: offset },
+    { place: 'in the source', hasMembers: true, expected: offset },
+    { place: 'before the reversal', hasMembers: false, expected: 3 },
+    { place: 'before the reversal', hasMembers: true, expected: offset },
+    { place: 'after the reversal', hasMembers: false, expected: offset },
+    { place: 'after the reversal', hasMembers: true, expected: offset },
+  ])('$place is at $expected (members at the reversal: $hasMembers)', ({ place, hasMembers, expected }) =>
+    withLinkedOrders(6, async (original, standby) => {
+      await commitInFirstEpoch(original, 3)
+      await original.joinAndLeave('shop')
+      await standby.link('promote')
+      if (place === 'in the source') await standby.commit('shop', 'orders', offset)
+      if (place === 'before the reversal') await commitInFirstEpoch(original, offset)
+      if (hasMembers) await original.heartbeat('shop', 0)
+      const { warnings } = await original.link('reverse', { from: standby })
+      expect(warnings).toHaveLength(hasMembers ? 1 : 0)
+      await original.link('pause')
+      if (hasMembers) await original.heartbeat('shop', -1)
+      if (place === 'after the reversal') await commitInFirstEpoch(original, offset)
+      await original.link('resume')
+      await original.sleep(SYNC_MS)
+      expect(await original.committed('shop', 'orders')).toBe(expected)
+    }),
+  )
+})
+
+test('a failover names the differences of groups after their partition has gone offline in the source', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 4, {}, [3])
+    for (const group of ['ahead', 'reset', 'withheld']) await source.commit(group, 'orders', 2)
+    await source.commit('beyond', 'orders', 9)
+    await target.follow(source, 'orders')
+    await target.sleep(SYNC_MS)
+    await target.commit('ahead', 'orders', 3)
+    await target.commit('withheld', 'orders', 1)
+    await source.hosts.stop(nodeId(3), 'clean')
+    await source.commit('reset', 'orders', 0)
+    await target.sleep(2 * SYNC_MS)
+    const warnings = (await target.link('failover')).warnings.join()
+    for (const text of [
+      'ahead has higher',
+      'reset has higher',
+      'withheld has members or its own',
+      'beyond has committed',
+    ])
+      expect(warnings).toContain(text)
+    expect(warnings).toMatch(/not completely copied.*: beyond, reset/)
+  }))
+
+test('a group that keeps an offset which the source has deleted needs a review', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await source.fill('jobs', 2)
+    for (const topic of ['orders', 'jobs']) await source.commit('shop', topic, 2)
+    await target.sleep(2 * SYNC_MS)
+    await target.joinAndLeave('shop')
+    for (const [cluster, state] of [
+      [source, 'review'],
+      [target, 'ready'],
+    ] as const) {
+      await deleteGroupOffsets(cluster.kafka, 'shop', [{ topic: 'jobs', partition: 0 }])
+      await target.sleep(SYNC_MS)
+      expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state }])
+    }
+  }))

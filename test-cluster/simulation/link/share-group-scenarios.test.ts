@@ -4,6 +4,7 @@ import {
   alterShareGroupOffsets,
   createPartitions,
   deleteGroup,
+  deleteShareGroupOffsets,
   deleteTopics,
   describeConfigs,
 } from '@kavka/client'
@@ -90,7 +91,7 @@ test('a start offset that a recreated group lacks needs a review, and a deleted 
     const { warnings } = await target.link('promote', { validateOnly: true })
     expect(warnings).toEqual([expect.stringContaining('workers has higher offsets here')])
     expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', aheadTopics: ['orders'] }])
-    await deleteGroup(target.kafka, GROUP.name)
+    await deleteShareGroupOffsets(target.kafka, GROUP.name, ['orders'])
     await target.sleep(SYNC_MS)
     expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'ready' }])
     expect(await isolationOf(target)).toBe('read_committed')

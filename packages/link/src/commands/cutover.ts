@@ -15,7 +15,7 @@ import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { accessWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
-import { groupDifferences, promotionWarnings } from './group-warnings.ts'
+import { failoverWarnings, groupDifferences, promotionWarnings } from './group-warnings.ts'
 import { offsetsBeforeFailover, rewindGroupsAhead } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
@@ -76,6 +76,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']
       : []),
     ...groupDifferences(runner.report, topics),
+    ...failoverWarnings(runner.groups.groups, topics),
     ...topics
       .flatMap(partitionsOf)
       .filter(({ stopReason }) => stopReason !== '')

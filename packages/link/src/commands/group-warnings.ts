@@ -5,7 +5,8 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { LinkSync } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
 import { HIDDEN_GROUPS } from '../source/permissions.ts'
-import type { SyncedGroup } from '../sync/sync-groups.ts'
+import type { FormerGroup } from '../sync/former-offsets.ts'
+import type { SyncedGroup } from '../sync/group-status.ts'
 
 export function promotionWarnings(groups: readonly SyncedGroup[], promoted: readonly LinkedTopic[]): string[] {
   const names = new Set(promoted.map(({ name }) => name))
@@ -22,6 +23,26 @@ export function promotionWarnings(groups: readonly SyncedGroup[], promoted: read
       )
   }
   return warnings
+}
+
+export function failoverWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
+  const names = new Set(topics.map(({ name }) => name))
+  const affected = groups.filter(({ state, behind }) => state === 'behind' && behind.some((name) => names.has(name)))
+  return affected.length === 0
+    ? []
+    : [
+        `The last offsets of these groups were not completely copied, so their copies can be older. Check them before you start the groups: ${listed(affected.map(({ groupId }) => groupId))}`,
+      ]
+}
+
+/** `groups` exist in both clusters. */
+export function reversalWarnings(groups: readonly FormerGroup[]): string[] {
+  const active = groups.filter(({ isActive }) => isActive).map(({ group }) => group.groupId)
+  return active.length === 0
+    ? []
+    : [
+        `These groups have members in this cluster, possibly from before a crash, so they may keep their own offsets and settings: ${listed(active)}. If they run in the source now, compare them in both clusters before you return`,
+      ]
 }
 
 /** For both kinds of cutover. */

@@ -1,6 +1,5 @@
 /** Makes local topics follow their own promoted or failed-over copies. */
 import { describeLinkOrigins, describeTransaction, listed, listTransactions, terminateTransaction } from '@kavka/client'
-import type { ListedGroup } from '@kavka/client'
 import type { MetadataImage } from '@kavka/controller'
 import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
@@ -9,11 +8,14 @@ import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
+import { FormerOffsets } from '../sync/former-offsets.ts'
+import type { FormerGroup } from '../sync/former-offsets.ts'
 import { ShareSettings } from '../sync/share-settings.ts'
 import { entriesDeletedInSource, syncAcls } from '../sync/sync-access.ts'
 import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
+import { reversalWarnings } from './group-warnings.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
@@ -62,10 +64,13 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const local = await refuseReaders(command, rewinds, false)
   warnings.push(...(await offsetsOnlyHere(link, source.client, local)))
   const aborted = await abortTransactions(command, names)
-  const groups = await sharedGroups(link, source, await rewindGroups(command, rewinds))
+  const former = await rewindGroups(command, rewinds)
+  const groups = await sharedGroups(link, source, former)
+  warnings.push(...reversalWarnings(groups))
   if (!request.validateOnly) {
     await storeNewLink(command, link)
-    await new UnusedGroups(ports, link).adopt(groups)
+    await new FormerOffsets(ports, link).store(new Set(names), former)
+    await new UnusedGroups(ports, link).adopt(groups.filter(({ isActive }) => !isActive).map(({ group }) => group))
     await entries.adopt()
     if (link.groupPattern !== '') await new ShareSettings(ports, link, source).adopt()
     // A principal that has lost its access since the cutover must not read the new records.
@@ -111,11 +116,11 @@ function isLatestCutover({ links }: MetadataImage, { sourceTopicId, partitions }
 }
 
 /** A group that the source lacks stays a local one, because the failover may have come before its first copy. */
-async function sharedGroups(link: LinkRecord, { client }: Source, groups: readonly ListedGroup[]) {
+async function sharedGroups(link: LinkRecord, { client }: Source, groups: readonly FormerGroup[]) {
   const scope = scopeOf(link)
-  const selected = groups.filter(({ groupId }) => scope.group(groupId))
+  const selected = groups.filter(({ group }) => scope.group(group.groupId))
   const theirs = new Set(selected.length === 0 ? [] : (await groupsOf(client)).map(({ groupId }) => groupId))
-  return selected.filter(({ groupId }) => theirs.has(groupId))
+  return selected.filter(({ group }) => theirs.has(group.groupId))
 }
 
 /** A reversed topic takes no marker, so such a transaction would otherwise commit without its records. */

@@ -1,10 +1,11 @@
 /** Moves committed offsets back before a rewind, or groups would skip the records that get those offsets. */
 import { listed } from '@kavka/client'
-import type { ListedGroup } from '@kavka/client'
+import type { CommittedOffset } from '@kavka/client'
 import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
+import type { FormerGroup } from '../sync/former-offsets.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 
@@ -12,7 +13,7 @@ export interface Rewind extends TopicPartition {
   readonly offset: number
   /** The number of offsets that are set aside. */
   readonly records: number
-  /** In a reversal, all offsets get this epoch. It is below the later ones, so the link then replaces them. */
+  /** In a reversal, all offsets get this epoch. It is below the later ones, so a promotion recognizes them. */
   readonly leaderEpoch?: number
 }
 
@@ -57,20 +58,26 @@ export async function refuseReaders(command: Command, rewinds: readonly Rewind[]
   return groups
 }
 
-/** Returns the groups without members that have offsets in these partitions. */
-export async function rewindGroups(command: Command, rewinds: readonly Rewind[]): Promise<ListedGroup[]> {
-  const groups = (await refuseReaders(command, rewinds, !command.request.validateOnly)).filter(
-    ({ isActive }) => !isActive,
-  )
-  for (const { group, offsets } of command.request.validateOnly ? [] : groups) {
-    const changed = offsets.flatMap(({ committed, partition: rewind }) => {
+/** Returns the groups that have offsets in these partitions, with their new offsets. */
+export async function rewindGroups(command: Command, rewinds: readonly Rewind[]): Promise<FormerGroup[]> {
+  const { ports, request } = command
+  const rewound: FormerGroup[] = []
+  for (const { group, isActive, offsets } of await refuseReaders(command, rewinds, !request.validateOnly)) {
+    const changes = offsets.map(({ committed, partition: rewind }): CommittedOffset | null => {
+      if (isActive) return null
       const { offset, leaderEpoch = committed.leaderEpoch } = rewind
-      if (committed.offset > offset) return [{ ...committed, offset, leaderEpoch, metadata: '' }]
+      if (committed.offset > offset) return { ...committed, offset, leaderEpoch, metadata: '' }
       // A share group also remembers acknowledgements above its start offset, until that is written again.
-      if (isShareGroup(group)) return rewind.records > 0 ? [committed] : []
-      return leaderEpoch === committed.leaderEpoch ? [] : [{ ...committed, leaderEpoch }]
+      if (isShareGroup(group)) return rewind.records > 0 ? committed : null
+      return leaderEpoch === committed.leaderEpoch ? null : { ...committed, leaderEpoch }
     })
-    await writeOffsets(command.ports.local, group, changed)
+    if (!request.validateOnly)
+      await writeOffsets(
+        ports.local,
+        group,
+        changes.filter((one) => one !== null),
+      )
+    rewound.push({ group, isActive, offsets: offsets.map(({ committed }, index) => changes[index] ?? committed) })
   }
-  return groups.filter(({ offsets }) => offsets.length > 0).map(({ group }) => group)
+  return rewound.filter(({ offsets }) => offsets.length > 0)
 }

@@ -14,7 +14,7 @@ type EntryKind =
   | 'group'
   | 'group-topic'
   | 'group-setting'
-  | 'old-offset'
+  | 'former-offset'
   | 'uncopied-topic'
   | 'replaced-topic'
   | 'failed-subject'

@@ -8,16 +8,15 @@ export interface OffsetFacts {
   /** No new record would get a lower offset after a failover. It is usually the local high watermark. */
   readonly endOffset: number
   readonly copyEpoch: number
-  /** The partition was reversed, and the link has not replaced the group's offset from before that yet. */
-  readonly mayBeOld: boolean
+  /** The local offset is from before a reversal, and follows the source like a copy. */
+  readonly isFormer: boolean
   /** Whether the group has committed another offset in the source since the previous round. */
   readonly hasAdvanced: boolean
 }
 
 /** A local consumer can commit any other leader epoch than that of the copies. Sarama's transactions always send 0. */
-export function isLocalCommit({ local, copyEpoch, mayBeOld }: OffsetFacts): boolean {
-  if (local === undefined) return false
-  return mayBeOld ? local.leaderEpoch < 0 || local.leaderEpoch > copyEpoch : local.leaderEpoch !== copyEpoch
+export function isLocalCommit({ local, copyEpoch, isFormer }: OffsetFacts): boolean {
+  return local !== undefined && local.leaderEpoch !== copyEpoch && !isFormer
 }
 
 /** Returns null if the local offset stays. */

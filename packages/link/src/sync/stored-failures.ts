@@ -42,7 +42,7 @@ export class StoredFailures {
   /** Returns the problems that are not among the `current` ones. */
   except(current: readonly LinkProblem[]): LinkProblem[] {
     return this.#relevant(this.#link.state === 'ended' ? [] : this.#ledger.entries)
-      .filter(({ subject, name }) => !current.some((one) => one.subject === subject && one.name === name))
+      .filter((stored) => !current.some((one) => one.subject === stored.subject && isSameFailure(one, stored)))
       .map((one) => ({ ...one, message: `At the last contact with the source: ${one.message}` }))
   }
 

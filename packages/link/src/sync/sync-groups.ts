@@ -3,7 +3,7 @@ import type { CommittedOffset, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
-import type { LinkGroupStatus, LinkProblem, LinkRecord } from '@kavka/protocol'
+import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { gapEndOf } from '../copy/release.ts'
 import { topicsOf } from '../link-metadata.ts'
@@ -15,33 +15,20 @@ import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { ConfirmedOffsets } from './confirmed-offsets.ts'
 import { deleteOffsets, offsetsDeletedInSource, undeletableTopics } from './deleted-offsets.ts'
-import { Ledger } from './ledger.ts'
+import { FormerOffsets } from './former-offsets.ts'
+import { groupStatus } from './group-status.ts'
+import type { Comparison, SourceGroup, SyncedGroup } from './group-status.ts'
 import { isBeyondItsEpoch, isLocalCommit, offsetToCommit } from './offset-rule.ts'
 import { ShareSettings } from './share-settings.ts'
 import { UnusedGroups } from './unused-groups.ts'
-
-export interface SyncedGroup extends LinkGroupStatus {
-  /** The topics whose offsets are not completely copied. */
-  readonly behind: readonly string[]
-}
-
-interface SourceGroup extends ListedGroup {
-  readonly offsets: readonly CommittedOffset[]
-  readonly hasSourceMembers: boolean
-}
-
-interface Copied extends Pick<SyncedGroup, 'behind'> {
-  readonly ahead: readonly string[]
-  readonly withheld: readonly string[]
-  readonly isMoved: boolean
-}
 
 interface Round {
   readonly topics: ReadonlyMap<string, LinkedTopic>
   readonly localGroups: ReadonlyMap<string, ListedGroup>
   readonly unused: UnusedGroups
-  /** The groups and partitions whose offset from before a reversal has been replaced by a copy. */
-  readonly oldOffsets: Ledger<readonly string[]>
+  readonly former: FormerOffsets
+  /** The groups of which this round deletes offsets, if a fetch confirms that. */
+  readonly deleting: ReadonlySet<string>
   readonly progress: ClusterProgress
   readonly readMs: number
 }
@@ -81,11 +68,11 @@ export class GroupSync {
     const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
       partitions.every((one) => now.isConfirmedSince(one, readMs)),
     )
-    const oldOffsets: Round['oldOffsets'] = new Ledger(ports, link, 'old-offset')
+    const deleting = new Set(deleted.flatMap(({ group, offsets }) => (offsets.length === 0 ? [] : group.groupId)))
     this.#confirmed.beginRound()
     const settings = new ShareSettings(ports, link, source)
-    const round = { topics, localGroups, unused, oldOffsets, progress, readMs }
-    const copies = new Map<SourceGroup, Copied>()
+    const round = { topics, localGroups, unused, former: new FormerOffsets(ports, link), deleting, progress, readMs }
+    const copies = new Map<SourceGroup, Comparison>()
     const results = await attemptEach(relevant, async (group) => {
       const copied = await this.#copy(group, round)
       copies.set(group, copied)
@@ -101,47 +88,37 @@ export class GroupSync {
     const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
     if (link.groupPattern !== '')
       problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(localGroups.get(id)))))
-    this.differentSettings = settings.differences
     for (const [{ groupId: name }, result] of results)
       if (!result.ok)
         problems.push({ subject: 'groups', name, message: `Failed to copy the group: ${result.error.message}` })
-    this.groups = results.map(([group, result]) => this.#statusOf(group, copies.get(group), !result.ok, round))
+    const failed = new Set(problems.map(({ name }) => name))
+    const unchecked = [...this.differentSettings].filter(([id]) => failed.has(id) || failed.has(null))
+    this.differentSettings = new Map([...unchecked, ...settings.differences])
     this.#previous = new Map([
-      ...[...this.#previous].filter(([id]) => problems.some(({ name }) => name === id)),
+      ...[...this.#previous].filter(([id]) => failed.has(id)),
       ...relevant.map((one) => [one.groupId, one] as const),
     ])
+    const statuses = new Map(this.groups.map((one) => [one.groupId, one]))
+    this.groups = Array.from(this.#previous, ([groupId, group]) => {
+      const findings = {
+        comparison: copies.get(group),
+        hasFailed: failed.has(groupId),
+        hasDifferentSettings: this.differentSettings.has(groupId),
+        isLinked: (topic: string) => topics.has(topic),
+        isTruncated: (offset: CommittedOffset) => this.#isTruncated(offset, round),
+      }
+      return groupStatus(group, findings, statuses.get(groupId))
+    })
     this.readMs = readMs
     return problems
   }
 
-  #statusOf(
-    { groupId, offsets, hasSourceMembers }: SourceGroup,
-    copied: Copied | undefined,
-    hasFailed: boolean,
-    { topics, progress, readMs }: Round,
-  ): SyncedGroup {
-    const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
-    const linked = names.filter((name) => topics.has(name))
-    const { ahead = [], withheld = [], isMoved = false } = copied ?? {}
-    const behind = hasFailed ? linked : copied!.behind
-    const isBeyondTheLog = (one: CommittedOffset): boolean =>
-      progress.isConfirmedSince(one, readMs) && one.offset > (progress.of(one)!.sourceEndOffset ?? Infinity)
-    const truncated = offsets.filter(
-      (one) => isBeyondTheLog(one) || isBeyondItsEpoch(one, this.#recordOf(topics, one)?.sourceEpochs ?? []),
-    )
-    const needsReview = ahead.length > 0 || truncated.length > 0 || this.differentSettings.has(groupId)
-    const copiedState = hasSourceMembers ? 'active' : needsReview ? 'review' : 'ready'
-    return {
-      groupId,
-      state: isMoved ? 'moved' : hasFailed || behind.length > 0 ? 'behind' : copiedState,
-      hasSourceMembers,
-      behind,
-      aheadTopics: ahead,
-      truncatedPartitions: truncated.map(({ topic, partition }) => ({ topic, partition })),
-      withheldTopics: withheld,
-      topics: linked,
-      unlinkedTopics: names.filter((name) => !topics.has(name)),
-    }
+  #isTruncated(committed: CommittedOffset, { topics, progress, readMs }: Round): boolean | null {
+    const record = this.#recordOf(topics, committed)
+    if (record === undefined) return false
+    if (isBeyondItsEpoch(committed, record.sourceEpochs)) return true
+    if (!progress.isConfirmedSince(committed, readMs)) return null
+    return committed.offset > (progress.of(committed)!.sourceEndOffset ?? Infinity)
   }
 
   async #read(
@@ -208,10 +185,8 @@ export class GroupSync {
     )
   }
 
-  async #copy(
-    group: SourceGroup,
-    { topics, localGroups, unused, oldOffsets, progress, readMs }: Round,
-  ): Promise<Copied> {
+  async #copy(group: SourceGroup, round: Round): Promise<Comparison> {
+    const { topics, localGroups, unused, former, progress, readMs } = round
     const client = this.#ports.local
     const own = localGroups.get(group.groupId)
     if (own !== undefined && (await hasMembers(client, own))) {
@@ -221,54 +196,72 @@ export class GroupSync {
           this.#recordOf(topics, one) !== undefined &&
           one.offset > (current.get(topicPartitionName(one))?.offset ?? -1),
       )
-      return { behind: [], ahead: [], withheld: [...new Set(later.map(({ topic }) => topic))], isMoved: true }
+      return {
+        behind: [],
+        aheadTopics: [],
+        withheldTopics: [...new Set(later.map(({ topic }) => topic))],
+        isMoved: true,
+      }
     }
     const locals = byPartition((await offsetsOf(client, group, true)).filter(({ isAssumed }) => isAssumed !== true))
     if (isShareGroup(group)) await unused.claim(group, group.offsets)
-    const isUnused = own === undefined || (await unused.check(own))
     // No leader epoch marks the copied offsets of a share group, so they all count as copies until it has run here.
-    const isCopiedShare = isShareGroup(group) && isUnused
+    const isCopiedShare = isShareGroup(group) && (own === undefined || (await unused.check(own)))
     const previous = byPartition(this.#previous.get(group.groupId)?.offsets ?? group.offsets)
     const behind = new Set<string>()
-    const linked = [...locals.values()].filter((one) => this.#recordOf(topics, one) !== undefined)
-    const ahead = new Set(isShareGroup(group) ? undeletableTopics(linked, group.offsets) : [])
+    const ahead = new Set(this.#leftoverTopics(group, [...locals.values()], round))
     const withheld = new Set<string>()
-    const old: string[][] = []
     let isMoved = group.offsets.length === 0 && locals.size > 0
     const commits = group.offsets.flatMap((read) => {
       const record = this.#recordOf(topics, read)
       if (record === undefined) return []
       const name = topicPartitionName(read)
-      const source = this.#confirmed.latest(group.groupId, record, { source: read, readMs }, progress)
+      const local = locals.get(name)
+      const confirmed = this.#confirmed.latest(group.groupId, record, { source: read, readMs }, progress)
       const copied = progress.of(read)
-      if (source !== read || copied?.topicId !== record.topicId) behind.add(read.topic)
       // An older offset could move a group past the one that it has been reset to.
-      if (source === null || source.offset > read.offset || copied?.topicId !== record.topicId) return []
-      const hasAdvanced = isCopiedShare || previous.get(name)?.offset !== source.offset
-      const isReset = isCopiedShare && own !== undefined && source.offset < (locals.get(name)?.offset ?? 0)
-      const key = [group.groupId, name]
-      const mayBeOld = record.formerEpoch >= 0 && !oldOffsets.has(key)
-      if (mayBeOld) old.push(key)
+      const isUsable = confirmed !== null && confirmed.offset <= read.offset && copied?.topicId === record.topicId
+      if (!isUsable || confirmed !== read) behind.add(read.topic)
+      // An unconfirmed offset is still compared, because a failover must name the differences.
+      const source = isUsable ? confirmed : read
+      const isReset = isCopiedShare && own !== undefined && source.offset < (local?.offset ?? 0)
       const facts = {
         source,
-        local: isReset ? undefined : locals.get(name),
-        endOffset: Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)),
+        local: isReset ? undefined : local,
+        endOffset: isUsable ? Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)) : Infinity,
         copyEpoch: copyEpochOf(record),
-        // A group that has run since the reversal can commit old epochs too, so it only moves forward.
-        mayBeOld: mayBeOld && (isUnused || source.offset >= (locals.get(name)?.offset ?? 0)),
-        hasAdvanced,
+        isFormer: local !== undefined && former.isReplaceable(group.groupId, record, local, source),
+        hasAdvanced: isCopiedShare || previous.get(name)?.offset !== source.offset,
       }
-      const commit = offsetToCommit(facts)
-      if (commit === null && isLocalCommit(facts) && (!isCopiedShare || facts.local!.offset > source.offset))
-        isMoved = true
-      else if (source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(source.topic)
-      if (commit === null && facts.local!.offset > source.offset) ahead.add(source.topic)
-      if (commit === null && facts.local!.offset < Math.min(source.offset, facts.endOffset)) withheld.add(source.topic)
+      const commit = isUsable ? offsetToCommit(facts) : null
+      const isOwn = commit === null && isLocalCommit(facts) && (!isCopiedShare || local!.offset > source.offset)
+      if (isOwn) isMoved = true
+      else if (isUsable && source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(read.topic)
+      // The offsets of a stopped partition can refer to other records.
+      const isComparable = commit === null && local !== undefined && (isOwn || record.stopReason === '')
+      if (isComparable && local.offset > source.offset) ahead.add(read.topic)
+      if (isOwn && local!.offset < Math.min(source.offset, facts.endOffset)) withheld.add(read.topic)
       return commit ?? []
     })
     await writeOffsets(client, group, commits)
-    await oldOffsets.add(old)
-    return { behind: [...behind], ahead: [...ahead], withheld: [...withheld], isMoved }
+    await former.release(group.groupId, commits)
+    return { behind: [...behind], aheadTopics: [...ahead], withheldTopics: [...withheld], isMoved }
+  }
+
+  /** The topics in which the group keeps offsets that the source lacks, other than its own commits. */
+  #leftoverTopics(
+    group: SourceGroup,
+    locals: readonly CommittedOffset[],
+    { topics, former, deleting }: Round,
+  ): string[] {
+    const linked = locals.filter((one) => this.#recordOf(topics, one)?.stopReason === '')
+    if (isShareGroup(group)) return undeletableTopics(linked, group.offsets)
+    const theirs = byPartition(group.offsets)
+    return (deleting.has(group.groupId) ? [] : linked).flatMap((one) => {
+      const record = this.#recordOf(topics, one)!
+      const isInherited = one.leaderEpoch === copyEpochOf(record) || former.isReplaceable(group.groupId, record, one)
+      return isInherited && !theirs.has(topicPartitionName(one)) ? one.topic : []
+    })
   }
 
   /** A group remains after the deletion of its last offset. */

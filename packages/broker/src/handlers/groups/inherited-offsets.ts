@@ -2,15 +2,16 @@
 import { copyEpochOf, formerTopicIds, topicFromBackup } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { OffsetFetchResult } from '@kavka/coordinator'
+import { LINK_CLIENT_ID, SOURCE_CLIENT_ID_PREFIX, UNCHANGED_COPY_EPOCH } from '@kavka/protocol'
 import type { LinkedPartitionRecord } from '@kavka/protocol'
 
 type Committed = OffsetFetchResult['topics'][number]['partitions'][number]
 
-/** Only the link itself gets the leader epochs that mark its copies. */
+/** Only links learn which offsets are copies. */
 export function withInheritedOffsets(
   result: OffsetFetchResult,
   image: MetadataImage,
-  isLink: boolean,
+  clientId: string | null,
 ): OffsetFetchResult {
   const { links, restores, topics } = image
   if (links.topics.size === 0 && restores.topics.size === 0) return result
@@ -26,7 +27,9 @@ export function withInheritedOffsets(
         const point = restored?.partitions[one.partitionIndex]
         if (record === undefined) return raised(one, (point?.tier ?? point)?.startOffset ?? 0)
         const clamped = capped(raised(one, record.failoverStartOffset), record)
-        return isLink ? clamped : withoutLinkEpoch(clamped, record)
+        if (clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true && one.committedLeaderEpoch === copyEpochOf(record))
+          return { ...clamped, committedLeaderEpoch: UNCHANGED_COPY_EPOCH }
+        return clientId === LINK_CLIENT_ID ? clamped : withoutLinkEpoch(clamped, record)
       })
       return { ...topic, partitions }
     }),

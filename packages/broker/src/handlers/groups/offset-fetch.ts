@@ -7,7 +7,7 @@
  * IDs instead of names.
  */
 import type { MetadataImage } from '@kavka/controller'
-import { ApiKey, ErrorCode, LINK_CLIENT_ID, ZERO_UUID } from '@kavka/protocol'
+import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { Encodable, OffsetFetchRequest, OffsetFetchResponse } from '@kavka/protocol'
 import { fetchOffsets } from '@kavka/coordinator'
 import type { OffsetFetchResult } from '@kavka/coordinator'
@@ -58,7 +58,7 @@ async function fetchGroup(
   if (!may('Describe Group', groupId)) return { groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, topics: [] }
   const stability = requireStable ? 'stable-only' : 'last-committed'
   const shown = (result: OffsetFetchResult): OffsetFetchResult =>
-    withInheritedOffsets(result, services.image(), context.clientId === LINK_CLIENT_ID)
+    withInheritedOffsets(result, services.image(), context.clientId)
   if (group.topics === null) {
     const answer = shown(await services.groups.read(fetchOffsets, { ...reader, topics: null, stability }))
     return { groupId, errorCode: answer.errorCode, topics: visibleTopics(answer, context, services, may) }

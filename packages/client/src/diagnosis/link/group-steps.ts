@@ -58,10 +58,10 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
     const text = `Review the offsets of ${groupsText(truncated)} in ${namesText(partitions)}. In the source, they are beyond the end of the log or of their leader epoch. If the source has recreated the topic or had an unclean leader election, reset them there, or the group skips records.`
     steps.push({ id: 'truncated-offsets', ...todo(text) })
   }
-  const ahead = waiting.filter(({ aheadTopics }) => aheadTopics.length > 0)
+  const ahead = waiting.filter(({ state, aheadTopics }) => state !== 'behind' && aheadTopics.length > 0)
   if (ahead.length > 0) {
-    const text = `Review the offsets of ${groupsText(ahead)} in ${namesText(ahead.flatMap(({ aheadTopics }) => aheadTopics))}. This cluster keeps offsets that the source has deleted, so the group would skip records. Delete the group here. The link then copies it again.`
-    steps.push({ id: 'higher-offsets', ...todo(text, 'kavka group delete GROUP') })
+    const text = `Review the offsets of ${groupsText(ahead)} in ${namesText(ahead.flatMap(({ aheadTopics }) => aheadTopics))}. This cluster keeps offsets that the source lacks. If they were deleted there, the group skips records. Delete its offsets in these topics here too, with --delete-offsets of kafka-consumer-groups or kafka-share-groups. The link then copies the remaining ones again.`
+    steps.push({ id: 'higher-offsets', ...todo(text) })
   }
   const different = differentSettings.filter(({ groupId }) => !moved.has(groupId))
   if (different.length > 0) {

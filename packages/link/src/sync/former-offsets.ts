@@ -1,0 +1,73 @@
+/**
+ * The committed offsets that this cluster had at a reversal. The source's offsets replace them, but not later commits.
+ * Leader epochs cannot tell the two apart, because a consumer that reads old records commits their old epochs.
+ */
+import type { CommittedOffset, ListedGroup } from '@kavka/client'
+import { topicPartitionName, UNCHANGED_COPY_EPOCH } from '@kavka/protocol'
+import type { LinkedPartitionRecord, LinkRecord, TopicPartition } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
+import { isShareGroup } from '../source/group-offsets.ts'
+import { Ledger } from './ledger.ts'
+
+export interface FormerGroup {
+  readonly group: ListedGroup
+  readonly isActive: boolean
+  readonly offsets: readonly CommittedOffset[]
+}
+
+interface Entry extends Omit<CommittedOffset, 'metadata'> {
+  readonly groupId: string
+  readonly isActive: boolean
+}
+
+/** Use one instance for one round or command. */
+export class FormerOffsets {
+  readonly #ledger: Ledger<Entry>
+  readonly #entries: ReadonlyMap<string, Entry>
+
+  constructor(ports: LinkPorts, link: LinkRecord) {
+    this.#ledger = new Ledger(ports, link, 'former-offset')
+    this.#entries = new Map(this.#ledger.entries.map((one) => [keyOf(one.groupId, one), one]))
+  }
+
+  /** Replaces what an earlier attempt has stored for these topics. `UnusedGroups` decides for share groups. */
+  async store(topics: ReadonlySet<string>, groups: readonly FormerGroup[]): Promise<void> {
+    const entries = groups
+      .filter(({ group }) => !isShareGroup(group))
+      .flatMap(({ group: { groupId }, isActive, offsets }) =>
+        offsets.map(({ topic, partition, offset, leaderEpoch }) => ({
+          groupId,
+          isActive,
+          topic,
+          partition,
+          offset,
+          leaderEpoch,
+        })),
+      )
+    await this.#ledger.remove(this.#ledger.entries.filter(({ topic }) => topics.has(topic)))
+    await this.#ledger.add(entries)
+  }
+
+  /** `source` is absent if the source has no offset for the partition. */
+  isReplaceable(
+    groupId: string,
+    record: LinkedPartitionRecord,
+    local: CommittedOffset,
+    source?: CommittedOffset,
+  ): boolean {
+    const entry = this.#entries.get(keyOf(groupId, local))
+    if (entry?.leaderEpoch !== local.leaderEpoch || record.formerEpoch < 0) return false
+    // The group has stayed here, unless it commits in the source. Its members were then left over from a crash.
+    if (entry.isActive && source?.leaderEpoch === UNCHANGED_COPY_EPOCH) return false
+    return local.offset === entry.offset || local.offset === Math.min(entry.offset, record.rewindOffset)
+  }
+
+  /** Call it after copies have replaced these offsets. */
+  release(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
+    return this.#ledger.remove(partitions.flatMap((one) => this.#entries.get(keyOf(groupId, one)) ?? []))
+  }
+}
+
+function keyOf(groupId: string, partition: TopicPartition): string {
+  return `${topicPartitionName(partition)} ${groupId}`
+}
