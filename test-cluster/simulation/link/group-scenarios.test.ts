@@ -1,9 +1,14 @@
 /** Scripted scenarios of unusual commits, and of groups that the source hides. */
-import { commitOffsets, createAcls, deleteGroupOffsets } from '@kavka/client'
+import { commitOffsets, createAcls, deleteAcls, deleteGroupOffsets } from '@kavka/client'
+import type { Acl } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { AUTHORIZER } from './link-load.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
+
+const UNPRIVILEGED = {
+  properties: { ...AUTHORIZER, 'super.users': 'User:admin', 'allow.everyone.if.no.acl.found': 'true' },
+}
 
 function commitInFirstEpoch({ kafka }: LinkedCluster, offset: number): Promise<void> {
   return commitOffsets(kafka, 'shop', [{ topic: 'orders', partition: 0, offset, leaderEpoch: 0 }])
@@ -32,8 +37,7 @@ test('the status and a promotion name a group whose offset is beyond the end of 
   }))
 
 test('a link without permissions on the source cluster can be promoted, with a warning of hidden groups', () => {
-  const properties = { ...AUTHORIZER, 'super.users': 'User:admin', 'allow.everyone.if.no.acl.found': 'true' }
-  return withTwoClusters({ source: { properties } }, async (source, target) => {
+  return withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
     await source.fill('orders', 1)
     await createAcls(source.kafka, [
       {
@@ -121,4 +125,35 @@ test('a group that keeps an offset which the source has deleted needs a review',
       await target.sleep(SYNC_MS)
       expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state }])
     }
+  }))
+
+test('a topic that an ACL hides for a while neither loses copied offsets nor gets its local commits replaced', () =>
+  withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
+    const resource = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+    const denial: Acl = { ...resource, principal: 'User:*', host: '*', operation: 'ALL', permission: 'DENY' }
+    for (const topic of ['orders', 'jobs']) {
+      await source.fill(topic, 3)
+      for (const group of ['copied', 'moved']) await source.commit(group, topic, 3)
+    }
+    await target.follow(source, 'orders', { copiesAcls: 0 })
+    await target.sleep(SYNC_MS)
+    await target.commit('moved', 'orders', 1)
+    for (let hiddenMs = 500; hiddenMs <= 8_000; hiddenMs += 500) {
+      await createAcls(source.kafka, [denial])
+      await target.sleep(hiddenMs)
+      await deleteAcls(source.kafka, [denial])
+      await target.sleep(3_000)
+      expect(await target.committed('copied', 'orders')).toBe(3)
+    }
+    expect(await target.committed('moved', 'orders')).toBe(1)
+  }))
+
+test('a group that goes back in the source does not move a local commit forward', () =>
+  withLinkedOrders(3, async (source, target) => {
+    await source.commit('shop', 'orders', 3)
+    await target.sleep(SYNC_MS)
+    await target.commit('shop', 'orders', 1)
+    await source.commit('shop', 'orders', 2)
+    await target.sleep(SYNC_MS)
+    expect(await target.committed('shop', 'orders')).toBe(1)
   }))

@@ -2,11 +2,12 @@
 import { deleteGroupOffsets, deleteShareGroupOffsets, throwUnlessNone } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
-import type { MetadataImage } from '@kavka/controller'
-import { topicPartitionName } from '@kavka/protocol'
+import type { LinkedTopic, MetadataImage } from '@kavka/controller'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import { isRecreated } from '../source/topic-identity.ts'
 
 /** `group` must be unused. `known` are its offsets in the source, if read. The result can have any topic. */
 export async function offsetsDeletedInSource(
@@ -36,6 +37,33 @@ export async function offsetsDeletedInSource(
   if (!ours.every(isCopy)) return []
   const kept = new Set((await theirs()).map(topicPartitionName))
   return ours.filter((one) => !kept.has(topicPartitionName(one)))
+}
+
+/**
+ * A coordinator also omits the offsets of a topic that is deleted or hidden, and a leader can serve that topic a little
+ * longer. Returns the `offsets` that are still absent while the coordinator's broker shows the copied topic.
+ */
+export async function confirmedDeletions(
+  source: KafkaClient,
+  group: ListedGroup,
+  offsets: readonly CommittedOffset[],
+  linked: ReadonlyMap<string, LinkedTopic>,
+): Promise<CommittedOffset[]> {
+  if (offsets.length === 0) return []
+  const names = new Set(offsets.map(({ topic }) => topic))
+  const request = { topics: Array.from(names, (name) => ({ name })), allowAutoTopicCreation: false }
+  const shownTopics = async (): Promise<Set<string | null>> => {
+    const brokerId = await source.coordinatorOf({ type: 'group', key: group.groupId })
+    const shown = (await source.toBroker(brokerId, 'Metadata', request)).topics.filter(
+      ({ name, topicId, errorCode }) => errorCode === ErrorCode.NONE && !isRecreated(linked.get(name!)!, topicId),
+    )
+    return new Set(shown.map(({ name }) => name))
+  }
+  const keyOf = (one: CommittedOffset): string => (isShareGroup(group) ? one.topic : topicPartitionName(one))
+  const before = await shownTopics()
+  const kept = new Set((await offsetsOf(source, group, false)).map((one) => keyOf(one)))
+  const after = await shownTopics()
+  return offsets.filter((one) => before.has(one.topic) && after.has(one.topic) && !kept.has(keyOf(one)))
 }
 
 /**

@@ -10,7 +10,7 @@ export interface OffsetFacts {
   readonly copyEpoch: number
   /** The local offset is from before a reversal, and follows the source like a copy. */
   readonly isFormer: boolean
-  /** Whether the group has committed another offset in the source since the previous round. */
+  /** Whether the group has committed a higher offset in the source since the previous round. */
   readonly hasAdvanced: boolean
 }
 

@@ -14,7 +14,7 @@ import type { Source } from '../source/source.ts'
 import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { ConfirmedOffsets } from './confirmed-offsets.ts'
-import { deleteOffsets, offsetsDeletedInSource, undeletableTopics } from './deleted-offsets.ts'
+import { confirmedDeletions, deleteOffsets, offsetsDeletedInSource, undeletableTopics } from './deleted-offsets.ts'
 import { FormerOffsets } from './former-offsets.ts'
 import { groupStatus } from './group-status.ts'
 import type { Comparison, SourceGroup, SyncedGroup } from './group-status.ts'
@@ -79,9 +79,11 @@ export class GroupSync {
       if (isShareGroup(group)) await settings.copyListed(group.groupId, copied.isMoved)
     })
     for (const { group, offsets } of deleted) {
-      const confirmed = offsets.filter(
-        (one) => this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs),
-      )
+      const isFollowed = (one: CommittedOffset): boolean =>
+        this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs)
+      const absent = await confirmedDeletions(source.client, group, offsets.filter(isFollowed), topics)
+      // A failover can have come in between.
+      const confirmed = absent.filter(isFollowed)
       await deleteOffsets(ports, link, group, confirmed)
       await unused.release(group, confirmed)
     }
@@ -231,7 +233,8 @@ export class GroupSync {
         endOffset: isUsable ? Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)) : Infinity,
         copyEpoch: copyEpochOf(record),
         isFormer: local !== undefined && former.isReplaceable(group.groupId, record, local, source),
-        hasAdvanced: isCopiedShare || previous.get(name)?.offset !== source.offset,
+        // An offset that the previous round lacked may only have been hidden by an ACL.
+        hasAdvanced: isCopiedShare || read.offset > (previous.get(name)?.offset ?? Infinity),
       }
       const commit = isUsable ? offsetToCommit(facts) : null
       const isOwn = commit === null && isLocalCommit(facts) && (!isCopiedShare || local!.offset > source.offset)
