@@ -35,8 +35,12 @@ export class LinkOperator {
     target.isStandby = true
   }
 
+  get #link() {
+    return [...this.target.cluster.image.links.byId.values()].find(({ name }) => name === this.#name)
+  }
+
   get state(): string | undefined {
-    return [...this.target.cluster.image.links.byId.values()].find(({ name }) => name === this.#name)?.state
+    return this.#link?.state
   }
 
   get isLinked(): boolean {
@@ -105,11 +109,11 @@ export class LinkOperator {
     this.#unansweredPromotion = null
     this.target.isStandby = true
     let isDone = false
-    let excludePattern = ''
     await this.#insist(
       () => isDone,
       async () => {
-        if (!this.isLinked) excludePattern = this.#absentTopics().join('|')
+        // An attempt that has timed out can create the link after a later one has chosen another pattern.
+        const excludePattern = this.#link?.excludePattern ?? this.#absentTopics().join('|')
         // The producers keep running, which only the quiet period would refuse.
         const result = await this.#run('reverse', { ...this.#scope(), excludePattern, quietMs: 0 })
         this.#error = result?.warnings.join() ?? this.#error
