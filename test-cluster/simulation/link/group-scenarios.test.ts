@@ -1,5 +1,5 @@
 /** Scripted scenarios of unusual commits, and of groups that the source hides. */
-import { commitOffsets, createAcls, deleteAcls, deleteGroupOffsets } from '@kavka/client'
+import { commitOffsets, createAcls, deleteAcls, deleteGroup, deleteGroupOffsets } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { AUTHORIZER } from './link-load.ts'
@@ -156,4 +156,15 @@ test('a group that goes back in the source does not move a local commit forward'
     await source.commit('shop', 'orders', 2)
     await target.sleep(SYNC_MS)
     expect(await target.committed('shop', 'orders')).toBe(1)
+  }))
+
+test('a local commit stays while the link confirms the deletion of its group', () =>
+  withLinkedOrders(3, async (source, target) => {
+    const groups = Array.from({ length: 60 }, (_, index) => `job-${index}`)
+    for (const group of groups) await source.commit(group, 'orders', 1)
+    await target.sleep(SYNC_MS)
+    await Promise.all(groups.map((group) => deleteGroup(source.kafka, group)))
+    for (const group of groups) await target.commit(group, 'orders', 2).then(() => target.sleep(100))
+    await target.sleep(SYNC_MS)
+    for (const group of groups) expect(await target.committed(group, 'orders')).toBe(2)
   }))

@@ -14,7 +14,7 @@ export async function offsetsDeletedInSource(
   { local, source }: { readonly local: KafkaClient; readonly source: KafkaClient },
   group: ListedGroup,
   known: readonly CommittedOffset[] | undefined,
-  { links, topics }: MetadataImage,
+  image: MetadataImage,
 ): Promise<CommittedOffset[]> {
   // OffsetDelete rejects this ID. A promotion names the group instead.
   if (group.groupId === '') return []
@@ -26,17 +26,18 @@ export async function offsetsDeletedInSource(
     const kept = new Set((await theirs()).map(({ topic }) => topic))
     return ours.filter(({ topic }) => !kept.has(topic))
   }
-  const isCopy = ({ topic, partition, leaderEpoch }: CommittedOffset): boolean => {
-    // Another link can copy the group's other topics.
-    const topicId = topics.byName.get(topic)?.id
-    const record = topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
-    return record !== undefined && copyEpochOf(record) === leaderEpoch
-  }
   // Consumers that assign their own partitions commit without being members. Their commits among the records from
   // before a reversal look like the offsets that the reversal has kept.
-  if (!ours.every(isCopy)) return []
+  if (!ours.every((one) => isCopy(one, image))) return []
   const kept = new Set((await theirs()).map(topicPartitionName))
   return ours.filter((one) => !kept.has(topicPartitionName(one)))
+}
+
+export function isCopy({ topic, partition, leaderEpoch }: CommittedOffset, { links, topics }: MetadataImage): boolean {
+  // Another link can copy the group's other topics.
+  const topicId = topics.byName.get(topic)?.id
+  const record = topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
+  return record !== undefined && copyEpochOf(record) === leaderEpoch
 }
 
 /**

@@ -14,7 +14,13 @@ import type { Source } from '../source/source.ts'
 import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { ConfirmedOffsets } from './confirmed-offsets.ts'
-import { confirmedDeletions, deleteOffsets, offsetsDeletedInSource, undeletableTopics } from './deleted-offsets.ts'
+import {
+  confirmedDeletions,
+  deleteOffsets,
+  isCopy,
+  offsetsDeletedInSource,
+  undeletableTopics,
+} from './deleted-offsets.ts'
 import { FormerOffsets } from './former-offsets.ts'
 import { groupStatus } from './group-status.ts'
 import type { Comparison, SourceGroup, SyncedGroup } from './group-status.ts'
@@ -78,15 +84,7 @@ export class GroupSync {
       copies.set(group, copied)
       if (isShareGroup(group)) await settings.copyListed(group.groupId, copied.isMoved)
     })
-    for (const { group, offsets } of deleted) {
-      const isFollowed = (one: CommittedOffset): boolean =>
-        this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs)
-      const absent = await confirmedDeletions(source.client, group, offsets.filter(isFollowed), topics)
-      // A failover can have come in between.
-      const confirmed = absent.filter(isFollowed)
-      await deleteOffsets(ports, link, group, confirmed)
-      await unused.release(group, confirmed)
-    }
+    problems.push(...(await this.#delete(link, source, deleted, round)))
     const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
     if (link.groupPattern !== '')
       problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(localGroups.get(id)))))
@@ -184,6 +182,34 @@ export class GroupSync {
     )
     return results.flatMap(([group, result]) =>
       result.ok ? [{ group, offsets: unused.claimed(group, result.value) }] : [],
+    )
+  }
+
+  async #delete(
+    link: LinkRecord,
+    { client }: Source,
+    deleted: readonly { readonly group: ListedGroup; readonly offsets: readonly CommittedOffset[] }[],
+    { topics, unused, progress, readMs }: Round,
+  ): Promise<LinkProblem[]> {
+    const isFollowed = (one: CommittedOffset): boolean =>
+      this.#recordOf(topics, one) !== undefined && progress.isConfirmedSince(one, readMs)
+    const results = await attemptEach(deleted, async ({ group, offsets }) => {
+      const absent = await confirmedDeletions(client, group, offsets.filter(isFollowed), topics)
+      // The group can have run here since the round began, and a failover can have come.
+      if (absent.length === 0 || !(await unused.check(group))) return
+      const locals = await offsetsOf(this.#ports.local, group, true)
+      if (!isShareGroup(group) && !locals.every((one) => isCopy(one, this.#ports.image()))) return
+      const current = byPartition(locals)
+      const confirmed = absent.filter(
+        (one) => isFollowed(one) && current.get(topicPartitionName(one))?.offset === one.offset,
+      )
+      await deleteOffsets(this.#ports, link, group, confirmed)
+      await unused.release(group, confirmed)
+    })
+    return results.flatMap(([{ group }, result]): LinkProblem[] =>
+      result.ok
+        ? []
+        : [{ subject: 'groups', name: group.groupId, message: `Failed to delete offsets: ${result.error.message}` }],
     )
   }
 
