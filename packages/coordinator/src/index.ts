@@ -6,6 +6,7 @@ export type { GroupOperation, GroupQuery, GroupRequest } from './group/core/oper
 export { commitOffsets } from './group/core/operations/commit-offsets.ts'
 export { commitTransactionalOffsets } from './group/core/operations/commit-transactional-offsets.ts'
 export { consumerGroupHeartbeat } from './group/core/operations/consumer-group-heartbeat.ts'
+export { commitOffsetsIfUnchanged, deleteOffsetsIfUnchanged } from './group/core/operations/conditional-offsets.ts'
 export { deleteOffsets } from './group/core/operations/delete-offsets.ts'
 export { describeConsumerGroup } from './group/core/operations/describe-consumer-group.ts'
 export { describeGroup } from './group/core/operations/describe-group.ts'

@@ -49,6 +49,7 @@ test.each([
   [ApiKey.CreateRestorePoint, {}, 'Alter Cluster'],
   [ApiKey.RestoreBackup, { validateOnly: true }, 'Alter Cluster'],
   [ApiKey.DescribeLinks, {}, 'Describe Cluster'],
+  [ApiKey.CopyOffsets, {}, 'ClusterAction Cluster'],
   [ApiKey.AlterLink, { action: 'check' }, 'Alter Cluster'],
 ])('the API %i with %j needs %s', (key, request, permission) => {
   const { access } = brokerExtensionHandlers.find(({ apiKey }) => apiKey === key)!

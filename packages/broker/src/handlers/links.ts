@@ -1,8 +1,9 @@
-/** Serves the requests of `kavka link`, and those between brokers for the status of a link. */
+/** Serves the requests of `kavka link`, and those that a link sends to the brokers of its own cluster. */
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { ApiMessages, ExtensionApiName } from '@kavka/protocol'
 import { auditedRequest, CLUSTER } from '../security/authorizer.ts'
 import type { AnyApiHandler } from './api-table.ts'
+import { copyOffsetsHandler } from './groups/copy-offsets.ts'
 import type { ApiHandler } from './handler.ts'
 import type { BrokerServices } from './services.ts'
 
@@ -63,4 +64,9 @@ const linkProgress: Handler<'LinkProgress'> = {
     resultOf((await links.load()).progress(linkId, promoting)),
 }
 
-export const linkHandlers: readonly AnyApiHandler<BrokerServices>[] = [alterLink, describeLinks, linkProgress]
+export const linkHandlers: readonly AnyApiHandler<BrokerServices>[] = [
+  alterLink,
+  describeLinks,
+  linkProgress,
+  copyOffsetsHandler,
+]

@@ -3,6 +3,7 @@ import { ApiKey } from '@kavka/protocol'
 import type {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponse,
+  CopyOffsetsRequest,
   DeleteGroupsResponse,
   DeleteRecordsResponse,
   DeleteShareGroupOffsetsRequest,
@@ -62,6 +63,11 @@ const words: ReadonlyMap<number, (response: never, request: never) => string[]> 
     ApiKey.DeleteShareGroupOffsets,
     ({ responses = [] }: Encodable<DeleteShareGroupOffsetsResponse>, { groupId }: DeleteShareGroupOffsetsRequest) =>
       responses.filter(isDone).map(({ topicName }) => `offsets of group ${groupId} for ${topicName} deleted`),
+  ],
+  [
+    ApiKey.CopyOffsets,
+    (response: Result, { groupId, isDeletion }: CopyOffsetsRequest) =>
+      isDeletion && isDone(response) ? [`offsets of group ${groupId} deleted by a cluster link`] : [],
   ],
 ])
 

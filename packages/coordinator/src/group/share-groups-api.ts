@@ -74,8 +74,13 @@ export interface DescribedShareMember {
 }
 
 /** Offsets that an administrator sets for an empty group. */
-export interface ShareOffsetsToAlter {
+export interface ShareOffsetsChange {
   readonly groupId: string
+  /** If set, the change fails with INVALID_UPDATE_VERSION unless the group is empty and has this assignment epoch. */
+  readonly assignmentEpoch?: number | undefined
+}
+
+export interface ShareOffsetsToAlter extends ShareOffsetsChange {
   /** Existing partitions only. */
   readonly partitions: TopicPartitionSet
 }
@@ -85,8 +90,7 @@ export interface ShareOffsetsAlteration extends ErrorCodeResult {
   readonly stateEpoch: number
 }
 
-export interface ShareOffsetsToDelete {
-  readonly groupId: string
+export interface ShareOffsetsToDelete extends ShareOffsetsChange {
   readonly topicNames: readonly string[]
 }
 

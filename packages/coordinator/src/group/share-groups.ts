@@ -110,6 +110,7 @@ export class ShareGroups {
     client: GroupRequestContext,
     groupId: string,
     offsets: ShareOffsets,
+    assignmentEpoch?: number,
   ): Promise<AlteredShareOffsets> {
     const partitions = new Map(Array.from(offsets, ([topicId, ofTopic]) => [topicId, [...ofTopic.keys()]]))
     // Wait for earlier initializations. Their results would be mistaken for the result of this request, and a member
@@ -119,6 +120,7 @@ export class ShareGroups {
     const { errorCode, errorMessage, stateEpoch } = await this.#deps.groups.run(operations.alterShareOffsets, client, {
       groupId,
       partitions,
+      assignmentEpoch,
     })
     if (errorCode !== ErrorCode.NONE) return { errorCode, errorMessage, partitions: new Map() }
     const startOffsetOf = ({ topicId, partition }: SharePartitionKey): number => offsets.get(topicId)!.get(partition)!
@@ -131,10 +133,12 @@ export class ShareGroups {
     client: GroupRequestContext,
     groupId: string,
     topicNames: readonly string[],
+    assignmentEpoch?: number,
   ): Promise<DeletedShareOffsets> {
     const { errorCode, errorMessage, ...asked } = await this.#deps.groups.run(operations.deleteShareOffsets, client, {
       groupId,
       topicNames,
+      assignmentEpoch,
     })
     if (errorCode !== ErrorCode.NONE || asked.partitions.size === 0)
       return { errorCode, errorMessage, topics: new Map() }

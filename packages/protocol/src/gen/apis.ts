@@ -78,6 +78,8 @@ import {
   checkBucketResponseCodec,
   commitTierRequestCodec,
   commitTierResponseCodec,
+  copyOffsetsRequestCodec,
+  copyOffsetsResponseCodec,
   createRestorePointRequestCodec,
   createRestorePointResponseCodec,
   delegateConnectionRequestCodec,
@@ -370,6 +372,7 @@ export const ApiKey = {
   UpdateRestore: 10025,
   LinkProgress: 10026,
   UpdateLink: 10027,
+  CopyOffsets: 10028,
 } as const
 
 /** Kavka's own APIs have the keys from this one on. */
@@ -399,6 +402,7 @@ export type ExtensionApiName =
   | 'UpdateRestore'
   | 'LinkProgress'
   | 'UpdateLink'
+  | 'CopyOffsets'
 
 /** One row an API that still has versions: its facts and its two codecs. */
 export const apiRows = [
@@ -1541,5 +1545,15 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: updateLinkRequestCodec,
     responseCodec: updateLinkResponseCodec,
+  },
+  {
+    key: 10028,
+    name: 'CopyOffsets',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: copyOffsetsRequestCodec,
+    responseCodec: copyOffsetsResponseCodec,
   },
 ] as const

@@ -11,6 +11,8 @@
 //   schema/extensions/check-bucket-response.kschema
 //   schema/extensions/commit-tier-request.kschema
 //   schema/extensions/commit-tier-response.kschema
+//   schema/extensions/copy-offsets-request.kschema
+//   schema/extensions/copy-offsets-response.kschema
 //   schema/extensions/create-restore-point-request.kschema
 //   schema/extensions/create-restore-point-response.kschema
 //   schema/extensions/delegate-connection-request.kschema
@@ -2101,6 +2103,204 @@ export const commitTierResponseCodec: MessageCodec<CommitTierResponse> = defineC
     }
 
     return { read: readCommitTierResponse, write: writeCommitTierResponse, defaults: defaultCommitTierResponse }
+  },
+})
+
+export interface CopyOffsetsRequest {
+  readonly groupId: string
+  readonly assignmentEpoch: number
+  readonly isDeletion: boolean
+  readonly topics: readonly CopyOffsetsRequestTopic[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CopyOffsetsRequestTopic {
+  readonly topicId: Uuid
+  readonly partitions: readonly CopyOffsetsRequestPartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface CopyOffsetsRequestPartition {
+  readonly partitionIndex: number
+  readonly expectedOffset: number
+  readonly expectedLeaderEpoch: number
+  readonly committedOffset: number
+  readonly committedLeaderEpoch: number
+  readonly committedMetadata: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const copyOffsetsRequestCodec: MessageCodec<CopyOffsetsRequest> = defineCodec({
+  name: 'CopyOffsetsRequest',
+  apiKey: 10028,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultCopyOffsetsRequest(): CopyOffsetsRequest {
+      return {
+        groupId: '',
+        assignmentEpoch: -1,
+        isDeletion: false,
+        topics: [],
+      }
+    }
+
+    function readCopyOffsetsRequest(r: Reader, v: number): CopyOffsetsRequest {
+      const groupId: string = r.compactString()
+      const assignmentEpoch: number = r.int32()
+      const isDeletion: boolean = r.bool()
+      const topics: readonly CopyOffsetsRequestTopic[] = readCopyOffsetsRequestTopicList(r, v, r.compactArrayCount(18))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, assignmentEpoch, isDeletion, topics, unknownTags }
+      }
+      return { groupId, assignmentEpoch, isDeletion, topics }
+    }
+
+    function writeCopyOffsetsRequest(w: Writer, x: Encodable<CopyOffsetsRequest>, v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const assignmentEpoch = x.assignmentEpoch ?? -1
+      w.int32(assignmentEpoch)
+      const isDeletion = x.isDeletion ?? false
+      w.bool(isDeletion)
+      const topics = x.topics ?? []
+      w.unsignedVarint(topics.length + 1)
+      writeCopyOffsetsRequestTopicList(w, topics, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readCopyOffsetsRequestTopic(r: Reader, v: number): CopyOffsetsRequestTopic {
+      const topicId: Uuid = r.uuid()
+      const partitions: readonly CopyOffsetsRequestPartition[] = readCopyOffsetsRequestPartitionList(r, v, r.compactArrayCount(30))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, partitions, unknownTags }
+      }
+      return { topicId, partitions }
+    }
+
+    function readCopyOffsetsRequestTopicList(r: Reader, v: number, count: number): CopyOffsetsRequestTopic[] {
+      const list: CopyOffsetsRequestTopic[] = []
+      for (let i = 0; i < count; i++) list.push(readCopyOffsetsRequestTopic(r, v))
+      return list
+    }
+
+    function writeCopyOffsetsRequestTopic(w: Writer, x: Encodable<CopyOffsetsRequestTopic>, v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeCopyOffsetsRequestPartitionList(w, partitions, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCopyOffsetsRequestTopicList(w: Writer, list: readonly Encodable<CopyOffsetsRequestTopic>[], v: number): void {
+      for (const item of list) writeCopyOffsetsRequestTopic(w, item, v)
+    }
+
+    function readCopyOffsetsRequestPartition(r: Reader, _v: number): CopyOffsetsRequestPartition {
+      const partitionIndex: number = r.int32()
+      const expectedOffset: number = r.int64()
+      const expectedLeaderEpoch: number = r.int32()
+      const committedOffset: number = r.int64()
+      const committedLeaderEpoch: number = r.int32()
+      const committedMetadata: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          partitionIndex,
+          expectedOffset,
+          expectedLeaderEpoch,
+          committedOffset,
+          committedLeaderEpoch,
+          committedMetadata,
+          unknownTags,
+        }
+      }
+      return {
+        partitionIndex,
+        expectedOffset,
+        expectedLeaderEpoch,
+        committedOffset,
+        committedLeaderEpoch,
+        committedMetadata,
+      }
+    }
+
+    function readCopyOffsetsRequestPartitionList(r: Reader, v: number, count: number): CopyOffsetsRequestPartition[] {
+      const list: CopyOffsetsRequestPartition[] = []
+      for (let i = 0; i < count; i++) list.push(readCopyOffsetsRequestPartition(r, v))
+      return list
+    }
+
+    function writeCopyOffsetsRequestPartition(w: Writer, x: Encodable<CopyOffsetsRequestPartition>, _v: number): void {
+      const partitionIndex = x.partitionIndex ?? 0
+      w.int32(partitionIndex)
+      const expectedOffset = x.expectedOffset ?? -1
+      w.int64(expectedOffset)
+      const expectedLeaderEpoch = x.expectedLeaderEpoch ?? -1
+      w.int32(expectedLeaderEpoch)
+      const committedOffset = x.committedOffset ?? 0
+      w.int64(committedOffset)
+      const committedLeaderEpoch = x.committedLeaderEpoch ?? 0
+      w.int32(committedLeaderEpoch)
+      const committedMetadata = x.committedMetadata ?? ''
+      w.compactString(committedMetadata)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeCopyOffsetsRequestPartitionList(w: Writer, list: readonly Encodable<CopyOffsetsRequestPartition>[], v: number): void {
+      for (const item of list) writeCopyOffsetsRequestPartition(w, item, v)
+    }
+
+    return { read: readCopyOffsetsRequest, write: writeCopyOffsetsRequest, defaults: defaultCopyOffsetsRequest }
+  },
+})
+
+export interface CopyOffsetsResponse {
+  readonly throttleTimeMs: number
+  readonly errorCode: number
+  readonly errorMessage: string | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const copyOffsetsResponseCodec: MessageCodec<CopyOffsetsResponse> = defineCodec({
+  name: 'CopyOffsetsResponse',
+  apiKey: 10028,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultCopyOffsetsResponse(): CopyOffsetsResponse {
+      return {
+        throttleTimeMs: 0,
+        errorCode: 0,
+        errorMessage: null,
+      }
+    }
+
+    function readCopyOffsetsResponse(r: Reader, _v: number): CopyOffsetsResponse {
+      const throttleTimeMs: number = r.int32()
+      const errorCode: number = r.int16()
+      const errorMessage: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { throttleTimeMs, errorCode, errorMessage, unknownTags }
+      }
+      return { throttleTimeMs, errorCode, errorMessage }
+    }
+
+    function writeCopyOffsetsResponse(w: Writer, x: Encodable<CopyOffsetsResponse>, _v: number): void {
+      const throttleTimeMs = x.throttleTimeMs ?? 0
+      w.int32(throttleTimeMs)
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      const errorMessage = x.errorMessage ?? null
+      w.compactNullableString(errorMessage)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readCopyOffsetsResponse, write: writeCopyOffsetsResponse, defaults: defaultCopyOffsetsResponse }
   },
 })
 

@@ -11,7 +11,7 @@ export const alterShareOffsets: GroupOperation<ShareOffsetsToAlter, ShareOffsets
     partitions.size > 0 && table.get(groupId) === null ? groupBytes('share', 0) : 0,
   refused: (errorCode) => ({ errorCode, errorMessage: null, stateEpoch: 0 }),
   run(context, { correlation, request, batch, now }) {
-    const found = emptyShareGroup(context, request.groupId, request.partitions.size > 0 ? batch : null)
+    const found = emptyShareGroup(context, request, request.partitions.size > 0 ? batch : null)
     if (found.kind === 'refused') {
       batch.reply(correlation, { errorCode: found.errorCode, errorMessage: found.errorMessage, stateEpoch: 0 })
       return

@@ -12,7 +12,7 @@ import type { GroupOperation } from '../operation.ts'
 export const deleteShareOffsets: GroupOperation<ShareOffsetsToDelete, ShareOffsetsDeletion> = {
   refused: (errorCode) => ({ errorCode, errorMessage: null, partitions: new Map(), stateEpoch: 0 }),
   run(context, { correlation, request, batch }) {
-    const found = emptyShareGroup(context, request.groupId)
+    const found = emptyShareGroup(context, request)
     if (found.kind === 'refused') {
       batch.reply(correlation, {
         errorCode: found.errorCode,

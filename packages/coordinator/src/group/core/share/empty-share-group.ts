@@ -1,4 +1,5 @@
 import { ErrorCode } from '@kavka/protocol'
+import type { ShareOffsetsChange } from '../../share-groups-api.ts'
 import { found } from '../assigned/found-group.ts'
 import type { GroupContext } from '../group-context.ts'
 import type { WriteBatch } from '../../../runtime/write-batch.ts'
@@ -14,7 +15,7 @@ export type EmptyShareGroup =
  */
 export function emptyShareGroup(
   context: GroupContext,
-  groupId: string,
+  { groupId, assignmentEpoch }: ShareOffsetsChange,
   creationBatch: WriteBatch | null = null,
 ): EmptyShareGroup {
   const group = context.table.get(groupId)
@@ -28,6 +29,8 @@ export function emptyShareGroup(
       errorCode: ErrorCode.GROUP_ID_NOT_FOUND,
       errorMessage: `Group ${groupId} is not a share group.`,
     }
+  if (assignmentEpoch !== undefined && (group.memberCount > 0 || group.target.epoch !== assignmentEpoch))
+    return { kind: 'refused', errorCode: ErrorCode.INVALID_UPDATE_VERSION, errorMessage: 'The group has changed.' }
   return group.memberCount === 0
     ? { kind: 'found', group, isNew: false }
     : { kind: 'refused', errorCode: ErrorCode.NON_EMPTY_GROUP, errorMessage: 'The group is not empty.' }
