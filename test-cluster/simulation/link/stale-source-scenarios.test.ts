@@ -1,8 +1,16 @@
 /** Broker 1 of the source is cut off from its cluster, and keeps serving its old metadata and records to the link. */
-import { alterConfigs, createAcls, createTopics, deleteAcls, listAcls } from '@kavka/client'
+import {
+  alterConfigs,
+  alterReassignments,
+  createAcls,
+  createTopics,
+  deleteAcls,
+  deleteTopics,
+  listAcls,
+} from '@kavka/client'
 import type { Acl, KafkaClient } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
-import { ConfigResourceType } from '@kavka/protocol'
+import { ConfigResourceType, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { blockRoutes } from './cluster-pair.ts'
 import { SECURED, SYNC_MS, withTwoClusters } from './linked-cluster.ts'
@@ -133,6 +141,20 @@ test('a new topic waits while the brokers disagree on the ACLs', () =>
       expect((await target.link('resume')).problems).toContainEqual(expect.objectContaining({ name: 'payments' }))
       await target.sleep(SYNC_MS)
       expect(target.hosts.image.topics.byName.has('payments')).toBe(false)
+    },
+    SLOW_FENCING,
+  ))
+
+test('a copied offset stays while a stale leader serves a deleted topic', () =>
+  withThreeBrokers(
+    [1],
+    async (source, target) => {
+      await source.commit('shop', 'orders', 1)
+      await alterReassignments(source.kafka, [{ topic: GROUP_METADATA_TOPIC, partition: 0, replicas: [2, 3] }])
+      await target.sleep(SYNC_MS)
+      await deleteTopics(await isolate(source), ['orders'])
+      await target.sleep(2 * SYNC_MS)
+      expect(await target.committed('shop', 'orders')).toBe(1)
     },
     SLOW_FENCING,
   ))
