@@ -70,7 +70,7 @@ export interface LinkGroupStatus {
    * - `behind`: the group has committed records that have not arrived, or its offsets could not be copied.
    * - `active`: the offsets are copied, and the group still has members in the source.
    * - `ready`: the offsets are copied, and the group has no members in the source.
-   * - `review`: like `ready`, but the group may start at another offset or with other settings than in the source.
+   * - `review`: the group may start at another offset or with other settings than in the source.
    * - `moved`: the group has members or its own commits in this cluster.
    */
   readonly state: 'behind' | 'active' | 'ready' | 'review' | 'moved'
@@ -84,6 +84,8 @@ export interface LinkGroupStatus {
   readonly aheadTopics: readonly string[]
   /** The partitions in which its offset in the source is beyond the end of the committed leader epoch or the log. */
   readonly truncatedPartitions: readonly TopicPartition[]
+  /** The linked topics in which it has offsets here, but which the source has deleted, recreated or hidden. */
+  readonly omittedTopics: readonly string[]
 }
 
 export interface LinkProblem {

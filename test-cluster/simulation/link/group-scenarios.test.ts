@@ -1,5 +1,5 @@
 /** Scripted scenarios of unusual commits, and of groups that the source hides. */
-import { commitOffsets, createAcls, deleteAcls, deleteGroup, deleteGroupOffsets } from '@kavka/client'
+import { commitOffsets, createAcls, deleteAcls, deleteGroupOffsets, deleteTopics } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { AUTHORIZER } from './link-load.ts'
@@ -127,10 +127,11 @@ test('a group that keeps an offset which the source has deleted needs a review',
     }
   }))
 
+const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+const DENIAL: Acl = { ...ORDERS, principal: 'User:*', host: '*', operation: 'ALL', permission: 'DENY' }
+
 test('a topic that an ACL hides for a while neither loses copied offsets nor gets its local commits replaced', () =>
   withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
-    const resource = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
-    const denial: Acl = { ...resource, principal: 'User:*', host: '*', operation: 'ALL', permission: 'DENY' }
     for (const topic of ['orders', 'jobs']) {
       await source.fill(topic, 3)
       for (const group of ['copied', 'moved']) await source.commit(group, topic, 3)
@@ -139,9 +140,9 @@ test('a topic that an ACL hides for a while neither loses copied offsets nor get
     await target.sleep(SYNC_MS)
     await target.commit('moved', 'orders', 1)
     for (let hiddenMs = 500; hiddenMs <= 8_000; hiddenMs += 500) {
-      await createAcls(source.kafka, [denial])
+      await createAcls(source.kafka, [DENIAL])
       await target.sleep(hiddenMs)
-      await deleteAcls(source.kafka, [denial])
+      await deleteAcls(source.kafka, [DENIAL])
       await target.sleep(3_000)
       expect(await target.committed('copied', 'orders')).toBe(3)
     }
@@ -158,13 +159,29 @@ test('a group that goes back in the source does not move a local commit forward'
     expect(await target.committed('shop', 'orders')).toBe(1)
   }))
 
-test('a local commit stays while the link confirms the deletion of its group', () =>
-  withLinkedOrders(3, async (source, target) => {
-    const groups = Array.from({ length: 60 }, (_, index) => `job-${index}`)
-    for (const group of groups) await source.commit(group, 'orders', 1)
+test.each([
+  ['deleted', ({ kafka }: LinkedCluster) => deleteTopics(kafka, ['orders'])],
+  ['hidden', ({ kafka }: LinkedCluster) => createAcls(kafka, [DENIAL])],
+  ['recreated', (source: LinkedCluster) => deleteTopics(source.kafka, ['orders']).then(() => source.fill('orders', 1))],
+])('the groups of a topic that the source has %s need a review, also after a restart', (_, omit) =>
+  withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
+    for (const topic of ['orders', 'jobs']) {
+      await source.fill(topic, 3)
+      for (const group of ['both', topic]) await source.commit(group, topic, 1)
+    }
+    await target.follow(source, 'orders', { copiesAcls: 0 })
     await target.sleep(SYNC_MS)
-    await Promise.all(groups.map((group) => deleteGroup(source.kafka, group)))
-    for (const group of groups) await target.commit(group, 'orders', 2).then(() => target.sleep(100))
+    await target.commit('orders', 'orders', 3)
+    await omit(source)
+    await target.restart('clean')
     await target.sleep(SYNC_MS)
-    for (const group of groups) expect(await target.committed(group, 'orders')).toBe(2)
-  }))
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([
+      { groupId: 'both', state: 'review', topics: ['jobs', 'orders'], omittedTopics: ['orders'] },
+      { groupId: 'jobs', state: 'ready', omittedTopics: [] },
+      { groupId: 'orders', state: 'review', omittedTopics: ['orders'] },
+    ])
+    expect((await target.link('failover')).warnings).toContainEqual(
+      expect.stringMatching(/hidden topic orders.*: both, orders$/),
+    )
+  }),
+)

@@ -58,6 +58,7 @@ export function groupDifferences(
     ...(mayHideGroups ? [HIDDEN_GROUPS] : []),
     ...movedGroupWarnings(groups, topics),
     ...truncationWarnings(groups, topics),
+    ...omissionWarnings(groups, topics),
     ...settings,
   ]
 }
@@ -78,6 +79,15 @@ function movedGroupWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
       )
   }
   return warnings
+}
+
+function omissionWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {
+  return topics.flatMap(({ name }) => {
+    const affected = groups.filter(({ omittedTopics }) => omittedTopics.includes(name)).map(({ groupId }) => groupId)
+    return affected.length === 0
+      ? []
+      : `The source has deleted, recreated or hidden topic ${name}, and the link has neither copied nor compared its offsets since then. Check these groups before you start them, because they can have old offsets or those of a trial in this cluster: ${affected.join(', ')}`
+  })
 }
 
 function truncationWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {

@@ -16,7 +16,9 @@ import { chunksOf } from '../attempts.ts'
 /** Kafka Connect's workers and schema registries use groups only for elections. */
 const WITHOUT_OFFSETS = ['connect', 'sr']
 /** One commit is one batch of the offsets topic. */
-const OFFSETS_PER_COMMIT = 200
+export const OFFSETS_PER_COMMIT = 200
+/** A share group's assignment epoch rises only while it has members. */
+export const FIRST_ASSIGNMENT_EPOCH = 1
 
 export interface GroupOffset extends CommittedOffset {
   /** True for offset 0 of an empty partition, if the cluster may not have stored it. */
@@ -29,6 +31,10 @@ export async function groupsOf(client: KafkaClient): Promise<ListedGroup[]> {
 
 export function isShareGroup({ protocolType }: ListedGroup): boolean {
   return protocolType === 'share'
+}
+
+export function byPartition(offsets: readonly CommittedOffset[]): Map<string, CommittedOffset> {
+  return new Map(offsets.map((one) => [topicPartitionName(one), one]))
 }
 
 /** ListGroups has the state only from Kafka 2.6 on. */

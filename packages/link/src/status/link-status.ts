@@ -119,6 +119,7 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
         topics: shown(group.topics),
         unlinkedTopics: shown(group.unlinkedTopics),
         withheldTopics: shown(group.withheldTopics),
+        omittedTopics: shown(group.omittedTopics),
         aheadTopics: shown(group.aheadTopics),
         truncatedPartitions: group.truncatedPartitions.filter(({ topic }) => visible.topic(topic)),
       })),

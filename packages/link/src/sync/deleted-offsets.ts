@@ -1,22 +1,73 @@
 /** Deletes copied offsets that the source no longer has. Users delete a group so that it reads its topics again. */
-import { deleteGroupOffsets, deleteShareGroupOffsets, throwUnlessNone } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { LinkRecord } from '@kavka/protocol'
-import type { LinkPorts } from '../link-ports.ts'
-import { isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import type { LinkProblem } from '@kavka/protocol'
+import { attemptEach } from '../attempts.ts'
+import { byPartition, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 import { isRecreated } from '../source/topic-identity.ts'
+import { recordOf } from './group-round.ts'
+import type { ConfirmedRound, GroupRound } from './group-round.ts'
+import { groupProblems } from './group-status.ts'
+import type { SourceGroup } from './group-status.ts'
+import { LocalOffsets } from './local-offsets.ts'
+
+interface Deletion extends ListedGroup {
+  readonly offsets: readonly CommittedOffset[]
+}
+
+/** A group whose offsets cannot be read keeps them. */
+export async function findDeletions(
+  { ports, source, localGroups, unused }: GroupRound,
+  groups: readonly SourceGroup[],
+): Promise<Deletion[]> {
+  const known = new Map(groups.map(({ groupId, offsets }) => [groupId, offsets]))
+  const clients = { local: ports.local, source: source.client }
+  const results = await attemptEach([...localGroups.values()], async (group) =>
+    (await unused.check(group)) ? offsetsDeletedInSource(clients, group, known.get(group.groupId), ports.image()) : [],
+  )
+  return results
+    .map(([group, result]) => ({ ...group, offsets: result.ok ? unused.claimed(group, result.value) : [] }))
+    .filter(({ offsets }) => offsets.length > 0)
+}
+
+export async function applyDeletions(round: ConfirmedRound, deletions: readonly Deletion[]): Promise<LinkProblem[]> {
+  return groupProblems(await attemptEach(deletions, (one) => applyDeletion(round, one)), 'Failed to delete offsets')
+}
+
+async function applyDeletion(round: ConfirmedRound, group: Deletion): Promise<void> {
+  const { ports, link, source, topics, unused, progress, readMs } = round
+  const isFollowed = (one: CommittedOffset): boolean =>
+    recordOf(round, one) !== undefined && progress.isConfirmedSince(one, readMs)
+  const absent = await confirmedDeletions(source.client, group, group.offsets.filter(isFollowed), topics)
+  if (absent.length === 0) return
+  // The group can have run here since the round began, and a failover can have come.
+  const local = await LocalOffsets.read(ports.local, group)
+  if (local === null || !(await unused.check(group))) return
+  if (!isShareGroup(group) && !local.offsets.every((one) => isCopy(one, ports.image()))) return
+  const current = byPartition(local.offsets)
+  const confirmed = absent.filter(
+    (one) => isFollowed(one) && current.get(topicPartitionName(one))?.offset === one.offset,
+  )
+  const deleted = await local.delete(confirmed, topics)
+  if (deleted.length === 0) return
+  const offsets = Object.fromEntries(deleted.map((one) => [topicPartitionName(one), one.offset]))
+  ports.logger.info(
+    { link: link.name, group: group.groupId, offsets },
+    `Cluster link ${link.name} deleted offsets of group ${group.groupId}, because its source has deleted them`,
+  )
+  await unused.release(group, deleted)
+}
 
 /** `group` must be unused. `known` are its offsets in the source, if read. The result can have any topic. */
-export async function offsetsDeletedInSource(
+async function offsetsDeletedInSource(
   { local, source }: { readonly local: KafkaClient; readonly source: KafkaClient },
   group: ListedGroup,
   known: readonly CommittedOffset[] | undefined,
   image: MetadataImage,
 ): Promise<CommittedOffset[]> {
-  // OffsetDelete rejects this ID. A promotion names the group instead.
+  // The coordinator deletes no offsets under this ID. A promotion names the group instead.
   if (group.groupId === '') return []
   const ours = await offsetsOf(local, group, true)
   if (ours.length === 0) return []
@@ -33,7 +84,7 @@ export async function offsetsDeletedInSource(
   return ours.filter((one) => !kept.has(topicPartitionName(one)))
 }
 
-export function isCopy({ topic, partition, leaderEpoch }: CommittedOffset, { links, topics }: MetadataImage): boolean {
+function isCopy({ topic, partition, leaderEpoch }: CommittedOffset, { links, topics }: MetadataImage): boolean {
   // Another link can copy the group's other topics.
   const topicId = topics.byName.get(topic)?.id
   const record = topicId === undefined ? undefined : links.topics.get(topicId)?.partitions.get(partition)
@@ -44,7 +95,7 @@ export function isCopy({ topic, partition, leaderEpoch }: CommittedOffset, { lin
  * A coordinator also omits the offsets of a topic that is deleted or hidden, and a leader can serve that topic a little
  * longer. Returns the `offsets` that are still absent while the coordinator's broker shows the copied topic.
  */
-export async function confirmedDeletions(
+async function confirmedDeletions(
   source: KafkaClient,
   group: ListedGroup,
   offsets: readonly CommittedOffset[],
@@ -77,25 +128,4 @@ export function undeletableTopics(ours: readonly CommittedOffset[], theirs: read
   return ours
     .filter((one) => one.offset > 0 && topics.has(one.topic) && !kept.has(topicPartitionName(one)))
     .map(({ topic }) => topic)
-}
-
-export async function deleteOffsets(
-  { local, logger }: LinkPorts,
-  { name }: LinkRecord,
-  group: ListedGroup,
-  offsets: readonly CommittedOffset[],
-): Promise<void> {
-  if (offsets.length === 0) return
-  if (isShareGroup(group)) {
-    const errors = await deleteShareGroupOffsets(local, group.groupId, [...new Set(offsets.map(({ topic }) => topic))])
-    for (const error of errors.values()) if (error !== null) throw error
-  } else for (const errorCode of await deleteGroupOffsets(local, group.groupId, offsets)) throwUnlessNone(errorCode)
-  logger.info(
-    {
-      link: name,
-      group: group.groupId,
-      offsets: Object.fromEntries(offsets.map((one) => [topicPartitionName(one), one.offset])),
-    },
-    `Cluster link ${name} deleted offsets of group ${group.groupId}, because its source has deleted them`,
-  )
 }

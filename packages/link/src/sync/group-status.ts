@@ -1,7 +1,8 @@
 /** Derives the status of a group from one round. Pure. */
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
+import type { Result } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkGroupStatus, TopicPartition } from '@kavka/protocol'
+import type { LinkGroupStatus, LinkProblem, TopicPartition } from '@kavka/protocol'
 
 export interface SourceGroup extends ListedGroup {
   readonly offsets: readonly CommittedOffset[]
@@ -15,6 +16,10 @@ export interface SyncedGroup extends LinkGroupStatus {
 
 export interface Comparison extends Pick<SyncedGroup, 'behind' | 'aheadTopics' | 'withheldTopics'> {
   readonly isMoved: boolean
+}
+
+export interface Omission extends Pick<SyncedGroup, 'groupId' | 'omittedTopics'> {
+  readonly hasMembers: boolean
 }
 
 interface Findings {
@@ -54,5 +59,38 @@ export function groupStatus(
     withheldTopics,
     aheadTopics,
     truncatedPartitions,
+    omittedTopics: [],
   }
+}
+
+/** Also lists the groups that have no other linked topic. `read` are all groups of the source. */
+export function withOmissions(
+  statuses: readonly SyncedGroup[],
+  omissions: readonly Omission[],
+  read: readonly SourceGroup[],
+): SyncedGroup[] {
+  const active = new Set(read.filter(({ hasSourceMembers }) => hasSourceMembers).map(({ groupId }) => groupId))
+  const byId = new Map(statuses.map((one) => [one.groupId, one]))
+  for (const { groupId, omittedTopics, hasMembers } of omissions) {
+    const status = byId.get(groupId) ?? statusWithoutOffsets(groupId, active.has(groupId))
+    const isCopied = status.state === 'ready' || status.state === 'active'
+    const state = hasMembers ? 'moved' : isCopied ? 'review' : status.state
+    const topics = [...new Set([...status.topics, ...omittedTopics])].toSorted()
+    byId.set(groupId, { ...status, state, topics, omittedTopics })
+  }
+  return [...byId.values()]
+}
+
+function statusWithoutOffsets(groupId: string, hasSourceMembers: boolean): SyncedGroup {
+  const differences = { behind: [], withheldTopics: [], aheadTopics: [], truncatedPartitions: [], omittedTopics: [] }
+  return { groupId, state: 'ready', hasSourceMembers, topics: [], unlinkedTopics: [], ...differences }
+}
+
+export function groupProblems(
+  results: readonly (readonly [ListedGroup, Result<unknown, Error>])[],
+  failure: string,
+): LinkProblem[] {
+  return results.flatMap(([{ groupId: name }, result]): LinkProblem[] =>
+    result.ok ? [] : [{ subject: 'groups', name, message: `${failure}: ${result.error.message}` }],
+  )
 }

@@ -6,11 +6,8 @@ import { describeShareGroup } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
-import { hasMembers, isShareGroup } from '../source/group-offsets.ts'
+import { FIRST_ASSIGNMENT_EPOCH, hasMembers, isShareGroup } from '../source/group-offsets.ts'
 import { Ledger } from './ledger.ts'
-
-/** A share group's assignment epoch rises only while it has members. */
-const FIRST_ASSIGNMENT_EPOCH = 1
 
 interface GroupEntry {
   readonly groupId: string

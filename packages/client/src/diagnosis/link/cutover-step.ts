@@ -8,6 +8,7 @@ export interface CutoverStep {
     | 'hidden-groups'
     | 'truncated-offsets'
     | 'higher-offsets'
+    | 'omitted-offsets'
     | 'group-settings'
     | 'consumers'
     | 'producers'

@@ -63,6 +63,11 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
     const text = `Review the offsets of ${groupsText(ahead)} in ${namesText(ahead.flatMap(({ aheadTopics }) => aheadTopics))}. This cluster keeps offsets that the source lacks. If they were deleted there, the group skips records. Delete its offsets in these topics here too, with --delete-offsets of kafka-consumer-groups or kafka-share-groups. The link then copies the remaining ones again.`
     steps.push({ id: 'higher-offsets', ...todo(text) })
   }
+  const omitted = waiting.filter(({ omittedTopics }) => omittedTopics.length > 0)
+  if (omitted.length > 0) {
+    const text = `Review the offsets of ${groupsText(omitted)} in ${namesText(omitted.flatMap(({ omittedTopics }) => omittedTopics))}. The source has deleted, recreated or hidden these topics, so the link neither copies nor compares their offsets.`
+    steps.push({ id: 'omitted-offsets', ...todo(text) })
+  }
   const different = differentSettings.filter(({ groupId }) => !moved.has(groupId))
   if (different.length > 0) {
     const text = `Review the settings of ${groupsText(different)}. The source has other values for ${namesText(different.flatMap(({ names }) => names))}, and the link keeps the values that were set here.`

@@ -33,6 +33,7 @@ const GROUP: LinkGroupStatus = {
   withheldTopics: [],
   aheadTopics: [],
   truncatedPartitions: [],
+  omittedTopics: [],
 }
 const SYNC: LinkSync = {
   groups: [GROUP],
@@ -84,6 +85,11 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ['a group with other topics', group({ unlinkedTopics: ['audit'] }), 'outside the link: audit'],
   ['withheld offsets', group({ state: 'moved', withheldTopics: ['orders'] }), '[ ] The source has later offsets'],
   ['hidden groups', sync({ groups: [], mayHideGroups: true }), '[?] The link copies only the groups that'],
+  [
+    'a topic that the source omits',
+    group({ omittedTopics: ['orders'] }),
+    '(billing) in orders. The source has deleted',
+  ],
   ['an offset beyond the source', group({ truncatedPartitions: [PROGRESS] }), '(billing) in orders-0. In the source'],
   ['old start offsets', group({ aheadTopics: ['orders'] }), '[ ] Review the offsets of 1 group (billing) in orders.'],
   ['other settings', sync({ differentSettings: [{ groupId: 'jobs', names: ['a'] }] }), 'settings of 1 group (jobs)'],

@@ -1,0 +1,99 @@
+/** Copies the offsets of one group, and finds the differences that remain. */
+import type { CommittedOffset } from '@kavka/client'
+import { copyEpochOf } from '@kavka/controller'
+import { topicPartitionName } from '@kavka/protocol'
+import { gapEndOf } from '../copy/release.ts'
+import { byPartition, FIRST_ASSIGNMENT_EPOCH, hasMembers, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import type { ConfirmedOffsets } from './confirmed-offsets.ts'
+import { undeletableTopics } from './deleted-offsets.ts'
+import type { FormerOffsets } from './former-offsets.ts'
+import { recordOf } from './group-round.ts'
+import type { ConfirmedRound } from './group-round.ts'
+import type { Comparison, SourceGroup } from './group-status.ts'
+import { LocalOffsets } from './local-offsets.ts'
+import { isLocalCommit, offsetToCommit } from './offset-rule.ts'
+
+interface CopyRound extends ConfirmedRound {
+  readonly former: FormerOffsets
+  readonly confirmed: ConfirmedOffsets
+  /** The source's groups in the previous round. */
+  readonly previous: ReadonlyMap<string, SourceGroup>
+  /** The groups of which this round deletes offsets, if a fetch confirms that. */
+  readonly deleting: ReadonlySet<string>
+}
+
+export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<Comparison> {
+  const { ports, topics, localGroups, unused, former, progress, readMs } = round
+  const own = localGroups.get(group.groupId)
+  const isActive = own !== undefined && (await hasMembers(ports.local, own))
+  const stored = isActive ? null : await LocalOffsets.read(ports.local, group)
+  if (stored === null) return compareActiveGroup(round, group)
+  const locals = byPartition(stored.offsets.filter(({ isAssumed }) => isAssumed !== true))
+  if (isShareGroup(group)) await unused.claim(group, group.offsets)
+  // No leader epoch marks the copied offsets of a share group, so they all count as copies until it has run here.
+  const isCopiedShare =
+    isShareGroup(group) &&
+    (own === undefined ? stored.assignmentEpoch === FIRST_ASSIGNMENT_EPOCH : await unused.check(own))
+  const previous = byPartition(round.previous.get(group.groupId)?.offsets ?? group.offsets)
+  const behind = new Set<string>()
+  const ahead = new Set(leftoverTopics(round, group, [...locals.values()]))
+  const withheld = new Set<string>()
+  let isMoved = group.offsets.length === 0 && locals.size > 0
+  const commits = group.offsets.flatMap((read) => {
+    const record = recordOf(round, read)
+    if (record === undefined) return []
+    const name = topicPartitionName(read)
+    const local = locals.get(name)
+    const confirmed = round.confirmed.latest(group.groupId, record, { source: read, readMs }, progress)
+    const copied = progress.of(read)
+    // An older offset could move a group past the one that it has been reset to.
+    const isUsable = confirmed !== null && confirmed.offset <= read.offset && copied?.topicId === record.topicId
+    if (!isUsable || confirmed !== read) behind.add(read.topic)
+    // An unconfirmed offset is still compared, because a failover must name the differences.
+    const source = isUsable ? confirmed : read
+    const isReset = isCopiedShare && own !== undefined && source.offset < (local?.offset ?? 0)
+    const facts = {
+      source,
+      local: isReset ? undefined : local,
+      endOffset: isUsable ? Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)) : Infinity,
+      copyEpoch: copyEpochOf(record),
+      isFormer: local !== undefined && former.isReplaceable(group.groupId, record, local, source),
+      // An offset that the previous round lacked may only have been hidden by an ACL.
+      hasAdvanced: isCopiedShare || read.offset > (previous.get(name)?.offset ?? Infinity),
+    }
+    const commit = isUsable ? offsetToCommit(facts) : null
+    const isOwn = commit === null && isLocalCommit(facts) && (!isCopiedShare || local!.offset > source.offset)
+    if (isOwn) isMoved = true
+    else if (isUsable && source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(read.topic)
+    // The offsets of a stopped partition can refer to other records.
+    const isComparable = commit === null && local !== undefined && (isOwn || record.stopReason === '')
+    if (isComparable && local.offset > source.offset) ahead.add(read.topic)
+    if (isOwn && local!.offset < Math.min(source.offset, facts.endOffset)) withheld.add(read.topic)
+    return commit ?? []
+  })
+  const written = await stored.write(commits, topics)
+  for (const { topic } of commits.slice(written.length)) behind.add(topic)
+  await former.release(group.groupId, written)
+  return { behind: [...behind], aheadTopics: [...ahead], withheldTopics: [...withheld], isMoved }
+}
+
+async function compareActiveGroup(round: CopyRound, group: SourceGroup): Promise<Comparison> {
+  const current = byPartition(await offsetsOf(round.ports.local, group, false))
+  const later = group.offsets.filter(
+    (one) => recordOf(round, one) !== undefined && one.offset > (current.get(topicPartitionName(one))?.offset ?? -1),
+  )
+  return { behind: [], aheadTopics: [], withheldTopics: [...new Set(later.map(({ topic }) => topic))], isMoved: true }
+}
+
+/** The topics in which the group keeps offsets that the source lacks, other than its own commits. */
+function leftoverTopics(round: CopyRound, group: SourceGroup, locals: readonly CommittedOffset[]): string[] {
+  const { former, deleting } = round
+  const linked = locals.filter((one) => recordOf(round, one)?.stopReason === '')
+  if (isShareGroup(group)) return undeletableTopics(linked, group.offsets)
+  const theirs = byPartition(group.offsets)
+  return (deleting.has(group.groupId) ? [] : linked).flatMap((one) => {
+    const record = recordOf(round, one)!
+    const isInherited = one.leaderEpoch === copyEpochOf(record) || former.isReplaceable(group.groupId, record, one)
+    return isInherited && !theirs.has(topicPartitionName(one)) ? one.topic : []
+  })
+}

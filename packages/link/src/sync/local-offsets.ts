@@ -1,0 +1,94 @@
+/**
+ * The offsets of an empty local group, as they were read. A change takes effect only while they are still current,
+ * because a consumer can commit at any time, and a request can be delayed or retried.
+ */
+import { BrokerError, describeShareGroup, groupBy } from '@kavka/client'
+import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
+import type { LinkedTopic } from '@kavka/controller'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import { chunksOf } from '../attempts.ts'
+import {
+  byPartition,
+  FIRST_ASSIGNMENT_EPOCH,
+  isShareGroup,
+  OFFSETS_PER_COMMIT,
+  offsetsOf,
+} from '../source/group-offsets.ts'
+import type { GroupOffset } from '../source/group-offsets.ts'
+
+type Topics = ReadonlyMap<string, LinkedTopic>
+
+export class LocalOffsets {
+  readonly offsets: readonly GroupOffset[]
+  /** A share group's assignment epoch, or -1. */
+  readonly assignmentEpoch: number
+  readonly #client: KafkaClient
+  readonly #groupId: string
+
+  private constructor(client: KafkaClient, groupId: string, assignmentEpoch: number, offsets: readonly GroupOffset[]) {
+    this.offsets = offsets
+    this.assignmentEpoch = assignmentEpoch
+    this.#client = client
+    this.#groupId = groupId
+  }
+
+  /** Returns null for a share group with members, whose offsets can change within one assignment epoch. */
+  static async read(client: KafkaClient, group: ListedGroup): Promise<LocalOffsets | null> {
+    const epoch = isShareGroup(group) ? await idleEpochOf(client, group.groupId) : -1
+    return epoch === null ? null : new LocalOffsets(client, group.groupId, epoch, await offsetsOf(client, group, true))
+  }
+
+  /** Returns the first offsets, as far as they were written before the group changed. */
+  write(offsets: readonly CommittedOffset[], topics: Topics): Promise<CommittedOffset[]> {
+    return this.#change(offsets, topics, false)
+  }
+
+  /** Returns the offsets that were deleted. */
+  delete(offsets: readonly CommittedOffset[], topics: Topics): Promise<CommittedOffset[]> {
+    return this.#change(offsets, topics, true)
+  }
+
+  async #change(offsets: readonly CommittedOffset[], linked: Topics, isDeletion: boolean): Promise<CommittedOffset[]> {
+    const expected = byPartition(this.offsets)
+    const changed: CommittedOffset[] = []
+    for (const chunk of chunksOf(offsets, isDeletion ? offsets.length : OFFSETS_PER_COMMIT)) {
+      const topics = Array.from(
+        groupBy(chunk, ({ topic }) => topic),
+        ([name, ofTopic]) => ({
+          topicId: linked.get(name)!.topicId,
+          partitions: ofTopic.map((one) => partitionOf(one, expected.get(topicPartitionName(one)))),
+        }),
+      )
+      const request = { groupId: this.#groupId, assignmentEpoch: this.assignmentEpoch, isDeletion, topics }
+      try {
+        await this.#client.toCoordinator({ type: 'group', key: this.#groupId }, 'CopyOffsets', request)
+      } catch (error) {
+        if (error instanceof BrokerError && error.code === ErrorCode.INVALID_UPDATE_VERSION) break
+        throw error
+      }
+      changed.push(...chunk)
+    }
+    return changed
+  }
+}
+
+function partitionOf({ partition, offset, leaderEpoch, metadata }: CommittedOffset, expected?: CommittedOffset) {
+  return {
+    partitionIndex: partition,
+    expectedOffset: expected?.offset ?? -1,
+    expectedLeaderEpoch: expected?.leaderEpoch ?? -1,
+    committedOffset: offset,
+    committedLeaderEpoch: leaderEpoch,
+    committedMetadata: metadata,
+  }
+}
+
+async function idleEpochOf(client: KafkaClient, groupId: string): Promise<number | null> {
+  try {
+    const { members, assignmentEpoch } = await describeShareGroup(client, groupId)
+    return members.length === 0 ? assignmentEpoch : null
+  } catch (error) {
+    if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return FIRST_ASSIGNMENT_EPOCH
+    throw error
+  }
+}
