@@ -2,7 +2,7 @@
 import { BrokerError, throwUnlessNone } from '@kavka/client'
 import { nodeRequest } from '@kavka/controller'
 import type { LinkChange, LinkedTopic, MetadataImage } from '@kavka/controller'
-import { ApiKey, ErrorCode } from '@kavka/protocol'
+import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkedPartitionRecord, LinkRecord, UpdateLinkResponse, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from './link-ports.ts'
 
@@ -14,7 +14,7 @@ export type NamedPartition = LinkedPartitionRecord & { readonly topic: string }
 export async function changeLink(ports: LinkPorts, linkId: Uuid, change: LinkChange): Promise<void> {
   const { nodeId, controller, changes, image, scheduler, stopped } = ports
   if (stopped.count > 0) throw new BrokerError(ErrorCode.NOT_COORDINATOR, `Broker ${nodeId} is stopping`)
-  const body = { brokerId: nodeId, linkId, change: Buffer.from(JSON.stringify(change)) }
+  const body = { brokerId: nodeId, linkId, term: ports.term ?? ZERO_UUID, change: Buffer.from(JSON.stringify(change)) }
   const reply = await controller.request(
     nodeRequest(nodeId, { apiKey: ApiKey.UpdateLink, apiVersion: 0, body }),
     REQUEST_TIMEOUT_MS,

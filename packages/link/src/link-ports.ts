@@ -1,13 +1,15 @@
 import type { Dial, KafkaClient } from '@kavka/client'
 import type { ControllerChannel, MetadataImage } from '@kavka/controller'
 import type { BrokerConfig, Logger, Random, Scheduler, Signal, TopicConfig } from '@kavka/kernel'
-import type { LinkProgressRequest, LinkProgressResponse, NodeId } from '@kavka/protocol'
+import type { LinkProgressRequest, LinkProgressResponse, NodeId, Uuid } from '@kavka/protocol'
 import type { PartitionTier, PartitionView, ReplicaManager } from '@kavka/replication'
 
 /** The parts of a broker that cluster links use. */
 export interface LinkPorts {
   readonly nodeId: NodeId
   readonly clusterId: string
+  /** Set for the rounds of a runner. Their changes fail once this term has ended. */
+  readonly term?: Uuid
   readonly scheduler: Scheduler
   /** The time of retention, which tests can advance. */
   readonly calendar: Scheduler

@@ -69,8 +69,7 @@ export class Links {
     const { byId, topics } = ports.image().links
     const isRunner = runnerOf(ports.image()) === ports.nodeId
     for (const [linkId, runner] of this.#runners)
-      if ((!isRunner || byId.get(linkId)?.version !== runner.link.version) && this.#runners.delete(linkId))
-        runner.close()
+      if ((!isRunner || runner.isOutdated) && this.#runners.delete(linkId)) runner.close()
     for (const [linkId, copier] of this.#copiers)
       if (!byId.has(linkId) && this.#copiers.delete(linkId)) copier.disconnect()
     if (byId.size === 0) return

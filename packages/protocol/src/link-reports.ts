@@ -82,6 +82,8 @@ export interface LinkGroupStatus {
   readonly withheldTopics: readonly string[]
   /** The linked topics in which this idle group would start after its offsets in the source. */
   readonly aheadTopics: readonly string[]
+  /** The linked topics in which this moved group has higher offsets than in the source, but not from its members. */
+  readonly skippedTopics: readonly string[]
   /** The partitions in which its offset in the source is beyond the end of the committed leader epoch or the log. */
   readonly truncatedPartitions: readonly TopicPartition[]
   /** The linked topics in which it has offsets here, but which the source has deleted, recreated or hidden. */

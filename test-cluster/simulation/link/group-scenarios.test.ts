@@ -185,3 +185,22 @@ test.each([
     )
   }),
 )
+
+test('a group with members here is reported if it misses a reset or a deletion, but not for its own progress', () =>
+  withLinkedOrders(3, async (source, target) => {
+    const groups = ['deleted', 'progressed', 'reset', 'tried']
+    await source.fill('jobs', 3)
+    for (const group of groups) await source.commit(group, group === 'tried' ? 'jobs' : 'orders', 2)
+    await target.sleep(2 * SYNC_MS)
+    await target.commit('progressed', 'orders', 3)
+    await target.commit('tried', 'jobs', 3)
+    for (const group of groups) await target.heartbeat(group, 0)
+    await source.commit('reset', 'orders', 1)
+    await deleteGroupOffsets(source.kafka, 'deleted', [{ topic: 'orders', partition: 0 }])
+    await target.sleep(SYNC_MS)
+    expect((await target.link('promote')).warnings).toEqual([
+      expect.stringContaining('Group reset has moved, so it keeps higher offsets in orders'),
+      expect.stringContaining('Group tried has moved, so it keeps higher offsets in jobs'),
+      expect.stringContaining('so they keep their offsets: deleted'),
+    ])
+  }))

@@ -1,20 +1,29 @@
 /** Scripted scenarios of groups that change in this cluster while the link is changing their offsets. */
-import { deleteGroup, describeShareGroupOffsets } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
-import { SYNC_MS, withLinkedOrders } from './linked-cluster.ts'
+import { commitOffsets, deleteGroup, describeShareGroupOffsets, fetchCommitted } from '@kavka/client'
+import type { MetadataImage } from '@kavka/controller'
+import { ErrorCode, nodeId } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
 const CONFLICT = { code: ErrorCode.INVALID_UPDATE_VERSION }
+const GROUPS = Array.from({ length: 60 }, (_, index) => `job-${10 + index}`)
+
+/** Waits until the first group has lost offset 1. It polls without pauses, so that the link is still at work. */
+async function untilRoundBegins(target: LinkedCluster): Promise<void> {
+  let first = 1
+  for (let polls = 0; first === 1 && polls < 50_000; polls++) first = await target.committed(GROUPS[0]!, 'orders')
+  expect(first).not.toBe(1)
+}
 
 test('a local commit stays while the link confirms the deletion of its group', () =>
   withLinkedOrders(3, async (source, target) => {
-    const groups = Array.from({ length: 60 }, (_, index) => `job-${index}`)
-    for (const group of groups) await source.commit(group, 'orders', 1)
+    for (const group of GROUPS) await source.commit(group, 'orders', 1)
     await target.sleep(SYNC_MS)
-    await Promise.all(groups.map((group) => deleteGroup(source.kafka, group)))
-    for (const group of groups) await target.commit(group, 'orders', 2).then(() => target.sleep(100))
+    await Promise.all(GROUPS.map((group) => deleteGroup(source.kafka, group)))
+    for (const group of GROUPS) await target.commit(group, 'orders', 2).then(() => target.sleep(100))
     await target.sleep(SYNC_MS)
-    for (const group of groups) expect(await target.committed(group, 'orders')).toBe(2)
+    for (const group of GROUPS) expect(await target.committed(group, 'orders')).toBe(2)
   }))
 
 test.each([
@@ -22,24 +31,30 @@ test.each([
   ['replaces', (source: LinkedCluster, group: string) => source.commit(group, 'orders', 2)],
 ])('a local commit stays while the link %s the copied offset', (_, change) =>
   withLinkedOrders(3, async (source, target) => {
-    const groups = Array.from({ length: 60 }, (_, index) => `job-${10 + index}`)
-    for (const group of groups) await source.commit(group, 'orders', 1)
+    for (const group of GROUPS) await source.commit(group, 'orders', 1)
     await target.sleep(SYNC_MS)
-    await Promise.all(groups.map((group) => change(source, group)))
-    // Only a poll without pauses ends while the link is still working through the groups.
-    let first = 1
-    for (let polls = 0; first === 1 && polls < 50_000; polls++) first = await target.committed(groups[0]!, 'orders')
-    expect(first).not.toBe(1)
-    await Promise.all(groups.toReversed().map((group) => target.commit(group, 'orders', 3)))
+    await Promise.all(GROUPS.map((group) => change(source, group)))
+    await untilRoundBegins(target)
+    await Promise.all(GROUPS.toReversed().map((group) => target.commit(group, 'orders', 3)))
     await target.sleep(SYNC_MS)
-    for (const group of groups) expect(await target.committed(group, 'orders')).toBe(3)
+    for (const group of GROUPS) expect(await target.committed(group, 'orders')).toBe(3)
   }),
 )
+
+function termOf({ links }: MetadataImage): Uuid {
+  const entries = [...links.entries.values()].flatMap((ofLink) => [...ofLink.keys()])
+  return entries.find((entry) => entry.startsWith('term '))!.split(' ')[2] as Uuid
+}
 
 /** The request of a link that has found no offset, and no member so far. */
 function copyOffset({ kafka, hosts }: LinkedCluster, groupId: string, committedOffset: number, fields = {}) {
   const topics = [{ topicId: hosts.image.topics.byName.get('orders')!.id, partitions: [{ committedOffset }] }]
-  return kafka.toCoordinator({ type: 'group', key: groupId }, 'CopyOffsets', { groupId, topics, ...fields })
+  return kafka.toCoordinator({ type: 'group', key: groupId }, 'CopyOffsets', {
+    groupId,
+    term: termOf(hosts.image),
+    topics,
+    ...fields,
+  })
 }
 
 test('a delayed request of the link does not change a share group that has run since', () =>
@@ -64,4 +79,38 @@ test('a delayed request of the link has no effect after a member has joined, or 
     await target.link('failover')
     await expect(copyOffset(target, 'late', 1)).rejects.toMatchObject(CONFLICT)
     expect(await target.committed('late', 'orders')).toBe(-1)
+  }))
+
+test('a delayed request of the link has no effect after a pause', () =>
+  withLinkedOrders(3, async (_, target) => {
+    const term = termOf(target.hosts.image)
+    for (const action of ['pause', 'resume'] as const) {
+      await target.link(action)
+      await expect(copyOffset(target, 'late', 1, { term })).rejects.toMatchObject(CONFLICT)
+    }
+  }))
+
+test('a runner that has stalled in a round does not overwrite later offsets', () =>
+  withTwoClusters({ target: { nodeCount: 3, voterCount: 3 } }, async (source, target) => {
+    const commitAll = (offset: number) => Promise.all(GROUPS.map((group) => source.commit(group, 'orders', offset)))
+    await source.fill('orders', 9)
+    await commitAll(1)
+    await target.follow(source, 'orders', { replicationFactor: 3 })
+    await target.sleep(SYNC_MS)
+    await commitAll(9)
+    await untilRoundBegins(target)
+    const { process } = target.cluster.node(nodeId(1))!
+    process.pause()
+    await commitAll(2)
+    await target.sleep(3 * SYNC_MS)
+    const client = target.commands.connect({ 'bootstrap.servers': target.cluster.bootstrapServers.split(',')[1]! })
+    for (const group of GROUPS) {
+      expect(await fetchCommitted(client, group, null)).toMatchObject([{ offset: 2 }])
+      await commitOffsets(client, group, [{ topic: 'orders', partition: 0, offset: 3 }])
+    }
+    process.resume()
+    await source.commit('later', 'orders', 4)
+    await target.sleep(2 * SYNC_MS)
+    for (const group of GROUPS) expect(await target.committed(group, 'orders')).toBe(3)
+    expect(await target.committed('later', 'orders')).toBe(4)
   }))

@@ -12,6 +12,7 @@ import type { Source } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
+import type { LinkRunner } from '../sync/link-runner.ts'
 import { accessWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
@@ -46,7 +47,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
   const obstacles =
     linked.length === 0
       ? await uncopied(command, link, source)
-      : await obstaclesToPromotion(command, link, source, linked)
+      : await obstaclesToPromotion(command, runner, source, linked)
   if (obstacles.length > 0) return refused(obstacles)
   const warnings = [...promotionWarnings(runner.groups.groups, linked), ...groupDifferences(runner.report, linked)]
   const [partitions, ...leftovers] = await Promise.all([
@@ -126,11 +127,12 @@ function cutoverTopics(command: Command, link: LinkRecord): LinkedTopic[] {
 
 async function obstaclesToPromotion(
   command: Command,
-  link: LinkRecord,
+  runner: LinkRunner,
   source: Source,
   topics: readonly LinkedTopic[],
 ): Promise<string[]> {
   const { ports, request } = command
+  const { link } = runner
   const { client } = source
   const partitions = topics.flatMap(partitionsOf)
   const names = new Set(topics.map(({ name }) => name))
@@ -157,7 +159,6 @@ async function obstaclesToPromotion(
       )
     },
     async () => {
-      const runner = command.runnerOf(link.linkId)
       const problems = await runner.sync('groups', names)
       const behind = runner.groups.groups.filter((group) => group.behind.some((name) => names.has(name)))
       return problems.length > 0

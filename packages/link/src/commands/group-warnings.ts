@@ -31,7 +31,7 @@ export function failoverWarnings(groups: readonly SyncedGroup[], topics: readonl
   return affected.length === 0
     ? []
     : [
-        `The last offsets of these groups were not completely copied, so their copies can be older. Check them before you start the groups: ${listed(affected.map(({ groupId }) => groupId))}`,
+        `The last offsets of these groups were not completely copied, so their copies can be lower or higher. Check them before you start the groups: ${listed(affected.map(({ groupId }) => groupId))}`,
       ]
 }
 
@@ -67,10 +67,15 @@ export function groupDifferences(
 function movedGroupWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {
   const names = new Set(topics.map(({ name }) => name))
   const warnings: string[] = []
-  for (const { groupId, aheadTopics, withheldTopics } of groups) {
+  for (const { groupId, aheadTopics, skippedTopics, withheldTopics } of groups) {
     if (aheadTopics.some((name) => names.has(name)))
       warnings.push(
         `Group ${groupId} has higher offsets here than in the source. If it has not moved yet, reset them before you start it, or it skips records`,
+      )
+    const skipped = skippedTopics.filter((name) => names.has(name))
+    if (skipped.length > 0)
+      warnings.push(
+        `Group ${groupId} has moved, so it keeps higher offsets in ${listed(skipped)} than in the source. If they were reset or deleted there, set them with \`kavka group seek\`, or the group skips records`,
       )
     const withheld = withheldTopics.filter((name) => names.has(name))
     if (withheld.length > 0)

@@ -22,14 +22,12 @@ export async function leftoverOffsets(
   if (topics.length === 0 || link.groupPattern === '') return []
   const groups = await attempt(() => localGroups(command, topics.flatMap(partitionsOf), false))
   if (!groups.ok) return [`The committed offsets were not compared with the source. ${groups.error.message}`]
-  const inherited = groups.value
-    .filter(({ isActive }) => !isActive)
-    .map(({ group, offsets }) => ({
-      group,
-      offsets: offsets.filter(({ committed: { leaderEpoch }, partition }) =>
-        link.isReversed ? leaderEpoch <= copyEpochOf(partition) : leaderEpoch === copyEpochOf(partition),
-      ),
-    }))
+  const inherited = groups.value.map(({ group, isActive, offsets }) => ({
+    group,
+    offsets: offsets.filter(({ committed: { leaderEpoch }, partition }) =>
+      link.isReversed && !isActive ? leaderEpoch <= copyEpochOf(partition) : leaderEpoch === copyEpochOf(partition),
+    ),
+  }))
   return offsetsOnlyHere(link, source, inherited)
 }
 

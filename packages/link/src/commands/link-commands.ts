@@ -24,6 +24,8 @@ interface Job {
   readonly request: Pick<AlterLinkRequest, 'action' | 'name'>
   response: Response | null
   askedMs: number
+  /** A later request does not undo this, because it can have waited while this broker was stalled. */
+  isAbandoned: boolean
 }
 
 const ACTIONS: { readonly [Action in keyof LinkResults]: (command: Command) => Promise<LinkResults[Action]> } = {
@@ -75,7 +77,13 @@ export class LinkCommands {
     const nowMs = scheduler.monotonicMs()
     for (const [id, { response, askedMs }] of this.#jobs)
       if (response !== null && nowMs - askedMs > KEPT_MS) this.#jobs.delete(id)
-    const job = this.#jobs.get(commandId) ?? { request: { action, name }, response: null, askedMs: nowMs }
+    const job = this.#jobs.get(commandId) ?? {
+      request: { action, name },
+      response: null,
+      askedMs: nowMs,
+      isAbandoned: false,
+    }
+    job.isAbandoned ||= nowMs - job.askedMs > ABANDONED_MS
     job.askedMs = nowMs
     if (!this.#jobs.has(commandId)) {
       if (runnerOf(image()) !== nodeId) return { errorCode: ErrorCode.NOT_COORDINATOR, runnerId: runnerOf(image()) }
@@ -118,8 +126,10 @@ export class LinkCommands {
         )
       },
       checkAwaited: () => {
-        if (ports.scheduler.monotonicMs() - job.askedMs > ABANDONED_MS)
-          throw invalid('The command was cancelled, because its client stopped waiting. Repeat it')
+        if (job.isAbandoned || ports.scheduler.monotonicMs() - job.askedMs > ABANDONED_MS)
+          throw invalid(
+            'The command was cancelled, because its client stopped waiting or the broker stalled. Repeat it',
+          )
       },
     }
     const result = await attempt<object>(async () => {

@@ -71,6 +71,8 @@ export async function rewindGroups(command: Command, rewinds: readonly Rewind[])
       if (isShareGroup(group)) return rewind.records > 0 ? committed : null
       return leaderEpoch === committed.leaderEpoch ? null : { ...committed, leaderEpoch }
     })
+    // Another runner can have repeated the command, and copied newer offsets.
+    command.checkAwaited()
     if (!request.validateOnly)
       await writeOffsets(
         ports.local,

@@ -120,6 +120,7 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
         unlinkedTopics: shown(group.unlinkedTopics),
         withheldTopics: shown(group.withheldTopics),
         omittedTopics: shown(group.omittedTopics),
+        skippedTopics: shown(group.skippedTopics),
         aheadTopics: shown(group.aheadTopics),
         truncatedPartitions: group.truncatedPartitions.filter(({ topic }) => visible.topic(topic)),
       })),

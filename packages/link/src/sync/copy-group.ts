@@ -3,7 +3,8 @@ import type { CommittedOffset } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import { gapEndOf } from '../copy/release.ts'
-import { byPartition, FIRST_ASSIGNMENT_EPOCH, hasMembers, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import { byPartition, FIRST_ASSIGNMENT_EPOCH, hasMembers, isShareGroup } from '../source/group-offsets.ts'
+import { compareActiveGroup } from './active-group.ts'
 import type { ConfirmedOffsets } from './confirmed-offsets.ts'
 import { undeletableTopics } from './deleted-offsets.ts'
 import type { FormerOffsets } from './former-offsets.ts'
@@ -26,7 +27,7 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
   const { ports, topics, localGroups, unused, former, progress, readMs } = round
   const own = localGroups.get(group.groupId)
   const isActive = own !== undefined && (await hasMembers(ports.local, own))
-  const stored = isActive ? null : await LocalOffsets.read(ports.local, group)
+  const stored = isActive ? null : await LocalOffsets.read(ports, group)
   if (stored === null) return compareActiveGroup(round, group)
   const locals = byPartition(stored.offsets.filter(({ isAssumed }) => isAssumed !== true))
   if (isShareGroup(group)) await unused.claim(group, group.offsets)
@@ -36,7 +37,8 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
     (own === undefined ? stored.assignmentEpoch === FIRST_ASSIGNMENT_EPOCH : await unused.check(own))
   const previous = byPartition(round.previous.get(group.groupId)?.offsets ?? group.offsets)
   const behind = new Set<string>()
-  const ahead = new Set(leftoverTopics(round, group, [...locals.values()]))
+  const leftovers = [...new Set(leftoverTopics(round, group, [...locals.values()]))]
+  const ahead = new Set(leftovers)
   const withheld = new Set<string>()
   let isMoved = group.offsets.length === 0 && locals.size > 0
   const commits = group.offsets.flatMap((read) => {
@@ -74,15 +76,13 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
   const written = await stored.write(commits, topics)
   for (const { topic } of commits.slice(written.length)) behind.add(topic)
   await former.release(group.groupId, written)
-  return { behind: [...behind], aheadTopics: [...ahead], withheldTopics: [...withheld], isMoved }
-}
-
-async function compareActiveGroup(round: CopyRound, group: SourceGroup): Promise<Comparison> {
-  const current = byPartition(await offsetsOf(round.ports.local, group, false))
-  const later = group.offsets.filter(
-    (one) => recordOf(round, one) !== undefined && one.offset > (current.get(topicPartitionName(one))?.offset ?? -1),
-  )
-  return { behind: [], aheadTopics: [], withheldTopics: [...new Set(later.map(({ topic }) => topic))], isMoved: true }
+  return {
+    behind: [...behind],
+    aheadTopics: [...ahead],
+    withheldTopics: [...withheld],
+    skippedTopics: isMoved ? leftovers : [],
+    isMoved,
+  }
 }
 
 /** The topics in which the group keeps offsets that the source lacks, other than its own commits. */

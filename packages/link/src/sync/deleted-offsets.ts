@@ -43,7 +43,7 @@ async function applyDeletion(round: ConfirmedRound, group: Deletion): Promise<vo
   const absent = await confirmedDeletions(source.client, group, group.offsets.filter(isFollowed), topics)
   if (absent.length === 0) return
   // The group can have run here since the round began, and a failover can have come.
-  const local = await LocalOffsets.read(ports.local, group)
+  const local = await LocalOffsets.read(ports, group)
   if (local === null || !(await unused.check(group))) return
   if (!isShareGroup(group) && !local.offsets.every((one) => isCopy(one, ports.image()))) return
   const current = byPartition(local.offsets)

@@ -14,7 +14,7 @@ export interface SyncedGroup extends LinkGroupStatus {
   readonly behind: readonly string[]
 }
 
-export interface Comparison extends Pick<SyncedGroup, 'behind' | 'aheadTopics' | 'withheldTopics'> {
+export interface Comparison extends Pick<SyncedGroup, 'behind' | 'aheadTopics' | 'withheldTopics' | 'skippedTopics'> {
   readonly isMoved: boolean
 }
 
@@ -40,7 +40,7 @@ export function groupStatus(
 ): SyncedGroup {
   const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
   const topics = names.filter((name) => isLinked(name))
-  const { aheadTopics = [], withheldTopics = [] } = comparison ?? previous ?? {}
+  const { aheadTopics = [], withheldTopics = [], skippedTopics = [] } = comparison ?? previous ?? {}
   const isMoved = comparison?.isMoved ?? previous?.state === 'moved'
   const behind = hasFailed || comparison === undefined ? topics : comparison.behind
   const known = new Set(previous?.truncatedPartitions.map(topicPartitionName))
@@ -58,6 +58,7 @@ export function groupStatus(
     behind,
     withheldTopics,
     aheadTopics,
+    skippedTopics,
     truncatedPartitions,
     omittedTopics: [],
   }
@@ -82,7 +83,14 @@ export function withOmissions(
 }
 
 function statusWithoutOffsets(groupId: string, hasSourceMembers: boolean): SyncedGroup {
-  const differences = { behind: [], withheldTopics: [], aheadTopics: [], truncatedPartitions: [], omittedTopics: [] }
+  const differences = {
+    behind: [],
+    withheldTopics: [],
+    aheadTopics: [],
+    skippedTopics: [],
+    truncatedPartitions: [],
+    omittedTopics: [],
+  }
   return { groupId, state: 'ready', hasSourceMembers, topics: [], unlinkedTopics: [], ...differences }
 }
 

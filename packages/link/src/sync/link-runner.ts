@@ -1,6 +1,10 @@
-/** The runner's periodic work for one version of a link. Only new topics wait for another subject. */
+/** The runner's periodic work for one term of a link. Only new topics wait for another subject. */
+import { ClientClosedError } from '@kavka/client'
+import { isCurrentTerm, newTerm } from '@kavka/controller'
+import { uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
+import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
 import { isClusterDenial, mayHideGroups } from '../source/permissions.ts'
@@ -27,7 +31,7 @@ export class LinkRunner {
   readonly link: LinkRecord
   readonly source: Source
   readonly groups: GroupSync
-  readonly #ports: LinkPorts
+  readonly #ports: Required<LinkPorts>
   readonly #absent: AbsentTopics
   readonly #failed: Ledger<Subject>
   readonly #failures: StoredFailures
@@ -38,9 +42,11 @@ export class LinkRunner {
     ]),
   )
   #missingUsers: readonly string[] | null = null
+  #hasTerm = false
   #isClosed = false
 
-  constructor(ports: LinkPorts, link: LinkRecord) {
+  constructor(broker: LinkPorts, link: LinkRecord) {
+    const ports = { ...broker, term: uuidFromBytes(Buffer.from(broker.random.bytes(16))) }
     this.#ports = ports
     this.link = link
     this.source = new Source(ports, link)
@@ -72,6 +78,13 @@ export class LinkRunner {
   /** Whether the last round that reached the source, on any broker, had a problem with the ACLs. */
   get hasIncompleteAcls(): boolean {
     return this.link.copiesAcls && this.#failed.has('acls')
+  }
+
+  /** A stalled broker may never see the metadata in which another one was the runner. */
+  get isOutdated(): boolean {
+    const { linkId, version } = this.link
+    const { links } = this.#ports.image()
+    return this.#hasTerm ? !isCurrentTerm(links, linkId, this.#ports.term) : links.byId.get(linkId)?.version !== version
   }
 
   tick(): void {
@@ -110,6 +123,8 @@ export class LinkRunner {
   }
 
   async #problemsOf(subject: Subject, topics: ReadonlySet<string>): Promise<LinkProblem[]> {
+    const begun = await attempt(() => this.#beginTerm())
+    if (!begun.ok) return [roundFailure(subject, begun.error)]
     const reached = await attempt(() => this.source.reachFresh())
     if (!reached.ok) return [{ subject: 'source', name: null, message: reached.error.message }]
     const result = await attempt(() => this.#round(subject, topics))
@@ -117,6 +132,14 @@ export class LinkRunner {
     // The next round repeats a failed write.
     if (subject !== 'acls' && !this.#isClosed) await attempt(() => this.#failures.store(subject, problems))
     return problems
+  }
+
+  async #beginTerm(): Promise<void> {
+    if (this.#hasTerm) return
+    if (this.#isClosed) throw new ClientClosedError()
+    const change = newTerm(this.#ports.image().links, this.link, this.#ports.term)
+    await changeLink({ ...this.#ports, term: ZERO_UUID }, this.link.linkId, change)
+    this.#hasTerm = true
   }
 
   async #round(subject: Subject, topics: ReadonlySet<string>): Promise<LinkProblem[]> {

@@ -5,8 +5,10 @@
 import { BrokerError, describeShareGroup, groupBy } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
+import { assert } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
+import type { LinkPorts } from '../link-ports.ts'
 import {
   byPartition,
   FIRST_ASSIGNMENT_EPOCH,
@@ -22,20 +24,22 @@ export class LocalOffsets {
   readonly offsets: readonly GroupOffset[]
   /** A share group's assignment epoch, or -1. */
   readonly assignmentEpoch: number
-  readonly #client: KafkaClient
+  readonly #ports: LinkPorts
   readonly #groupId: string
 
-  private constructor(client: KafkaClient, groupId: string, assignmentEpoch: number, offsets: readonly GroupOffset[]) {
+  private constructor(ports: LinkPorts, groupId: string, assignmentEpoch: number, offsets: readonly GroupOffset[]) {
     this.offsets = offsets
     this.assignmentEpoch = assignmentEpoch
-    this.#client = client
+    this.#ports = ports
     this.#groupId = groupId
   }
 
   /** Returns null for a share group with members, whose offsets can change within one assignment epoch. */
-  static async read(client: KafkaClient, group: ListedGroup): Promise<LocalOffsets | null> {
-    const epoch = isShareGroup(group) ? await idleEpochOf(client, group.groupId) : -1
-    return epoch === null ? null : new LocalOffsets(client, group.groupId, epoch, await offsetsOf(client, group, true))
+  static async read(ports: LinkPorts, group: ListedGroup): Promise<LocalOffsets | null> {
+    const epoch = isShareGroup(group) ? await idleEpochOf(ports.local, group.groupId) : -1
+    return epoch === null
+      ? null
+      : new LocalOffsets(ports, group.groupId, epoch, await offsetsOf(ports.local, group, true))
   }
 
   /** Returns the first offsets, as far as they were written before the group changed. */
@@ -49,6 +53,8 @@ export class LocalOffsets {
   }
 
   async #change(offsets: readonly CommittedOffset[], linked: Topics, isDeletion: boolean): Promise<CommittedOffset[]> {
+    const { local, term } = this.#ports
+    assert(term !== undefined, 'only a runner copies offsets')
     const expected = byPartition(this.offsets)
     const changed: CommittedOffset[] = []
     for (const chunk of chunksOf(offsets, isDeletion ? offsets.length : OFFSETS_PER_COMMIT)) {
@@ -59,9 +65,9 @@ export class LocalOffsets {
           partitions: ofTopic.map((one) => partitionOf(one, expected.get(topicPartitionName(one)))),
         }),
       )
-      const request = { groupId: this.#groupId, assignmentEpoch: this.assignmentEpoch, isDeletion, topics }
+      const request = { groupId: this.#groupId, term, assignmentEpoch: this.assignmentEpoch, isDeletion, topics }
       try {
-        await this.#client.toCoordinator({ type: 'group', key: this.#groupId }, 'CopyOffsets', request)
+        await local.toCoordinator({ type: 'group', key: this.#groupId }, 'CopyOffsets', request)
       } catch (error) {
         if (error instanceof BrokerError && error.code === ErrorCode.INVALID_UPDATE_VERSION) break
         throw error

@@ -12,7 +12,7 @@ import { resourceKey } from '@kavka/controller'
 import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
-import { partitionsOf, topicsOf } from '../link-metadata.ts'
+import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { isClusterDenial } from '../source/permissions.ts'
 import { groupsOf, isShareGroup } from '../source/group-offsets.ts'
@@ -148,6 +148,8 @@ export class ShareSettings {
     const { local, logger } = this.#ports
     const link = this.#link.name
     const before = Object.fromEntries(this.#ownOf(groupId))
+    // The request has no field for the runner's term.
+    await changeLink(this.#ports, this.#link.linkId, { kind: 'barrier' })
     await alterConfigs(local, { type: ConfigResourceType.GROUP, name: groupId }, changes)
     logger.info(
       { link, group: groupId, before, changes: Object.fromEntries(changes) },

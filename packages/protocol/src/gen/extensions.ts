@@ -2108,6 +2108,7 @@ export const commitTierResponseCodec: MessageCodec<CommitTierResponse> = defineC
 
 export interface CopyOffsetsRequest {
   readonly groupId: string
+  readonly term: Uuid
   readonly assignmentEpoch: number
   readonly isDeletion: boolean
   readonly topics: readonly CopyOffsetsRequestTopic[]
@@ -2139,6 +2140,7 @@ export const copyOffsetsRequestCodec: MessageCodec<CopyOffsetsRequest> = defineC
     function defaultCopyOffsetsRequest(): CopyOffsetsRequest {
       return {
         groupId: '',
+        term: ZERO_UUID,
         assignmentEpoch: -1,
         isDeletion: false,
         topics: [],
@@ -2147,19 +2149,22 @@ export const copyOffsetsRequestCodec: MessageCodec<CopyOffsetsRequest> = defineC
 
     function readCopyOffsetsRequest(r: Reader, v: number): CopyOffsetsRequest {
       const groupId: string = r.compactString()
+      const term: Uuid = r.uuid()
       const assignmentEpoch: number = r.int32()
       const isDeletion: boolean = r.bool()
       const topics: readonly CopyOffsetsRequestTopic[] = readCopyOffsetsRequestTopicList(r, v, r.compactArrayCount(18))
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { groupId, assignmentEpoch, isDeletion, topics, unknownTags }
+        return { groupId, term, assignmentEpoch, isDeletion, topics, unknownTags }
       }
-      return { groupId, assignmentEpoch, isDeletion, topics }
+      return { groupId, term, assignmentEpoch, isDeletion, topics }
     }
 
     function writeCopyOffsetsRequest(w: Writer, x: Encodable<CopyOffsetsRequest>, v: number): void {
       const groupId = x.groupId ?? ''
       w.compactString(groupId)
+      const term = x.term ?? ZERO_UUID
+      w.uuid(term)
       const assignmentEpoch = x.assignmentEpoch ?? -1
       w.int32(assignmentEpoch)
       const isDeletion = x.isDeletion ?? false
@@ -4748,6 +4753,7 @@ export const updateBackupResponseCodec: MessageCodec<UpdateBackupResponse> = def
 export interface UpdateLinkRequest {
   readonly brokerId: number
   readonly linkId: Uuid
+  readonly term: Uuid
   readonly change: Buffer
   readonly unknownTags?: readonly UnknownTag[]
 }
@@ -4762,6 +4768,7 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
       return {
         brokerId: 0,
         linkId: ZERO_UUID,
+        term: ZERO_UUID,
         change: NO_BYTES,
       }
     }
@@ -4769,12 +4776,13 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
     function readUpdateLinkRequest(r: Reader, _v: number): UpdateLinkRequest {
       const brokerId: number = r.int32()
       const linkId: Uuid = r.uuid()
+      const term: Uuid = r.uuid()
       const change: Buffer = r.compactBytes()
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { brokerId, linkId, change, unknownTags }
+        return { brokerId, linkId, term, change, unknownTags }
       }
-      return { brokerId, linkId, change }
+      return { brokerId, linkId, term, change }
     }
 
     function writeUpdateLinkRequest(w: Writer, x: Encodable<UpdateLinkRequest>, _v: number): void {
@@ -4782,6 +4790,8 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
       w.int32(brokerId)
       const linkId = x.linkId ?? ZERO_UUID
       w.uuid(linkId)
+      const term = x.term ?? ZERO_UUID
+      w.uuid(term)
       const change = x.change ?? NO_BYTES
       w.compactBytes(change)
       w.unknownTagsOnly(x.unknownTags)

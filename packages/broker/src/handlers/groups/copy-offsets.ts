@@ -1,4 +1,5 @@
 /** CopyOffsets 0: a cluster link sets or deletes the offsets of a group that has not changed since the link read it. */
+import { isCurrentTerm } from '@kavka/controller'
 import { commitOffsetsIfUnchanged, deleteOffsetsIfUnchanged } from '@kavka/coordinator'
 import type { RequestContext } from '@kavka/network'
 import { ApiKey, ErrorCode, errorCodesIn } from '@kavka/protocol'
@@ -35,8 +36,9 @@ export const copyOffsetsHandler: ApiHandler<
       const topic = image.topics.byId.get(requested.topicId)
       if (topic === undefined || requested.partitions.some((one) => topic.partitions[one.partitionIndex] === undefined))
         return { kind: 'response', body: { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } }
+      const linked = image.links.topics.get(topic.id)
       // A failover does not wait for the requests of the link.
-      if (image.links.topics.get(topic.id)?.state !== 'linked')
+      if (linked?.state !== 'linked' || !isCurrentTerm(image.links, linked.linkId, request.term))
         return { kind: 'response', body: { errorCode: ErrorCode.INVALID_UPDATE_VERSION } }
       topics.push({ ...requested, name: topic.name })
     }

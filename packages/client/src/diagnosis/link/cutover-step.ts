@@ -8,6 +8,7 @@ export interface CutoverStep {
     | 'hidden-groups'
     | 'truncated-offsets'
     | 'higher-offsets'
+    | 'skipped-offsets'
     | 'omitted-offsets'
     | 'group-settings'
     | 'consumers'

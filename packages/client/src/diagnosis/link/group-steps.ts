@@ -63,6 +63,11 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
     const text = `Review the offsets of ${groupsText(ahead)} in ${namesText(ahead.flatMap(({ aheadTopics }) => aheadTopics))}. This cluster keeps offsets that the source lacks. If they were deleted there, the group skips records. Delete its offsets in these topics here too, with --delete-offsets of kafka-consumer-groups or kafka-share-groups. The link then copies the remaining ones again.`
     steps.push({ id: 'higher-offsets', ...todo(text) })
   }
+  const skipping = groups.filter(({ skippedTopics }) => skippedTopics.length > 0)
+  if (skipping.length > 0) {
+    const text = `Review the offsets of ${groupsText(skipping)} in ${namesText(skipping.flatMap(({ skippedTopics }) => skippedTopics))}. They are higher than in the source, and the link does not lower the offsets of a group that has moved. If they were reset or deleted there, set them here too, or the group skips records.`
+    steps.push({ id: 'skipped-offsets', ...todo(text, 'kavka group seek GROUP') })
+  }
   const omitted = waiting.filter(({ omittedTopics }) => omittedTopics.length > 0)
   if (omitted.length > 0) {
     const text = `Review the offsets of ${groupsText(omitted)} in ${namesText(omitted.flatMap(({ omittedTopics }) => omittedTopics))}. The source has deleted, recreated or hidden these topics, so the link neither copies nor compares their offsets.`

@@ -11,6 +11,7 @@ import type {
 
 export type LinkChange =
   | { readonly kind: 'put'; readonly link: LinkRecord }
+  | NewTerm
   | FollowedTopic
   | ReversedTopic
   | ResolvedStops
@@ -26,6 +27,14 @@ export type LinkChange =
   | { readonly kind: 'partitions'; readonly updates: readonly PartitionUpdate[] }
   /** Changes nothing. The sender's metadata is fresh afterwards. */
   | { readonly kind: 'barrier' }
+
+/** Begins a runner's term, if the link still has this version and `previous` is the ledger entry of its last term. */
+export interface NewTerm {
+  readonly kind: 'term'
+  readonly term: Uuid
+  readonly version: number
+  readonly previous: string | null
+}
 
 /** Creates a linked topic, or gives it the source's partitions and settings. */
 export interface FollowedTopic {

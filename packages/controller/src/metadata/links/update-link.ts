@@ -1,5 +1,5 @@
 /** Decides UpdateLink, and removes the entries that nothing needs any more. */
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, UpdateLinkRequest } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
@@ -14,6 +14,7 @@ import { decideCopiedAccess } from './copied-access.ts'
 import type { LinkChange } from './link-change.ts'
 import { decideResolve, partitionUpdates } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
+import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
 import { absentSchemasGap, schemaIdGap } from '../configs/schema-id-gap.ts'
 
 const LINKS_MAX = 32
@@ -27,12 +28,14 @@ export function decideUpdateLink(context: DecisionContext, request: UpdateLinkRe
   }
 }
 
-function decideChange(context: DecisionContext, { brokerId, linkId, change: text }: UpdateLinkRequest): Update {
+function decideChange(context: DecisionContext, { brokerId, linkId, term, change: text }: UpdateLinkRequest): Update {
   const { image } = context
   const change = JSON.parse(text.toString()) as LinkChange
   if (change.kind === 'partitions') return updated(partitionUpdates(image, brokerId, change.updates))
   if (brokerId !== runnerOf(image))
     return rejected(ErrorCode.NOT_COORDINATOR, `Broker ${brokerId} is not the link runner`)
+  if (term !== ZERO_UUID && !isCurrentTerm(image.links, linkId, term))
+    return rejected(ErrorCode.INVALID_UPDATE_VERSION, TERM_ENDED)
   if (change.kind === 'barrier') return updated([])
   if (change.kind === 'put') return decidePut(image, change.link)
   const link = image.links.byId.get(linkId)
@@ -40,6 +43,8 @@ function decideChange(context: DecisionContext, { brokerId, linkId, change: text
   if (change.kind === 'release') return decideRelease(context, link, change)
   if (link.state === 'ended') return rejected(ErrorCode.INVALID_REQUEST, `Link ${link.name} has ended`)
   switch (change.kind) {
+    case 'term':
+      return decideTerm(image.links, link, change)
     case 'topic':
       return decideFollowedTopic(context, link, change)
     case 'reverse':

@@ -34,6 +34,7 @@ const GROUP: LinkGroupStatus = {
   aheadTopics: [],
   truncatedPartitions: [],
   omittedTopics: [],
+  skippedTopics: [],
 }
 const SYNC: LinkSync = {
   groups: [GROUP],
@@ -90,6 +91,7 @@ test.each<[string, Partial<LinkStatus>, string]>([
     group({ omittedTopics: ['orders'] }),
     '(billing) in orders. The source has deleted',
   ],
+  ['a reset after a move', group({ state: 'moved', skippedTopics: ['orders'] }), 'in orders. They are higher'],
   ['an offset beyond the source', group({ truncatedPartitions: [PROGRESS] }), '(billing) in orders-0. In the source'],
   ['old start offsets', group({ aheadTopics: ['orders'] }), '[ ] Review the offsets of 1 group (billing) in orders.'],
   ['other settings', sync({ differentSettings: [{ groupId: 'jobs', names: ['a'] }] }), 'settings of 1 group (jobs)'],

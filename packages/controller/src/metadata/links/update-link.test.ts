@@ -1,7 +1,8 @@
-import { ApiKey, ErrorCode, uuidFromBytes } from '@kavka/protocol'
+import { ApiKey, ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, UpdateLinkResponse } from '@kavka/protocol'
 import { TestCluster } from '../../testing/test-cluster.ts'
 import type { LinkChange } from './link-change.ts'
+import { newTerm } from './runner-term.ts'
 
 const LINK: LinkRecord = {
   linkId: uuidFromBytes(Buffer.alloc(16, 7)),
@@ -36,10 +37,11 @@ function quotaChange(isRemoved: boolean): LinkChange {
 
 function linkedCluster() {
   const cluster = new TestCluster().start(1)
-  const update = (change: LinkChange): number =>
+  const update = (change: LinkChange, term = ZERO_UUID): number =>
     cluster.request<UpdateLinkResponse>(ApiKey.UpdateLink, 0, {
       brokerId: 1,
       linkId: LINK.linkId,
+      term,
       change: Buffer.from(JSON.stringify(change)),
     }).errorCode
   update({ kind: 'put', link: LINK })
@@ -61,4 +63,19 @@ test('a delayed request has no effect after the link has changed', () => {
   update({ kind: 'put', link: { ...LINK, version: 1, copiesQuotas: false } })
   expect(update(quotaChange(false))).toBe(ErrorCode.INVALID_UPDATE_VERSION)
   expect(cluster.image.clientQuotas.size).toBe(0)
+})
+
+test('a term ends with the next term or version, and a delayed request does not restore it', () => {
+  const { cluster, update } = linkedCluster()
+  const termOf = (byte: number) => newTerm(cluster.image.links, LINK, uuidFromBytes(Buffer.alloc(16, byte)))
+  const first = termOf(1)
+  expect([update(first), update(first), update(quotaChange(false), first.term)]).toEqual([0, 0, 0])
+  const second = termOf(2)
+  expect(update(second)).toBe(ErrorCode.NONE)
+  expect(update(first)).toBe(ErrorCode.INVALID_UPDATE_VERSION)
+  expect(update(quotaChange(true), first.term)).toBe(ErrorCode.INVALID_UPDATE_VERSION)
+  expect(update({ kind: 'barrier' }, second.term)).toBe(ErrorCode.NONE)
+  update({ kind: 'put', link: { ...LINK, version: 1 } })
+  expect(update({ kind: 'barrier' }, second.term)).toBe(ErrorCode.INVALID_UPDATE_VERSION)
+  expect(update(termOf(3))).toBe(ErrorCode.INVALID_UPDATE_VERSION)
 })
