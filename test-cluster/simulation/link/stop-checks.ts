@@ -52,6 +52,11 @@ export function watchLinks(target: Site, source: Site): void {
     world.note(`${name} stops: ${stopMessage}`)
     const isGone = !source.cluster.image.topics.byId.has(topic.sourceTopicId)
     const transactionOffset = Number(/transaction that starts at offset (\d+)/.exec(stopMessage)?.[1])
+    // After an unclean election in this cluster, the leader needs records again that its predecessor had copied.
+    const logEnds = (mayHaveShrunk ? cluster.nodeIds : []).flatMap((id) => {
+      const view = cluster.node(id)?.replicas?.partition({ topic: topic.name, partition })
+      return view?.role === 'leader' ? view.log.logEndOffset : []
+    })
     const causes = {
       truncated:
         lineage.hadUncleanElection ||
@@ -60,7 +65,7 @@ export function watchLinks(target: Site, source: Site): void {
       recreated:
         isGone || (lineage.hadUncleanElection && record.formerEpoch >= 0 && stopMessage.includes('different record')),
       deleted: isGone,
-      expired: lineage.trimmedOffset > highWatermark,
+      expired: lineage.trimmedOffset > Math.min(highWatermark, ...logEnds),
       tombstones:
         topic.name === COMPACTED_TOPIC &&
         (cluster.swarm.link!.deleteRetentionMs !== null || lineage.hadUncleanElection),
