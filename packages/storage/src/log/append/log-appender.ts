@@ -140,6 +140,8 @@ export class LogAppender {
   #append(batches: readonly BatchView[], caching: TailCaching): void {
     const log = this.#log
     if (caching === 'uncached') log.tail.clear()
+    // A rebuild within the loop would take the batches that are noted but not staged for corruption.
+    if (batches.some((batch) => batch.isControl)) log.guarded(() => abortedIn(log, log.segments.active))
     let runStart = 0
     for (let i = 0; i < batches.length; i++) {
       const batch = batches[i]!

@@ -1,6 +1,7 @@
 /** A corrupt transaction index is rebuilt from the batches, so read_committed consumers never see aborted records. */
 import { buildBatch, buildEndTransactionMarker, ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
+import { INDEX_SUFFIXES } from '../../files/log-directory-names.ts'
 import { LOG_DIR, LogFixture } from '../../testing/log-fixture.ts'
 import type { DiskLog } from '../disk-log.ts'
 import { CHECKSUM_BYTES, checksumsOf } from './transaction-checksums.ts'
@@ -76,6 +77,19 @@ describe.each(['killed', 'closed'] as const)('after the process was %s', (end) =
     fixture.fs.writeFile(INDEX, fixture.fs.readFile(INDEX).subarray(0, TRANSACTION_INDEX_ENTRY_BYTES))
     expect(aborted(await fixture.log())).toEqual([1, 2, 3])
   })
+
+  test.each([0, 1])(
+    'a segment without index files keeps its aborted transactions after %d more restarts',
+    async (restarts) => {
+      const fixture = new LogFixture()
+      await stopped(fixture, end)
+      for (const suffix of INDEX_SUFFIXES) fixture.fs.removeFile(INDEX.replace('.txnindex', suffix))
+      if (restarts > 0) await fixture.log().then(() => fixture.close())
+      const log = await fixture.log()
+      abort(log, 4)
+      expect(aborted(log)).toEqual([1, 2, 3, 4])
+    },
+  )
 
   test('an index written by Kafka gets checksums on the next append', async () => {
     const fixture = new LogFixture()

@@ -15,6 +15,7 @@ import { createSegment, findSegments, startAgainAt } from './found-segments.ts'
 import { loadEpochs } from './known-epochs.ts'
 import type { LoadOptions, LoadPorts, NewLogOptions } from './load-options.ts'
 import type { LoadedLog } from './loaded-log.ts'
+import { distrustMissingIndexes } from './missing-indexes.ts'
 import { placesOfMissing, recreateMissingSegments } from './missing-segments.ts'
 import { replayProducers } from './replay-producers.ts'
 import { durableEndOf, recoverTail, TRUST_ALL } from './tail-recovery.ts'
@@ -48,6 +49,7 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   const recreated = recreateMissingSegments(present, known.epochs, options, ports)
   const names = [...present, ...recreated]
   removeOrphans(options.directory, names, ports)
+  distrustMissingIndexes(present, options, ports)
   const found = findSegments(names, options, ports)
   const segments = found ?? new SegmentList([createSegment(options.logStartOffset, options, ports)])
   const startMin = segments.first.baseOffset
