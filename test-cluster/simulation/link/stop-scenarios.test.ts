@@ -64,6 +64,16 @@ function withStop(reason: keyof typeof causes, scenario: Scenario): Promise<void
   })
 }
 
+/** The broker repairs the log, and restarts. */
+async function loseFirstRecord(target: LinkedCluster): Promise<void> {
+  const { disk } = target.cluster.machine(1 as NodeId)
+  const [first] = [...filesIn(disk)].filter((path) => /orders-0.*\.log$/.test(path)).toSorted()
+  disk.corrupt(first!, 500, Buffer.of(1))
+  await target.fetch({ orders: 0 })
+  await target.sleep(SYNC_MS)
+  await target.restart('kill')
+}
+
 test.each<[keyof typeof causes, LinkChoice[]]>([
   ['truncated', ['skip']],
   ['recreated', ['rewind', 'skip']],
@@ -137,6 +147,42 @@ test('tombstones: skip continues and keeps the deleted key', () =>
     const records = await target.records('orders')
     expect(records.filter(({ key }) => key === GONE)).toHaveLength(1)
     expect(records.filter(({ key }) => key !== GONE)).toEqual(await source.records('orders'))
+  }))
+
+test('tombstones: skip is not offered while the copy has an open transaction', () =>
+  withTwoClusters({ source: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (source, target) => {
+    await source.fill('orders', 1, COMPACTED)
+    const end = await source.beginTransaction('orders', 'open')
+    await target.follow(source, 'orders')
+    await target.link('pause')
+    await end(false)
+    await causes.tombstones(source)
+    await target.link('resume')
+    expect(await target.untilStopped('orders')).toMatchObject({ reason: 'tombstones', choices: ['recopy'] })
+  }))
+
+test('expired: skip also deletes the uploaded records if the source is lost next', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 10)
+    await target.follow(source, 'orders', { configs: [{ name: 'remote.storage.enable', value: 'true' }] })
+    await target.until(async () => (await target.offsetAt('orders', Position.latestTiered)) >= 0)
+    await target.link('pause')
+    await source.produce('orders', 4)
+    await source.trim('orders', 12)
+    await target.link('resume')
+    await target.untilStopped('orders')
+    target.disconnect(source)
+    await target.link('resolve', { choice: 'skip' })
+    await target.link('failover')
+    expect(await target.offsetAt('orders', Position.earliest)).toBe(12)
+  }))
+
+test('truncated: a loss of records during the stop outlasts a restart, and rules out a rewind', () =>
+  withStop('truncated', async (_source, target) => {
+    await target.restart('clean')
+    await loseFirstRecord(target)
+    const message = expect.stringMatching(/^The source.*to corruption/) as unknown
+    expect(await target.untilStopped('orders')).toEqual({ reason: 'truncated', message, choices: ['recopy', 'retry'] })
   }))
 
 test('recreated: the offsets of the new topic are not copied to the old one', () =>
@@ -234,13 +280,8 @@ test.each(['recopy', 'retry'] as const)('a partition that has lost copied record
     await source.fill('orders', 6)
     await target.follow(source, 'orders')
     await target.restart('clean')
-    const { disk } = target.cluster.machine(1 as NodeId)
-    const [first] = [...filesIn(disk)].filter((path) => /orders-0.*\.log$/.test(path)).toSorted()
     await target.link('pause')
-    disk.corrupt(first!, 500, Buffer.of(1))
-    await target.fetch({ orders: 0 })
-    await target.sleep(SYNC_MS)
-    await target.restart('kill')
+    await loseFirstRecord(target)
     await target.link('resume')
     expect(await target.untilStopped('orders')).toMatchObject({ reason: 'unreadable' })
     expect((await target.link('promote')).obstacles.join()).toContain('to corruption')

@@ -19,7 +19,7 @@ export const linkMutants: readonly Mutant[] = [
     seed: 10_000_000_789,
     takes: 'link-pause',
     file: 'packages/link/src/copy/append-fetched.ts',
-    find: 'gapEnd > record.acceptedOffset &&',
+    find: 'isExpired(led.tombstonesMs) &&',
     replace: 'false &&',
   },
   {

@@ -1,12 +1,13 @@
 /** Applies one partition of a Fetch response to the local log. */
 import type { KafkaClient } from '@kavka/client'
 import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
-import type { FetchResponsePartitionData, Offset } from '@kavka/protocol'
+import type { FetchResponsePartitionData } from '@kavka/protocol'
 import { emptyBatches, openTransactionsOf } from '@kavka/replication'
 import { epochBefore } from '../source/source-epochs.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'
 import type { FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
+import { followStart } from './log-start.ts'
 import { findConflict, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 
@@ -22,7 +23,6 @@ export interface Fetched {
 const NO_RECORDS = Buffer.alloc(0)
 const EMPTY_MS = 5_000
 const CHECKPOINT_MS_MIN = 5_000
-const TIER_TIMEOUT_MS = 10_000
 
 export async function appendFetched(led: LedPartition, route: Route, fetched: Fetched): Promise<void> {
   const { data, sentMs, sentWallMs } = fetched
@@ -44,6 +44,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (data.logStartOffset > position && (run.batches.length === 0 || batchBaseOffset(run.batches, 0) > position))
     return expired(led, data.logStartOffset)
   if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
+  if (!led.hasOpenTransaction) led.transactionFreeMs = sentWallMs
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
   if (isUnchecked && !isInformative) return checkEnd(led, data.highWatermark)
   if (run.batches.length > 0 && !(await append(led, route, run, data.highWatermark))) return
@@ -148,16 +149,12 @@ function successorsOf(led: LedPartition, { leaderEpoch }: Route, sourceEnd: numb
   return isDue ? { successorEpoch: leaderEpoch, successorEnd: sourceEnd } : null
 }
 
-function mayHideTombstone(
-  { view, record, ports, tombstonesMs, position, deleteRetentionMs }: LedPartition,
-  gapEnd: number,
-): boolean {
-  const { log } = view
-  return (
-    gapEnd > record.acceptedOffset &&
-    position > log.logStartOffset &&
-    ports.calendar.wallMs() - tombstonesMs >= deleteRetentionMs
-  )
+function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
+  if (gapEnd < 0 || led.position <= led.view.log.logStartOffset) return false
+  const isExpired = (timeMs: number): boolean => led.ports.calendar.wallMs() - timeMs >= led.deleteRetentionMs
+  // `skip` accepts missing tombstones, but no missing marker. The producer's next one would decide its transaction.
+  const mayHideMarker = led.hasOpenTransaction && isExpired(led.transactionFreeMs)
+  return isExpired(led.tombstonesMs) && (gapEnd > led.record.acceptedOffset || mayHideMarker)
 }
 
 function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> {
@@ -166,7 +163,8 @@ function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> 
       ? 'and the copy has gone back to that offset after a loss of records or a rewind'
       : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs})`
   const message = `The source has compacted offsets from ${led.position} on ${cause}. Tombstones and transaction markers may be missing`
-  return led.stop('tombstones', message, sourceEnd)
+  if (!led.hasOpenTransaction) return led.stop('tombstones', message, sourceEnd)
+  return led.stop('tombstones', `${message}. The outcome of an open transaction is unknown, so skip is not possible`)
 }
 
 function unreadable(led: LedPartition, problem: string): Promise<void> {
@@ -198,13 +196,4 @@ export async function skipEmptyEnd(led: LedPartition): Promise<void> {
   led.route = null
   const stamp = { partitionLeaderEpoch: led.leaderEpoch, timestamp: -1 }
   led.view.appendCopied(Buffer.concat(emptyBatches(led.position, endOffset, stamp)))
-}
-
-async function followStart(led: LedPartition, startOffset: number): Promise<void> {
-  const { view, ports } = led
-  if (view.log.config.remoteStorageEnable === true) {
-    const errorCode = await ports.tierOf(view)?.raiseStartOffset(startOffset, TIER_TIMEOUT_MS)
-    if (errorCode !== ErrorCode.NONE || !led.isLeading) return
-  }
-  view.deleteRecordsBefore(startOffset as Offset)
 }

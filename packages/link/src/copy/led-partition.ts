@@ -45,6 +45,8 @@ export class LedPartition {
   lastAppend = { offset: 0, timeMs: -Infinity, timestampMs: -1 }
   /** When the log was last empty. It had no record then that an earlier tombstone deletes. */
   emptyMs = -1
+  /** When the log last had no open transaction. The source still had the records of all later ones then. */
+  transactionFreeMs = -1
   /** On the monotonic clock: when this leader last stored the end of the successors. */
   successorsMs = -Infinity
   /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
@@ -107,6 +109,10 @@ export class LedPartition {
   /** True while the log has gaps whose replacing records may not have arrived. */
   get awaitsSuccessors(): boolean {
     return this.position < this.record.successorEnd && this.position > this.view.log.logStartOffset
+  }
+
+  get hasOpenTransaction(): boolean {
+    return this.view.log.quietestTransactionMs !== null
   }
 
   get fetchOffset(): number {
@@ -222,7 +228,7 @@ export class LedPartition {
       lagMs: isCurrent ? 0 : completeMs < 0 ? null : lagMs,
       lastFetchAgeMs,
       catchUpPerSecond: route === null || lagRecords === 0 ? 0 : lag.catchUpPerSecond,
-      openTransactions: log.quietestTransactionMs === null ? 0 : openTransactionsOf(log).length,
+      openTransactions: this.hasOpenTransaction ? openTransactionsOf(log).length : 0,
       problem: this.problem,
     }
   }

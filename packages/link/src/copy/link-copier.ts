@@ -10,6 +10,7 @@ import { skipEmptyEnd } from './append-fetched.ts'
 import { CopyRate } from './copy-rate.ts'
 import { LedPartition } from './led-partition.ts'
 import { stopsForLocalLoss } from './local-loss.ts'
+import { followStart, hasSkippedUploads } from './log-start.ts'
 import { PartitionUpdates } from './partition-updates.ts'
 import { advanceRelease } from './release.ts'
 import { findRoute } from './source-checks.ts'
@@ -49,7 +50,8 @@ export class LinkCopier {
     const isFull = new Map<string, boolean>()
     const unrouted: LedPartition[] = []
     for (const led of this.#led.values()) {
-      if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
+      if (hasSkippedUploads(led)) led.run(() => followStart(led, led.record.startOffset))
+      else if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
       if (stopsForLocalLoss(led) || !led.isCopying) continue
       const directory = dirname(led.view.log.directory)
       if (!isFull.has(directory)) isFull.set(directory, this.#ports.isDiskFull(led.view))

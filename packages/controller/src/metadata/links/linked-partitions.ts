@@ -76,7 +76,7 @@ export function choicesOf(image: MetadataImage, record: LinkedPartitionRecord): 
     case 'expired':
       return ['skip', 'recopy', 'retry']
     case 'tombstones':
-      return ['recopy', 'skip']
+      return stopOffset < 0 ? ['recopy'] : ['recopy', 'skip']
     case 'recreated':
     case 'deleted':
       return ['recopy', 'retry']
@@ -112,6 +112,7 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
     replacedEpoch: epoch,
     rewindOffset: offset,
     isRewinding: true,
+    acceptedOffset: -1,
     // The source's new records can be older than the rewound ones.
     tombstonesOffset: Number.MAX_SAFE_INTEGER,
     startOffset: Math.min(record.startOffset, offset),
