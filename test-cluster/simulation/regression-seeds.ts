@@ -505,6 +505,8 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 60936, hasBackup: true, loadsSlowly: true, found: 'D1, a false alarm: the writer reused a sequence number' },
   { seed: 65016, hasBackup: true, loadsSlowly: true, found: 'D3, a false alarm: a restore gave up the only marker' },
   { seed: 118584, hasBackup: true, loadsSlowly: true, found: 'B15, a false alarm: a later abort replaced a marker' },
+  { seed: 880159, hasBackup: true, loadsSlowly: true, found: 'S4: a time lookup returned an offset below the tier' },
+  { seed: 880358, hasBackup: true, found: 'S4: a time lookup skipped the offsets between the tier and the local log' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   { seed: 10000000094, found: 'X5: the cleaner dropped segments that the disk had emptied, and the replica led' },
   { seed: 10000000323, found: 'X8: a repeated reversal failed while the source lacked a linked topic' },

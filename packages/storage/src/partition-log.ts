@@ -75,9 +75,9 @@ export interface PartitionLog {
 
   /**
    * Returns the first offset with a timestamp >= `timestampMs`, null if there is none, or `corrupt` if the lookup found
-   * corruption.
+   * corruption. It ignores the records below `offsetMin`.
    */
-  offsetForTimestamp(timestampMs: number): Promise<TimestampedOffset | 'corrupt' | null>
+  offsetForTimestamp(timestampMs: number, offsetMin?: number): Promise<TimestampedOffset | 'corrupt' | null>
   offsetOfMaxTimestamp(): Promise<TimestampedOffset | 'corrupt' | null>
 
   /**

@@ -1,6 +1,7 @@
-import { buildBatch } from '@kavka/protocol'
+import { buildBatch, ErrorCode } from '@kavka/protocol'
 import type { LogReadRequest } from '@kavka/storage'
 import type { PartitionView } from '../api.ts'
+import type { PartitionTier } from '../tier-port.ts'
 import { PartitionRecords } from './partition-records.ts'
 
 test.each([
@@ -32,4 +33,19 @@ test('a read of a restored compacted log skips segments without records, except 
   const upTo = (endOffsetMax: number) =>
     new PartitionRecords(view, undefined).read({ startOffset: 0, endOffsetMax } as LogReadRequest)
   expect([await upTo(2), await upTo(9)]).toMatchObject([{ nextOffset: 2 }, { nextOffset: 4 }])
+})
+
+test.each([
+  ['ignores local records below the start of the tier', 15, 56, { value: { offset: 15 } }],
+  ['does not skip offsets that the bucket may have', 5, 5, { error: ErrorCode.OFFSET_NOT_AVAILABLE }],
+  ['continues in the local log at the end of the tier', 5, 8, { value: { offset: 8 } }],
+])('a lookup by timestamp %s', async (_, startOffset, endOffset, expected) => {
+  const log = {
+    config: { remoteStorageEnable: true },
+    logStartOffset: 8,
+    offsetForTimestamp: (_timestampMs: number, offsetMin = 0) => Promise.resolve({ offset: Math.max(8, offsetMin) }),
+  }
+  const tier = { state: { startOffset, endOffset, maxTimestampMs: -1 } } as PartitionTier
+  const records = new PartitionRecords({ log } as unknown as PartitionView, () => tier)
+  expect(await records.offsetForTimestamp(0)).toMatchObject(expected)
 })

@@ -101,7 +101,11 @@ export class PartitionRecords implements RecordSource {
     const { log } = this.#partition
     return this.#withStableLocalStart(async () => {
       const remote = await this.#searchTier(timestampMs)
-      return remote.ok && remote.value === null ? localLookup(await log.offsetForTimestamp(timestampMs)) : remote
+      if (!remote.ok || remote.value !== null) return remote
+      // Like a read, the lookup waits until the leader knows whether the bucket has the offsets before the local log.
+      if ((this.tier?.state?.endOffset ?? Infinity) < log.logStartOffset) return failure(ErrorCode.OFFSET_NOT_AVAILABLE)
+      // The local log follows the start offset of the tier with a delay.
+      return localLookup(await log.offsetForTimestamp(timestampMs, this.startOffset))
     })
   }
 

@@ -215,8 +215,8 @@ export class DiskLog implements PartitionLog {
     return this.#state.epochs.endOffsetFor(epoch, this.logEndOffset)
   }
 
-  offsetForTimestamp(timestampMs: number): Promise<TimestampedOffset | 'corrupt' | null> {
-    return findTimestamp(this.#state, timestampMs)
+  offsetForTimestamp(timestampMs: number, offsetMin = 0): Promise<TimestampedOffset | 'corrupt' | null> {
+    return findTimestamp(this.#state, timestampMs, offsetMin)
   }
 
   offsetOfMaxTimestamp(): Promise<TimestampedOffset | 'corrupt' | null> {

@@ -26,6 +26,7 @@ test('does not read below the log start offset', async () => {
   // Reading the first batch would mark the log as corrupt.
   fixture.fs.corrupt('/data/golden-0/00000000000000000000.log', 90, Buffer.from([9]))
   expect(await log.offsetForTimestamp(0)).toMatchObject({ offset: 8, timestampMs: START_MS + 8 })
+  expect(await log.offsetForTimestamp(0, 9)).toMatchObject({ offset: 9 })
   expect(await log.offsetOfMaxTimestamp()).toMatchObject({ offset: 9 })
 })
 

@@ -31,15 +31,15 @@ interface Search {
   readonly query: TimestampQuery
 }
 
-/** Returns the first record at or above the log start offset that has a timestamp of at least `timestampMs`. */
-export function findTimestamp(log: LogState, timestampMs: number): Promise<Found> {
+/** Returns the first record from the log start offset and `offsetMin` on whose timestamp is at least `timestampMs`. */
+export function findTimestamp(log: LogState, timestampMs: number, offsetMin: number): Promise<Found> {
   return retryOnTruncation(log, async (turn) => {
     for (const segment of liveSegments(log)) {
       if (turn.isOver) await turn.next()
       if (!isThere(log, segment)) continue
       if (segment.largestTimestamp.timestampMs < timestampMs) continue
-      const from = Math.max(segment.indexes.times.offsetBefore(timestampMs), log.logStartOffset)
-      const query = queryOf(timestampMs, Infinity, log.logStartOffset)
+      const query = queryOf(timestampMs, Infinity, Math.max(log.logStartOffset, offsetMin))
+      const from = Math.max(segment.indexes.times.offsetBefore(timestampMs), query.offsetMin)
       const found = await searchSegment(log, { segment, from, query }, turn)
       if (found !== null && found !== 'gone') return found
     }
