@@ -1,6 +1,6 @@
 /** Scripted scenarios of promotion and failover, on the virtual clock. */
 import { commitOffsets, fetchCommitted } from '@kavka/client'
-import { ApiKey, ErrorCode } from '@kavka/protocol'
+import { ApiKey, ErrorCode, uuidFromBytes } from '@kavka/protocol'
 import type { FetchResponse, OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { offsetsIn, range } from '../tiering/tiered-cluster.ts'
 import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters, withUnreplicatedOrders } from './linked-cluster.ts'
@@ -12,6 +12,15 @@ async function expectRefusal(target: LinkedCluster, obstacle: RegExp): Promise<v
 }
 
 describe('promotion', () => {
+  test('it is cancelled after a gap between the requests of its client', () =>
+    withLinkedOrders(1, async (_source, target) => {
+      const request = { commandId: uuidFromBytes(Buffer.alloc(16, 1)), quietMs: 10_000 }
+      await target.kafka.toBroker(1, 'AlterLink', { ...request, action: 'promote', name: LINK_NAME })
+      await target.sleep(6_000)
+      await expect(target.link('promote', request)).rejects.toThrow('cancelled')
+      await expect(target.produce('orders', 1)).rejects.toThrow(LINK_NAME)
+    }))
+
   test('it copies the last records and offsets, and only the chosen topic becomes writable', () =>
     withLinkedOrders(2, async (source, target) => {
       await source.fill('jobs', 1)

@@ -46,7 +46,7 @@ function termOf({ links }: MetadataImage): Uuid {
   return entries.find((entry) => entry.startsWith('term '))!.split(' ')[2] as Uuid
 }
 
-/** The request of a link that has found no offset, and no member so far. */
+/** The request of a link that has found a group without offsets that never had a member. */
 function copyOffset({ kafka, hosts }: LinkedCluster, groupId: string, committedOffset: number, fields = {}) {
   const topics = [{ topicId: hosts.image.topics.byName.get('orders')!.id, partitions: [{ committedOffset }] }]
   return kafka.toCoordinator({ type: 'group', key: groupId }, 'CopyOffsets', {
