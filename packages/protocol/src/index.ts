@@ -73,6 +73,7 @@ export {
   BATCH_HEADER_BYTES,
   DELETE_HORIZON_BIT,
   int64At,
+  isLossBatch,
   LOG_APPEND_TIME_BIT,
   LOG_OVERHEAD_BYTES,
   sequenceAfter,

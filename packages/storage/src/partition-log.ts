@@ -173,13 +173,15 @@ export interface LogCompaction {
 export interface LogRepair {
   /** The number of offsets that were given up since the log was opened. */
   readonly lostOffsetCount: number
+  /** The offsets that this replica or its leaders have ever given up. They can be below the log start offset. */
+  readonly lostRanges: readonly OffsetRange[]
   /**
    * Replaces the corrupt bytes of one segment with batches from `source`, or with an empty batch if the records are
    * lost. The corrupt bytes are set aside.
    */
   replaceCorruptBatches(source: (missing: MissingBatches) => Promise<ReplicaBatches>): Promise<'repaired' | 'postponed'>
   /** For another replica's repair, after a read of these offsets has found corruption. */
-  intactBatches(missing: Pick<MissingBatches, 'firstOffset' | 'endOffset'>): ReplicaBatches
+  intactBatches(missing: OffsetRange): ReplicaBatches
   /** For a new leader: if committed records are missing at the end, appends an empty batch with their offsets. */
   skipMissingTail(leaderEpoch: LeaderEpoch): void
   /** For a follower, which gets the records that are missing at the end from its leader. */
@@ -235,9 +237,12 @@ export interface AbortedRange extends AbortedTransaction {
   readonly lastOffset: number
 }
 
-export interface MissingBatches {
+export interface OffsetRange {
   readonly firstOffset: number
   readonly endOffset: number
+}
+
+export interface MissingBatches extends OffsetRange {
   /** The epochs of the last missing record and of the record after it. */
   readonly leaderEpochs: readonly number[]
 }

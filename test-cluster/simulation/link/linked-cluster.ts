@@ -187,6 +187,18 @@ export class LinkedCluster extends BackedUpCluster {
     await this.until(() => this.leaderOf(topic) === id && this.hosts.isCurrent(id as NodeId))
   }
 
+  /** Corrupts the first record on all replicas, and waits for the repair. The restart empties the caches. */
+  async loseFirstRecord(topic: string): Promise<void> {
+    await this.restart('clean')
+    for (const id of this.cluster.nodeIds) {
+      const { disk } = this.cluster.machine(id)
+      const first = [...filesIn(disk)].find((path) => path.endsWith(`/${topic}-0/${'0'.repeat(20)}.log`))
+      if (first !== undefined) disk.corrupt(first, 500, Buffer.of(1))
+    }
+    await this.fetch({ [topic]: 0 })
+    await this.sleep(SYNC_MS)
+  }
+
   /** The paths of the files that contain `text`, on all nodes. */
   filesWith(text: string): string[] {
     return this.cluster.nodeIds.flatMap((id) => {

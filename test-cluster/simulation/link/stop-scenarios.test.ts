@@ -9,7 +9,6 @@ import {
 } from '@kavka/client'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
-import { filesIn } from '../operator/disk-copies.ts'
 import { Position } from '../tiering/tiered-cluster.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -62,16 +61,6 @@ function withStop(reason: keyof typeof causes, scenario: Scenario): Promise<void
     expect(await target.untilStopped('orders')).toMatchObject({ reason })
     await scenario(source, target)
   })
-}
-
-/** The broker repairs the log, and restarts. */
-async function loseFirstRecord(target: LinkedCluster): Promise<void> {
-  const { disk } = target.cluster.machine(1 as NodeId)
-  const [first] = [...filesIn(disk)].filter((path) => /orders-0.*\.log$/.test(path)).toSorted()
-  disk.corrupt(first!, 500, Buffer.of(1))
-  await target.fetch({ orders: 0 })
-  await target.sleep(SYNC_MS)
-  await target.restart('kill')
 }
 
 test.each<[keyof typeof causes, LinkChoice[]]>([
@@ -179,8 +168,8 @@ test('expired: skip also deletes the uploaded records if the source is lost next
 
 test('truncated: a loss of records during the stop outlasts a restart, and rules out a rewind', () =>
   withStop('truncated', async (_source, target) => {
-    await target.restart('clean')
-    await loseFirstRecord(target)
+    await target.loseFirstRecord('orders')
+    await target.restart('kill')
     const message = expect.stringMatching(/^The source.*to corruption/) as unknown
     expect(await target.untilStopped('orders')).toEqual({ reason: 'truncated', message, choices: ['recopy', 'retry'] })
   }))
@@ -274,23 +263,6 @@ describe('a source without topic IDs', () => {
     }),
   )
 })
-
-test.each(['recopy', 'retry'] as const)('a partition that has lost copied records stops (choice: %s)', (choice) =>
-  withTwoClusters({}, async (source, target) => {
-    await source.fill('orders', 6)
-    await target.follow(source, 'orders')
-    await target.restart('clean')
-    await target.link('pause')
-    await loseFirstRecord(target)
-    await target.link('resume')
-    expect(await target.untilStopped('orders')).toMatchObject({ reason: 'unreadable' })
-    expect((await target.link('promote')).obstacles.join()).toContain('to corruption')
-    await target.link('resolve', { choice })
-    await target.untilCopied(source, 'orders')
-    expect((await target.link('promote')).obstacles).toEqual([])
-    expect(await target.consume('orders')).toHaveLength(choice === 'recopy' ? 6 : 5)
-  }),
-)
 
 /** The source loses the commit marker of a transaction whose records the target has uploaded. */
 function withLostMarker(scenario: Scenario): Promise<void> {

@@ -78,10 +78,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       : []),
     ...groupDifferences(runner.report, topics),
     ...failoverWarnings(runner.groups.groups, topics),
-    ...topics
-      .flatMap(partitionsOf)
-      .filter(({ stopReason }) => stopReason !== '')
-      .map(stopText),
+    ...stopsOf(command, topics),
     ...problems.filter(isRelevant).map(textOf),
   ]
   const localOffsets = await offsetsBeforeFailover(command, topics)
@@ -136,8 +133,8 @@ async function obstaclesToPromotion(
   const { client } = source
   const partitions = topics.flatMap(partitionsOf)
   const names = new Set(topics.map(({ name }) => name))
-  const stopped = partitions.filter(({ stopReason }) => stopReason !== '')
-  if (stopped.length > 0) return stopped.map(stopText)
+  const stops = stopsOf(command, topics)
+  if (stops.length > 0) return stops
   const deleted = [...(await source.topics([...names])).values()].filter(
     ({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   )
@@ -169,7 +166,9 @@ async function obstaclesToPromotion(
     () => writersSince(client, ends),
   ]
   for (const check of checks) {
-    const obstacles = await check()
+    const found = await check()
+    // A partition can stop during the check.
+    const obstacles = [...stopsOf(command, topics), ...found]
     if (obstacles.length > 0) return obstacles
   }
   return []
@@ -207,8 +206,6 @@ async function release(
   state: 'promoted' | 'failed-over',
 ): Promise<LinkCutover['partitions']> {
   const { ports, request } = command
-  const current = (): NamedPartition[] =>
-    topics.flatMap((topic) => partitionsOf(ports.image().links.topics.get(topic.topicId) ?? topic))
   const before = await clusterProgress(ports, linkId)
   // A leader reports its partition until it accepts writes.
   const isWritable = (progress: ClusterProgress, record: NamedPartition): boolean =>
@@ -227,10 +224,10 @@ async function release(
       if (topic.state === 'linked')
         command.changed(`topic ${topic.name} of cluster link ${name} ${state.replace('-', ' ')}`)
     after = await awaitProgress(ports, { linkId, timeoutMs: request.timeoutMs }, (progress) =>
-      current().every((record) => isWritable(progress, record)),
+      currentPartitions(command, topics).every((record) => isWritable(progress, record)),
     )
   }
-  return current().map((record) => {
+  return currentPartitions(command, topics).map((record) => {
     const known = before.of(record)
     const cutOffset = record.cutOffset < 0 ? (known?.endOffset ?? null) : record.cutOffset
     return {
@@ -252,8 +249,14 @@ function refused(obstacles: readonly string[]): LinkCutover {
   return { obstacles: [...new Set(obstacles)], warnings: [], partitions: [] }
 }
 
-function stopText(record: NamedPartition): string {
-  return `Partition ${topicPartitionName(record)} has stopped. ${record.stopMessage}`
+function currentPartitions({ ports }: Command, topics: readonly LinkedTopic[]): NamedPartition[] {
+  return topics.flatMap((topic) => partitionsOf(ports.image().links.topics.get(topic.topicId) ?? topic))
+}
+
+function stopsOf(command: Command, topics: readonly LinkedTopic[]): string[] {
+  return currentPartitions(command, topics)
+    .filter(({ stopReason }) => stopReason !== '')
+    .map((record) => `Partition ${topicPartitionName(record)} has stopped. ${record.stopMessage}`)
 }
 
 function textOf({ subject, name, message }: LinkProblem): string {

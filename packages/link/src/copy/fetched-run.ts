@@ -12,10 +12,13 @@ import {
   batchRecordCount,
   batchSizeBytes,
   DELETE_HORIZON_BIT,
+  isLossBatch,
+  readBatchHeader,
   sealBatchCrc,
   setAttributes,
   setBaseOffsetAndLeaderEpoch,
   verifyBatchCrc,
+  writeBatchHeader,
 } from '@kavka/protocol'
 import { emptyBatches } from '@kavka/replication'
 import { withCurrentFormat } from '../source/legacy-messages.ts'
@@ -86,6 +89,7 @@ export function stamped(batches: Buffer, position: number, partitionLeaderEpoch:
     const baseOffset = batchBaseOffset(batches, at)
     setBaseOffsetAndLeaderEpoch(batches, at, baseOffset, partitionLeaderEpoch)
     clearDeleteHorizon(batches, at)
+    clearLoss(batches, at)
     const isLast = at + batchSizeBytes(batches, at) === batches.length
     if (baseOffset > nextOffset && baseOffset - nextOffset < FILLED_OFFSETS_MAX && (isLast || !isCompacted)) {
       pieces.push(
@@ -107,5 +111,12 @@ function clearDeleteHorizon(batches: Buffer, at: number): void {
   const attributes = batchAttributes(batches, at)
   if ((attributes & DELETE_HORIZON_BIT) === 0 || !verifyBatchCrc(batches, at)) return
   setAttributes(batches, at, attributes & ~DELETE_HORIZON_BIT)
+  sealBatchCrc(batches, at)
+}
+
+/** The source's loss becomes an ordinary empty batch, because a new copy would not return those records. */
+function clearLoss(batches: Buffer, at: number): void {
+  if (!isLossBatch(batches, at) || !verifyBatchCrc(batches, at)) return
+  writeBatchHeader(batches, at, { ...readBatchHeader(batches, at), baseTimestamp: -1 })
   sealBatchCrc(batches, at)
 }

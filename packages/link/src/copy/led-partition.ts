@@ -193,9 +193,14 @@ export class LedPartition {
     this.fail(message)
   }
 
-  async stop(reason: LinkStopReason, message: string, offset = -1): Promise<void> {
+  async stop(
+    reason: LinkStopReason,
+    message: string,
+    offset = -1,
+    fields: PartitionUpdate['fields'] = {},
+  ): Promise<void> {
     this.fail(message)
-    if (!(await this.update({ stopReason: reason, stopMessage: message, stopOffset: offset }))) return
+    if (!(await this.update({ ...fields, stopReason: reason, stopMessage: message, stopOffset: offset }))) return
     this.problem = null
     const link = this.ports.image().links.byId.get(this.topic.linkId)?.name
     this.ports.logger.error(

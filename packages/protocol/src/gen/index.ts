@@ -639,6 +639,7 @@ export type {
   LinkedPartitionRecord,
   LinkedPartitionRecordSourceEpoch,
   LinkedPartitionRecordEarlierEnd,
+  LinkedPartitionRecordReportedLoss,
   LinkedTopicRecord,
   NoOpRecord,
   PartitionChangeRecord,

@@ -1245,6 +1245,7 @@ export interface LinkedPartitionRecord {
   readonly successorEpoch: number
   readonly successorEnd: number
   readonly failoverStartOffset: number
+  readonly reportedLosses: readonly LinkedPartitionRecordReportedLoss[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1256,6 +1257,12 @@ export interface LinkedPartitionRecordSourceEpoch {
 
 export interface LinkedPartitionRecordEarlierEnd {
   readonly epoch: number
+  readonly endOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkedPartitionRecordReportedLoss {
+  readonly firstOffset: number
   readonly endOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
@@ -1295,6 +1302,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         successorEpoch: -1,
         successorEnd: -1,
         failoverStartOffset: 0,
+        reportedLosses: [],
       }
     }
 
@@ -1326,6 +1334,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let successorEpoch: number = -1
       let successorEnd: number = -1
       let failoverStartOffset: number = 0
+      let reportedLosses: readonly LinkedPartitionRecordReportedLoss[] = []
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1357,6 +1366,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             break
           case 8:
             failoverStartOffset = r.int64()
+            break
+          case 9:
+            reportedLosses = readLinkedPartitionRecordReportedLossList(r, v, r.compactArrayCount(17))
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1392,6 +1404,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           successorEpoch,
           successorEnd,
           failoverStartOffset,
+          reportedLosses,
           unknownTags,
         }
       }
@@ -1423,6 +1436,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         successorEpoch,
         successorEnd,
         failoverStartOffset,
+        reportedLosses,
       }
     }
 
@@ -1473,6 +1487,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const successorEpoch = x.successorEpoch ?? -1
       const successorEnd = x.successorEnd ?? -1
       const failoverStartOffset = x.failoverStartOffset ?? 0
+      const reportedLosses = x.reportedLosses ?? []
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1484,6 +1499,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (successorEpoch !== -1) tags++
       if (successorEnd !== -1) tags++
       if (failoverStartOffset !== 0) tags++
+      if (reportedLosses.length !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1539,6 +1555,13 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (failoverStartOffset !== 0) {
         const start = w.beginTag(8)
         w.int64(failoverStartOffset)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 9)
+      if (reportedLosses.length !== 0) {
+        const start = w.beginTag(9)
+        w.unsignedVarint(reportedLosses.length + 1)
+        writeLinkedPartitionRecordReportedLossList(w, reportedLosses, v)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
@@ -1598,6 +1621,34 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
 
     function writeLinkedPartitionRecordEarlierEndList(w: Writer, list: readonly Encodable<LinkedPartitionRecordEarlierEnd>[], v: number): void {
       for (const item of list) writeLinkedPartitionRecordEarlierEnd(w, item, v)
+    }
+
+    function readLinkedPartitionRecordReportedLoss(r: Reader, _v: number): LinkedPartitionRecordReportedLoss {
+      const firstOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { firstOffset, endOffset, unknownTags }
+      }
+      return { firstOffset, endOffset }
+    }
+
+    function readLinkedPartitionRecordReportedLossList(r: Reader, v: number, count: number): LinkedPartitionRecordReportedLoss[] {
+      const list: LinkedPartitionRecordReportedLoss[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkedPartitionRecordReportedLoss(r, v))
+      return list
+    }
+
+    function writeLinkedPartitionRecordReportedLoss(w: Writer, x: Encodable<LinkedPartitionRecordReportedLoss>, _v: number): void {
+      const firstOffset = x.firstOffset ?? 0
+      w.int64(firstOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkedPartitionRecordReportedLossList(w: Writer, list: readonly Encodable<LinkedPartitionRecordReportedLoss>[], v: number): void {
+      for (const item of list) writeLinkedPartitionRecordReportedLoss(w, item, v)
     }
 
     return { read: readLinkedPartitionRecord, write: writeLinkedPartitionRecord, defaults: defaultLinkedPartitionRecord }

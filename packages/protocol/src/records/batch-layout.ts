@@ -120,6 +120,11 @@ export function batchDeleteHorizonMs(buffer: Buffer, at: number): number | null 
   return (batchAttributes(buffer, at) & DELETE_HORIZON_BIT) !== 0 ? batchBaseTimestamp(buffer, at) : null
 }
 
+/** True for the empty batch with which Kavka replaces corrupt records. No other empty batch has a base timestamp. */
+export function isLossBatch(buffer: Buffer, at: number): boolean {
+  return batchRecordCount(buffer, at) === 0 && batchProducerId(buffer, at) < 0 && batchBaseTimestamp(buffer, at) >= 0
+}
+
 /** Returns the codec ID, 0 to 7. Only 0 to 4 are defined. */
 export function batchCodecId(buffer: Buffer, at: number): number {
   return batchAttributes(buffer, at) & CODEC_MASK

@@ -62,11 +62,12 @@ export class PartitionRecords implements RecordSource {
 
   read(request: LogReadRequest & { readonly clientId?: string }): Reading {
     const { backupOrigin, linkOrigin, log } = this.#partition
-    if (linkOrigin == null && request.startOffset >= (backupOrigin?.nextOffset ?? -Infinity)) return this.#read(request)
+    const hasEmptyBatches = linkOrigin != null || (log.repair?.lostRanges.length ?? 0) > 0
+    if (!hasEmptyBatches && request.startOffset >= (backupOrigin?.nextOffset ?? -Infinity)) return this.#read(request)
     if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
     const reading = this.#read(request)
     // Without compaction, an empty batch shows the link of another cluster that this log has lost records.
-    const keepsEmptyBatches = linkOrigin == null || request.clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true
+    const keepsEmptyBatches = !hasEmptyBatches || request.clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true
     if (keepsEmptyBatches && !log.cleaner.isCompacted) return reading
     return reading instanceof Promise
       ? reading.then((read) => this.#pastEmptyBatches(request, read))
@@ -122,7 +123,7 @@ export class PartitionRecords implements RecordSource {
 
   /**
    * The cleaner cannot merge segments across a large offset gap, so it can leave some with only empty batches. The
-   * empty batches of a link can also end a segment. kafkajs never advances past such a response.
+   * empty batches of a link or a repair can also end a segment. kafkajs never advances past such a response.
    */
   #pastEmptyBatches(request: LogReadRequest, read: LogReadOutcome): Reading {
     if (read.kind !== 'read' || read.sizeBytes === 0 || read.nextOffset >= request.endOffsetMax) return read

@@ -6,6 +6,7 @@ import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { crc32c } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
+import type { OffsetRange } from '../partition-log.ts'
 
 export interface EpochStart {
   readonly epoch: LeaderEpoch
@@ -80,6 +81,19 @@ export function parseLeaderEpochs(text: string): Result<EpochStart[], string> {
 
 export function formatLeaderEpochs(entries: readonly EpochStart[]): string {
   const lines = entries.map((entry) => `${entry.epoch} ${entry.startOffset}\n`)
+  return `${VERSION}\n${lines.length}\n${lines.join('')}`
+}
+
+/** `lost-offsets-checkpoint`: `firstOffset endOffset`, ascending. */
+export function parseOffsetRanges(text: string): Result<OffsetRange[], string> {
+  return parseEntries(text, 2, ([first, end]) => {
+    const [firstOffset, endOffset] = [Number(first), Number(end)]
+    return isCount(firstOffset) && isCount(endOffset) && firstOffset < endOffset ? { firstOffset, endOffset } : null
+  })
+}
+
+export function formatOffsetRanges(ranges: readonly OffsetRange[]): string {
+  const lines = ranges.map(({ firstOffset, endOffset }) => `${firstOffset} ${endOffset}\n`)
   return `${VERSION}\n${lines.length}\n${lines.join('')}`
 }
 

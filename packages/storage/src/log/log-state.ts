@@ -30,6 +30,7 @@ import { CompactionProgress } from './state/compaction-progress.ts'
 import { LogBounds } from './state/log-bounds.ts'
 import { RecoveryPoints } from './state/recovery-points.ts'
 import { LogPins } from './state/log-pins.ts'
+import type { LostOffsets } from './state/lost-offsets.ts'
 import { SegmentAccess } from './state/segment-access.ts'
 import { StoredEpochs } from './state/stored-epochs.ts'
 
@@ -79,6 +80,7 @@ export class LogState {
   readonly epochs: StoredEpochs
   readonly producers: ProducerState
   readonly snapshots: ProducerSnapshots
+  readonly lostOffsets: LostOffsets
   readonly tail: LogTail
   readonly writer: LogWriter
   #ports: DiskLogPorts
@@ -109,6 +111,7 @@ export class LogState {
     this.epochs = new StoredEpochs(loaded, options.directory, ports.fs)
     this.producers = loaded.producers
     this.snapshots = loaded.snapshots
+    this.lostOffsets = loaded.lostOffsets
     this.tail = ports.tailCache.tail()
     this.writer = new LogWriter({ endOffset: loaded.logEndOffset, syncedEndOffset: loaded.recoveryPoint }, ports, this)
     this.#durableNotified = this.durableEndOffset
@@ -301,6 +304,7 @@ export class LogState {
     this.access.truncated(endOffset)
     this.#endWritesAt(endOffset)
     this.bounds.truncated(endOffset)
+    this.lostOffsets.dropFrom(endOffset)
   }
 
   /** All records have been removed from the files. See `LogBounds.emptied`. */
@@ -310,6 +314,7 @@ export class LogState {
     this.integrity.emptied()
     this.compaction.emptied()
     this.bounds.emptied(baseOffset, logStartOffset)
+    this.lostOffsets.dropFrom(baseOffset)
   }
 
   /** If the log later reaches a durable offset that was reported before a truncation, it is reported again. */
@@ -337,6 +342,7 @@ export class LogState {
     for (const segment of this.segments.all) segment.relocate(directory)
     this.snapshots.relocate(directory)
     this.epochs.relocate(directory)
+    this.lostOffsets.relocate(directory)
     this.writer.relocate(ports)
   }
 

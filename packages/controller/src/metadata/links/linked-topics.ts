@@ -191,6 +191,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     divergedEndOffset: -1,
     replacedEpoch: -1,
     failoverStartOffset: 0,
+    reportedLosses: [],
     ...NO_SUCCESSORS,
   }
 }

@@ -3,7 +3,7 @@
  * for the write at the end of the tick.
  */
 import { assert } from '@kavka/kernel'
-import { ErrorCode, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
+import { ErrorCode, isLossBatch, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type { AppendOrigin, FollowerAppendOutcome, LeaderAppendOutcome } from '../../partition-log.ts'
 import { abortedIn } from '../recovery/aborted-rebuild.ts'
@@ -84,6 +84,9 @@ export class LogAppender {
     }
     if (log.config.cleanupPolicy.includes('compact') && lacksRecords(batches, log.logEndOffset))
       log.guarded(() => log.compaction.noteRemovedRecords(leaderEpochMax))
+    for (const batch of batches)
+      if (isLossBatch(batch.buffer, batch.position))
+        log.guarded(() => log.lostOffsets.add(batch.baseOffset, batch.lastOffset + 1))
     if (batches.length > 0) this.#append(batches, caching)
     return { kind: 'appended', logEndOffset: log.logEndOffset as Offset }
   }

@@ -12,6 +12,7 @@ import { PARTITION_METADATA_FILE } from '../../files/partition-metadata.ts'
 import { LEADER_EPOCH_FILE } from '../epochs/leader-epoch-file.ts'
 import { writeFileFrom } from '../index/index-files.ts'
 import type { LogState } from '../log-state.ts'
+import { LOST_OFFSETS_FILE } from '../state/lost-offsets.ts'
 import { syncFile } from '../sync/background-sync.ts'
 
 /** As in `LogWriter`, larger synchronous writes can block the event loop. */
@@ -123,7 +124,7 @@ export class LogCopier {
   /** Removes the copies of deleted files. Returns the names of the files to copy. */
   #removeObsolete(): readonly string[] {
     const names = this.#fromSource(() => this.#fs.list(this.#log.directory)).filter(
-      (name) => name === PARTITION_METADATA_FILE || parseSegmentFile(name)?.state === '',
+      (name) => name === PARTITION_METADATA_FILE || name === LOST_OFFSETS_FILE || parseSegmentFile(name)?.state === '',
     )
     const present = new Set(names)
     for (const name of this.#copies.keys()) {
@@ -217,7 +218,7 @@ export class LogCopier {
   }
 
   /**
-   * Copies an index, a snapshot or `partition.metadata`. Returns the number of bytes written, or null if the copy was
+   * Copies a file that is not a segment, such as an index. Returns the number of bytes written, or null if the copy was
    * up to date. Files of the active segment can change without a new size or time, so their content is compared.
    */
   #copyFile(name: string): number | null {

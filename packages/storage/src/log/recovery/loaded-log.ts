@@ -3,6 +3,7 @@ import type { LeaderEpochs } from '../epochs/leader-epochs.ts'
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
+import type { LostOffsets } from '../state/lost-offsets.ts'
 
 /** The state of a loaded or newly created log. */
 export interface LoadedLog {
@@ -10,6 +11,7 @@ export interface LoadedLog {
   readonly epochs: LeaderEpochs
   readonly producers: ProducerState
   readonly snapshots: ProducerSnapshots
+  readonly lostOffsets: LostOffsets
   readonly logStartOffset: number
   readonly logEndOffset: number
   /** All data below this offset is durable. */

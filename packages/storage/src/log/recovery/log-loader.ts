@@ -11,6 +11,7 @@ import { ProducerState } from '../producers/producer-state.ts'
 import type { CompletedTransaction } from '../producers/producer-state.ts'
 import { SegmentList } from '../segment/segment-list.ts'
 import type { Segment } from '../segment/segment.ts'
+import { LostOffsets } from '../state/lost-offsets.ts'
 import { createSegment, findSegments, startAgainAt } from './found-segments.ts'
 import { loadEpochs } from './known-epochs.ts'
 import type { LoadOptions, LoadPorts, NewLogOptions } from './load-options.ts'
@@ -30,6 +31,7 @@ export function newLog(options: NewLogOptions, ports: LoadPorts): LoadedLog {
     epochs: new LeaderEpochs(),
     producers: new ProducerState(options.partition),
     snapshots: new ProducerSnapshots(options.directory, [], ports),
+    lostOffsets: new LostOffsets(options.directory, [], ports),
     logStartOffset: 0,
     logEndOffset: 0,
     recoveryPoint: 0,
@@ -75,6 +77,8 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   const inReplay = loadProducers({ segments, snapshots, producers, logEndOffset, trustedBelow, verified }, ports)
   const places = [...corrupt, ...(inReplay === null ? [] : [inReplay])].filter(({ segment }) => segments.has(segment))
   if (places.length > 0) producers.noteGap()
+  const lostOffsets = new LostOffsets(options.directory, names, ports)
+  lostOffsets.dropFrom(logEndOffset)
   const durableEnd = durableEndOf(options)
   const recoveryPoint = Math.min(trustedBelow === TRUST_ALL ? logEndOffset : options.recoveryPoint, logEndOffset)
   if (recoveryPoint < logEndOffset) writeTailAgain(segments, recoveryPoint, ports.files, verified)
@@ -83,6 +87,7 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
     epochs,
     producers,
     snapshots,
+    lostOffsets,
     logStartOffset,
     logEndOffset,
     recoveryPoint,

@@ -2,7 +2,7 @@
  * Finds intact batches next to corruption, for another replica's repair. An ordinary read cannot reach them, because it
  * walks from an index entry and stops at a corrupt header.
  */
-import type { MissingBatches, ReplicaBatches } from '../../partition-log.ts'
+import type { OffsetRange, ReplicaBatches } from '../../partition-log.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
 import { surveyAtOnce } from '../corruption/segment-survey.ts'
 import type { LogState } from '../log-state.ts'
@@ -14,7 +14,7 @@ const RESPONSE_BYTES = 1024 * 1024
 /** Throws file system errors. */
 export function intactBatches(
   { segments, ports, logEndOffset }: LogState,
-  { firstOffset, endOffset }: Pick<MissingBatches, 'firstOffset' | 'endOffset'>,
+  { firstOffset, endOffset }: OffsetRange,
 ): ReplicaBatches {
   const index = segments.indexFor(firstOffset)
   const segment = segments.all[index]!

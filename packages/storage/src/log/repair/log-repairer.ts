@@ -1,7 +1,7 @@
 /** Clears the corruption of a log in place, and tells the operator which offsets are lost. */
 import { isDiskError } from '@kavka/kernel'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
-import type { LogRepair, MissingBatches, ReplicaBatches } from '../../partition-log.ts'
+import type { LogRepair, OffsetRange, ReplicaBatches } from '../../partition-log.ts'
 import type { LogAppender } from '../append/log-appender.ts'
 import { rollSegment } from '../append/segment-roll.ts'
 import type { LogState } from '../log-state.ts'
@@ -9,7 +9,7 @@ import { completeAbortedAfterRepair } from '../recovery/aborted-rebuild.ts'
 import type { Segment } from '../segment/segment.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
 import { intactBatches } from './intact-batches.ts'
-import { emptyBatch } from './replacement-batches.ts'
+import { lossBatch } from './replacement-batches.ts'
 import { SegmentRepair } from './segment-repair.ts'
 import type { BatchSource } from './segment-repair.ts'
 
@@ -26,6 +26,10 @@ export class LogRepairer implements LogRepair {
 
   get lostOffsetCount(): number {
     return this.#lostOffsetCount
+  }
+
+  get lostRanges(): readonly OffsetRange[] {
+    return this.#log.lostOffsets.ranges
   }
 
   async replaceCorruptBatches(source: BatchSource): Promise<'repaired' | 'postponed'> {
@@ -58,7 +62,7 @@ export class LogRepairer implements LogRepair {
     }
   }
 
-  intactBatches(missing: Pick<MissingBatches, 'firstOffset' | 'endOffset'>): ReplicaBatches {
+  intactBatches(missing: OffsetRange): ReplicaBatches {
     const log = this.#log
     const isReadable = log.unavailable() === null && log.writer.write()
     return (isReadable ? log.guarded(() => intactBatches(log, missing)) : null) ?? { kind: 'unknown' }
@@ -70,7 +74,7 @@ export class LogRepairer implements LogRepair {
     const endOffset = integrity.missingEndOffset
     if (endOffset === null) return
     this.forgetMissingTail()
-    const batch = emptyBatch({ firstOffset, endOffset, leaderEpoch }, log.ports.scheduler.wallMs())
+    const batch = lossBatch({ firstOffset, endOffset, leaderEpoch }, log.ports.scheduler.wallMs())
     if (this.#appender.asFollower(batch, leaderEpoch).kind !== 'appended') return
     integrity.clearRemovedCorruption()
     this.#reportLoss(firstOffset, endOffset, 'the log ended before them at startup')

@@ -8,20 +8,19 @@ import {
   verifyBatchCrc,
   writeBatchHeader,
 } from '@kavka/protocol'
+import type { OffsetRange } from '../../partition-log.ts'
 import { LENGTH_AT, MAGIC, MAGIC_AT } from '../corruption/segment-survey.ts'
 import { singleByteError } from '../corruption/single-byte-error.ts'
 
 /** Covers a transaction marker. For this size, a wrong correction matches the checksum once in 100,000 cases. */
 const CORRECTED_BYTES_MAX = 128
 
-export interface OffsetSpan {
-  readonly firstOffset: number
-  readonly endOffset: number
+export interface OffsetSpan extends OffsetRange {
   readonly leaderEpoch: number
 }
 
-/** A batch without records, as compaction leaves them. Consumers and followers advance past its offsets. */
-export function emptyBatch({ firstOffset, endOffset, leaderEpoch }: OffsetSpan, nowMs: number): Buffer {
+/** A batch without records in place of lost ones. Consumers and followers advance past its offsets. */
+export function lossBatch({ firstOffset, endOffset, leaderEpoch }: OffsetSpan, nowMs: number): Buffer {
   const batch = Buffer.alloc(BATCH_HEADER_BYTES)
   writeBatchHeader(batch, 0, {
     baseOffset: firstOffset,

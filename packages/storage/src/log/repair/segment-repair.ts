@@ -4,7 +4,7 @@
  * the output of a compaction, so a crash leaves either the old or the new one.
  */
 import type { File } from '@kavka/kernel'
-import { batchesIn, batchFault, verifyBatchCrc } from '@kavka/protocol'
+import { batchesIn, batchFault, isLossBatch, verifyBatchCrc } from '@kavka/protocol'
 import type { MissingBatches, ReplicaBatches } from '../../partition-log.ts'
 import { BatchView } from '../batches/batch-view.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
@@ -14,7 +14,7 @@ import { eraseMarkedInBackground } from '../deletion/deletion-gate.ts'
 import type { LogState } from '../log-state.ts'
 import { abortedIn, distrustAborted } from '../recovery/aborted-rebuild.ts'
 import type { Segment } from '../segment/segment.ts'
-import { correctedBatch, emptyBatch } from './replacement-batches.ts'
+import { correctedBatch, lossBatch } from './replacement-batches.ts'
 import { expectedEndOf } from '../corruption/expected-end.ts'
 import { bytesAt, surveySegment } from '../corruption/segment-survey.ts'
 import type { CorruptRange } from '../corruption/segment-survey.ts'
@@ -133,6 +133,7 @@ export class SegmentRepair {
       await output.finish(ports.fs.modifiedMs(logPath))
       this.#check()
       this.#setAside(lost)
+      for (const { firstOffset, endOffset } of lost) log.lostOffsets.add(firstOffset, endOffset)
     } catch (error) {
       if (log.unavailable() === null) output.abandon()
       throw error
@@ -175,7 +176,7 @@ export class SegmentRepair {
         if (receivedBytes > 0 && receivedBytes === range.end - range.start && this.#isCompacted) break
         const { endOffset } = replacement
         const span = { firstOffset, endOffset, leaderEpoch: this.#log.epochs.epochAt(firstOffset) }
-        output.add(emptyBatch(span, this.#log.ports.scheduler.wallMs()))
+        output.add(lossBatch(span, this.#log.ports.scheduler.wallMs()))
         lost.push({ range, firstOffset, endOffset })
         firstOffset = endOffset
         continue
@@ -184,7 +185,10 @@ export class SegmentRepair {
       const sizeBytes = batches.reduce((sum, batch) => sum + batch.sizeBytes, 0)
       // The records of several missing segments may not fit. An intact replica then becomes the leader instead.
       if (output.sizeBytes + sizeBytes > FILLED_BYTES_MAX) throw new Postponed()
-      for (const batch of batches) output.add(batch.bytes)
+      for (const { bytes, baseOffset, lastOffset } of batches) {
+        if (isLossBatch(bytes, 0)) this.#log.lostOffsets.add(baseOffset, lastOffset + 1)
+        output.add(bytes)
+      }
       // The transaction index of a missing segment is missing too.
       if (batches.some((batch) => batch.isControl)) distrustAborted(this.segment)
       receivedBytes += sizeBytes

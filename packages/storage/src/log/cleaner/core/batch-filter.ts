@@ -4,7 +4,7 @@
  * horizon removes the tombstone. A marker is kept while its transaction has records, and is then treated like a
  * tombstone. If a batch holds a producer's last sequence number, at least the batch header is kept.
  */
-import { batchDeleteHorizonMs, openRecords } from '@kavka/protocol'
+import { batchDeleteHorizonMs, isLossBatch, openRecords } from '@kavka/protocol'
 import type { RecordCursor } from '@kavka/protocol'
 import type { BatchView } from '../../batches/batch-view.ts'
 import type { AbortedTransactionEntry } from '../../index/transaction-index.ts'
@@ -171,6 +171,8 @@ export class BatchFilter {
   }
 
   #withoutRecords(batch: BatchView): FilteredBatch {
+    // A new replica learns of a loss only from its batch.
+    if (isLossBatch(batch.buffer, batch.position)) return UNCHANGED
     if (!this.#isRemembered(batch)) return GONE
     return batch.recordCount === 0 ? UNCHANGED : { kind: 'rewritten', bytes: emptiedBatch(batch) }
   }

@@ -1,0 +1,68 @@
+/**
+ * Owns the offsets whose records one log has lost, and their file. It is an index of the log's loss batches, which a
+ * cluster link needs without a scan. A log that never had a loss has no file.
+ */
+import { replaceFileDurably } from '@kavka/kernel'
+import type { FileSystem, Logger } from '@kavka/kernel'
+import { formatOffsetRanges, parseOffsetRanges } from '../../files/checkpoint-text.ts'
+import type { OffsetRange } from '../../partition-log.ts'
+
+export const LOST_OFFSETS_FILE = 'lost-offsets-checkpoint'
+
+/** Changes are durable when a method returns. The methods throw file system errors. */
+export class LostOffsets {
+  readonly #fs: FileSystem
+  #directory: string
+  #ranges: readonly OffsetRange[] = []
+
+  /** `names` are the files in the directory. */
+  constructor(directory: string, names: readonly string[], ports: { fs: FileSystem; logger: Logger }) {
+    this.#fs = ports.fs
+    this.#directory = directory
+    if (!names.includes(LOST_OFFSETS_FILE)) return
+    const path = this.#path
+    const parsed = parseOffsetRanges(ports.fs.readFile(path).toString())
+    if (parsed.ok) this.#ranges = parsed.value
+    else ports.logger.error({ path }, `Ignoring the list of lost offsets in ${path}: ${parsed.error}`)
+  }
+
+  /** Ascending, and neither overlapping nor adjacent. */
+  get ranges(): readonly OffsetRange[] {
+    return this.#ranges
+  }
+
+  /** Call it before the loss batch is written, so that a crash cannot hide the loss. */
+  add(firstOffset: number, endOffset: number): void {
+    const before = this.#ranges.filter((range) => range.endOffset < firstOffset)
+    const after = this.#ranges.filter((range) => range.firstOffset > endOffset)
+    const touched = this.#ranges.slice(before.length, this.#ranges.length - after.length)
+    const merged = {
+      firstOffset: Math.min(firstOffset, touched[0]?.firstOffset ?? Infinity),
+      endOffset: Math.max(endOffset, touched.at(-1)?.endOffset ?? 0),
+    }
+    this.#store([...before, merged, ...after])
+  }
+
+  /** The offsets from `offset` on will get other batches. */
+  dropFrom(offset: number): void {
+    if ((this.#ranges.at(-1)?.endOffset ?? 0) <= offset) return
+    this.#store(
+      this.#ranges
+        .filter(({ firstOffset }) => firstOffset < offset)
+        .map(({ firstOffset, endOffset }) => ({ firstOffset, endOffset: Math.min(endOffset, offset) })),
+    )
+  }
+
+  relocate(directory: string): void {
+    this.#directory = directory
+  }
+
+  get #path(): string {
+    return `${this.#directory}/${LOST_OFFSETS_FILE}`
+  }
+
+  #store(ranges: readonly OffsetRange[]): void {
+    replaceFileDurably(this.#fs, this.#path, formatOffsetRanges(ranges))
+    this.#ranges = ranges
+  }
+}

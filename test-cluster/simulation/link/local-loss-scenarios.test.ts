@@ -1,0 +1,85 @@
+/** A cluster loses records to corruption that the source of its link may still have. */
+import { alterReassignments } from '@kavka/client'
+import type { NodeId } from '@kavka/protocol'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+const LOSS = 'lost offsets 0 to 0 to corruption'
+
+test.each(['recopy', 'retry'] as const)('the partition stops once (choice: %s)', (choice) =>
+  withLinkedOrders(6, async (source, target) => {
+    await target.link('pause')
+    await target.loseFirstRecord('orders')
+    await target.restart('kill')
+    await target.link('resume')
+    expect(await target.untilStopped('orders')).toMatchObject({ reason: 'unreadable' })
+    expect((await target.link('promote')).obstacles.join()).toContain(LOSS)
+    await target.link('resolve', { choice })
+    await target.restart('power')
+    await target.untilCopied(source, 'orders')
+    expect((await target.link('promote')).obstacles).toEqual([])
+    expect(await target.consume('orders')).toHaveLength(choice === 'recopy' ? 6 : 5)
+  }),
+)
+
+async function replaceReplicas(cluster: LinkedCluster): Promise<void> {
+  await alterReassignments(cluster.kafka, [{ topic: 'orders', partition: 0, replicas: [3] }])
+  await cluster.until(() => cluster.leaderOf('orders') === 3)
+}
+
+test.each<[string, (cluster: LinkedCluster) => Promise<void>]>([
+  ['a power failure', (cluster) => cluster.restart('power')],
+  ['a reassignment', replaceReplicas],
+  [
+    'a compaction and a reassignment',
+    async (cluster) => {
+      await cluster.configure('orders', { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' })
+      await cluster.until(async () => !(await cluster.consume('orders')).includes(1))
+      await cluster.configure('orders', { 'cleanup.policy': 'delete' })
+      await replaceReplicas(cluster)
+    },
+  ],
+])('a reversal stops for an earlier loss after %s', (_, event) =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (original, standby) => {
+    await original.fill('orders', 6, {}, [1, 2])
+    await standby.follow(original, 'orders')
+    await standby.link('failover')
+    await original.loseFirstRecord('orders')
+    await event(original)
+    await original.link('reverse', { from: standby })
+    expect((await original.link('promote')).obstacles.join()).toContain(LOSS)
+    await original.link('resolve', { choice: 'recopy' })
+    await original.untilEqual(standby, 'orders')
+  }),
+)
+
+test('a reversal copies a lost end of the log again without a stop', () =>
+  withLinkedOrders(2, async (original, standby) => {
+    await standby.link('failover')
+    await original.hosts.stop(1 as NodeId, 'clean')
+    original.cluster.machine(1 as NodeId).disk.writeFile(`/data/orders-0/${'0'.repeat(20)}.log`, '')
+    await original.heal()
+    expect(await original.consume('orders')).toEqual([])
+    await original.link('reverse', { from: standby })
+    await original.untilEqual(standby, 'orders')
+    expect((await original.link('promote')).obstacles).toEqual([])
+  }))
+
+test('a loss below the log start offset causes no stop', () =>
+  withLinkedOrders(3, async (original, standby) => {
+    await standby.link('failover')
+    await original.loseFirstRecord('orders')
+    for (const cluster of [original, standby]) await cluster.trim('orders', 1)
+    await original.link('reverse', { from: standby })
+    expect((await original.link('promote')).obstacles).toEqual([])
+  }))
+
+test('a loss in the source before the copy causes no stop', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 3)
+    await source.loseFirstRecord('orders')
+    await target.follow(source, 'orders')
+    await target.sleep(SYNC_MS)
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal', records: 2 }])
+    expect((await target.link('promote')).obstacles).toEqual([])
+  }))
