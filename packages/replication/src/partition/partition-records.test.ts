@@ -21,15 +21,18 @@ test.each([
   },
 )
 
-test('a read of a restored compacted log skips segments without records, except the last one', async () => {
+test.each([
+  ['restored compacted', { endOffset: 5, nextOffset: 1_000 }, { cleaner: { isCompacted: true } }],
+  ['repaired', null, { cleaner: {}, repair: { lostRanges: [{ firstOffset: 0, endOffset: 3 }] } }],
+])('a read of a %s log skips segments without records, except the last one', async (_, backupOrigin, state) => {
   const read = ({ startOffset }: LogReadRequest) => {
     const batch = buildBatch(startOffset === 3 ? [{ timestamp: 0, key: null, value: null }] : [], {
       lastOffsetDelta: 0,
     })
     return { kind: 'read', records: [batch], sizeBytes: batch.length, nextOffset: startOffset + 1 }
   }
-  const log = { config: {}, logStartOffset: 0, cleaner: { isCompacted: true }, read }
-  const view = { backupOrigin: { endOffset: 5, nextOffset: 1_000 }, log } as unknown as PartitionView
+  const log = { config: {}, logStartOffset: 0, ...state, read }
+  const view = { backupOrigin, log } as unknown as PartitionView
   const upTo = (endOffsetMax: number) =>
     new PartitionRecords(view, undefined).read({ startOffset: 0, endOffsetMax } as LogReadRequest)
   expect([await upTo(2), await upTo(9)]).toMatchObject([{ nextOffset: 2 }, { nextOffset: 4 }])
