@@ -110,7 +110,7 @@ export class LeaderAnswerChecks {
     if (answer.errorCode !== ErrorCode.NONE) return
     const [first, second] = [firstFrom(before, timestamp), firstFrom(after, timestamp)]
     const isVisible = first !== null && first < visibleEnd
-    const isRight = answer.offset === second || (isVisible ? answer.offset === first : answer.offset === -1)
+    const isRight = answer.offset === (second ?? -1) || answer.offset === (isVisible ? first : -1)
     const { node, partition } = before
     this.#world.judge('S4 TimestampFound', isRight, {
       node,
