@@ -25,7 +25,7 @@ function dependenciesOn(store: MemoryStateStore): LoadDependencies {
     store,
     scheduler,
     losses: { deleted: () => {}, writeFailed: () => {} },
-    config: () => ({ deliveryCountMax: 5 }),
+    config: () => ({ deliveryCountMax: 5, recordLocksMax: 10 }),
   } as never
 }
 
@@ -92,4 +92,15 @@ test('an initial offset that failed to be stored does not affect a later load', 
   await load('earliest')
   await scheduler.advance(5_000)
   expect(await store.read(KEY, 1)).toMatchObject({ startOffset: 0 })
+})
+
+test('a start offset that follows the log start offset is stored without a delivery', async () => {
+  const store = new MemoryStateStore()
+  const scheduler = new VirtualScheduler()
+  await store.write(KEY, settled)
+  const loaded = await loadSharePartition(KEY, leader(2, 20), { ...dependenciesOn(store), scheduler })
+  await scheduler.advance(1)
+  expect('core' in loaded && loaded.nextOffset(20)).toBe(20)
+  await scheduler.advance(1)
+  expect(await store.read(KEY, 2)).toMatchObject({ startOffset: 20 })
 })

@@ -126,6 +126,8 @@ export class SharePartition {
 
   /** Returns the offset for the next fetch, or null while the in-flight limit is reached. */
   nextOffset(logStartOffset: number): number | null {
+    // Without further records, no other change would store the new start offset, and the group would show a lag.
+    if (logStartOffset > this.#core.startOffset) this.#requestStore()
     this.#dependencies.losses.deleted(this.key, this.#core.advanceStart(logStartOffset), logStartOffset)
     return this.#core.nextOffset(this.#dependencies.config())
   }
