@@ -64,7 +64,7 @@ export const linkMutants: readonly Mutant[] = [
     seed: 10_000_000_285,
     takes: 'reverse',
     file: 'packages/storage/src/log/recovery/log-truncation.ts',
-    find: 'dropsCommitted ? log.compaction.knownReplacedEndOffset : log.replacedEndOffset',
+    find: 'dropsCommitted ? this.#replacedByCommitted(reason) : log.replacedEndOffset',
     replace: 'log.replacedEndOffset',
   },
   {

@@ -30,7 +30,7 @@ export class LogTruncation {
     if (dropsCommitted && endOffset < log.logEndOffset)
       log.guarded(() => log.compaction.boundInheritedEnd(log.logEndOffset))
     // Only committed records replace others, and the inherited end can be above them.
-    const replacedEndOffset = dropsCommitted ? log.compaction.knownReplacedEndOffset : log.replacedEndOffset
+    const replacedEndOffset = dropsCommitted ? this.#replacedByCommitted(reason) : log.replacedEndOffset
     if (endOffset < log.logEndOffset) log.guarded(() => this.#truncate(endOffset, reason, replacedEndOffset))
     // A crash has interrupted an earlier attempt to empty the log.
     else if (reason === 'link-rewind' && log.logEndOffset < replacedEndOffset)
@@ -117,6 +117,14 @@ export class LogTruncation {
     log.producers.onHighWatermark(log.highWatermark as Offset)
   }
 
+  /** A directory that was moved by hand has no checkpoints. A link can copy its log again, so it assumes the worst. */
+  #replacedByCommitted(reason: TruncationReason): number {
+    const { compaction, config, segments } = this.#log
+    const isUnknown = reason === 'link-rewind' && compaction.cleanedEndOffset === null
+    const mayBeCompacted = isUnknown && config.cleanupPolicy.includes('compact') && segments.count > 1
+    return Math.max(compaction.knownReplacedEndOffset, mayBeCompacted ? segments.active.baseOffset : 0)
+  }
+
   #truncate(endOffset: number, reason: TruncationReason, replacedEndOffset: number): void {
     const log = this.#log
     if (!log.writer.write()) return
@@ -169,21 +177,20 @@ export class LogTruncation {
     let index = segments.indexFor(endOffset)
     if (index > 0 && segments.all[index]!.baseOffset === endOffset) index--
     const segment = segments.all[index]!
-    const cut = { segment, position: segment.sizeBytes, endOffset }
-    const start = segment.indexes.offsets.positionFor(endOffset - 1)
+    const { position: start, offsetMin, lastOffsetMax } = segment.indexes.offsets.placeFor(endOffset - 1)
     const file = this.#log.ports.files.file(segment.logPath)
-    let nextOffset = segment.baseOffset
-    const end = walkBatches(file, { start, end: segment.sizeBytes }, (batch, position) => {
-      if (batch.lastOffset < endOffset) {
-        nextOffset = batch.lastOffset + 1
-        return null
-      }
-      cut.position = position
-      return 'stop'
+    let nextOffset = offsetMin
+    const end = walkBatches(file, { start, end: segment.sizeBytes }, ({ baseOffset, lastOffset }, position) => {
+      if (baseOffset < nextOffset || lastOffset < baseOffset || (position === start && lastOffset > lastOffsetMax))
+        return { bad: `offsets ${baseOffset} to ${lastOffset} are out of order` }
+      if (lastOffset >= endOffset) return 'stop'
+      nextOffset = lastOffset + 1
+      return null
     })
-    // End after the last remaining batch, as recovery would, even if compaction left a gap.
-    cut.endOffset = Math.min(endOffset, nextOffset)
-    if (end.kind === 'end') return cut
+    // End after the last remaining batch, as recovery would, even if compaction left a gap. A corrupt batch that starts
+    // at the cut is removed like any other.
+    if (end.kind === 'end' || nextOffset >= endOffset)
+      return { segment, position: end.position, endOffset: Math.min(endOffset, nextOffset) }
     this.#log.integrity.markCorrupt(segment, end.position, nextOffset, end.message)
     return null
   }
