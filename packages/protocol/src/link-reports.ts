@@ -43,6 +43,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly openTransactions: number
   /** The error that is being retried. */
   readonly problem: string | null
+  /** Present while the leader's log waits for a repair. */
+  readonly corruption?: string
 }
 
 export interface LinkPartitionStatus {

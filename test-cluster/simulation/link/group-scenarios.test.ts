@@ -1,5 +1,5 @@
 /** Scripted scenarios of unusual commits, and of groups that the source hides. */
-import { commitOffsets, createAcls, deleteAcls, deleteGroupOffsets, deleteTopics } from '@kavka/client'
+import { commitOffsets, createAcls, deleteAcls, deleteGroup, deleteGroupOffsets, deleteTopics } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { AUTHORIZER } from './link-load.ts'
@@ -204,3 +204,17 @@ test('a group with members here is reported if it misses a reset or a deletion, 
       expect.stringContaining('so they keep their offsets: deleted'),
     ])
   }))
+
+test.each(['promote', 'failover'] as const)('%s names the groups whose offsets the link has deleted', (action) =>
+  withLinkedOrders(3, async (source, target) => {
+    for (const group of ['gone', 'back', 'kept']) await source.commit(group, 'orders', 2)
+    await target.sleep(SYNC_MS)
+    for (const group of ['gone', 'back']) await deleteGroup(source.kafka, group)
+    await target.sleep(SYNC_MS)
+    await source.commit('back', 'orders', 1)
+    await target.sleep(SYNC_MS)
+    if (action === 'failover') target.disconnect(source)
+    await target.restart('kill')
+    expect((await target.link(action)).warnings.join()).toContain('auto.offset.reset here too: gone.')
+  }),
+)

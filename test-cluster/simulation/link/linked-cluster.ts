@@ -190,7 +190,12 @@ export class LinkedCluster extends BackedUpCluster {
   /** Corrupts the first record on all replicas, and waits for the repair. The restart empties the caches. */
   async loseFirstRecord(topic: string): Promise<void> {
     await this.restart('clean')
-    for (const id of this.cluster.nodeIds) {
+    await this.corruptFirstRecord(topic, this.cluster.nodeIds)
+  }
+
+  /** The leader finds the corruption unless the record is cached. */
+  async corruptFirstRecord(topic: string, nodeIds: readonly NodeId[]): Promise<void> {
+    for (const id of nodeIds) {
       const { disk } = this.cluster.machine(id)
       const first = [...filesIn(disk)].find((path) => path.endsWith(`/${topic}-0/${'0'.repeat(20)}.log`))
       if (first !== undefined) disk.corrupt(first, 500, Buffer.of(1))

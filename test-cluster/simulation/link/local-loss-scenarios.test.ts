@@ -83,3 +83,33 @@ test('a loss in the source before the copy causes no stop', () =>
     expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal', records: 2 }])
     expect((await target.link('promote')).obstacles).toEqual([])
   }))
+
+test('a promotion waits for a repair', () =>
+  withTwoClusters({ target: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 6)
+    await target.follow(source, 'orders', { replicationFactor: 3 })
+    await target.restart('clean')
+    for (const id of [2, 3]) await target.hosts.stop(id as NodeId, 'clean')
+    await target.corruptFirstRecord('orders', [1 as NodeId])
+    expect((await target.link('promote', { timeoutMs: 3_000 })).obstacles.join()).toContain('needs a repair')
+    await target.heal()
+    expect((await target.link('promote')).obstacles).toEqual([])
+    expect(await target.consume('orders')).toHaveLength(6)
+  }))
+
+test('a reversal restores replaced keys in a log that has lost its compaction checkpoints', () =>
+  withTwoClusters({}, async (original, standby) => {
+    await original.createTopic('orders', { 'cleanup.policy': 'compact' })
+    for (const key of ['replaced', 'kept']) await original.produce('orders', 1, { key })
+    await standby.follow(original, 'orders')
+    await standby.link('failover')
+    await original.produce('orders', 9, { key: 'replaced' })
+    await original.until(async () => !(await original.consume('orders')).includes(0))
+    await original.hosts.stop(1 as NodeId, 'clean')
+    const { disk } = original.cluster.machine(1 as NodeId)
+    for (const name of ['cleaner', 'replaced']) disk.removeFile(`/data/${name}-offset-checkpoint`)
+    await original.heal()
+    await original.link('reverse', { from: standby })
+    await original.untilEqual(standby, 'orders')
+    expect(await original.consume('orders')).toEqual([0, 1])
+  }))

@@ -12,11 +12,12 @@ import type { Source } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { DeletionHistory } from '../sync/deletion-history.ts'
 import type { LinkRunner } from '../sync/link-runner.ts'
 import { accessWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
-import { failoverWarnings, groupDifferences, promotionWarnings } from './group-warnings.ts'
+import { deletionWarnings, failoverWarnings, groupDifferences, promotionWarnings } from './group-warnings.ts'
 import { offsetsBeforeFailover, rewindGroupsAhead } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
@@ -49,7 +50,11 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
       ? await uncopied(command, link, source)
       : await obstaclesToPromotion(command, runner, source, linked)
   if (obstacles.length > 0) return refused(obstacles)
-  const warnings = [...promotionWarnings(runner.groups.groups, linked), ...groupDifferences(runner.report, linked)]
+  const warnings = [
+    ...promotionWarnings(runner.groups.groups, linked),
+    ...groupDifferences(runner.report, linked),
+    ...deletionWarnings(new DeletionHistory(command.ports, link), linked),
+  ]
   const [partitions, ...leftovers] = await Promise.all([
     release(command, link, topics, 'promoted'),
     leftoverOffsets(command, link, source.client, linked),
@@ -78,6 +83,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       : []),
     ...groupDifferences(runner.report, topics),
     ...failoverWarnings(runner.groups.groups, topics),
+    ...deletionWarnings(new DeletionHistory(ports, link), topics),
     ...stopsOf(command, topics),
     ...problems.filter(isRelevant).map(textOf),
   ]
@@ -189,6 +195,8 @@ function incomplete(progress: ClusterProgress, { partitions, endOffsets }: Sourc
     const copied = progress.of(partition)
     if (copied === null) return `${subject} has no leader that responds. Run \`kavka cluster health\``
     if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
+    if (copied.corruption !== undefined)
+      return `${subject} needs a repair, which can lose records. ${copied.corruption}. Run \`kavka cluster health\``
     if (copied.endOffset !== endOffsets[index])
       return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source`
     if (copied.openTransactions > 0)

@@ -5,6 +5,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { LinkSync } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
 import { HIDDEN_GROUPS } from '../source/permissions.ts'
+import type { DeletionHistory } from '../sync/deletion-history.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
 import type { SyncedGroup } from '../sync/group-status.ts'
 
@@ -32,6 +33,15 @@ export function failoverWarnings(groups: readonly SyncedGroup[], topics: readonl
     ? []
     : [
         `The last offsets of these groups were not completely copied, so their copies can be lower or higher. Check them before you start the groups: ${listed(affected.map(({ groupId }) => groupId))}`,
+      ]
+}
+
+export function deletionWarnings(history: DeletionHistory, topics: readonly LinkedTopic[]): string[] {
+  const groups = history.groupsOf(new Set(topics.map(({ name }) => name)))
+  return groups.length === 0
+    ? []
+    : [
+        `The source has deleted, expired or lost the offsets of these groups, so they can apply auto.offset.reset here too: ${groups.join(', ')}. The log event link-offsets-deleted has the old offsets, which \`kavka group seek\` can set again`,
       ]
 }
 

@@ -235,6 +235,7 @@ export class LedPartition {
       catchUpPerSecond: route === null || lagRecords === 0 ? 0 : lag.catchUpPerSecond,
       openTransactions: this.hasOpenTransaction ? openTransactionsOf(log).length : 0,
       problem: this.problem,
+      ...(log.corruption === null ? {} : { corruption: log.corruption.message }),
     }
   }
 }

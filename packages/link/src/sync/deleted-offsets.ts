@@ -7,6 +7,7 @@ import type { LinkProblem } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { byPartition, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 import { isRecreated } from '../source/topic-identity.ts'
+import { DeletionHistory } from './deletion-history.ts'
 import { recordOf } from './group-round.ts'
 import type { ConfirmedRound, GroupRound } from './group-round.ts'
 import { groupProblems } from './group-status.ts'
@@ -42,6 +43,7 @@ async function applyDeletion(round: ConfirmedRound, group: Deletion): Promise<vo
     recordOf(round, one) !== undefined && progress.isConfirmedSince(one, readMs)
   const absent = await confirmedDeletions(source.client, group, group.offsets.filter(isFollowed), topics)
   if (absent.length === 0) return
+  await new DeletionHistory(ports, link).note({ ...group, offsets: absent })
   // The group can have run here since the round began, and a failover can have come.
   const local = await LocalOffsets.read(ports, group)
   if (local === null || !(await unused.check(group))) return
@@ -54,8 +56,8 @@ async function applyDeletion(round: ConfirmedRound, group: Deletion): Promise<vo
   if (deleted.length === 0) return
   const offsets = Object.fromEntries(deleted.map((one) => [topicPartitionName(one), one.offset]))
   ports.logger.info(
-    { link: link.name, group: group.groupId, offsets },
-    `Cluster link ${link.name} deleted offsets of group ${group.groupId}, because its source has deleted them`,
+    { event: 'link-offsets-deleted', link: link.name, group: group.groupId, offsets },
+    `Cluster link ${link.name} deleted offsets of group ${group.groupId}, because its source no longer has them`,
   )
   await unused.release(group, deleted)
 }

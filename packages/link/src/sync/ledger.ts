@@ -15,6 +15,7 @@ type EntryKind =
   | 'group-topic'
   | 'group-setting'
   | 'former-offset'
+  | 'deleted-offsets'
   | 'uncopied-topic'
   | 'replaced-topic'
   | 'failed-subject'

@@ -11,6 +11,7 @@ import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import { ConfirmedOffsets } from './confirmed-offsets.ts'
 import { copyGroup } from './copy-group.ts'
 import { applyDeletions, findDeletions } from './deleted-offsets.ts'
+import { DeletionHistory } from './deletion-history.ts'
 import { FormerOffsets } from './former-offsets.ts'
 import { recordOf } from './group-round.ts'
 import type { ConfirmedRound } from './group-round.ts'
@@ -73,6 +74,7 @@ export class GroupSync {
       if (isShareGroup(group)) await settings.copyListed(group.groupId, copied.isMoved)
     })
     problems.push(...(await applyDeletions(round, deleted)))
+    await new DeletionHistory(ports, link).prune(groups)
     const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
     if (link.groupPattern !== '')
       problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(localGroups.get(id)))))

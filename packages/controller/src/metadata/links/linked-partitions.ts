@@ -113,7 +113,7 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
     rewindOffset: offset,
     isRewinding: true,
     acceptedOffset: -1,
-    reportedLosses: record.reportedLosses.filter(({ firstOffset }) => firstOffset < offset),
+    reportedLosses: record.reportedLosses.filter(({ endOffset }) => endOffset <= offset),
     // The source's new records can be older than the rewound ones.
     tombstonesOffset: Number.MAX_SAFE_INTEGER,
     startOffset: Math.min(record.startOffset, offset),
