@@ -1,5 +1,13 @@
 /** Scripted scenarios of unusual commits, and of groups that the source hides. */
-import { commitOffsets, createAcls, deleteAcls, deleteGroup, deleteGroupOffsets, deleteTopics } from '@kavka/client'
+import {
+  commitOffsets,
+  createAcls,
+  createPartitions,
+  deleteAcls,
+  deleteGroup,
+  deleteGroupOffsets,
+  deleteTopics,
+} from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { AUTHORIZER } from './link-load.ts'
@@ -218,3 +226,15 @@ test.each(['promote', 'failover'] as const)('%s names the groups whose offsets t
     expect((await target.link(action)).warnings.join()).toContain('auto.offset.reset here too: gone.')
   }),
 )
+
+test('a cutover names a group that has lost the offset of only one partition', () =>
+  withLinkedOrders(3, async (source, target) => {
+    await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])
+    const offsets = [2, 0].map((offset, partition) => ({ topic: 'orders', partition, offset }))
+    await target.sleep(SYNC_MS)
+    await commitOffsets(source.kafka, 'shop', offsets)
+    await target.sleep(SYNC_MS)
+    await deleteGroupOffsets(source.kafka, 'shop', offsets.slice(0, 1))
+    await target.sleep(2 * SYNC_MS)
+    expect((await target.link('promote')).warnings.join()).toContain('auto.offset.reset here too: shop.')
+  }))

@@ -1,5 +1,6 @@
 /** Remembers the offsets that a link has deleted, because it cannot tell a deletion in the source from a loss. */
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
+import { chunksOf } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { Ledger } from './ledger.ts'
 
@@ -11,12 +12,15 @@ interface GroupOffsets {
 interface Entry {
   readonly groupId: string
   readonly topic: string
+  /** Older entries have none. */
+  readonly partitions?: readonly number[]
   readonly timeMs: number
 }
 
 /** By default, the offsets of a group that has not run for this long expire anyway. */
 const KEPT_MS = 7 * 24 * 3_600_000
 const ENTRIES_MAX = 1_000
+const PARTITIONS_PER_ENTRY = 500
 
 export class DeletionHistory {
   readonly #ports: LinkPorts
@@ -35,18 +39,27 @@ export class DeletionHistory {
   /** Call it before the deletion. */
   note({ groupId, offsets }: GroupOffsets): Promise<void> {
     const timeMs = Math.floor(this.#ports.calendar.wallMs())
-    const topics = new Set(offsets.map(({ topic }) => topic))
-    return this.#ledger.add(Array.from(topics, (topic) => ({ groupId, topic, timeMs })))
+    const entries = [...new Set(offsets.map(({ topic }) => topic))].flatMap((topic) =>
+      Array.from(chunksOf(partitionsIn(offsets, topic), PARTITIONS_PER_ENTRY), (partitions) => ({
+        groupId,
+        topic,
+        partitions,
+        timeMs,
+      })),
+    )
+    return this.#ledger.add(entries)
   }
 
-  /** Drops old and repeated entries, and those of groups that have offsets in the source again. */
+  /** Drops old and repeated entries, and those whose partitions all have offsets in the source again. */
   prune(sourceGroups: readonly GroupOffsets[]): Promise<void> {
     const oldestMs = this.#ports.calendar.wallMs() - KEPT_MS
     const current = new Map(sourceGroups.map(({ groupId, offsets }) => [groupId, offsets]))
     const kept = new Map<string, Entry>()
     for (const entry of this.#latestFirst) {
-      const key = `${entry.topic} ${entry.groupId}`
-      const hasOffsets = current.get(entry.groupId)?.some(({ topic }) => topic === entry.topic) === true
+      const { groupId, topic, partitions = [0] } = entry
+      const key = `${topic} ${partitions.join()} ${groupId}`
+      const committed = new Set(partitionsIn(current.get(groupId) ?? [], topic))
+      const hasOffsets = partitions.every((partition) => committed.has(partition))
       if (!hasOffsets && entry.timeMs >= oldestMs && !kept.has(key) && kept.size < ENTRIES_MAX) kept.set(key, entry)
     }
     return this.#ledger.set([...kept.values()])
@@ -55,4 +68,8 @@ export class DeletionHistory {
   get #latestFirst(): Entry[] {
     return this.#ledger.entries.toSorted((one, other) => other.timeMs - one.timeMs)
   }
+}
+
+function partitionsIn(offsets: readonly TopicPartition[], topic: string): number[] {
+  return offsets.filter((one) => one.topic === topic).map(({ partition }) => partition)
 }
