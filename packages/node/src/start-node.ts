@@ -333,7 +333,7 @@ function createEndpoints(
   stops.add(async () => void (await Promise.all(listeners.map((listener) => listener.close(CONNECTION_GRACE_MS)))))
   stops.add(() => clients.stop())
   followMetadata(loader, broker, { dynamicConfig, listeners: nodeListeners, nodeSecurity, topicMeters })
-  deps.assembled?.({ metadata, broker, tables, listeners, nodeSecurity, failed })
+  deps.assembled?.({ metadata, broker, tables, listeners, nodeSecurity, schemaRegistry: deps.schemaRegistry, failed })
 
   return { ...nodeListeners, http, logins, memberships, reporter, peerServices }
 }

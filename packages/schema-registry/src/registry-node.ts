@@ -20,8 +20,6 @@ export interface SchemasTopic {
   readonly partitionCount: number
   /** Set while a cluster link copies the topic. */
   readonly readOnlyReason?: string | null
-  /** Changes when a cluster link may have replaced committed records. */
-  readonly rewindEpoch?: number | undefined
   /** A cluster link has copied the records below this offset. It is -1 until the cutover. */
   readonly cutOffset?: number | undefined
   /** `cleanup.policy` is `compact` and nothing else. */
@@ -36,7 +34,16 @@ export interface SchemasTopic {
   readonly isReassigning: boolean
 }
 
+/** Two logs that have the same leader epoch at an offset have the same history up to it. */
+export interface ReadEpochs {
+  /** The leader epoch of the offset before the requested one. */
+  readonly previous: number
+  /** The leader epoch of the offset before `nextOffset`. */
+  readonly last: number
+}
+
 export interface CommittedRecords extends FetchedRecords {
+  readonly epochs: ReadEpochs
   /** The last stable offset. */
   readonly endOffset: number
 }

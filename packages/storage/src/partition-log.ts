@@ -72,6 +72,8 @@ export interface PartitionLog {
    * such information is available (KIP-101, KIP-279).
    */
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEndOffset | null
+  /** Returns the leader epoch that wrote this offset. Below the epoch history, it returns the oldest epoch. */
+  epochAt(offset: number): number
 
   /**
    * Returns the first offset with a timestamp >= `timestampMs`, null if there is none, or `corrupt` if the lookup found

@@ -99,6 +99,10 @@ export class SimulatedNode {
     return this.#parts?.broker?.backup ?? null
   }
 
+  get schemaRegistry(): NodeParts['schemaRegistry']['current'] {
+    return this.#parts?.schemaRegistry.current ?? null
+  }
+
   get brokerEpoch(): number {
     return this.#parts?.broker?.membership.brokerEpoch ?? -1
   }

@@ -6,6 +6,7 @@ import type { Supervisor } from '@kavka/console'
 import type { World } from '../world/world.ts'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
+import type { SchemaRegistrySlot } from './registry-slot.ts'
 import type { HandlerTables } from './services.ts'
 import type { Monitoring, ProcessMonitoring } from './node-settings.ts'
 
@@ -33,6 +34,7 @@ export interface NodeParts {
   readonly tables: HandlerTables
   readonly listeners: readonly Listener[]
   readonly nodeSecurity: NodeSecurity
+  readonly schemaRegistry: SchemaRegistrySlot
   /** See RunningNode. */
   readonly failed: Promise<Error>
 }

@@ -1,5 +1,6 @@
 /** Gives the schema registry its view of this node. */
 import { BrokerError, ClientError, KafkaClient, readRecords } from '@kavka/client'
+import type { FetchedRecords } from '@kavka/client'
 import {
   AUDIT_LOGGER,
   authorizerOf,
@@ -12,10 +13,11 @@ import {
   topicOverrides,
 } from '@kavka/controller'
 import { failure, success } from '@kavka/kernel'
+import type { Result } from '@kavka/kernel'
 import { principalNamesOf } from '@kavka/network'
 import { ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import type { LeaderReplica, RegistryNode, SchemasTopic } from '@kavka/schema-registry'
+import type { CommittedRecords, LeaderReplica, RegistryNode, SchemasTopic } from '@kavka/schema-registry'
 import type { NodeSettings } from './node-settings.ts'
 import { replicaSource } from './replica-source.ts'
 import type { ServiceDependencies } from './service-declaration.ts'
@@ -78,7 +80,6 @@ function topicOf(name: string, { image, dynamicConfig }: ServiceDependencies): S
     id: topic.id,
     partitionCount: topic.partitions.length,
     readOnlyReason: readOnlyReason(image().links, topic.id),
-    rewindEpoch: image().links.topics.get(topic.id)?.partitions.get(0)?.rewindEpoch,
     cutOffset: image().links.topics.get(topic.id)?.partitions.get(0)?.cutOffset,
     get isCompacted() {
       return dynamicConfig.topicConfig(name).cleanupPolicy.join() === 'compact'
@@ -104,8 +105,15 @@ function leaderReplicaOf(topic: string, { broker, scheduler }: ServiceDependenci
       if (end.errorCode !== ErrorCode.NONE) return failure(end.errorCode)
       const view = replicas.partition(topicPartition)
       if (view?.topicId !== topicId) return failure(ErrorCode.UNKNOWN_TOPIC_ID)
+      // The log can have been truncated if the leader epoch has changed during the read.
+      const committed = (read: FetchedRecords): Result<CommittedRecords, number> => {
+        if (view.role !== 'leader' || view.leaderEpoch !== end.leaderEpoch)
+          return failure(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+        const epochs = { previous: view.log.epochAt(offset - 1), last: view.log.epochAt(read.nextOffset - 1) }
+        return success({ ...read, epochs, endOffset: end.offset })
+      }
       const fetchOffset = Math.max(offset, view.log.logStartOffset)
-      if (fetchOffset >= end.offset) return success({ records: [], nextOffset: fetchOffset, endOffset: end.offset })
+      if (fetchOffset >= end.offset) return committed({ records: [], nextOffset: fetchOffset })
       const source = replicaSource(
         replicas,
         { topicPartition, topicId: view.topicId, currentLeaderEpoch: end.leaderEpoch },
@@ -114,7 +122,7 @@ function leaderReplicaOf(topic: string, { broker, scheduler }: ServiceDependenci
       try {
         const read = await readRecords(source, fetchOffset, { isolation, bytesMax: READ_BYTES_MAX })
         if (read.nextOffset <= fetchOffset) return failure(ErrorCode.OFFSET_NOT_AVAILABLE)
-        return success({ ...read, endOffset: end.offset })
+        return committed(read)
       } catch (error) {
         if (error instanceof BrokerError) return failure(error.code)
         if (error instanceof ClientError) return failure(ErrorCode.CORRUPT_MESSAGE)

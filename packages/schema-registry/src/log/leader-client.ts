@@ -3,7 +3,7 @@ import { ClientError, NotConnectedError } from '@kavka/client'
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import type { Command, CommandName, ResultOf } from '../decisions/command.ts'
-import type { RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
+import type { ReadEpochs, RegistryNode, RegistryOptions, SchemasTopic } from '../registry-node.ts'
 import type { RegistryError, RegistryResult } from '../schema-registry.ts'
 import { RegistryCode } from '../state/errors.ts'
 import type { LoggedRecord } from '../state/registry-state.ts'
@@ -24,6 +24,8 @@ export interface LogSlice {
   readonly records: readonly LoggedRecord[]
   readonly nextOffset: number
   readonly endOffset: number
+  /** Absent if the leader runs an earlier version. */
+  readonly epochs?: ReadEpochs
   /** Whether offsets are missing, as they are after compaction. */
   readonly hasGaps: boolean
   /** False if a newer leader may have committed more. */

@@ -48,9 +48,10 @@ export class LeaderService {
     const read = await replica.read(topicId, offset)
     if (!read.ok)
       return unavailable('STORE_FAILED', `Failed to read ${this.#options.topic}-0: ${errorName(read.error)}`)
-    const { nextOffset, endOffset } = read.value
+    const { nextOffset, endOffset, epochs } = read.value
     const records = loggedRecordsOf(read.value, this.#options.clusterId)
-    return success({ records, nextOffset, endOffset, isConfirmed, hasGaps: records.length < nextOffset - offset })
+    const hasGaps = records.length < nextOffset - offset
+    return success({ records, nextOffset, endOffset, epochs, isConfirmed, hasGaps })
   }
 
   async #enqueue(request: WriteRequest): Promise<WriteReply> {

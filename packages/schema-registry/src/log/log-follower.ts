@@ -14,6 +14,8 @@ export interface Replay extends Contents {
   /** Null while the topic does not exist. */
   readonly topicId: string | null
   offset: number
+  /** The leader epoch of the offset before `offset`, if known. */
+  lastEpoch?: number | undefined
   hasOwnRecords: boolean
   hasForeignRecords: boolean
   /** The timestamp of the last record if another writer wrote it, or else null. */
@@ -35,7 +37,6 @@ export class LogFollower {
   #running: Promise<RegistryResult<void>> | null = null
   #waiting: Promise<RegistryResult<void>> | null = null
   #isUsed = false
-  #rewindEpoch: number | undefined
   revision = 0
 
   constructor(options: RegistryOptions, node: RegistryNode, leaderClient: LeaderClient) {
@@ -94,18 +95,17 @@ export class LogFollower {
   }
 
   async #readFrom(topic: SchemasTopic): Promise<LeaderReply<'done' | 'more'>> {
-    if ((this.#loading ?? this.#current).topicId !== topic.id || this.#rewindEpoch !== topic.rewindEpoch)
-      this.#loading = emptyReplay(topic.id)
-    this.#rewindEpoch = topic.rewindEpoch
+    if ((this.#loading ?? this.#current).topicId !== topic.id) this.#loading = emptyReplay(topic.id)
     const replay = this.#loading ?? this.#current
     const request = { kind: 'read', topicId: topic.id, offset: replay.offset } as const
     const reply = await this.#leaderClient.call(topic, request, READ_TIMEOUT_MS)
     if (!reply.ok) return reply
     const slice = reply.value
-    // A former leader may lag behind this node. A confirmed leader does so only if the log was truncated.
-    if (slice.endOffset < replay.offset && !slice.isConfirmed) return this.#unconfirmed()
+    const hasDiverged = !continues(slice, replay)
+    // A former leader may lag behind this node. A confirmed leader differs only if the log was truncated.
+    if (hasDiverged && !slice.isConfirmed) return this.#unconfirmed()
     // Compaction may have removed a tombstone that this node has not applied.
-    if (slice.endOffset < replay.offset || (slice.hasGaps && replay === this.#current)) {
+    if (hasDiverged || (slice.hasGaps && replay === this.#current)) {
       this.#loading = emptyReplay(topic.id)
       return success('more')
     }
@@ -115,7 +115,7 @@ export class LogFollower {
     return slice.isConfirmed ? success('done') : this.#unconfirmed()
   }
 
-  #apply(replay: Replay, { records, nextOffset }: LogSlice, { cutOffset = 0 }: SchemasTopic): void {
+  #apply(replay: Replay, { records, nextOffset, epochs }: LogSlice, { cutOffset = 0 }: SchemasTopic): void {
     const { topic } = this.#options
     for (const record of records) {
       const problem = replay.state.apply(record)
@@ -131,6 +131,7 @@ export class LogFollower {
       replay.foreignTailMs = record.isOwn ? null : writtenMs
     }
     replay.offset = nextOffset
+    replay.lastEpoch = nextOffset > 0 ? epochs?.last : undefined
     if (replay === this.#current) this.revision += records.length
   }
 
@@ -146,6 +147,11 @@ export class LogFollower {
       `Cannot confirm the leader of ${this.#options.topic}-0: no active controller responded`,
     )
   }
+}
+
+/** After an unclean election or a cluster link's rewind, the log can have grown again before the next read. */
+function continues({ endOffset, epochs }: LogSlice, { offset, lastEpoch }: Replay): boolean {
+  return offset <= endOffset && (epochs === undefined || lastEpoch === undefined || epochs.previous === lastEpoch)
 }
 
 function emptyReplay(topicId: string | null): Replay {

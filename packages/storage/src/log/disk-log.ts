@@ -215,6 +215,10 @@ export class DiskLog implements PartitionLog {
     return this.#state.epochs.endOffsetFor(epoch, this.logEndOffset)
   }
 
+  epochAt(offset: number): number {
+    return this.#state.epochs.epochAt(offset)
+  }
+
   offsetForTimestamp(timestampMs: number, offsetMin = 0): Promise<TimestampedOffset | 'corrupt' | null> {
     return findTimestamp(this.#state, timestampMs, offsetMin)
   }

@@ -1,0 +1,60 @@
+/** The schema registries of all brokers follow a topic whose committed records are replaced. */
+import { ok } from 'node:assert/strict'
+import { nodeId } from '@kavka/protocol'
+import { blockRoutes } from './cluster-pair.ts'
+import { withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+const TOPIC = '_schemas'
+const SETTINGS = { 'cleanup.policy': 'compact', 'min.insync.replicas': '1' }
+const properties = { 'kavka.schema.registry.enable': 'true', 'kavka.schema.registry.allow.anonymous': 'true' }
+const CLUSTERS = { source: { nodeCount: 4, properties }, target: { properties } }
+
+function registryOf({ cluster }: LinkedCluster, id: number) {
+  return cluster.node(nodeId(id))!.schemaRegistry!.as({ principal: { name: 'ANONYMOUS' }, host: '127.0.0.1' })
+}
+
+async function register(cluster: LinkedCluster, subject: string): Promise<void> {
+  const schema = JSON.stringify({ type: 'fixed', name: subject, size: 1 })
+  const result = await registryOf(cluster, 1).register(subject, { schemaType: 'AVRO', schema })
+  ok(result.ok, JSON.stringify(result))
+}
+
+async function expectSubjects(cluster: LinkedCluster, id: number, value: readonly string[]): Promise<void> {
+  expect(await registryOf(cluster, id).subjects()).toEqual({ ok: true, value })
+}
+
+test('a broker that misses a reversal drops the diverged schemas', () =>
+  withTwoClusters(CLUSTERS, async (original, standby) => {
+    await original.createTopic(TOPIC, SETTINGS, [2])
+    await register(original, 'shared')
+    await standby.follow(original, TOPIC)
+    await standby.link('failover')
+    await register(original, 'diverged')
+    await register(standby, 'later')
+    await expectSubjects(original, 4, ['diverged', 'shared'])
+    const reconnect = cutOff(original, 2)
+    await original.link('reverse', { from: standby })
+    await original.untilCopied(standby, TOPIC)
+    reconnect()
+    await expectSubjects(original, 4, ['later', 'shared'])
+  }))
+
+test('a broker that misses an unclean election drops the lost schemas', () =>
+  withTwoClusters(CLUSTERS, async (cluster) => {
+    await cluster.createTopic(TOPIC, SETTINGS, [2, 3])
+    await register(cluster, 'shared')
+    await cluster.hosts.stop(nodeId(3), 'clean')
+    await register(cluster, 'lost')
+    await expectSubjects(cluster, 4, ['lost', 'shared'])
+    const reconnect = cutOff(cluster, 3)
+    await cluster.electUnclean(TOPIC, 3)
+    await register(cluster, 'later')
+    reconnect()
+    await expectSubjects(cluster, 4, ['later', 'shared'])
+  }))
+
+/** Keeps broker 4 from reading the truncated log before it has grown again. */
+function cutOff({ cluster }: LinkedCluster, leaderId: number): () => void {
+  return blockRoutes(cluster, [[4, leaderId]], 'cut')
+}
