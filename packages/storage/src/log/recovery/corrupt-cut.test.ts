@@ -29,6 +29,17 @@ describe.each([0, 150, 4_096])('a truncation with an index interval of %d bytes'
     }
   })
 
+  test('keeps all bytes if the length of the last remaining batch is corrupt', async () => {
+    for (let bits = 1; bits < 256; bits++) {
+      const { log, batchCount } = await cutWithFlip(CUT - 1, 11, bits, interval)
+      expect([bits, batchCount, log.corruption !== null]).toEqual([bits, 10, true])
+    }
+  })
+
+  test('is not prevented by a corrupt record before the cut', async () => {
+    expect(await cutWithFlip(CUT - 1, 63, 1, interval)).toMatchObject({ batchCount: CUT })
+  })
+
   test.each([4, 5, 6])('reports corrupt batch %d, or ends the log after its last remaining batch', async (offset) => {
     for (const { at, bits } of flips) {
       const { log, batchCount } = await cutWithFlip(offset, at, bits, interval)

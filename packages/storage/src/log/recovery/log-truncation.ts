@@ -2,19 +2,13 @@
 import type { Offset } from '@kavka/protocol'
 import type { LogState } from '../log-state.ts'
 import type { ProducerEntry } from '../producers/producer-entry.ts'
+import { locateCut } from './locate-cut.ts'
+import type { LogCut } from './locate-cut.ts'
 import { replayProducers } from './replay-producers.ts'
 import { resumeSegment } from './segment-recovery.ts'
 import type { Segment } from '../segment/segment.ts'
-import { walkBatches } from '../batches/walk-batches.ts'
 import type { Truncation } from '../deletion/deletion-gate.ts'
 import type { TruncationReason } from '../deletion/deletion-reasons.ts'
-
-/** The truncation point: the segment that becomes active, and a batch boundary in it. */
-interface LogCut {
-  readonly segment: Segment
-  readonly position: number
-  readonly endOffset: number
-}
 
 export class LogTruncation {
   readonly #log: LogState
@@ -130,7 +124,7 @@ export class LogTruncation {
     if (!log.writer.write()) return
     log.access.finishSwap()
     // The batch that contains `endOffset` is removed entirely, so the log can end below `endOffset`.
-    const cut = this.#locateCut(endOffset)
+    const cut = locateCut(log, endOffset)
     // Corruption hides the truncation point. The log stays unchanged and is re-replicated.
     if (cut === null) return
     // Empty the log if the removed batch contains the log start offset, or if the truncation is below
@@ -169,30 +163,6 @@ export class LogTruncation {
       committedEndOffset,
       endOffset,
     })
-  }
-
-  /** Returns null if corruption prevents finding the position. */
-  #locateCut(endOffset: number): LogCut | null {
-    const { segments } = this.#log
-    let index = segments.indexFor(endOffset)
-    if (index > 0 && segments.all[index]!.baseOffset === endOffset) index--
-    const segment = segments.all[index]!
-    const { position: start, offsetMin, lastOffsetMax } = segment.indexes.offsets.placeFor(endOffset - 1)
-    const file = this.#log.ports.files.file(segment.logPath)
-    let nextOffset = offsetMin
-    const end = walkBatches(file, { start, end: segment.sizeBytes }, ({ baseOffset, lastOffset }, position) => {
-      if (baseOffset < nextOffset || lastOffset < baseOffset || (position === start && lastOffset > lastOffsetMax))
-        return { bad: `offsets ${baseOffset} to ${lastOffset} are out of order` }
-      if (lastOffset >= endOffset) return 'stop'
-      nextOffset = lastOffset + 1
-      return null
-    })
-    // End after the last remaining batch, as recovery would, even if compaction left a gap. A corrupt batch that starts
-    // at the cut is removed like any other.
-    if (end.kind === 'end' || nextOffset >= endOffset)
-      return { segment, position: end.position, endOffset: Math.min(endOffset, nextOffset) }
-    this.#log.integrity.markCorrupt(segment, end.position, nextOffset, end.message)
-    return null
   }
 
   #dropActiveSegment(files: Truncation): void {
