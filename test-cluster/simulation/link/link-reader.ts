@@ -1,13 +1,16 @@
 /** X1: a `read_committed` consumer that checks everything that a cluster serves. */
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { FetchResponse, ListOffsetsResponse, NodeId } from '@kavka/protocol'
+import type { MemoryFileSystem } from '@kavka/testkit'
 import { consumedRecords, plainRecordsOf, storedBatchesOf } from '../backup/record-history.ts'
 import type { PlainRecord, StoredBatch } from '../backup/record-history.ts'
 import { ask } from '../clients/ask.ts'
 import type { Client } from '../clients/client.ts'
+import { filesIn } from '../operator/disk-copies.ts'
 import { Position } from '../tiering/tiered-cluster.ts'
 import { identityOf } from './link-history.ts'
 import type { PartitionId } from './link-history.ts'
+import { COMPACTED_TOPIC } from './link-load.ts'
 import type { Site } from './site.ts'
 
 export interface Content {
@@ -73,7 +76,12 @@ async function readFrom(
     }
     fetchOffset = Math.max(fetchOffset, (batches.at(-1)?.last ?? -1) + 1)
     lastEpoch = batches.at(-1)?.epoch ?? lastEpoch
-    if (fetchOffset >= fetched.lastStableOffset || isSkipped(site, id, fetchOffset, fetched.lastStableOffset))
+    const end = fetched.lastStableOffset
+    if (
+      fetchOffset >= end ||
+      isSkipped(site, id, fetchOffset, end) ||
+      (batches.length === 0 && isGap(site, id, fetchOffset, end))
+    )
       return { records, startOffset, endOffset: fetchOffset, lastEpoch }
   }
 }
@@ -82,6 +90,19 @@ async function readFrom(
 function isSkipped({ history }: Site, id: PartitionId, start: number, end: number): boolean {
   const { tierGap } = history.of(id)
   return tierGap?.end === end && start >= tierGap.start
+}
+
+/** A copy can have the compacted records of a transaction without its marker. A gap can then end at the LSO. */
+function isGap(site: Site, id: PartitionId & { readonly leader: NodeId }, start: number, end: number): boolean {
+  const view = site.leaderView(id)
+  if (id.topic !== COMPACTED_TOPIC || view?.linkOrigin?.nextOffset !== -1) return false
+  const batches = batchesIn(site.cluster.machine(id.leader).disk, view.log.directory)
+  return batches.find(({ last }) => last >= start)?.base === end
+}
+
+export function batchesIn(disk: MemoryFileSystem, directory: string): StoredBatch[] {
+  const segments = [...filesIn(disk, directory)].filter((path) => path.endsWith('.log')).toSorted()
+  return segments.flatMap((path) => storedBatchesOf(Buffer.from(disk.peek(path))))
 }
 
 /** A cutover writes abort markers of its own. If one of them is wrong, X2, X4 or X5 misses the records. */

@@ -1,7 +1,7 @@
 /** The checks of two healed clusters whose producers wait. */
 import { readOnlyReason } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
-import { liveRecords, storedBatchesOf } from '../backup/record-history.ts'
+import { liveRecords } from '../backup/record-history.ts'
 import type { PlainRecord } from '../backup/record-history.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
 import { unhealthy } from '../invariants/cluster-health.ts'
@@ -10,7 +10,7 @@ import { latestIn } from '../invariants/storage/latest-records.ts'
 import { filesIn, isDiscarded } from '../operator/disk-copies.ts'
 import type { OwedRecord, PartitionId } from './link-history.ts'
 import { COMPACTED_TOPIC, EXPIRING_TOPIC } from './link-load.ts'
-import { judgeBatches, readPartition } from './link-reader.ts'
+import { batchesIn, judgeBatches, readPartition } from './link-reader.ts'
 import type { Content } from './link-reader.ts'
 import type { Site } from './site.ts'
 
@@ -169,10 +169,7 @@ export function judgeReplicas(site: Site, id: PartitionId): void {
     .map((nodeId) => ({ disk: cluster.machine(nodeId).disk, log: cluster.node(nodeId)!.logs!.get(id)! }))
   const start = Math.max(...logs.map(({ log }) => log.logStartOffset))
   const texts = logs.map(({ disk, log }) => {
-    const segments = [...filesIn(disk, log.directory)].filter((path) => path.endsWith('.log')).toSorted()
-    const batches = segments
-      .flatMap((path) => storedBatchesOf(Buffer.from(disk.peek(path))))
-      .filter(({ last }) => last >= start)
+    const batches = batchesIn(disk, log.directory).filter(({ last }) => last >= start)
     judgeBatches(site, id, batches)
     if (id.topic === COMPACTED_TOPIC) return textOf(latestIn(disk, log.directory))
     return batches.map(({ base, epoch, crc }) => `${base}/${epoch}/${crc}`).join()

@@ -27,6 +27,16 @@ test('the end depends on the isolation level, and a read that stays empty before
   )
 })
 
+test('a read skips a gap before the last stable offset, but not a batch that is still loading', async () => {
+  const withNextBatch = (baseOffset: number): PartitionSource => ({
+    ...sourceOf(),
+    fetch: async (_, { isolation }) =>
+      isolation === 'read_committed' ? EMPTY : { ...EMPTY, records: buildBatch(RECORDS, { baseOffset }) },
+  })
+  expect(await readBatches(withNextBatch(6), 3, COMMITTED)).toEqual({ batches: [], nextOffset: 6, isGap: true })
+  await expect(readBatches(withNextBatch(5), 3, COMMITTED)).rejects.toThrow('Failed to read t-0 at offset 3')
+})
+
 test('a read out of range continues at the log start offset', async () => {
   expect(await readBatches(sourceOf({ restartOffset: 5 }), 1, COMMITTED)).toEqual({ batches: [], nextOffset: 5 })
 })

@@ -4,7 +4,7 @@
  * routes that wait for new records use `Consumer` instead.
  */
 import { exponentialBackoffMs } from '@kavka/kernel'
-import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import { batchBaseOffset, ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { FetchResponsePartitionData, TopicPartition } from '@kavka/protocol'
 import { offsetsAt, OffsetTime } from '../admin/list-offsets.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
@@ -23,6 +23,11 @@ type FetchedData = Pick<
   'records' | 'abortedTransactions' | 'highWatermark' | 'lastStableOffset'
 >
 
+interface Gap {
+  /** The read has skipped offsets that are in range but have no batch. */
+  readonly isGap?: true
+}
+
 export interface PartitionSource {
   readonly partition: TopicPartition
   /** Returns only the log start offset if `offset` is out of range. Throws a BrokerError for any other error code. */
@@ -35,6 +40,7 @@ const FETCH_VERSION_MAX = 12
 const FETCH_WAIT_MS = 100
 const BACKOFF_MS = 5
 const BACKOFF_MS_MAX = 200
+const GAP_CHECK_MS = 100
 const PAUSED_MS_MAX = 30_000
 
 /**
@@ -52,7 +58,11 @@ export function readRecords(
 }
 
 /** Like `readRecords`, but returns whole batches as they are stored, including markers and aborted transactions. */
-export function readBatches(source: PartitionSource, offset: number, options: ReadOptions): Promise<FetchedBatches> {
+export function readBatches(
+  source: PartitionSource,
+  offset: number,
+  options: ReadOptions,
+): Promise<FetchedBatches & Gap> {
   return read(source, offset, options, (data) => fetchedBatches(source.partition, data, offset))
 }
 
@@ -74,7 +84,7 @@ async function read<Decoded extends { readonly nextOffset: number }>(
   offset: number,
   options: ReadOptions,
   decode: (data: Pick<FetchedData, 'records' | 'abortedTransactions'>) => Decoded,
-): Promise<Decoded> {
+): Promise<Decoded & Gap> {
   for (let attempt = 0, pausedMs = 0; ; attempt++) {
     const data = await source.fetch(offset, options)
     if ('restartOffset' in data)
@@ -83,11 +93,20 @@ async function read<Decoded extends { readonly nextOffset: number }>(
     if (decoded.nextOffset > offset) return decoded
     const endOffset = options.isolation === 'read_committed' ? data.lastStableOffset : data.highWatermark
     if (offset >= endOffset) return { ...decoded, nextOffset: offset }
+    if (pausedMs >= GAP_CHECK_MS && endOffset < data.highWatermark && (await isGap(source, offset, endOffset)))
+      return { ...decoded, nextOffset: endOffset, isGap: true }
     if (pausedMs >= PAUSED_MS_MAX) throw stalledError(source.partition, offset, endOffset)
     const delayMs = exponentialBackoffMs(attempt, BACKOFF_MS, BACKOFF_MS_MAX)
     pausedMs += delayMs
     await source.pause(delayMs)
   }
+}
+
+/** A cluster link can copy a compacted transaction before its marker. A gap can then end at the last stable offset. */
+async function isGap(source: PartitionSource, offset: number, endOffset: number): Promise<boolean> {
+  const data = await source.fetch(offset, { isolation: 'read_uncommitted', bytesMax: 1 })
+  const [next] = 'restartOffset' in data ? [] : fetchedBatches(source.partition, data, offset).batches
+  return next !== undefined && batchBaseOffset(next.bytes, 0) >= endOffset
 }
 
 function stalledError(partition: TopicPartition, offset: number, endOffset: number): BrokerError {

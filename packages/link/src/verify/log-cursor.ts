@@ -7,7 +7,7 @@ import type { LogRecord } from '@kavka/protocol'
 /** Like `readBatches`. */
 export type BatchReader = (
   offset: number,
-) => Promise<{ readonly batches: readonly FetchedBatch[]; readonly nextOffset: number }>
+) => Promise<{ readonly batches: readonly FetchedBatch[]; readonly nextOffset: number; readonly isGap?: true }>
 
 export class LogCursor {
   /** Rises if retention passes the cursor. */
@@ -30,10 +30,10 @@ export class LogCursor {
   async peek(): Promise<FetchedBatch | null> {
     if (this.records.length > 0) return null
     while (this.#batches.length === 0 && this.#nextOffset < this.endOffset) {
-      const { batches, nextOffset } = await this.#read(this.#nextOffset)
+      const { batches, nextOffset, isGap } = await this.#read(this.#nextOffset)
       if (nextOffset <= this.#nextOffset)
         throw new ClientError(`A log ended at offset ${this.#nextOffset} during the comparison`)
-      if (batches.length === 0) this.startOffset = nextOffset
+      if (batches.length === 0 && isGap !== true) this.startOffset = nextOffset
       this.#batches = batches.toReversed()
       this.#nextOffset = nextOffset
     }
