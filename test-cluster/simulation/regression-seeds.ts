@@ -514,6 +514,8 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 10000000323, found: 'X8: a repeated reversal failed while the source lacked a linked topic' },
   { seed: 10000001222, found: 'X2: a topic that was recreated during a leader change stopped as truncated' },
   { seed: 10000003393, found: 'X2: a source hid the empty batch of its lost records from a reversed link' },
+  { seed: 10000013074, found: 'X9: a reversed link kept an ALLOW that was created during the command' },
+  { seed: 10000013169, found: 'L1: reads of a stopped copy waited in a gap before the last stable offset' },
   {
     seed: 549,
     hasOperator: true,

@@ -44,6 +44,16 @@ test('a resumed link revokes an ACL before it copies records', () =>
     expect(await listAcls(target.kafka)).toEqual([])
   }))
 
+test('a reversal deletes an ACL that the original cluster has created during the command', () =>
+  withCopiedAcl(async (original, standby) => {
+    await standby.link('failover')
+    const reversal = original.link('reverse', { from: standby, quietMs: 4_000 })
+    await original.sleep(2_000)
+    await createAcls(original.kafka, [{ ...ALLOWANCE, principal: 'User:bob' }])
+    await reversal
+    expect(await listAcls(original.kafka)).toMatchObject([ALLOWANCE])
+  }))
+
 test('an ACL that is revoked during a reversal is deleted', () =>
   withCopiedAcl(async (original, standby) => {
     await standby.link('failover')

@@ -1,8 +1,15 @@
 /** Makes local topics follow their own promoted or failed-over copies. */
-import { describeLinkOrigins, describeTransaction, listed, listTransactions, terminateTransaction } from '@kavka/client'
+import {
+  ClientError,
+  describeLinkOrigins,
+  describeTransaction,
+  listed,
+  listTransactions,
+  terminateTransaction,
+} from '@kavka/client'
 import type { MetadataImage } from '@kavka/controller'
 import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
-import { attemptEach } from '../attempts.ts'
+import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
@@ -82,7 +89,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     command.changed(`topic ${plan.name} reversed by cluster link ${link.name}`)
   })
   const reversed = applied.flatMap(([plan, { ok }]) => (ok ? [plan] : []))
-  aborted.push(...(await abortTransactions(command, [...done, ...reversed.map(({ name }) => name)])))
+  aborted.push(...(await abortLateTransactions(command, [...done, ...reversed.map(({ name }) => name)])))
   if (aborted.length > 0)
     warnings.push(`The reversal aborts the open transactions of ${listed([...new Set(aborted)])} in this cluster`)
   if (!request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
@@ -121,6 +128,16 @@ async function sharedGroups(link: LinkRecord, { client }: Source, groups: readon
   const selected = groups.filter(({ group }) => scope.group(group.groupId))
   const theirs = new Set(selected.length === 0 ? [] : (await groupsOf(client)).map(({ groupId }) => groupId))
   return selected.filter(({ group }) => theirs.has(group.groupId))
+}
+
+/** The topics are read-only by now, so an error must not look like a refusal. */
+async function abortLateTransactions(command: Command, names: readonly string[]): Promise<string[]> {
+  const aborted = await attempt(() => abortTransactions(command, names))
+  if (aborted.ok) return aborted.value
+  if (command.request.validateOnly) throw aborted.error
+  throw new ClientError(
+    `The topics are reversed, but their open transactions were not aborted: ${aborted.error.message}. Repeat the command, which also reports the diverged records`,
+  )
 }
 
 /** A reversed topic takes no marker, so such a transaction would otherwise commit without its records. */

@@ -170,7 +170,11 @@ export async function entriesDeletedInSource(
     const wasCopied = former.some((one) => one[setting])
     // The source can delete a shared entry before the link's first round.
     const adopted = ours.filter((one) => wasCopied || kept.has(JSON.stringify(one)))
-    adoptions.push(() => new Ledger(ports, link, kind).add(adopted))
+    adoptions.push(async () => {
+      // An ALLOW that was created here during the command would otherwise outlast the DENY that limits it.
+      const current = wasCopied ? await read(ports.local) : null
+      await new Ledger(ports, link, kind).add(current ?? adopted)
+    })
     const quotas = new Set(theirs.flatMap((one) => ('permission' in one ? [] : quotaKeyOf(one))))
     const extra = ours.filter((one) =>
       'permission' in one ? !kept.has(JSON.stringify(one)) && unreversed.isFollowed(one) : !quotas.has(quotaKeyOf(one)),
