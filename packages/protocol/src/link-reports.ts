@@ -43,7 +43,7 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly openTransactions: number
   /** The error that is being retried. */
   readonly problem: string | null
-  /** Present while the leader's log waits for a repair. */
+  /** Present while the leader's log or an object in its bucket needs a repair. */
   readonly corruption?: string
 }
 

@@ -220,4 +220,6 @@ export interface RecordSource {
   read(request: LogReadRequest): LogReadOutcome | Promise<LogReadOutcome>
   /** Like `read`, but waits up to 30 s for the bucket. */
   readOrWait(request: LogReadRequest): Promise<LogReadOutcome>
+  /** Describes unrepaired corruption that a read has found, and names the command that shows more. */
+  knownCorruption(): string | null
 }

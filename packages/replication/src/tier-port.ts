@@ -18,6 +18,8 @@ export interface PartitionTier {
    * null if the bucket has no records at or after the start offset.
    */
   read(request: LogReadRequest): LogReadOutcome | null
+  /** The error of a read that found a missing or corrupt object. The call repeats that read, to notice a repair. */
+  knownLoss(): string | null
   /** Resolves when a download ends, or after `timeoutMs`. */
   nextDownload(timeoutMs: number): Promise<void>
   /** Finds the first record below `endOffset` that has at least this timestamp. The error is a protocol error code. */

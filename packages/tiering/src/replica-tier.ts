@@ -92,6 +92,10 @@ export class ReplicaTier implements PartitionTier {
     return this.#reader.read(request)
   }
 
+  knownLoss(): string | null {
+    return this.#reader.knownLoss()
+  }
+
   async nextDownload(timeoutMs: number): Promise<void> {
     const { count } = this.#downloads
     await this.#downloads.until(() => this.#downloads.count > count, this.#context.scheduler, timeoutMs)

@@ -1,5 +1,6 @@
 /** A cluster loses records to corruption that the source of its link may still have. */
 import { alterReassignments } from '@kavka/client'
+import { ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -95,6 +96,23 @@ test('a promotion waits for a repair', () =>
     await target.heal()
     expect((await target.link('promote')).obstacles).toEqual([])
     expect(await target.consume('orders')).toHaveLength(6)
+  }))
+
+test('a cutover reports a corrupt object in the bucket until it is put back', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 10)
+    await target.follow(source, 'orders')
+    await target.configure('orders', { 'remote.storage.enable': 'true', 'local.retention.ms': '1' })
+    await target.untilRemote('orders')
+    const { bucket } = target
+    const key = bucket.keys().find((one) => /\D0+\.log$/.test(one))!
+    bucket.corrupt(key, 100)
+    await target.until(async () => (await target.fetch({ orders: 0 }))[0]!.errorCode === ErrorCode.CORRUPT_MESSAGE)
+    expect((await target.link('promote', { timeoutMs: 3_000 })).obstacles.join()).toContain('kavka bucket check')
+    expect((await target.link('failover', { validateOnly: true })).warnings.join()).toContain('needs a repair')
+    // The second flip restores the byte.
+    bucket.corrupt(key, 100)
+    expect((await target.link('promote')).obstacles).toEqual([])
   }))
 
 test('a reversal restores replaced keys in a log that has lost its compaction checkpoints', () =>

@@ -3,7 +3,7 @@ import { listed } from '@kavka/client'
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
+import type { LinkCutover, LinkProblem, LinkRecord, TopicPartition } from '@kavka/protocol'
 import { gapEndOf } from '../copy/release.ts'
 import { changeLink, discardedTopicsOf, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
@@ -55,8 +55,9 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     ...groupDifferences(runner.report, linked),
     ...deletionWarnings(new DeletionHistory(command.ports, link), linked),
   ]
+  const before = await clusterProgress(command.ports, link.linkId)
   const [partitions, ...leftovers] = await Promise.all([
-    release(command, link, topics, 'promoted'),
+    release(command, link, topics, { state: 'promoted', before }),
     leftoverOffsets(command, link, source.client, linked),
     accessWarnings(command.ports, link, linked),
   ])
@@ -88,7 +89,9 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     ...problems.filter(isRelevant).map(textOf),
   ]
   const localOffsets = await offsetsBeforeFailover(command, topics)
-  const partitions = await release(command, link, topics, 'failed-over')
+  const before = await clusterProgress(ports, link.linkId)
+  warnings.push(...pendingRepairs(before, topics.flatMap(partitionsOf)))
+  const partitions = await release(command, link, topics, { state: 'failed-over', before })
   const ahead = await rewindGroupsAhead(command, localOffsets, partitions)
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
   return {
@@ -195,8 +198,7 @@ function incomplete(progress: ClusterProgress, { partitions, endOffsets }: Sourc
     const copied = progress.of(partition)
     if (copied === null) return `${subject} has no leader that responds. Run \`kavka cluster health\``
     if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
-    if (copied.corruption !== undefined)
-      return `${subject} needs a repair, which can lose records. ${copied.corruption}. Run \`kavka cluster health\``
+    if (copied.corruption !== undefined) return pendingRepairs(progress, [partition])
     if (copied.endOffset !== endOffsets[index])
       return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source`
     if (copied.openTransactions > 0)
@@ -207,14 +209,22 @@ function incomplete(progress: ClusterProgress, { partitions, endOffsets }: Sourc
   })
 }
 
+function pendingRepairs(progress: ClusterProgress, partitions: readonly TopicPartition[]): string[] {
+  return partitions.flatMap((partition) => {
+    const corruption = progress.of(partition)?.corruption
+    return corruption === undefined
+      ? []
+      : `Partition ${topicPartitionName(partition)} needs a repair, which can lose records. ${corruption}`
+  })
+}
+
 async function release(
   command: Command,
   { linkId, name }: LinkRecord,
   topics: readonly LinkedTopic[],
-  state: 'promoted' | 'failed-over',
+  { state, before }: { readonly state: 'promoted' | 'failed-over'; readonly before: ClusterProgress },
 ): Promise<LinkCutover['partitions']> {
   const { ports, request } = command
-  const before = await clusterProgress(ports, linkId)
   // A leader reports its partition until it accepts writes.
   const isWritable = (progress: ClusterProgress, record: NamedPartition): boolean =>
     record.nextOffset >= 0 && progress.of(record) === null

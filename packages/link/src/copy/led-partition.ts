@@ -222,7 +222,7 @@ export class LedPartition {
     const completeMs = lag.completeMs ?? this.lastAppend.timestampMs
     // Timestamps can be in the future.
     const lagMs = Math.max(lastFetchAgeMs ?? 0, Math.round(ports.calendar.wallMs() - completeMs))
-    const { log } = view
+    const corruption = view.records.knownCorruption()
     return {
       ...view.topicPartition,
       topicId: view.topicId,
@@ -233,9 +233,9 @@ export class LedPartition {
       lagMs: isCurrent ? 0 : completeMs < 0 ? null : lagMs,
       lastFetchAgeMs,
       catchUpPerSecond: route === null || lagRecords === 0 ? 0 : lag.catchUpPerSecond,
-      openTransactions: this.hasOpenTransaction ? openTransactionsOf(log).length : 0,
+      openTransactions: this.hasOpenTransaction ? openTransactionsOf(view.log).length : 0,
       problem: this.problem,
-      ...(log.corruption === null ? {} : { corruption: log.corruption.message }),
+      ...(corruption === null ? {} : { corruption }),
     }
   }
 }

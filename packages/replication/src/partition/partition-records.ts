@@ -98,6 +98,13 @@ export class PartitionRecords implements RecordSource {
     }
   }
 
+  knownCorruption(): string | null {
+    const { corruption } = this.#partition.log
+    if (corruption !== null) return `${corruption.message}. Run \`kavka cluster health\``
+    const loss = this.tier?.knownLoss() ?? null
+    return loss === null ? null : `${loss}. Run \`kavka bucket check --verify\``
+  }
+
   offsetForTimestamp(timestampMs: number): Promise<TimestampLookup> {
     const { log } = this.#partition
     return this.#withStableLocalStart(async () => {

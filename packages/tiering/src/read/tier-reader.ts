@@ -5,6 +5,7 @@ import type { TierPartition } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { BatchWorkers, LogReadOutcome, LogReadRequest, TimestampedOffset } from '@kavka/storage'
+import { isLost } from '../bucket/bucket.ts'
 import type { Outcome, TierError } from '../bucket/bucket.ts'
 import { findBlock } from '../manifest/manifest-search.ts'
 import type { LocatedBlock } from '../manifest/manifest-search.ts'
@@ -63,6 +64,17 @@ export class TierReader {
     if (failed === undefined || failed.error.kind === 'unavailable')
       return { kind: 'read', records: [], sizeBytes: 0, nextOffset: startOffset, isLoading: true }
     return { kind: 'failed', errorCode: errorCodeOf(failed.error), message: failed.error.message }
+  }
+
+  /** See `PartitionTier.knownLoss`. */
+  knownLoss(): string | null {
+    const { state, clock } = this.#dependencies
+    for (const [offset, { error, retryMs }] of this.#failures) {
+      if (!isLost(error) || offset < (state()?.startOffset ?? 0)) continue
+      if (clock.monotonicMs() >= retryMs) void this.#load(offset)
+      return error.message
+    }
+    return null
   }
 
   /** Waits for the batches from the one that contains `offset` to the end of its block. Null if there are none. */
