@@ -516,6 +516,8 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 10000003393, found: 'X2: a source hid the empty batch of its lost records from a reversed link' },
   { seed: 10000013074, found: 'X9: a reversed link kept an ALLOW that was created during the command' },
   { seed: 10000013169, found: 'L1: reads of a stopped copy waited in a gap before the last stable offset' },
+  { seed: 10000014083, found: 'X1: the model lacked the commit marker that a failover restores from a tier' },
+  { seed: 10000014346, found: 'X2: the model missed DeleteRecords in a tier just before a reversal' },
   {
     seed: 549,
     hasOperator: true,

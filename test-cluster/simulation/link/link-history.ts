@@ -30,7 +30,17 @@ export class Lineage {
   hadUncleanElection = false
   hasSkippedTombstones = false
 
+  readonly #commitMarkers: StoredBatch[] = []
+
+  /** A cutover writes a lost commit marker again if the transaction has records in tiered storage. */
+  restoreMarker(batch: StoredBatch): void {
+    const isOriginal = ({ producerId, base }: StoredBatch): boolean =>
+      producerId === batch.producerId && base >= batch.base
+    if (batch.marker === 'commit' && this.hadUncleanElection && this.#commitMarkers.some(isOriginal)) this.commit(batch)
+  }
+
   commit(batch: StoredBatch): void {
+    if (batch.marker === 'commit') this.#commitMarkers.push(batch)
     for (const record of plainRecordsOf(batch)) {
       this.committed.add(identityOf(batch, record))
       this.written.push(record)
@@ -123,6 +133,8 @@ export class LinkHistory {
             logEndOffset,
             highWatermark,
           })
+        if (view?.role === 'leader' && !isLinked() && log.config.remoteStorageEnable === true)
+          for (const batch of storedBatchesOf(Buffer.from(args[0]))) lineage.restoreMarker(batch)
         return appendAsFollower.apply(log, args)
       },
       updateHighWatermark: (highWatermark) => {

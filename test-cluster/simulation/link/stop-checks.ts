@@ -18,7 +18,19 @@ export function watchLinks(target: Site, source: Site): void {
     }
     if (image.acls !== previous.acls || image.clientQuotas !== previous.clientQuotas)
       target.access.observe(image, source.access)
+    if (image.tiers !== previous.tiers) noteTierStarts(image)
     previous = image
+  }
+
+  /** DeleteRecords raises the start of a tier first. The local logs can follow after a reversal. */
+  function noteTierStarts(image: MetadataImage): void {
+    for (const { id: topicId } of image.topics.byId.values()) {
+      if (image.links.topics.get(topicId)?.state === 'linked') continue
+      for (const [partition, { startOffset }] of tierOf(image, topicId)?.partitions ?? []) {
+        const { lineage } = history.of({ topicId, partition })
+        lineage.trimmedOffset = Math.max(lineage.trimmedOffset, startOffset)
+      }
+    }
   }
 
   function changed(topic: LinkedTopic, record: LinkedPartitionRecord, before: LinkedPartitionRecord | undefined): void {
