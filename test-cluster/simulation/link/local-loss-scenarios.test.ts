@@ -108,6 +108,8 @@ test('a cutover reports a corrupt object in the bucket until it is put back', ()
     const key = bucket.keys().find((one) => /\D0+\.log$/.test(one))!
     bucket.corrupt(key, 100)
     await target.until(async () => (await target.fetch({ orders: 0 }))[0]!.errorCode === ErrorCode.CORRUPT_MESSAGE)
+    await source.trim('orders', 1)
+    await target.sleep(SYNC_MS)
     expect((await target.link('promote', { timeoutMs: 3_000 })).obstacles.join()).toContain('kavka bucket check')
     expect((await target.link('failover', { validateOnly: true })).warnings.join()).toContain('needs a repair')
     // The second flip restores the byte.

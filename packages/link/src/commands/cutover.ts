@@ -56,6 +56,8 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     ...deletionWarnings(new DeletionHistory(command.ports, link), linked),
   ]
   const before = await clusterProgress(command.ports, link.linkId)
+  const repairs = pendingRepairs(before, linked.flatMap(partitionsOf))
+  if (repairs.length > 0) return refused(repairs)
   const [partitions, ...leftovers] = await Promise.all([
     release(command, link, topics, { state: 'promoted', before }),
     leftoverOffsets(command, link, source.client, linked),

@@ -37,6 +37,8 @@ export class TierReader {
   readonly #pending = new Set<number>()
   /** By the offset of the read. An entry stays during the retry, so that every fetch gets the error. */
   readonly #failures = new Map<number, { readonly error: TierError; readonly retryMs: number }>()
+  /** The messages of the reads that found a missing or corrupt object, by offset, until such a read succeeds. */
+  readonly #losses = new Map<number, string>()
   /** This version of the manifest has no records at or after the offset. */
   #exhausted = { manifestVersion: -1, offset: 0 }
 
@@ -69,12 +71,15 @@ export class TierReader {
   /** See `PartitionTier.knownLoss`. */
   knownLoss(): string | null {
     const { state, clock } = this.#dependencies
-    for (const [offset, { error, retryMs }] of this.#failures) {
-      if (!isLost(error) || offset < (state()?.startOffset ?? 0)) continue
-      if (clock.monotonicMs() >= retryMs) void this.#load(offset)
-      return error.message
-    }
-    return null
+    const [first] = this.#losses
+    if (first === undefined) return null
+    const [failedOffset, message] = first
+    // The block can reach beyond a start offset that has risen since.
+    const offset = Math.max(failedOffset, state()?.startOffset ?? 0)
+    this.#losses.delete(failedOffset)
+    this.#losses.set(offset, message)
+    if (clock.monotonicMs() >= (this.#failures.get(offset)?.retryMs ?? 0)) void this.#load(offset)
+    return message
   }
 
   /** Waits for the batches from the one that contains `offset` to the end of its block. Null if there are none. */
@@ -107,7 +112,11 @@ export class TierReader {
     if (located.ok && located.value === null) return success(null)
     const block = located.ok ? blocks.load(located.value!) : null
     const content = block === null ? (located as Result<never, TierError>) : await block.loaded
-    if (!content.ok) return this.#isReplaced(before, content.error) ? this.#withBlock(offset, timestampMs) : content
+    if (!content.ok) {
+      if (this.#isReplaced(before, content.error)) return this.#withBlock(offset, timestampMs)
+      this.#noteLoss(block === null ? offset : block.endOffset - 1, content.error)
+      return content
+    }
     blocks.used(block!, 'finished')
     return success({ content: content.value, endOffset: block!.endOffset })
   }
@@ -120,10 +129,16 @@ export class TierReader {
     const loaded = await this.#loadAt(before, offset)
     this.#pending.delete(offset)
     this.#failures.delete(offset)
+    if (loaded.ok) this.#losses.delete(offset)
     if (loaded.ok || this.#isReplaced(before, loaded.error)) return downloaded(null)
+    this.#noteLoss(offset, loaded.error)
     if (this.#failures.size >= PENDING_OFFSETS_MAX) this.#failures.delete(this.#failures.keys().next().value!)
     this.#failures.set(offset, { error: loaded.error, retryMs: clock.monotonicMs() + RETRY_MS })
     downloaded(loaded.error)
+  }
+
+  #noteLoss(offset: number, error: TierError): void {
+    if (isLost(error) && this.#losses.size < PENDING_OFFSETS_MAX) this.#losses.set(offset, error.message)
   }
 
   async #loadAt(state: TierPartition | null, offset: number): Outcome<unknown> {
