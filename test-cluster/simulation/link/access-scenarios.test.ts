@@ -50,7 +50,7 @@ test('a reversal deletes an ACL that the original cluster has created during the
     const reversal = original.link('reverse', { from: standby, quietMs: 4_000 })
     await original.sleep(2_000)
     await createAcls(original.kafka, [{ ...ALLOWANCE, principal: 'User:bob' }])
-    await reversal
+    expect((await reversal).warnings).toEqual([expect.stringContaining('User:bob')])
     expect(await listAcls(original.kafka)).toMatchObject([ALLOWANCE])
   }))
 

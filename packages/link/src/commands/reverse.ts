@@ -61,11 +61,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const rewinds = plans.flatMap(({ partitions }) => partitions)
   const names = plans.map(({ name }) => name)
   const entries = await entriesDeletedInSource(ports, link, source, names)
-  const warnings = [
-    ...entries.warnings,
-    ...(await laterStarts(ports.local, source.client, rewinds)),
-    ...possibleRecopies(command, rewinds),
-  ]
+  const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...possibleRecopies(command, rewinds)]
   await refuseWriters(command, rewinds)
   // A refusal must come before the first change.
   const local = await refuseReaders(command, rewinds, false)
@@ -83,6 +79,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     // A principal that has lost its access since the cutover must not read the new records.
     if (names.length > 0) await syncAcls(ports, link, source, names)
   }
+  warnings.unshift(...entries.warnings())
   const applied = await attemptEach(plans, async (plan) => {
     if (request.validateOnly) return
     await changeLink(ports, link.linkId, plan)

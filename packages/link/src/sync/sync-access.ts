@@ -155,7 +155,7 @@ export async function entriesDeletedInSource(
   reversing: readonly string[],
 ) {
   const former = link.copiesAcls || link.copiesQuotas ? await oppositeLinks(ports, client) : []
-  const warnings: string[] = []
+  const warnings = new Map<string, string>()
   // The ACLs of these topics are listed too, so that they are deleted if the link replaces the topic.
   const unreversed = new PromotedAccess(independentTopics(ports.image(), link, reversing), [], [])
   const adoptions: (() => Promise<void>)[] = []
@@ -168,22 +168,26 @@ export async function entriesDeletedInSource(
     const kept = new Set(theirs.map((one) => JSON.stringify(one)))
     const ours = [...((await read(ports.local)) ?? [])]
     const wasCopied = former.some((one) => one[setting])
-    // The source can delete a shared entry before the link's first round.
-    const adopted = ours.filter((one) => wasCopied || kept.has(JSON.stringify(one)))
+    const quotas = new Set(theirs.flatMap((one) => ('permission' in one ? [] : quotaKeyOf(one))))
+    const compare = (entries: readonly (Acl | QuotaValue)[]): void => {
+      const extra = entries.filter((one) =>
+        'permission' in one
+          ? !kept.has(JSON.stringify(one)) && unreversed.isFollowed(one)
+          : !quotas.has(quotaKeyOf(one)),
+      )
+      const text = `The link ${wasCopied ? 'deletes' : 'keeps'} ${counted(extra.length, kind === 'acl' ? 'ACL' : kind)} that only this cluster has: ${listed(extra.map(entryText))}`
+      if (extra.length > 0) warnings.set(kind, text)
+    }
+    compare(ours)
     adoptions.push(async () => {
       // An ALLOW that was created here during the command would otherwise outlast the DENY that limits it.
-      const current = wasCopied ? await read(ports.local) : null
-      await new Ledger(ports, link, kind).add(current ?? adopted)
+      const current = [...((await read(ports.local)) ?? [])]
+      const ledger = new Ledger(ports, link, kind)
+      const earlier = new Set(ours.map((one) => JSON.stringify(one)))
+      compare(current.filter((one) => earlier.has(JSON.stringify(one)) || !ledger.has(one)))
+      // The source can delete a shared entry before the link's first round.
+      await ledger.add(current.filter((one) => wasCopied || kept.has(JSON.stringify(one))))
     })
-    const quotas = new Set(theirs.flatMap((one) => ('permission' in one ? [] : quotaKeyOf(one))))
-    const extra = ours.filter((one) =>
-      'permission' in one ? !kept.has(JSON.stringify(one)) && unreversed.isFollowed(one) : !quotas.has(quotaKeyOf(one)),
-    )
-    if (extra.length === 0) continue
-    const names = listed(extra.map(entryText))
-    warnings.push(
-      `The link ${wasCopied ? 'deletes' : 'keeps'} ${counted(extra.length, kind === 'acl' ? 'ACL' : kind)} that only this cluster has: ${names}`,
-    )
   }
-  return { warnings, adopt: () => Promise.all(adoptions.map((adopt) => adopt())) }
+  return { warnings: () => [...warnings.values()], adopt: () => Promise.all(adoptions.map((adopt) => adopt())) }
 }
