@@ -199,6 +199,17 @@ test(
 )
 
 test(
+  'seek resets only the selected partitions',
+  async () => {
+    await run('topic create lanes --partitions 3')
+    expect(await json('group seek drivers --topic lanes --partition 1 --to end')).toMatchObject([{ partition: 1 }])
+    expect(await json('group seek drivers --to end --dry-run')).toMatchObject([{ partition: 1, before: 0 }])
+    await run('group delete drivers')
+  },
+  TIMEOUT_MS,
+)
+
+test(
   'seek previews and resets consumer groups and share groups',
   async () => {
     await run('produce jobs --create a b c')

@@ -5,7 +5,7 @@ import type { TopicPartition } from '@kavka/protocol'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { table } from '../../output/table.ts'
-import { appended, clientCommand } from '../../session/client-options.ts'
+import { appended, appendedPartition, clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { asUsageError } from '../../session/failures.ts'
 import { runAndPrint } from '../../session/session.ts'
@@ -19,6 +19,7 @@ interface SeekOptions extends ClientOptions, ConfirmOptions {
   readonly to: string
   readonly dryRun?: true
   readonly topic?: readonly string[]
+  readonly partition?: readonly number[]
 }
 
 export function addSeekGroupCommand(group: Command): void {
@@ -32,12 +33,13 @@ export function addSeekGroupCommand(group: Command): void {
       'reset only this topic, even if it has no committed offsets; may be repeated',
       appended,
     )
+    .option('-p, --partition <number>', 'reset only this partition of each topic; may be repeated', appendedPartition)
     .option('--dry-run', 'show the new offsets without changing them')
     .option('-y, --yes', 'skip the confirmation prompt')
     .action((name: string, options: SeekOptions) =>
       runAndPrint(options, async (client) => {
         const stored = await groupOffsets(client, name)
-        const partitions = await partitionsToMove(client, name, stored, options.topic)
+        const partitions = selected(await partitionsToMove(client, name, stored, options.topic), options.partition)
         const offsets = await offsetsOf(client, partitions, parsePosition(options.to, client.scheduler.wallMs()))
         const before = new Map((await stored.read(partitions)).map((one) => [topicPartitionName(one), one.offset]))
         const rows = partitions.map((one, index) => ({
@@ -64,6 +66,13 @@ export function addSeekGroupCommand(group: Command): void {
         }
       }),
     )
+}
+
+function selected(partitions: readonly TopicPartition[], numbers: readonly number[] = []): readonly TopicPartition[] {
+  const absent = numbers.find((number) => !partitions.some(({ partition }) => partition === number))
+  if (absent !== undefined)
+    throw new UsageError(`kavka: found no partition ${absent} to reset: specify a topic that has it with --topic`)
+  return numbers.length === 0 ? partitions : partitions.filter(({ partition }) => numbers.includes(partition))
 }
 
 /** Returns the partitions of the named topics or, if there are none, all partitions with a committed offset. */
