@@ -88,6 +88,8 @@ export interface LinkGroupStatus {
   readonly skippedTopics: readonly string[]
   /** The partitions in which its offset in the source is beyond the end of the committed leader epoch or the log. */
   readonly truncatedPartitions: readonly TopicPartition[]
+  /** The linked partitions that this share group reads in the source without a stored start offset. */
+  readonly unsetPartitions: readonly TopicPartition[]
   /** The linked topics in which it has offsets here, but which the source has deleted, recreated or hidden. */
   readonly omittedTopics: readonly string[]
 }

@@ -7,8 +7,9 @@ import {
   deleteShareGroupOffsets,
   deleteTopics,
   describeConfigs,
+  describeShareGroupOffsets,
 } from '@kavka/client'
-import { ConfigResourceType } from '@kavka/protocol'
+import { buildBatch, ConfigResourceType } from '@kavka/protocol'
 import { SYNC_MS, withLinkedOrders } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -99,3 +100,31 @@ test('a start offset that a recreated group lacks needs a review, and a deleted 
     await target.sleep(2 * SYNC_MS)
     expect((await target.linkStatus()).sync?.groups).toEqual([])
   }))
+
+test('a partition without a start offset needs a review, and does not count as an added one', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])
+    await source.sleep(1_000)
+    const records = buildBatch([{ timestamp: Math.floor(source.client.process.wallMs()), key: null, value: null }])
+    const topicData = [{ name: 'orders', partitionData: [{ index: 1, records }] }]
+    await source.succeed('Produce', 12, { acks: -1, timeoutMs: 5_000, topicData })
+    await joinAndLeave(source)
+    await target.sleep(SYNC_MS)
+    await seek(source, 0, 1)
+    await target.sleep(2 * SYNC_MS)
+    const unsetPartitions = [{ topic: 'orders', partition: 1 }]
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', unsetPartitions }])
+    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('workers in orders-1')])
+    await joinAndLeave(target)
+    const offsets = await describeShareGroupOffsets(target.kafka, GROUP.name)
+    expect(offsets).toMatchObject([{ startOffset: 1 }, { startOffset: null }])
+  }))
+
+/** The member fetches nothing. */
+async function joinAndLeave(cluster: LinkedCluster): Promise<void> {
+  for (const memberEpoch of [0, -1]) {
+    const request = { groupId: GROUP.name, memberId: 'worker', memberEpoch, subscribedTopicNames: ['orders'] }
+    await cluster.kafka.toCoordinator({ type: 'group', key: GROUP.name }, 'ShareGroupHeartbeat', request)
+    await cluster.sleep(3_000)
+  }
+}

@@ -68,6 +68,7 @@ export function groupDifferences(
     ...(mayHideGroups ? [HIDDEN_GROUPS] : []),
     ...movedGroupWarnings(groups, topics),
     ...truncationWarnings(groups, topics),
+    ...unsetWarnings(groups, topics),
     ...omissionWarnings(groups, topics),
     ...settings,
   ]
@@ -112,5 +113,15 @@ function truncationWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
     return affected.length === 0
       ? []
       : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}, or beyond the end of the log. If the source has recreated the topic or had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
+  })
+}
+
+function unsetWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {
+  const names = new Set(topics.map(({ name }) => name))
+  return groups.flatMap(({ groupId, unsetPartitions }) => {
+    const affected = unsetPartitions.filter(({ topic }) => names.has(topic)).map(topicPartitionName)
+    return affected.length === 0
+      ? []
+      : `The source has stored no start offset of share group ${groupId} in ${listed(affected)}. Unless it has one here, run \`kavka group seek\` with --topic and --partition. With share.auto.offset.reset=latest, the group otherwise skips all records from before its start, including unacknowledged ones`
   })
 }

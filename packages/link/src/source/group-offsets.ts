@@ -11,6 +11,7 @@ import {
 } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import type { TopicPartition } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 
 /** Kafka Connect's workers and schema registries use groups only for elections. */
@@ -23,6 +24,12 @@ export const FIRST_ASSIGNMENT_EPOCH = 1
 export interface GroupOffset extends CommittedOffset {
   /** True for offset 0 of an empty partition, if the cluster may not have stored it. */
   readonly isAssumed?: boolean
+}
+
+export interface GroupPositions {
+  readonly offsets: readonly GroupOffset[]
+  /** A share group's partitions without a start offset. Kafka stores one only at the first acknowledgment. */
+  readonly unset: readonly TopicPartition[]
 }
 
 export async function groupsOf(client: KafkaClient): Promise<ListedGroup[]> {
@@ -51,38 +58,40 @@ export async function offsetsOf(
   group: ListedGroup,
   requireStable: boolean,
 ): Promise<readonly GroupOffset[]> {
+  return (await positionsOf(client, group, requireStable)).offsets
+}
+
+export async function positionsOf(
+  client: KafkaClient,
+  group: ListedGroup,
+  requireStable: boolean,
+): Promise<GroupPositions> {
   try {
-    if (!isShareGroup(group)) return await fetchCommitted(client, group.groupId, null, { requireStable })
-    return await startOffsetsOf(client, group.groupId)
+    if (isShareGroup(group)) return await startOffsetsOf(client, group.groupId)
+    return { offsets: await fetchCommitted(client, group.groupId, null, { requireStable }), unset: [] }
   } catch (error) {
-    if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return []
+    if (error instanceof BrokerError && error.code === ErrorCode.GROUP_ID_NOT_FOUND) return { offsets: [], unset: [] }
     throw error
   }
 }
 
 /** Kavka stores offset 0 for a group that has polled an empty partition, but reports it only after the first record. */
-async function startOffsetsOf(client: KafkaClient, groupId: string): Promise<GroupOffset[]> {
+async function startOffsetsOf(client: KafkaClient, groupId: string): Promise<GroupPositions> {
   const describe = () => describeShareGroupOffsets(client, groupId, { isComplete: true })
   const first = await describe()
-  const unset = first.filter(({ startOffset }) => startOffset === null)
-  const ends = unset.length === 0 ? [] : await offsetsAt(client, unset, OffsetTime.LATEST)
-  const empty = new Set(unset.filter((_, index) => ends[index] === 0).map(topicPartitionName))
+  const absent = first.filter(({ startOffset }) => startOffset === null)
+  const ends = absent.length === 0 ? [] : await offsetsAt(client, absent, OffsetTime.LATEST)
+  const empty = new Set(absent.filter((_, index) => ends[index] === 0).map(topicPartitionName))
   // The first record can arrive between the two requests.
-  const described = empty.size === unset.length ? first : await describe()
-  return described.flatMap(({ topic, partition, startOffset }) =>
-    startOffset === null && !empty.has(topicPartitionName({ topic, partition }))
-      ? []
-      : [
-          {
-            topic,
-            partition,
-            offset: startOffset ?? 0,
-            leaderEpoch: -1,
-            metadata: '',
-            isAssumed: startOffset === null,
-          },
-        ],
-  )
+  const described = empty.size === absent.length ? first : await describe()
+  const offsets: GroupOffset[] = []
+  const unset: TopicPartition[] = []
+  for (const { topic, partition, startOffset } of described) {
+    const isAssumed = startOffset === null
+    if (isAssumed && !empty.has(topicPartitionName({ topic, partition }))) unset.push({ topic, partition })
+    else offsets.push({ topic, partition, offset: startOffset ?? 0, leaderEpoch: -1, metadata: '', isAssumed })
+  }
+  return { offsets, unset }
 }
 
 /** The coordinator rejects this for a group that has members. */

@@ -2,6 +2,7 @@
 import type { CommittedOffset } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
+import type { TopicPartition } from '@kavka/protocol'
 import { gapEndOf } from '../copy/release.ts'
 import { byPartition, FIRST_ASSIGNMENT_EPOCH, hasMembers, isShareGroup } from '../source/group-offsets.ts'
 import { compareActiveGroup } from './active-group.ts'
@@ -30,7 +31,8 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
   const stored = isActive ? null : await LocalOffsets.read(ports, group)
   if (stored === null) return compareActiveGroup(round, group)
   const locals = byPartition(stored.offsets.filter(({ isAssumed }) => isAssumed !== true))
-  if (isShareGroup(group)) await unused.claim(group, group.offsets)
+  const unset = unsetOffsets(round, group, stored)
+  if (isShareGroup(group)) await unused.claim(group, [...group.offsets, ...unset])
   // No leader epoch marks the copied offsets of a share group, so they all count as copies until it has run here.
   const isCopiedShare =
     isShareGroup(group) &&
@@ -73,6 +75,7 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
     if (isOwn && local!.offset < Math.min(source.offset, facts.endOffset)) withheld.add(read.topic)
     return commit ?? []
   })
+  commits.push(...unset)
   const written = await stored.write(commits, topics)
   for (const { topic } of commits.slice(written.length)) behind.add(topic)
   await former.release(group.groupId, written)
@@ -83,6 +86,16 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
     skippedTopics: isMoved ? leftovers : [],
     isMoved,
   }
+}
+
+/** The coordinator would take these partitions for added ones, and start the group at offset 0 in them. */
+function unsetOffsets(round: CopyRound, { unset }: SourceGroup, stored: LocalOffsets): CommittedOffset[] {
+  // An empty partition would read as offset 0, which the source lacks.
+  const isEmpty = (one: TopicPartition): boolean => round.progress.of(one)?.endOffset === 0
+  const known = new Set([...stored.offsets, ...stored.unset].map(topicPartitionName))
+  return unset
+    .filter((one) => !isEmpty(one) && recordOf(round, one) !== undefined && !known.has(topicPartitionName(one)))
+    .map((one) => ({ ...one, offset: -1, leaderEpoch: -1, metadata: '' }))
 }
 
 /** The topics in which the group keeps offsets that the source lacks, other than its own commits. */

@@ -3,9 +3,9 @@ import type { CommittedOffset, ListedGroup } from '@kavka/client'
 import type { Result } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkGroupStatus, LinkProblem, TopicPartition } from '@kavka/protocol'
+import type { GroupPositions } from '../source/group-offsets.ts'
 
-export interface SourceGroup extends ListedGroup {
-  readonly offsets: readonly CommittedOffset[]
+export interface SourceGroup extends ListedGroup, GroupPositions {
   readonly hasSourceMembers: boolean
 }
 
@@ -34,11 +34,11 @@ interface Findings {
 
 /** A source often fails in steps, so the `previous` findings stay until a round can check them again. */
 export function groupStatus(
-  { groupId, offsets, hasSourceMembers }: SourceGroup,
+  { groupId, offsets, unset, hasSourceMembers }: SourceGroup,
   { comparison, hasFailed, hasDifferentSettings, isLinked, isTruncated }: Findings,
   previous: SyncedGroup | undefined,
 ): SyncedGroup {
-  const names = [...new Set(offsets.map(({ topic }) => topic))].toSorted()
+  const names = [...new Set([...offsets, ...unset].map(({ topic }) => topic))].toSorted()
   const topics = names.filter((name) => isLinked(name))
   const { aheadTopics = [], withheldTopics = [], skippedTopics = [] } = comparison ?? previous ?? {}
   const isMoved = comparison?.isMoved ?? previous?.state === 'moved'
@@ -47,7 +47,9 @@ export function groupStatus(
   const truncatedPartitions = offsets
     .filter((one) => isTruncated(one) ?? known.has(topicPartitionName(one)))
     .map(({ topic, partition }): TopicPartition => ({ topic, partition }))
-  const needsReview = aheadTopics.length > 0 || truncatedPartitions.length > 0 || hasDifferentSettings
+  const unsetPartitions = unset.filter(({ topic }) => isLinked(topic))
+  const needsReview =
+    aheadTopics.length + truncatedPartitions.length + unsetPartitions.length > 0 || hasDifferentSettings
   const copiedState = hasSourceMembers ? 'active' : needsReview ? 'review' : 'ready'
   return {
     groupId,
@@ -60,6 +62,7 @@ export function groupStatus(
     aheadTopics,
     skippedTopics,
     truncatedPartitions,
+    unsetPartitions,
     omittedTopics: [],
   }
 }
@@ -89,6 +92,7 @@ function statusWithoutOffsets(groupId: string, hasSourceMembers: boolean): Synce
     aheadTopics: [],
     skippedTopics: [],
     truncatedPartitions: [],
+    unsetPartitions: [],
     omittedTopics: [],
   }
   return { groupId, state: 'ready', hasSourceMembers, topics: [], unlinkedTopics: [], ...differences }

@@ -14,21 +14,23 @@ import {
   FIRST_ASSIGNMENT_EPOCH,
   isShareGroup,
   OFFSETS_PER_COMMIT,
-  offsetsOf,
+  positionsOf,
 } from '../source/group-offsets.ts'
-import type { GroupOffset } from '../source/group-offsets.ts'
+import type { GroupPositions } from '../source/group-offsets.ts'
 
 type Topics = ReadonlyMap<string, LinkedTopic>
 
 export class LocalOffsets {
-  readonly offsets: readonly GroupOffset[]
+  readonly offsets: GroupPositions['offsets']
+  readonly unset: GroupPositions['unset']
   /** A share group's assignment epoch, or -1. */
   readonly assignmentEpoch: number
   readonly #ports: LinkPorts
   readonly #groupId: string
 
-  private constructor(ports: LinkPorts, groupId: string, assignmentEpoch: number, offsets: readonly GroupOffset[]) {
+  private constructor(ports: LinkPorts, groupId: string, assignmentEpoch: number, { offsets, unset }: GroupPositions) {
     this.offsets = offsets
+    this.unset = unset
     this.assignmentEpoch = assignmentEpoch
     this.#ports = ports
     this.#groupId = groupId
@@ -39,7 +41,7 @@ export class LocalOffsets {
     const epoch = isShareGroup(group) ? await idleEpochOf(ports.local, group.groupId) : -1
     return epoch === null
       ? null
-      : new LocalOffsets(ports, group.groupId, epoch, await offsetsOf(ports.local, group, true))
+      : new LocalOffsets(ports, group.groupId, epoch, await positionsOf(ports.local, group, true))
   }
 
   /** Returns the first offsets, as far as they were written before the group changed. */

@@ -2,7 +2,7 @@
 import { GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
-import { groupsOf, hasMembers, offsetsOf } from '../source/group-offsets.ts'
+import { groupsOf, hasMembers, positionsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { groupProblems } from './group-status.ts'
@@ -30,7 +30,7 @@ export async function readSourceGroups(
       name: null,
       message: `The source has an offline partition of ${GROUP_METADATA_TOPIC}, so groups may be missing`,
     })
-  const known = [...previous].filter(({ offsets }) => offsets.length > 0)
+  const known = [...previous].filter(({ offsets, unset }) => offsets.length + unset.length > 0)
   const listed = new Map([...known, ...(await groupsOf(client))].map((one) => [one.groupId, one]))
   const results = await attemptEach(
     [...listed.keys()]
@@ -39,9 +39,9 @@ export async function readSourceGroups(
       .map((id) => listed.get(id)!),
     async (group) => {
       const hasSourceMembers = await hasMembers(client, group)
-      const offsets = await offsetsOf(client, group, false)
-      const mustBeStable = !hasSourceMembers && offsets.some(({ topic }) => promoting.has(topic))
-      return { ...group, hasSourceMembers, offsets: mustBeStable ? await offsetsOf(client, group, true) : offsets }
+      const positions = await positionsOf(client, group, false)
+      const mustBeStable = !hasSourceMembers && positions.offsets.some(({ topic }) => promoting.has(topic))
+      return { ...group, hasSourceMembers, ...(mustBeStable ? await positionsOf(client, group, true) : positions) }
     },
   )
   problems.push(...groupProblems(results, 'Failed to read the offsets in the source'))

@@ -47,7 +47,7 @@ export class GroupSync {
     // The settings of a share group decide where it starts, so they matter before it has an offset.
     const relevant = groups.filter(
       (group) =>
-        group.offsets.some(({ topic }) => topics.get(topic)?.state === 'linked') ||
+        [...group.offsets, ...group.unset].some(({ topic }) => topics.get(topic)?.state === 'linked') ||
         (isShareGroup(group) && group.offsets.length === 0),
     )
     const partitions = [...relevant, ...deleted]

@@ -7,6 +7,7 @@ export interface CutoverStep {
     | 'offsets'
     | 'hidden-groups'
     | 'truncated-offsets'
+    | 'unset-offsets'
     | 'higher-offsets'
     | 'skipped-offsets'
     | 'omitted-offsets'

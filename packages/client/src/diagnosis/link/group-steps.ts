@@ -58,6 +58,12 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
     const text = `Review the offsets of ${groupsText(truncated)} in ${namesText(partitions)}. In the source, they are beyond the end of the log or of their leader epoch. If the source has recreated the topic or had an unclean leader election, reset them there, or the group skips records.`
     steps.push({ id: 'truncated-offsets', ...todo(text) })
   }
+  const unset = waiting.filter(({ unsetPartitions }) => unsetPartitions.length > 0)
+  if (unset.length > 0) {
+    const partitions = unset.flatMap(({ unsetPartitions }) => unsetPartitions.map(topicPartitionName))
+    const text = `Set the start offsets of ${groupsText(unset)} in ${namesText(partitions)}. The source has stored none, so share.auto.offset.reset applies, and latest skips the records that arrive before the group starts here. Stop the group, and run \`kavka group seek\` with --topic and --partition in the source.`
+    steps.push({ id: 'unset-offsets', ...todo(text) })
+  }
   const ahead = waiting.filter(({ state, aheadTopics }) => state !== 'behind' && aheadTopics.length > 0)
   if (ahead.length > 0) {
     const text = `Review the offsets of ${groupsText(ahead)} in ${namesText(ahead.flatMap(({ aheadTopics }) => aheadTopics))}. This cluster keeps offsets that the source lacks. If they were deleted there, the group skips records. Delete its offsets in these topics here too, with --delete-offsets of kafka-consumer-groups or kafka-share-groups. The link then copies the remaining ones again.`

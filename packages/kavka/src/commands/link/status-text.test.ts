@@ -33,6 +33,7 @@ const GROUP: LinkGroupStatus = {
   withheldTopics: [],
   aheadTopics: [],
   truncatedPartitions: [],
+  unsetPartitions: [],
   omittedTopics: [],
   skippedTopics: [],
 }
@@ -93,6 +94,7 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ],
   ['a reset after a move', group({ state: 'moved', skippedTopics: ['orders'] }), 'in orders. They are higher'],
   ['an offset beyond the source', group({ truncatedPartitions: [PROGRESS] }), '(billing) in orders-0. In the source'],
+  ['unset start offsets', group({ unsetPartitions: [PROGRESS] }), 'start offsets of 1 group (billing) in orders-0'],
   ['old start offsets', group({ aheadTopics: ['orders'] }), '[ ] Review the offsets of 1 group (billing) in orders.'],
   ['other settings', sync({ differentSettings: [{ groupId: 'jobs', names: ['a'] }] }), 'settings of 1 group (jobs)'],
   ['an incomplete promotion', partition({ state: 'releasing' }, 'promoted'), '[ ] Wait for 1 partition'],
