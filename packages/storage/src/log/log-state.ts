@@ -230,6 +230,10 @@ export class LogState {
     return true
   }
 
+  get mayBeTiered(): boolean {
+    return this.#mayBeTiered
+  }
+
   reconfigure(config: LogConfig): void {
     this.#config = config
     this.#mayBeTiered = config.remoteStorageEnable === true

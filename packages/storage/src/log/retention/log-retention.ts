@@ -44,7 +44,7 @@ export function deleteOldSegments(log: LogState): readonly string[] {
     // offset.
     log.ports.fs.syncDirectory(log.directory)
   }
-  if (log.config.remoteStorageEnable === true) storeProducersAt(log, log.segments.all[count]!.baseOffset)
+  if (log.mayBeTiered) storeProducersAt(log, log.segments.all[count]!.baseOffset)
   const gone = log.segments.takeFirst(count)
   log.integrity.clearRemovedCorruption()
   const newStart = log.segments.first.baseOffset

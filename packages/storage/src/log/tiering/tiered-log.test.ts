@@ -124,3 +124,20 @@ test.each(['local retention and a crash', 'a start from the bucket'])(
     expect(append(log, 6)).toMatchObject({ kind: 'appended', firstOffset: 6 })
   },
 )
+
+test('a retention pass before the settings arrive keeps the producers of a tiered log', async () => {
+  const fixture = new LogFixture({ config: { flushMessages: 1 } })
+  const log = await fixture.log()
+  log.reconfigure({ ...log.config, remoteStorageEnable: true })
+  append(log, 0)
+  log.tiering.roll()
+  await fixture.settle()
+  log.updateHighWatermark(log.logEndOffset)
+  log.advanceLogStartOffset(log.logEndOffset)
+  await fixture.close()
+  fixture.fs.removeFile(`${log.directory}/00000000000000000001.snapshot`)
+  const loaded = (await fixture.open()).get(log.topicPartition) as DiskLog
+  expect(loaded.applyRetention()).not.toEqual([])
+  fixture.crash()
+  expect(append(await fixture.log(), 0)).toMatchObject({ kind: 'duplicate' })
+})
