@@ -358,3 +358,10 @@ describe('a source that fails around a recopy', () => {
       expect((await target.link('failover')).warnings[0]).toMatch(/former copies.*orders/)
     }))
 })
+
+test('retry keeps the stop while the source is unreachable', () =>
+  withStop('recreated', async (source, target) => {
+    target.disconnect(source)
+    await expect(target.link('resolve', { choice: 'retry' })).rejects.toThrow()
+    expect((await target.link('failover')).warnings.join()).toContain('has recreated the topic')
+  }))

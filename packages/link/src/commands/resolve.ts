@@ -39,9 +39,9 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   }
   // A running consumer would keep its position in the new topic.
   const replaced = selectedTopics(command, link).filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
+  // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
+  if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
   if (choice === 'recopy') {
-    // Without the source, the stopped copy may be the only one.
-    await withSource(ports, link, (source) => source.reachFresh())
     await refuseReaders(
       command,
       replaced

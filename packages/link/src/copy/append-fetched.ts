@@ -56,7 +56,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (orphanOffset !== undefined)
     return led.stop(
       'truncated',
-      `The source lacks the transaction that starts at offset ${orphanOffset}, so no marker will end it. Its records were deleted before the former link copied them`,
+      `The source lacks the transaction that starts at offset ${orphanOffset}, so no marker will end it. Its records were deleted before a rewind, or before the former link copied them`,
     )
   // An emptied log has no leader epoch that could show this loss.
   if (led.record.isRewinding && led.position === data.highWatermark && led.position < led.record.rewindOffset)
@@ -92,14 +92,14 @@ function isCheckpointDue(led: LedPartition): boolean {
   return tombstonesMs - storedTombstonesMs > intervalMs
 }
 
-/** A reversal reopens the transactions that span the cut. The failover has aborted only those whose records it had. */
+/** A reversal or a rewind reopens the transactions that span its offset. The source may have no marker for them. */
 function orphanedTransaction(
   { view: { log }, record, position }: LedPartition,
   source: FetchResponsePartitionData,
 ): number | undefined {
   const { logStartOffset, lastStableOffset, highWatermark } = source
   if (
-    record.formerEpoch < 0 ||
+    record.rewindEpoch < 0 ||
     position < highWatermark ||
     log.lastStableOffset > logStartOffset ||
     lastStableOffset <= logStartOffset
@@ -107,7 +107,7 @@ function orphanedTransaction(
     return undefined
   return openTransactionsOf(log)
     .map(({ currentTransactionStartOffset }) => currentTransactionStartOffset)
-    .find((offset) => offset < Math.min(logStartOffset, record.formerEndOffset))
+    .find((offset) => offset < Math.min(logStartOffset, Math.max(record.formerEndOffset, record.rewindOffset)))
 }
 
 async function hasSameHistory(led: LedPartition, overlap: Buffer | null, { client, data }: Fetched): Promise<boolean> {
