@@ -103,11 +103,7 @@ test('a start offset that a recreated group lacks needs a review, and a deleted 
 
 test('a partition without a start offset needs a review, and does not count as an added one', () =>
   withLinkedOrders(2, async (source, target) => {
-    await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])
-    await source.sleep(1_000)
-    const records = buildBatch([{ timestamp: Math.floor(source.client.process.wallMs()), key: null, value: null }])
-    const topicData = [{ name: 'orders', partitionData: [{ index: 1, records }] }]
-    await source.succeed('Produce', 12, { acks: -1, timeoutMs: 5_000, topicData })
+    await addFilledPartition(source)
     await joinAndLeave(source)
     await target.sleep(SYNC_MS)
     await seek(source, 0, 1)
@@ -119,6 +115,33 @@ test('a partition without a start offset needs a review, and does not count as a
     const offsets = await describeShareGroupOffsets(target.kafka, GROUP.name)
     expect(offsets).toMatchObject([{ startOffset: 1 }, { startOffset: null }])
   }))
+
+test('the link keeps a start offset that is set here while the source has none', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await joinAndLeave(source)
+    await target.sleep(2 * SYNC_MS)
+    await seek(target, 0, 1)
+    await target.sleep(2 * SYNC_MS)
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', aheadTopics: [] }])
+    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('workers in orders-0')])
+    expect(await describeShareGroupOffsets(target.kafka, GROUP.name)).toMatchObject([{ startOffset: 1 }])
+  }))
+
+test('a promotion names a partition that the source does not list for the group', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await addFilledPartition(source)
+    await seek(source, 0, 1)
+    await target.sleep(SYNC_MS)
+    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('workers in orders-1')])
+  }))
+
+async function addFilledPartition(source: LinkedCluster): Promise<void> {
+  await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])
+  await source.sleep(1_000)
+  const records = buildBatch([{ timestamp: Math.floor(source.client.process.wallMs()), key: null, value: null }])
+  const topicData = [{ name: 'orders', partitionData: [{ index: 1, records }] }]
+  await source.succeed('Produce', 12, { acks: -1, timeoutMs: 5_000, topicData })
+}
 
 /** The member fetches nothing. */
 async function joinAndLeave(cluster: LinkedCluster): Promise<void> {

@@ -42,7 +42,7 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
   const leftovers = [...new Set(leftoverTopics(round, group, [...locals.values()]))]
   const ahead = new Set(leftovers)
   const withheld = new Set<string>()
-  let isMoved = group.offsets.length === 0 && locals.size > 0
+  let isMoved = group.offsets.length === 0 && locals.size > 0 && !(isCopiedShare && group.unset.length > 0)
   const commits = group.offsets.flatMap((read) => {
     const record = recordOf(round, read)
     if (record === undefined) return []
@@ -102,7 +102,7 @@ function unsetOffsets(round: CopyRound, { unset }: SourceGroup, stored: LocalOff
 function leftoverTopics(round: CopyRound, group: SourceGroup, locals: readonly CommittedOffset[]): string[] {
   const { former, deleting } = round
   const linked = locals.filter((one) => recordOf(round, one)?.stopReason === '')
-  if (isShareGroup(group)) return undeletableTopics(linked, group.offsets)
+  if (isShareGroup(group)) return undeletableTopics(linked, [...group.offsets, ...group.unset])
   const theirs = byPartition(group.offsets)
   return (deleting.has(group.groupId) ? [] : linked).flatMap((one) => {
     const record = recordOf(round, one)!

@@ -3,9 +3,9 @@ import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { LinkProblem } from '@kavka/protocol'
+import type { LinkProblem, TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
-import { byPartition, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import { byPartition, isShareGroup, offsetsOf, positionsOf } from '../source/group-offsets.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { DeletionHistory } from './deletion-history.ts'
 import { recordOf } from './group-round.ts'
@@ -23,7 +23,7 @@ export async function findDeletions(
   { ports, source, localGroups, unused }: GroupRound,
   groups: readonly SourceGroup[],
 ): Promise<Deletion[]> {
-  const known = new Map(groups.map(({ groupId, offsets }) => [groupId, offsets]))
+  const known = new Map(groups.map(({ groupId, offsets, unset }) => [groupId, [...offsets, ...unset]]))
   const clients = { local: ports.local, source: source.client }
   const results = await attemptEach([...localGroups.values()], async (group) =>
     (await unused.check(group)) ? offsetsDeletedInSource(clients, group, known.get(group.groupId), ports.image()) : [],
@@ -62,18 +62,18 @@ async function applyDeletion(round: ConfirmedRound, group: Deletion): Promise<vo
   await unused.release(group, deleted)
 }
 
-/** `group` must be unused. `known` are its offsets in the source, if read. The result can have any topic. */
+/** `group` must be unused. `known` are its partitions in the source, if read. The result can have any topic. */
 async function offsetsDeletedInSource(
   { local, source }: { readonly local: KafkaClient; readonly source: KafkaClient },
   group: ListedGroup,
-  known: readonly CommittedOffset[] | undefined,
+  known: readonly TopicPartition[] | undefined,
   image: MetadataImage,
 ): Promise<CommittedOffset[]> {
   // The coordinator deletes no offsets under this ID. A promotion names the group instead.
   if (group.groupId === '') return []
   const ours = await offsetsOf(local, group, true)
   if (ours.length === 0) return []
-  const theirs = async (): Promise<readonly CommittedOffset[]> => known ?? offsetsOf(source, group, false)
+  const theirs = async (): Promise<readonly TopicPartition[]> => known ?? listedPartitions(source, group)
   if (isShareGroup(group)) {
     // A share group's offsets are deleted by topic.
     const kept = new Set((await theirs()).map(({ topic }) => topic))
@@ -84,6 +84,12 @@ async function offsetsDeletedInSource(
   if (!ours.every((one) => isCopy(one, image))) return []
   const kept = new Set((await theirs()).map(topicPartitionName))
   return ours.filter((one) => !kept.has(topicPartitionName(one)))
+}
+
+/** A partition without a start offset counts too, so that it keeps the one that an operator has set here. */
+async function listedPartitions(source: KafkaClient, group: ListedGroup): Promise<TopicPartition[]> {
+  const { offsets, unset } = await positionsOf(source, group, false)
+  return [...offsets, ...unset]
 }
 
 function isCopy({ topic, partition, leaderEpoch }: CommittedOffset, { links, topics }: MetadataImage): boolean {
@@ -113,9 +119,9 @@ async function confirmedDeletions(
     )
     return new Set(shown.map(({ name }) => name))
   }
-  const keyOf = (one: CommittedOffset): string => (isShareGroup(group) ? one.topic : topicPartitionName(one))
+  const keyOf = (one: TopicPartition): string => (isShareGroup(group) ? one.topic : topicPartitionName(one))
   const before = await shownTopics()
-  const kept = new Set((await offsetsOf(source, group, false)).map((one) => keyOf(one)))
+  const kept = new Set((await listedPartitions(source, group)).map((one) => keyOf(one)))
   const after = await shownTopics()
   return offsets.filter((one) => before.has(one.topic) && after.has(one.topic) && !kept.has(keyOf(one)))
 }
@@ -124,7 +130,7 @@ async function confirmedDeletions(
  * The topics in which the source has only some of a share group's start offsets. Deleting the others would delete all
  * of them for a moment, and a failover could make that permanent.
  */
-export function undeletableTopics(ours: readonly CommittedOffset[], theirs: readonly CommittedOffset[]): string[] {
+export function undeletableTopics(ours: readonly CommittedOffset[], theirs: readonly TopicPartition[]): string[] {
   const topics = new Set(theirs.map(({ topic }) => topic))
   const kept = new Set(theirs.map(topicPartitionName))
   return ours

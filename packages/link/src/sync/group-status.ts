@@ -27,6 +27,8 @@ interface Findings {
   readonly comparison: Comparison | undefined
   readonly hasFailed: boolean
   readonly hasDifferentSettings: boolean
+  /** A share group's partitions that the source does not list, and that this cluster would read from offset 0. */
+  readonly unlisted: readonly TopicPartition[]
   readonly isLinked: (topic: string) => boolean
   /** Returns null if the end of the source is unknown. */
   readonly isTruncated: (offset: CommittedOffset) => boolean | null
@@ -35,7 +37,7 @@ interface Findings {
 /** A source often fails in steps, so the `previous` findings stay until a round can check them again. */
 export function groupStatus(
   { groupId, offsets, unset, hasSourceMembers }: SourceGroup,
-  { comparison, hasFailed, hasDifferentSettings, isLinked, isTruncated }: Findings,
+  { comparison, hasFailed, hasDifferentSettings, unlisted, isLinked, isTruncated }: Findings,
   previous: SyncedGroup | undefined,
 ): SyncedGroup {
   const names = [...new Set([...offsets, ...unset].map(({ topic }) => topic))].toSorted()
@@ -47,7 +49,7 @@ export function groupStatus(
   const truncatedPartitions = offsets
     .filter((one) => isTruncated(one) ?? known.has(topicPartitionName(one)))
     .map(({ topic, partition }): TopicPartition => ({ topic, partition }))
-  const unsetPartitions = unset.filter(({ topic }) => isLinked(topic))
+  const unsetPartitions = [...unset.filter(({ topic }) => isLinked(topic)), ...unlisted]
   const needsReview =
     aheadTopics.length + truncatedPartitions.length + unsetPartitions.length > 0 || hasDifferentSettings
   const copiedState = hasSourceMembers ? 'active' : needsReview ? 'review' : 'ready'

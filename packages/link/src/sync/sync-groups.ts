@@ -1,6 +1,6 @@
 /** Copies the committed offsets of groups. */
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
-import type { LinkProblem, LinkRecord } from '@kavka/protocol'
+import type { LinkProblem, LinkRecord, TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -92,6 +92,7 @@ export class GroupSync {
         comparison: copies.get(group),
         hasFailed: failed.has(groupId),
         hasDifferentSettings: this.differentSettings.has(groupId),
+        unlisted: isShareGroup(group) ? unlistedPartitions(round, group) : [],
         isLinked: (topic: string) => topics.has(topic),
         isTruncated: (offset: CommittedOffset) => isTruncated(round, offset),
       }
@@ -114,6 +115,18 @@ export class GroupSync {
     const { local } = this.#ports
     return !(await hasMembers(local, group)) && (await offsetsOf(local, group, false)).length === 0
   }
+}
+
+/** The coordinator takes the partitions above the known ones for added ones, but Kafka applies the reset policy. */
+function unlistedPartitions({ topics, progress }: ConfirmedRound, { offsets, unset }: SourceGroup): TopicPartition[] {
+  const highest = new Map<string, number>()
+  for (const { topic, partition } of [...offsets, ...unset])
+    highest.set(topic, Math.max(partition, highest.get(topic) ?? 0))
+  return [...highest].flatMap(([topic, last]) =>
+    Array.from(topics.get(topic)?.partitions.keys() ?? [], (partition) => ({ topic, partition })).filter(
+      (one) => one.partition > last && progress.of(one)?.endOffset !== 0,
+    ),
+  )
 }
 
 function isTruncated(round: ConfirmedRound, committed: CommittedOffset): boolean | null {

@@ -60,8 +60,7 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
   }
   const unset = waiting.filter(({ unsetPartitions }) => unsetPartitions.length > 0)
   if (unset.length > 0) {
-    const partitions = unset.flatMap(({ unsetPartitions }) => unsetPartitions.map(topicPartitionName))
-    const text = `Set the start offsets of ${groupsText(unset)} in ${namesText(partitions)}. The source has stored none, so share.auto.offset.reset applies, and latest skips the records that arrive before the group starts here. Stop the group, and run \`kavka group seek\` with --topic and --partition in the source.`
+    const text = `Set the missing start offsets of ${groupsText(unset)}. The source has stored none in some partitions, which \`kavka link status --json\` lists as unsetPartitions. A group can skip waiting records there, or receive old ones. Stop it, and move it to its first unprocessed records in the source: run \`kavka group seek\` with --topic and --partition.`
     steps.push({ id: 'unset-offsets', ...todo(text) })
   }
   const ahead = waiting.filter(({ state, aheadTopics }) => state !== 'behind' && aheadTopics.length > 0)

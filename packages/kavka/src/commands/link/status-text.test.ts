@@ -94,7 +94,7 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ],
   ['a reset after a move', group({ state: 'moved', skippedTopics: ['orders'] }), 'in orders. They are higher'],
   ['an offset beyond the source', group({ truncatedPartitions: [PROGRESS] }), '(billing) in orders-0. In the source'],
-  ['unset start offsets', group({ unsetPartitions: [PROGRESS] }), 'start offsets of 1 group (billing) in orders-0'],
+  ['unset start offsets', group({ unsetPartitions: [PROGRESS] }), 'missing start offsets of 1 group (billing)'],
   ['old start offsets', group({ aheadTopics: ['orders'] }), '[ ] Review the offsets of 1 group (billing) in orders.'],
   ['other settings', sync({ differentSettings: [{ groupId: 'jobs', names: ['a'] }] }), 'settings of 1 group (jobs)'],
   ['an incomplete promotion', partition({ state: 'releasing' }, 'promoted'), '[ ] Wait for 1 partition'],
