@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { KafkaClient } from '@kavka/client'
 import { eventually } from '../process/eventually.ts'
@@ -70,6 +71,9 @@ test('--wait waits for the first listener and for a node that has never started'
     for (const id of [1, 2]) cluster.node(id).launch()
     await eventually(() => output.includes('controllers down: 3; 2 of 3 brokers running'), {
       what: 'the command waits for node 3',
+    }).catch((cause: unknown) => {
+      const logs = [1, 2].map((id) => readFileSync(cluster.node(id).logFile, 'utf8').slice(-4_000))
+      throw new Error([`exit code ${waiting.exitCode}`, output, ...logs].join('\n'), { cause })
     })
     cluster.node(3).launch()
     expect(await closed).toEqual([0, null])
