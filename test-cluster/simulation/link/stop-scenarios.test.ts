@@ -4,6 +4,7 @@ import {
   alterReassignments,
   BrokerConnection,
   commitOffsets,
+  deleteRecords,
   deleteTopics,
   KafkaClient,
 } from '@kavka/client'
@@ -364,4 +365,23 @@ test('retry keeps the stop while the source is unreachable', () =>
     target.disconnect(source)
     await expect(target.link('resolve', { choice: 'retry' })).rejects.toThrow()
     expect((await target.link('failover')).warnings.join()).toContain('has recreated the topic')
+  }))
+
+test('truncated: a rewind that keeps a transaction without a marker stops again', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.coordinateOnFirstNode('lost')
+    await source.fill('orders', 1, {}, [2, 3])
+    await source.hosts.stop(3 as NodeId, 'clean')
+    await source.beginTransaction('orders', 'lost')
+    await source.produce('orders', 4)
+    await target.follow(source, 'orders')
+    const reconnect = target.disconnect(source)
+    await source.electUnclean('orders', 3)
+    await source.produce('orders', 8)
+    await deleteRecords(source.kafka, [{ topic: 'orders', partition: 0, beforeOffset: 4 }])
+    reconnect()
+    await target.untilStopped('orders')
+    await target.link('resolve', { choice: 'rewind' })
+    const message = expect.stringContaining('lacks the transaction that starts at offset 1') as unknown
+    expect(await target.untilStopped('orders')).toMatchObject({ message, choices: ['recopy', 'retry'] })
   }))
