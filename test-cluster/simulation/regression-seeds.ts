@@ -518,6 +518,7 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 10000013169, found: 'L1: reads of a stopped copy waited in a gap before the last stable offset' },
   { seed: 10000014083, found: 'X1: the model lacked the commit marker that a failover restores from a tier' },
   { seed: 10000014346, found: 'X2: the model missed DeleteRecords in a tier just before a reversal' },
+  { seed: 10000015143, found: 'X1: the model lacked the commit marker that a new leader restores from a tier' },
   {
     seed: 549,
     hasOperator: true,

@@ -32,10 +32,10 @@ export class Lineage {
 
   readonly #commitMarkers: StoredBatch[] = []
 
-  /** A cutover writes a lost commit marker again if the transaction has records in tiered storage. */
-  restoreMarker(batch: StoredBatch): void {
+  /** A leader writes a lost commit marker again if the transaction has records in tiered storage. */
+  restoreMarker(batch: StoredBatch, logEndOffset: number): void {
     const isOriginal = ({ producerId, base }: StoredBatch): boolean =>
-      producerId === batch.producerId && base >= batch.base
+      producerId === batch.producerId && base >= logEndOffset
     if (batch.marker === 'commit' && this.hadUncleanElection && this.#commitMarkers.some(isOriginal)) this.commit(batch)
   }
 
@@ -133,8 +133,8 @@ export class LinkHistory {
             logEndOffset,
             highWatermark,
           })
-        if (view?.role === 'leader' && !isLinked() && log.config.remoteStorageEnable === true)
-          for (const batch of storedBatchesOf(Buffer.from(args[0]))) lineage.restoreMarker(batch)
+        if (!isLinked() && log.config.remoteStorageEnable === true)
+          for (const batch of storedBatchesOf(Buffer.from(args[0]))) lineage.restoreMarker(batch, logEndOffset)
         return appendAsFollower.apply(log, args)
       },
       updateHighWatermark: (highWatermark) => {
