@@ -360,8 +360,11 @@ describe('a source that fails around a recopy', () => {
     }))
 })
 
-test('retry keeps the stop while the source is unreachable', () =>
+test('retry keeps the stop while the link is paused or the source is unreachable', () =>
   withStop('recreated', async (source, target) => {
+    await target.link('pause')
+    await expect(target.link('resolve', { choice: 'retry' })).rejects.toThrow('is paused')
+    await target.link('resume')
     target.disconnect(source)
     await expect(target.link('resolve', { choice: 'retry' })).rejects.toThrow()
     expect((await target.link('failover')).warnings.join()).toContain('has recreated the topic')

@@ -27,6 +27,8 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     })
   if (stopped.length === 0)
     throw invalid(`No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``)
+  if (choice === 'retry' && link.state === 'paused')
+    throw invalid(`Link ${link.name} is paused, so it cannot check the source. Run \`kavka link resume ${link.name}\``)
   const rewinds = stopped.map(({ topic, partition, stopOffset }) => ({
     topic,
     partition,
