@@ -54,6 +54,12 @@ test('a reversal deletes an ACL that the original cluster has created during the
     expect(await listAcls(original.kafka)).toMatchObject([ALLOWANCE])
   }))
 
+test('a check names an ACL with a CIDR range', () =>
+  withTwoClusters({ source: SECURED, target: SECURED }, async (source, target) => {
+    await createAcls(source.kafka, [{ ...ALLOWANCE, host: '10.0.0.0/8' }])
+    expect(JSON.stringify((await target.link('check', { from: source })).findings)).toContain('from 10.0.0.0/8')
+  }))
+
 test('an ACL that is revoked during a reversal is deleted', () =>
   withCopiedAcl(async (original, standby) => {
     await standby.link('failover')

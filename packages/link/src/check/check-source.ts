@@ -16,6 +16,7 @@ import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
 import { diskFinding, partitionSizes } from './disk-usage.ts'
 import { existingCopyFinding } from './existing-copy.ts'
 import { mergedAccessFindings } from './merged-access.ts'
+import { aclFindings } from './acl-findings.ts'
 import { quotaFindings } from './quota-findings.ts'
 import { schemaFinding, topicFindings } from './topic-findings.ts'
 import type { CheckedTopic } from './topic-findings.ts'
@@ -176,6 +177,7 @@ async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkR
   }
   const findings = [
     ...(copiesAcls ? errorOf('acls', 'the ACLs', acls) : []),
+    ...(copiesAcls && acls.ok ? aclFindings(acls.value) : []),
     ...(copiesQuotas ? errorOf('quotas', 'the quotas', quotas) : []),
     ...(quotas.ok ? quotaFindings(quotas.value ?? [], client) : []),
   ]
