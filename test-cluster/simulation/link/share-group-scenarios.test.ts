@@ -131,8 +131,9 @@ test('a promotion names a partition that the source does not list for the group'
   withLinkedOrders(2, async (source, target) => {
     await addFilledPartition(source)
     await seek(source, 0, 1)
+    await createPartitions(source.kafka, [{ name: 'orders', count: 3 }])
     await target.sleep(SYNC_MS)
-    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('workers in orders-1')])
+    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('in orders-1, orders-2.')])
   }))
 
 async function addFilledPartition(source: LinkedCluster): Promise<void> {

@@ -122,6 +122,6 @@ function unsetWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[
     const affected = unsetPartitions.filter(({ topic }) => names.has(topic)).map(topicPartitionName)
     return affected.length === 0
       ? []
-      : `The source has stored no start offset of share group ${groupId} in ${affected.join(', ')}. The group can skip waiting records there, or receive old ones. Before you start it, set these offsets here to its first unprocessed records: run \`kavka group seek\` with --topic and --partition`
+      : `The source has stored no start offset of share group ${groupId} in ${affected.join(', ')}. The group can skip waiting records there, or receive old ones. Before you start it, set all these offsets here to its first unprocessed records: run \`kavka group seek\` with --topic and --partition. If you are unsure, use --to start`
   })
 }

@@ -122,11 +122,12 @@ function unlistedPartitions({ topics, progress }: ConfirmedRound, { offsets, uns
   const highest = new Map<string, number>()
   for (const { topic, partition } of [...offsets, ...unset])
     highest.set(topic, Math.max(partition, highest.get(topic) ?? 0))
-  return [...highest].flatMap(([topic, last]) =>
-    Array.from(topics.get(topic)?.partitions.keys() ?? [], (partition) => ({ topic, partition })).filter(
-      (one) => one.partition > last && progress.of(one)?.endOffset !== 0,
-    ),
-  )
+  return [...highest].flatMap(([topic, last]) => {
+    const numbers = [...(topics.get(topic)?.partitions.keys() ?? [])].filter((partition) => partition > last)
+    const unlisted = numbers.toSorted((one, other) => one - other).map((partition) => ({ topic, partition }))
+    // The empty ones are named too, because they no longer count as added after a seek in a higher one.
+    return unlisted.some((one) => progress.of(one)?.endOffset !== 0) ? unlisted : []
+  })
 }
 
 function isTruncated(round: ConfirmedRound, committed: CommittedOffset): boolean | null {
