@@ -122,6 +122,7 @@ export class TrashReports {
       entry,
       previous: image.restoredTopics.byId.get(topicId)?.partitions ?? [],
       isOverdue: scheduler.wallMs() > deletedAtMs + this.#deps.config().transactionMaxTimeoutMs + ABORT_MS_MAX,
+      isCopy: image.links.topics.get(topicId)?.state === 'discarded',
       canDeferMarkers: checkRestoreIsSupported(image) === null,
     }
     return replicas.map((replica) => verifiedReplica(verification, replica))

@@ -13,6 +13,8 @@ export interface Verification {
   readonly previous: readonly RestoredPartition[]
   /** Every transaction from before the deletion has timed out, so one without an outcome is a hanging transaction. */
   readonly isOverdue: boolean
+  /** The topic was a linked one, so no coordinator of this cluster knows its transactions. */
+  readonly isCopy: boolean
   /** False during a rolling upgrade: a controller of version 0.3.0 would restore the log without the markers. */
   readonly canDeferMarkers: boolean
 }
@@ -68,7 +70,7 @@ export function verifiedReplica(verification: Verification, replica: VerifiedRep
 
 /** Returns null while the transaction may still be running. */
 function outcomeOf(
-  { brokerId, entry, previous, isOverdue }: Verification,
+  { brokerId, entry, previous, isOverdue, isCopy }: Verification,
   partition: number,
   { producerId, producerEpoch, currentTransactionStartOffset }: ProducerStateView,
 ): 'commit' | 'abort' | null {
@@ -79,7 +81,7 @@ function outcomeOf(
   if (restored !== undefined && currentTransactionStartOffset < restored.endOffset)
     return restored.markers.some((one) => one.producerId === producerId && one.isCommitted) ? 'commit' : 'abort'
   const outcome = trashedOutcomeOf(entry, producerId, partition)
-  if (outcome === null) return isOverdue ? 'abort' : null
+  if (outcome === null) return isOverdue || isCopy ? 'abort' : null
   // With transaction.version=2, the end of a transaction bumps the epoch.
   const isSameTransaction = outcome.producerEpoch === producerEpoch || outcome.producerEpoch === producerEpoch + 1
   return outcome.isCommitted && isSameTransaction ? 'commit' : 'abort'

@@ -22,11 +22,15 @@ export function withInheritedOffsets(
       if (topicId === undefined) return topic
       const linked = [...formerTopicIds(image, topicId), topicId].map((id) => links.topics.get(id)).findLast(Boolean)
       const restored = topicFromBackup(image, topicId)
+      // A copy that comes back from the trash becomes writable without a failover.
+      const former = linked?.state === 'discarded' ? image.restoredTopics.byId.get(topicId) : undefined
       const partitions = topic.partitions.map((one) => {
         const record = linked?.partitions.get(one.partitionIndex)
         const point = restored?.partitions[one.partitionIndex]
         if (record === undefined) return raised(one, (point?.tier ?? point)?.startOffset ?? 0)
-        const clamped = capped(raised(one, record.failoverStartOffset), record)
+        const bounds = former?.partitions[one.partitionIndex]
+        const startOffset = bounds?.logStartOffset ?? record.failoverStartOffset
+        const clamped = capped(raised(one, startOffset), record, (bounds ?? record).nextOffset)
         if (clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true && one.committedLeaderEpoch === copyEpochOf(record))
           return { ...clamped, committedLeaderEpoch: UNCHANGED_COPY_EPOCH }
         return clientId === LINK_CLIENT_ID ? clamped : withoutLinkEpoch(clamped, record)
@@ -46,8 +50,7 @@ function raised(committed: Committed, startOffset: number): Committed {
 }
 
 /** An unclean election before the cutover can leave a copied offset among the offsets that new records get. */
-function capped(committed: Committed, record: LinkedPartitionRecord): Committed {
-  const { nextOffset } = record
+function capped(committed: Committed, record: LinkedPartitionRecord, nextOffset: number): Committed {
   const isCopy = committed.committedLeaderEpoch === copyEpochOf(record)
   const isAhead = isCopy && nextOffset >= 0 && committed.committedOffset > nextOffset
   return isAhead ? { ...committed, committedOffset: nextOffset, metadata: '' } : committed
