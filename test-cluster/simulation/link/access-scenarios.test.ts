@@ -54,10 +54,16 @@ test('a reversal deletes an ACL that the original cluster has created during the
     expect(await listAcls(original.kafka)).toMatchObject([ALLOWANCE])
   }))
 
-test('a check names an ACL with a CIDR range', () =>
+test('a check names the ACLs whose host never matches in Kafka', () =>
   withTwoClusters({ source: SECURED, target: SECURED }, async (source, target) => {
-    await createAcls(source.kafka, [{ ...ALLOWANCE, host: '10.0.0.0/8' }])
-    expect(JSON.stringify((await target.link('check', { from: source })).findings)).toContain('from 10.0.0.0/8')
+    const ignored = ['10.0.0.0/8', '::1', '2001:0db8:0:0:0:0:0:1']
+    const hosts = [...ignored, '*', '10.0.0.1', '2001:db8:0:0:0:0:0:2']
+    await createAcls(
+      source.kafka,
+      hosts.map((host) => ({ ...ALLOWANCE, host })),
+    )
+    const findings = JSON.stringify((await target.link('check', { from: source })).findings)
+    expect(hosts.filter((host) => findings.includes(`from ${host} `))).toEqual(ignored)
   }))
 
 test('an ACL that is revoked during a reversal is deleted', () =>

@@ -1,14 +1,23 @@
 /** Finds the ACLs that can have another effect here than in the source. */
 import { listed } from '@kavka/client'
 import type { Acl } from '@kavka/client'
+import { isAddressRange } from '@kavka/kernel'
 import type { LinkFinding } from '@kavka/protocol'
 
+/** Eight groups in lower case, without leading zeros. */
+const JAVA_IPV6 = /^(?:(?:0|[1-9a-f][\da-f]{0,3}):){7}(?:0|[1-9a-f][\da-f]{0,3})(?:%.+)?$/
+
 export function aclFindings(acls: readonly Acl[] | null): LinkFinding[] {
-  const ranges = (acls ?? [])
-    .filter(({ host }) => host.includes('/'))
+  const ignored = (acls ?? [])
+    .filter(({ host }) => isIgnoredByKafka(host))
     .map(
       ({ permission, principal, host, resourceName }) => `${permission} ${principal} from ${host} on ${resourceName}`,
     )
-  const message = `These ACLs have a CIDR range, which Kavka applies and Kafka 4.3 and earlier ignore: ${listed(ranges)}. If the source ignores them, check the access that they give or deny`
-  return ranges.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
+  const message = `These ACLs have a CIDR range or an IPv6 address in another form than Java's, which Kavka applies and Kafka 4.3 and earlier ignore: ${listed(ignored)}. If the source ignores them, check the access that they give or deny`
+  return ignored.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
+}
+
+/** Kafka compares the host with the client's address as text. */
+function isIgnoredByKafka(host: string): boolean {
+  return isAddressRange(host) || (host.includes(':') && !JAVA_IPV6.test(host))
 }
