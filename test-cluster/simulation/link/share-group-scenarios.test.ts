@@ -127,6 +127,27 @@ test('the link keeps a start offset that is set here while the source has none',
     expect(await describeShareGroupOffsets(target.kafka, GROUP.name)).toMatchObject([{ startOffset: 1 }])
   }))
 
+test('a group whose start offsets the source deletes never counts as moved', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await seek(source, 0, 1)
+    await target.sleep(SYNC_MS)
+    await deleteShareGroupOffsets(source.kafka, GROUP.name, ['orders'])
+    await target.link('promote', { validateOnly: true, quietMs: 0 })
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'ready' }])
+    expect(await describeShareGroupOffsets(target.kafka, GROUP.name)).toEqual([])
+  }))
+
+test('a promotion does not advise a seek to the start for a group that has moved', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await joinAndLeave(source)
+    await target.sleep(2 * SYNC_MS)
+    await seek(target, 0, 1)
+    await joinAndLeave(target)
+    const warnings = (await target.link('promote')).warnings.join()
+    expect(warnings).toContain('The group has already moved')
+    expect(warnings).not.toContain('--to start')
+  }))
+
 test('a promotion names a partition that the source does not list for the group', () =>
   withLinkedOrders(2, async (source, target) => {
     await addFilledPartition(source)

@@ -118,10 +118,14 @@ function truncationWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
 
 function unsetWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {
   const names = new Set(topics.map(({ name }) => name))
-  return groups.flatMap(({ groupId, unsetPartitions }) => {
+  return groups.flatMap(({ groupId, state, unsetPartitions }) => {
     const affected = unsetPartitions.filter(({ topic }) => names.has(topic)).map(topicPartitionName)
+    const advice =
+      state === 'moved'
+        ? 'The group has already moved. Unless you set these offsets here before that, it can have skipped waiting records. A seek back also delivers the records that it has acknowledged since then'
+        : 'The group can skip waiting records there, or receive old ones. Before you start it, set all these offsets here to its first unprocessed records: run `kavka group seek` with --topic and --partition. If you are unsure, use --to start'
     return affected.length === 0
       ? []
-      : `The source has stored no start offset of share group ${groupId} in ${affected.join(', ')}. The group can skip waiting records there, or receive old ones. Before you start it, set all these offsets here to its first unprocessed records: run \`kavka group seek\` with --topic and --partition. If you are unsure, use --to start`
+      : `The source has stored no start offset of share group ${groupId} in ${affected.join(', ')}. ${advice}`
   })
 }

@@ -42,7 +42,7 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
   const leftovers = [...new Set(leftoverTopics(round, group, [...locals.values()]))]
   const ahead = new Set(leftovers)
   const withheld = new Set<string>()
-  let isMoved = group.offsets.length === 0 && locals.size > 0 && !(isCopiedShare && group.unset.length > 0)
+  let isMoved = group.offsets.length === 0 && locals.size > 0 && !isCopiedShare
   const commits = group.offsets.flatMap((read) => {
     const record = recordOf(round, read)
     if (record === undefined) return []

@@ -60,7 +60,7 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
   }
   const unset = waiting.filter(({ unsetPartitions }) => unsetPartitions.length > 0)
   if (unset.length > 0) {
-    const text = `Set the missing start offsets of ${groupsText(unset)}. The source has stored none in some partitions, which \`kavka link status --json\` lists as unsetPartitions. A group can skip waiting records there, or receive old ones. Stop it, and move it to its first unprocessed records in the source: run \`kavka group seek\` with --topic and --partition.`
+    const text = `Set the missing start offsets of ${groupsText(unset)}. The source has stored none in some partitions, which \`kavka link status --json\` lists as unsetPartitions. A group can skip waiting records there, or receive old ones. Stop it, and set all these offsets in the source to its first unprocessed records: run \`kavka group seek\` with --topic and --partition. If you are unsure, use --to start.`
     steps.push({ id: 'unset-offsets', ...todo(text) })
   }
   const ahead = waiting.filter(({ state, aheadTopics }) => state !== 'behind' && aheadTopics.length > 0)
