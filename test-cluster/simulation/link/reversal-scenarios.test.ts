@@ -265,3 +265,16 @@ describe('reversal', () => {
       expect(await original.consume('orders')).toEqual(range(0, 4))
     }))
 })
+
+test('a reversal waits for an earlier one of the same link', () =>
+  withLinkedOrders(2, async (original, standby) => {
+    await original.commit('group', 'orders', 1)
+    await standby.link('promote')
+    await standby.produce('orders', 2)
+    await standby.commit('group', 'orders', 4)
+    const slow = original.link('reverse', { from: standby, quietMs: SYNC_MS })
+    await original.sleep(1_000)
+    await Promise.all([slow, original.link('reverse', { from: standby, quietMs: 0 })])
+    await original.sleep(SYNC_MS)
+    expect(await original.committed('group', 'orders')).toBe(4)
+  }))

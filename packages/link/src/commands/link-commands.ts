@@ -48,6 +48,8 @@ const ACTIONS: { readonly [Action in keyof LinkResults]: (command: Command) => P
     ),
 }
 
+/** These move committed offsets back by a plan, which another such command would make outdated. */
+const REWINDING = new Set(['reverse', 'resolve'])
 const RESPONSE_WAIT_MS = 1_000
 const ABANDONED_MS = 5_000
 const KEPT_MS = 120_000
@@ -133,11 +135,22 @@ export class LinkCommands {
       },
     }
     const result = await attempt<object>(async () => {
+      while (!this.#mayStart(job)) {
+        await this.#completed.until(() => this.#mayStart(job), ports.scheduler, RESPONSE_WAIT_MS)
+        command.checkAwaited()
+      }
       await changeLink(ports, ZERO_UUID, { kind: 'barrier' })
       return ACTIONS[request.action as keyof LinkResults](command)
     })
     job.response = result.ok ? { result: Buffer.from(JSON.stringify(result.value)) } : responseTo(result.error)
     this.#completed.notify()
+  }
+
+  /** The rewinding commands of one link run in the order of their arrival. */
+  #mayStart(job: Job): boolean {
+    const isRival = ({ request, response }: Job): boolean =>
+      response === null && REWINDING.has(request.action) && request.name === job.request.name
+    return !isRival(job) || [...this.#jobs.values()].find(isRival) === job
   }
 }
 
