@@ -73,9 +73,9 @@ export class LinkAccess {
   }
 
   /** Returns a function that names a change that `source` has made by now, and that has not reached this cluster. */
-  expectChangesOf(source: LinkAccess): () => string | undefined {
+  expectChangesOf(source: LinkAccess, withDeletions = true): () => string | undefined {
     const present = [...source.#entries]
-    const deleted = [...source.#deleted].filter((entry) => !source.#entries.has(entry))
+    const deleted = [...source.#deleted].filter((entry) => withDeletions && !source.#entries.has(entry))
     return () =>
       present.find((entry) => source.#entries.has(entry) && !this.#entries.has(entry))?.concat(' is missing') ??
       deleted.find((entry) => !source.#entries.has(entry) && this.#entries.has(entry))?.concat(' is not deleted')

@@ -228,9 +228,11 @@ export class LinkRun {
     const { source, target } = this.#operator
     let pairs = await judgeCopies(target, source)
     if (await this.#operator.resolve(this.#random)) pairs = await judgeCopies(target, source)
-    // A source that lacks a linked topic deletes nothing.
-    if (target.linkedTopics.every(({ sourceTopicId }) => source.cluster.image.topics.byId.has(sourceTopicId)))
-      await eventually(target, 'X9 AccessArrives', target.access.expectChangesOf(source.access))
+    // A source that lacks a copied topic deletes nothing.
+    const copies =
+      target.linkedTopics.length > 0 ? target.linkedTopics : [...target.cluster.image.links.topics.values()]
+    const isIntact = copies.every(({ sourceTopicId }) => source.cluster.image.topics.byId.has(sourceTopicId))
+    await eventually(target, 'X9 AccessArrives', target.access.expectChangesOf(source.access, isIntact))
     const verdicts = await this.#operator.verify()
     for (const [copy, origin] of pairs) {
       const { hasSkippedTombstones, hadUncleanElection } = this.#history.of(copy).lineage

@@ -103,13 +103,20 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   if (theirs === null) return []
   const ledger = new Ledger<QuotaValue>(ports, link, 'quota')
   const { missing, obsolete } = await ledger.compare(theirs, ours ?? [])
-  if (obsolete.length > 0 && !(await lostTopics(ports, link, source)).isIntact) throw new ClientError(EMPTIED)
+  const create = (one: QuotaValue) =>
+    ledger.apply('create', [one], alterQuotasRequest(one.entity, [[one.key, one.value]]))
+  if (obsolete.length > 0 && !(await lostTopics(ports, link, source)).isIntact) {
+    const existing = new Set(ours?.map(quotaKeyOf))
+    await attemptEach(
+      missing.filter((one) => !existing.has(quotaKeyOf(one))),
+      create,
+    )
+    throw new ClientError(EMPTIED)
+  }
   const remaining = new Set(theirs.map(quotaKeyOf))
   const dropped = (await ledger.releaseShared(obsolete)).filter((one) => !remaining.has(quotaKeyOf(one)))
   const results = [
-    ...(await attemptEach(missing, (one) =>
-      ledger.apply('create', [one], alterQuotasRequest(one.entity, [[one.key, one.value]])),
-    )),
+    ...(await attemptEach(missing, create)),
     ...(await attemptEach(dropped, async (one) => {
       await ledger.apply('delete', [one], alterQuotasRequest(one.entity, [[one.key, null]]))
       logDeletions(ports, link, [one])
