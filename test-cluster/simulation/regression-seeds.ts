@@ -519,6 +519,9 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 10000014083, found: 'X1: the model lacked the commit marker that a failover restores from a tier' },
   { seed: 10000014346, found: 'X2: the model missed DeleteRecords in a tier just before a reversal' },
   { seed: 10000015143, found: 'X1: the model lacked the commit marker that a new leader restores from a tier' },
+  { seed: 10000016095, found: 'X9: new quotas were not copied while deletions were withheld' },
+  { seed: 10000016382, found: 'X6: an interrupted reversal wrote offsets after its repetition' },
+  { seed: 10000016432, found: 'X6: the model lacked an unclean election after a completed rewind' },
   {
     seed: 549,
     hasOperator: true,

@@ -47,7 +47,11 @@ export function watchLinks(target: Site, source: Site): void {
       world.note(`${name} is ${topic.state} at ${record.cutOffset}`)
       world.judge('P6 NoCommittedLoss', mayHaveShrunk || record.nextOffset >= highWatermark, { name, highWatermark })
       // Consumers keep their offsets up to the last rewind, even if it has emptied the log.
-      world.judge('X6 OffsetSkipsNothing', record.nextOffset >= (rewinds.at(-1)?.offset ?? 0), { name, rewinds })
+      const isLostLater = mayHaveShrunk && !record.isRewinding
+      world.judge('X6 OffsetSkipsNothing', isLostLater || record.nextOffset >= (rewinds.at(-1)?.offset ?? 0), {
+        name,
+        rewinds,
+      })
       if (record.nextOffset > Math.max(record.cutOffset, record.gapEndOffset))
         world.probes.hit('link: transaction aborted by a cutover')
     }
