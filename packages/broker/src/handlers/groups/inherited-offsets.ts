@@ -1,9 +1,9 @@
 /** Adjusts the committed offsets and leader epochs that OffsetFetch returns for the topics of links and restores. */
-import { copyEpochOf, formerTopicIds, topicFromBackup } from '@kavka/controller'
+import { copyEpochOf, formerTopicIds, tierOf, topicFromBackup } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { OffsetFetchResult } from '@kavka/coordinator'
 import { LINK_CLIENT_ID, SOURCE_CLIENT_ID_PREFIX, UNCHANGED_COPY_EPOCH } from '@kavka/protocol'
-import type { LinkedPartitionRecord } from '@kavka/protocol'
+import type { LinkedPartitionRecord, Uuid } from '@kavka/protocol'
 
 type Committed = OffsetFetchResult['topics'][number]['partitions'][number]
 
@@ -22,15 +22,15 @@ export function withInheritedOffsets(
       if (topicId === undefined) return topic
       const linked = [...formerTopicIds(image, topicId), topicId].map((id) => links.topics.get(id)).findLast(Boolean)
       const restored = topicFromBackup(image, topicId)
-      // A copy that comes back from the trash becomes writable without a failover.
-      const former = linked?.state === 'discarded' ? image.restoredTopics.byId.get(topicId) : undefined
       const partitions = topic.partitions.map((one) => {
         const record = linked?.partitions.get(one.partitionIndex)
         const point = restored?.partitions[one.partitionIndex]
         if (record === undefined) return raised(one, (point?.tier ?? point)?.startOffset ?? 0)
-        const bounds = former?.partitions[one.partitionIndex]
-        const startOffset = bounds?.logStartOffset ?? record.failoverStartOffset
-        const clamped = capped(raised(one, startOffset), record, (bounds ?? record).nextOffset)
+        const { startOffset, nextOffset } =
+          linked?.state === 'discarded'
+            ? boundsAfterTrash(image, topicId, one.partitionIndex)
+            : { startOffset: record.failoverStartOffset, nextOffset: record.nextOffset }
+        const clamped = capped(raised(one, startOffset), record, nextOffset)
         if (clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true && one.committedLeaderEpoch === copyEpochOf(record))
           return { ...clamped, committedLeaderEpoch: UNCHANGED_COPY_EPOCH }
         return clientId === LINK_CLIENT_ID ? clamped : withoutLinkEpoch(clamped, record)
@@ -38,6 +38,13 @@ export function withInheritedOffsets(
       return { ...topic, partitions }
     }),
   }
+}
+
+/** A former copy becomes writable without a failover. Its restore records only the start of the local log. */
+function boundsAfterTrash(image: MetadataImage, topicId: Uuid, partition: number) {
+  const { logStartOffset = 0, nextOffset = -1 } = image.restoredTopics.byId.get(topicId)?.partitions[partition] ?? {}
+  const tier = tierOf(image, topicId)?.partitions.get(partition)
+  return { startOffset: Math.min(tier?.startOffset ?? logStartOffset, nextOffset), nextOffset }
 }
 
 /**

@@ -30,13 +30,15 @@ export function expiredOffsets(
 
 /**
  * A group can be active in the source of a cluster link without changing its offset. The copy of that offset must last
- * until the group moves here, so its retention counts from the cutover.
+ * until the group moves here, so its retention counts from the cutover, or from a later restore from the trash.
  */
-function linkedUntilMs({ links, topics }: MetadataImage, name: string): number {
+function linkedUntilMs({ links, topics, restoredTopics }: MetadataImage, name: string): number {
   const topicId = topics.byName.get(name)?.id
-  const linked = topicId === undefined ? undefined : links.topics.get(topicId)
-  if (linked === undefined) return -Infinity
-  return linked.state === 'linked' ? Infinity : linked.cutoverMs
+  if (topicId === undefined) return -Infinity
+  const linked = links.topics.get(topicId)
+  if (linked !== undefined) return linked.state === 'linked' ? Infinity : linked.cutoverMs
+  const restored = restoredTopics.byId.get(topicId)
+  return restored?.formerIds.some((id) => links.topics.has(id)) === true ? restored.restoredAtMs : -Infinity
 }
 
 function isExpired(group: GroupRules, committed: CommittedOffset, wallMs: number, retentionMs: number): boolean {
