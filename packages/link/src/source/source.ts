@@ -33,6 +33,7 @@ export class Source {
   readonly #unsubscribe: () => void
   /** Polls the brokers. It is not restricted to those that were fresh, because they may all be gone. */
   #poller: Source | null = null
+  #fresh: readonly BrokerView[] | null = null
   #hadMajority = false
   #isClosed = false
 
@@ -54,6 +55,11 @@ export class Source {
     if (stopped.count > 0) this.close()
   }
 
+  /** The brokers that the last `reachFresh` returned, or else all. */
+  get brokerIds(): number[] {
+    return (this.#fresh ?? this.client.cluster.brokers).map(({ nodeId }) => nodeId)
+  }
+
   /** Call this or `topics` before any other request. Both reject if the address now leads to another cluster. */
   async reach(): Promise<void> {
     await this.topics([])
@@ -72,6 +78,7 @@ export class Source {
     }
     if (!fresh.ok) throw fresh.error
     this.#hadMajority = true
+    this.#fresh = fresh.value
     this.client.restrictTo(fresh.value)
     await this.reach()
     return fresh.value

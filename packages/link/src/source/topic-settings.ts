@@ -3,14 +3,16 @@ import type { ConfigEntry } from '@kavka/client'
 import { isFollowedSetting } from '@kavka/controller'
 import { rowsOf, topicConfigKey, topicConfigKeys, validateTopicConfig } from '@kavka/kernel'
 import type { TopicConfig } from '@kavka/kernel'
+import { cautiousCleanup } from './cleanup-settings.ts'
 
 export interface TopicSettings {
   readonly configs: Record<string, string>
-  /** The topic's own settings that are not copied, each as a sentence. */
+  /** The topic's settings that are not copied, each as a sentence. */
   readonly omitted: readonly string[]
 }
 
-const TOPIC_OVERRIDE = 1
+export const TOPIC_OVERRIDE = 1
+const TOMBSTONES = 'delete.retention.ms'
 const MIN_ISR = 'min.insync.replicas'
 /** Always stored on the topic, so that no later change of a local default deletes records that the source keeps. */
 const PINNED = /^(cleanup\.policy|retention\.(ms|bytes))$/
@@ -45,4 +47,25 @@ export function topicSettingsOf(
   }
   // The local default must not limit a topic whose source has no usable value.
   return { configs: { 'retention.ms': '-1', 'retention.bytes': '-1', ...configs }, omitted }
+}
+
+/** The copy deletes only the records that all replicas would. Most other settings are those of the first replica. */
+export function mergedSettings(replicas: readonly TopicSettings[], defaults: TopicConfig): TopicSettings {
+  const first = replicas[0]!
+  const all = replicas.map(({ configs }) => configs)
+  const different = [...new Set(all.flatMap(Object.keys))].filter((name) =>
+    all.some((one) => one[name] !== first.configs[name]),
+  )
+  if (different.length === 0) return first
+  const configs = { ...first.configs }
+  for (const other of all) Object.assign(configs, cautiousCleanup(other, configs, defaults))
+  // The link relies on this value to notice tombstones that it has missed.
+  if (different.includes(TOMBSTONES))
+    configs[TOMBSTONES] = String(Math.min(...all.map((one) => Number(one[TOMBSTONES] ?? defaults.deleteRetentionMs))))
+  const note = `Its brokers have different defaults for ${different.join(', ')}. The copy keeps the records that any replica would keep. Set the intended values on the topic in the source`
+  return { configs, omitted: [...first.omitted, note] }
+}
+
+export function hasSizeLimit({ configs }: TopicSettings): boolean {
+  return Number(configs['retention.bytes']) >= 0 && configs['cleanup.policy'] !== 'compact'
 }

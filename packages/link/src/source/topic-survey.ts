@@ -2,14 +2,14 @@
 import { BrokerError } from '@kavka/client'
 import { modeOf } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
-import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
-import { chunksOf } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from './link-scope.ts'
+import { describeReplicas } from './replica-settings.ts'
 import type { Source, SourceTopic } from './source.ts'
 import { copiesOf, isRecreated } from './topic-identity.ts'
-import { topicSettingsOf } from './topic-settings.ts'
+import { mergedSettings, topicSettingsOf } from './topic-settings.ts'
 import type { TopicSettings } from './topic-settings.ts'
 
 export interface SurveyedTopic extends SourceTopic, TopicSettings {
@@ -20,8 +20,6 @@ export interface SurveyedTopic extends SourceTopic, TopicSettings {
   readonly obstacle: string | null
 }
 
-const TOPICS_PER_REQUEST = 200
-
 export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: Source): Promise<SurveyedTopic[]> {
   const all = await source.topics('all')
   const image = ports.image()
@@ -31,40 +29,33 @@ export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: S
     const linked = own.get(name)
     return linked === undefined ? scope.topic(name) : linked.state === 'linked' && !isRecreated(linked, topicId)
   })
-  const surveyed: SurveyedTopic[] = []
-  for (const chunk of chunksOf(topics, TOPICS_PER_REQUEST)) {
-    const resources = chunk.map(({ name }) => ({
-      resourceType: ConfigResourceType.TOPIC,
-      resourceName: name,
-      configurationKeys: null,
-    }))
-    const { results } = await source.client.toAnyBroker('DescribeConfigs', { resources })
-    for (const topic of chunk) {
-      const { configs = [], errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } =
-        results.find(({ resourceName }) => resourceName === topic.name) ?? {}
-      const linked = own.get(topic.name) ?? null
-      // A reassignment adds replicas for a while.
-      const sourceReplicas = topic.partitions.reduce(
-        (least, { replicaNodes }) => Math.min(least, replicaNodes.length),
-        Infinity,
-      )
-      const existing = linked === null ? undefined : image.topics.byId.get(linked.topicId)?.partitions[0]
-      surveyed.push({
-        ...topic,
-        ...topicSettingsOf(configs, ports.topicConfig('')),
-        linked,
-        sourceReplicas,
-        replicationFactor:
-          existing === undefined
-            ? link.replicationFactor || Math.max(1, Math.min(sourceReplicas, hostCount(image)))
-            : existing.replicas.length - existing.addingReplicas.length,
-        obstacle:
-          linked === null && image.topics.byName.has(topic.name)
-            ? nameConflictOf(image, link, topic.name)
-            : obstacleOf(topic, topic.errorCode || errorCode),
-      })
+  const described = await describeReplicas(source, topics)
+  const defaults = ports.topicConfig('')
+  const surveyed = topics.map((topic): SurveyedTopic => {
+    const replicas = described.get(topic.name) ?? [{ configs: [], errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }]
+    const settings = replicas.map(({ configs }) => topicSettingsOf(configs, defaults))
+    const linked = own.get(topic.name) ?? null
+    // A reassignment adds replicas for a while.
+    const sourceReplicas = topic.partitions.reduce(
+      (least, { replicaNodes }) => Math.min(least, replicaNodes.length),
+      Infinity,
+    )
+    const existing = linked === null ? undefined : image.topics.byId.get(linked.topicId)?.partitions[0]
+    return {
+      ...topic,
+      ...mergedSettings(settings, defaults),
+      linked,
+      sourceReplicas,
+      replicationFactor:
+        existing === undefined
+          ? link.replicationFactor || Math.max(1, Math.min(sourceReplicas, hostCount(image)))
+          : existing.replicas.length - existing.addingReplicas.length,
+      obstacle:
+        linked === null && image.topics.byName.has(topic.name)
+          ? nameConflictOf(image, link, topic.name)
+          : obstacleOf(topic, topic.errorCode || replicas[0]!.errorCode),
     }
-  }
+  })
   return surveyed.toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }
 

@@ -9,12 +9,12 @@ import { changeLink, partitionsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
 import { readAgreed } from '../source/broker-agreement.ts'
+import { cautiousCleanup } from '../source/cleanup-settings.ts'
 import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
 import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
-import { cautiousCleanup } from './cleanup-settings.ts'
 
 const UNCONFIRMED =
   "The source's new settings for retention or compaction apply once all partitions are being copied. Until then, the copy has settings that delete only what both the old and the new ones would"

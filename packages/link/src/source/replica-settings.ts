@@ -1,0 +1,58 @@
+/** Reads the source's topic settings. A broker fills in its own defaults, which apply only to its replicas. */
+import { groupBy } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import type { DescribeConfigsResponse } from '@kavka/protocol'
+import { chunksOf } from '../attempts.ts'
+import { digestOf } from './broker-agreement.ts'
+import type { Source, SourceTopic } from './source.ts'
+import { TOPIC_OVERRIDE } from './topic-settings.ts'
+
+type Described = DescribeConfigsResponse['results'][number]
+
+const TOPICS_PER_REQUEST = 200
+
+/** Returns one result for each topic if the brokers agree, and otherwise those of its reachable replicas. */
+export async function describeReplicas(
+  { client, brokerIds }: Source,
+  topics: readonly SourceTopic[],
+): Promise<Map<string, Described[]>> {
+  const namesOf = (some: readonly SourceTopic[]): string[] => some.map(({ name }) => name)
+  const first = await describe(client, null, namesOf(topics))
+  const samples = brokerIds.length > 1 ? samplesOf(first) : []
+  const compared = await Promise.all(brokerIds.map((nodeId) => describe(client, nodeId, samples)))
+  const hostedBy = (nodeId: number): SourceTopic[] =>
+    topics.filter(({ partitions }) => partitions.some(({ replicaNodes }) => replicaNodes.includes(nodeId)))
+  const differing = new Set(compared.map(digestOfValues)).size > 1 ? brokerIds : []
+  const replicas = await Promise.all(differing.map((nodeId) => describe(client, nodeId, namesOf(hostedBy(nodeId)))))
+  const byName = groupBy(
+    replicas.flat().filter(({ errorCode }) => errorCode === ErrorCode.NONE),
+    ({ resourceName }) => resourceName,
+  )
+  return new Map(first.map((one) => [one.resourceName, byName.get(one.resourceName) ?? [one]]))
+}
+
+/** A few topics that together inherit every default that any topic inherits. */
+function samplesOf(described: readonly Described[]): string[] {
+  const bySetting = new Map<string, string>()
+  for (const { resourceName, configs } of described)
+    for (const { name, configSource } of configs) if (configSource !== TOPIC_OVERRIDE) bySetting.set(name, resourceName)
+  return [...new Set(bySetting.values())]
+}
+
+function digestOfValues(described: readonly Described[]): string {
+  return digestOf(described.flatMap((one) => one.configs.map(({ name, value }) => [one.resourceName, name, value])))
+}
+
+async function describe(client: KafkaClient, nodeId: number | null, names: readonly string[]): Promise<Described[]> {
+  const described: Described[] = []
+  for (const chunk of chunksOf(names, TOPICS_PER_REQUEST)) {
+    const resourceType = ConfigResourceType.TOPIC
+    const body = { resources: chunk.map((resourceName) => ({ resourceType, resourceName, configurationKeys: null })) }
+    const { results } = await (nodeId === null
+      ? client.toAnyBroker('DescribeConfigs', body)
+      : client.toBroker(nodeId, 'DescribeConfigs', body))
+    described.push(...results)
+  }
+  return described
+}
