@@ -43,6 +43,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly openTransactions: number
   /** The error that is being retried. */
   readonly problem: string | null
+  /** Present if retention.bytes may delete records after the cutover. */
+  readonly isOverSizeLimit?: true
   /** Present while the leader's log or an object in its bucket needs a repair. */
   readonly corruption?: string
 }

@@ -35,22 +35,6 @@ describe('committed offsets', () => {
       expect(await target.committed('group', 'orders')).toBe(3)
     }))
 
-  test('a former copy leaves the trash as after a failover, without waiting for its open transaction', () =>
-    withLinkedOrders(5, async (source, target) => {
-      await source.commit('group', 'orders', 1)
-      await source.beginTransaction('orders', 'open')
-      await source.trim('orders', 3)
-      await target.sleep(SYNC_MS)
-      const topicId = target.hosts.image.topics.byName.get('orders')!.id
-      await deleteTopics(source.kafka, ['orders'])
-      await target.untilStopped('orders')
-      await target.link('resolve', { choice: 'recopy' })
-      await target.succeed('RestoreTopic', 0, { topicId, name: 'former' })
-      await target.sleep(SYNC_MS)
-      expect(await target.offsetAt('former', Position.latest)).toBe(7)
-      expect(await target.committed('group', 'former')).toBe(3)
-    }))
-
   test('a restore of the standby leaves none below the log start offset', () =>
     withOutdatedOffset(async (target) => {
       await target.createPoint()

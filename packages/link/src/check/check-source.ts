@@ -1,8 +1,8 @@
 /** `kavka link check`: tries each request that a link sends, from a broker and with the link's credentials. */
-import { BrokerError, describeConfigs, leaderSource, listed, offsetsAt, OffsetTime } from '@kavka/client'
+import { BrokerError, describeConfigs, listed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { Result } from '@kavka/kernel'
-import { BATCH_HEADER_BYTES, batchMagic, ConfigResourceType, topicPartitionName } from '@kavka/protocol'
+import { ConfigResourceType, topicPartitionName } from '@kavka/protocol'
 import type { LinkCheck, LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -17,15 +17,13 @@ import { diskFinding, partitionSizes } from './disk-usage.ts'
 import { existingCopyFinding } from './existing-copy.ts'
 import { mergedAccessFindings } from './merged-access.ts'
 import { aclFindings } from './acl-findings.ts'
+import { startsInOldFormat } from './old-formats.ts'
 import { quotaFindings } from './quota-findings.ts'
 import { schemaFinding, topicFindings } from './topic-findings.ts'
 import type { CheckedTopic } from './topic-findings.ts'
 import { userFindings } from './user-findings.ts'
 
 type Outcome = Result<unknown, Error>
-
-/** The magic byte is the last of these in all message formats. */
-const PREFIX_BYTES = 17
 
 export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkCheck> {
   return withSource(ports, link, async (source) => {
@@ -91,8 +89,8 @@ async function checkTopics(
   source: Source,
 ): Promise<{ topics: CheckedTopic[]; reads: Outcome[] }> {
   const sizes = await attempt(() => partitionSizes(source.client))
-  const reads = await attemptEach(await surveyTopics(ports, link, source), ({ name }) =>
-    startsInOldFormat(source.client, name),
+  const reads = await attemptEach(await surveyTopics(ports, link, source), (topic) =>
+    startsInOldFormat(source.client, topic),
   )
   const image = ports.image()
   // The survey reports a name conflict in place of a denied DescribeConfigs.
@@ -125,18 +123,6 @@ async function checkTopics(
     }
   })
   return { topics, reads: reads.map(([, read]) => read) }
-}
-
-async function startsInOldFormat(client: KafkaClient, topic: string): Promise<boolean> {
-  const first = { topic, partition: 0 }
-  const [offset = 0] = await offsetsAt(client, [first], OffsetTime.EARLIEST)
-  const data = await leaderSource(client, first).fetch(offset, {
-    isolation: 'read_uncommitted',
-    bytesMax: BATCH_HEADER_BYTES,
-  })
-  return (
-    'records' in data && data.records !== null && data.records.length >= PREFIX_BYTES && batchMagic(data.records, 0) < 2
-  )
 }
 
 async function checkGroups(link: LinkRecord, client: KafkaClient) {

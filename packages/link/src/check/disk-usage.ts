@@ -30,10 +30,13 @@ export async function diskFinding(
   await local.refresh([])
   const freeBytes = (await directoriesOf(local, [])).reduce((sum, { usableBytes }) => sum + Math.max(0, usableBytes), 0)
   const neededBytes = topics.reduce((sum, { sizeBytes, replicationFactor }) => sum + sizeBytes! * replicationFactor, 0)
+  const growth = topics.some(({ hasOldFormat }) => hasOldFormat)
+    ? ', and about 40 bytes for each uncompressed record in an old format'
+    : ''
   return {
     level: neededBytes > freeBytes && !isTiered ? 'error' : neededBytes > 0.8 * freeBytes ? 'warning' : 'note',
     subject: 'disk',
-    message: `All replicas need ${bytesText(neededBytes)}, plus any records in the source's tiered storage. The log directories report ${bytesText(freeBytes)} free in total`,
+    message: `All replicas need ${bytesText(neededBytes)}, plus any records in the source's tiered storage${growth}. The log directories report ${bytesText(freeBytes)} free in total`,
   }
 }
 

@@ -2,6 +2,7 @@
 import { groupBy, listed } from '@kavka/client'
 import type { BrokerConfig } from '@kavka/kernel'
 import type { LinkFinding } from '@kavka/protocol'
+import { hasSizeLimit } from '../source/topic-settings.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
 
 export interface CheckedTopic extends SurveyedTopic {
@@ -40,6 +41,12 @@ function* findingsOf(topic: CheckedTopic, brokers: number): Generator<LinkFindin
       subject: 'formats',
       message:
         'Records in the message formats before Kafka 0.11 are converted, with the same offsets. Clients before 0.11 cannot read them here',
+    }
+  if (topic.hasOldFormat && hasSizeLimit(topic))
+    yield {
+      level: 'warning',
+      subject: 'formats',
+      message: `The conversion adds about 40 bytes to each uncompressed record. After the cutover, retention.bytes=${configs['retention.bytes']} can delete records that the source keeps, so raise it in the source first`,
     }
   if (replicationFactor > brokers)
     yield {

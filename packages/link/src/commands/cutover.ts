@@ -3,9 +3,8 @@ import { listed } from '@kavka/client'
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { LinkCutover, LinkProblem, LinkRecord, TopicPartition } from '@kavka/protocol'
-import { gapEndOf } from '../copy/release.ts'
-import { changeLink, discardedTopicsOf, partitionsOf } from '../link-metadata.ts'
+import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
+import { changeLink, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
@@ -21,6 +20,7 @@ import { deletionWarnings, failoverWarnings, groupDifferences, promotionWarnings
 import { offsetsBeforeFailover, rewindGroupsAhead } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
+import { formerCopies, pendingRepairs, sizeWarnings, unfinishedRecopies } from './record-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
@@ -63,7 +63,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     leftoverOffsets(command, link, source.client, linked),
     accessWarnings(command.ports, link, linked),
   ])
-  return { obstacles, warnings: [...warnings, ...leftovers.flat()], partitions }
+  return { obstacles, warnings: [...warnings, ...sizeWarnings(before, linked), ...leftovers.flat()], partitions }
 }
 
 export async function failOver(command: Command): Promise<LinkCutover> {
@@ -92,7 +92,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   ]
   const localOffsets = await offsetsBeforeFailover(command, topics)
   const before = await clusterProgress(ports, link.linkId)
-  warnings.push(...pendingRepairs(before, topics.flatMap(partitionsOf)))
+  warnings.push(...pendingRepairs(before, topics.flatMap(partitionsOf)), ...sizeWarnings(before, topics))
   const partitions = await release(command, link, topics, { state: 'failed-over', before })
   const ahead = await rewindGroupsAhead(command, localOffsets, partitions)
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
@@ -101,31 +101,6 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     warnings: [...unfinished, ...(await accessWarnings(ports, link, topics)), ...ahead, ...warnings],
     partitions,
   }
-}
-
-function formerCopies({ ports }: Command, link: LinkRecord, partitions: LinkCutover['partitions']): string[] {
-  const behind = new Set(partitions.filter(({ missingRecords }) => missingRecords !== 0).map(({ topic }) => topic))
-  const names = new Set(discardedTopicsOf(ports.image(), link).flatMap(({ name }) => (behind.has(name) ? name : [])))
-  return names.size === 0
-    ? []
-    : [
-        `The trash has former copies of these topics, which may have records that are missing now: ${listed([...names])}`,
-      ]
-}
-
-function unfinishedRecopies(topics: readonly LinkedTopic[], partitions: LinkCutover['partitions']): string[] {
-  const cuts = new Map(partitions.map((one) => [topicPartitionName(one), one.cutOffset]))
-  const gaps = topics.flatMap(partitionsOf).flatMap((record) => {
-    const name = topicPartitionName(record)
-    const cutOffset = cuts.get(name) ?? Infinity
-    const endOffset = gapEndOf(record, cutOffset)
-    return cutOffset < endOffset ? `${name} (offsets ${cutOffset} to ${endOffset - 1})` : []
-  })
-  return gaps.length === 0
-    ? []
-    : [
-        `The link has set these records aside and has not copied them again: ${listed(gaps)}. Transactions that ended among them are aborted. New records get higher offsets`,
-      ]
 }
 
 function cutoverTopics(command: Command, link: LinkRecord): LinkedTopic[] {
@@ -208,15 +183,6 @@ function incomplete(progress: ClusterProgress, { partitions, endOffsets }: Sourc
     return progress.isConfirmedSince(partition, sinceMs)
       ? []
       : `${subject} has not been compared with the source during this command`
-  })
-}
-
-function pendingRepairs(progress: ClusterProgress, partitions: readonly TopicPartition[]): string[] {
-  return partitions.flatMap((partition) => {
-    const corruption = progress.of(partition)?.corruption
-    return corruption === undefined
-      ? []
-      : `Partition ${topicPartitionName(partition)} needs a repair, which can lose records. ${corruption}`
   })
 }
 

@@ -1,4 +1,5 @@
 /** A linked partition during one leader epoch of this broker: its metadata, its place in the source, and its errors. */
+import { tierOf, topicOverrides } from '@kavka/controller'
 import type { LinkedTopic, PartitionUpdate } from '@kavka/controller'
 import { exponentialBackoffMs } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
@@ -146,6 +147,16 @@ export class LedPartition {
     return tombstonesMs > this.storedTombstonesMs ? { tombstonesMs, tombstonesOffset: this.view.highWatermark } : {}
   }
 
+  /** Records that are both on the disk and in the bucket count twice. */
+  get #isOverSizeLimit(): boolean {
+    const { log, topicId, topicPartition } = this.view
+    // The effective settings of a linked topic have no retention.
+    const retentionBytes = Number(topicOverrides(this.ports.image(), topicPartition.topic).get('retention.bytes') ?? -1)
+    if (retentionBytes < 0 || !log.config.cleanupPolicy.includes('delete')) return false
+    const tier = tierOf(this.ports.image(), topicId)?.partitions.get(topicPartition.partition)
+    return log.sizeBytes + (tier?.sizeBytes ?? 0) > retentionBytes
+  }
+
   get #observedMs(): number {
     return Math.floor(Math.max(this.emptyMs, this.lag.completeMs ?? -1))
   }
@@ -236,6 +247,7 @@ export class LedPartition {
       openTransactions: this.hasOpenTransaction ? openTransactionsOf(view.log).length : 0,
       problem: this.problem,
       ...(corruption === null ? {} : { corruption }),
+      ...(this.#isOverSizeLimit && { isOverSizeLimit: true }),
     }
   }
 }
