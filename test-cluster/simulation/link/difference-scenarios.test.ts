@@ -35,6 +35,22 @@ describe('committed offsets', () => {
       expect(await target.committed('group', 'orders')).toBe(3)
     }))
 
+  test('an offset that a failover has raised stays so after a reversal with members', () =>
+    withLinkedOrders(5, async (original, standby) => {
+      await original.commit('group', 'orders', 1)
+      await original.trim('orders', 3)
+      await standby.sleep(SYNC_MS)
+      await standby.link('failover')
+      await original.link('reverse', { from: standby })
+      await original.link('promote')
+      await standby.link('delete')
+      await standby.heartbeat('group', 0)
+      await standby.link('reverse', { from: original })
+      expect(await standby.committed('group', 'orders')).toBe(3)
+      expect((await standby.link('promote')).obstacles).toEqual([])
+      expect(await standby.committed('group', 'orders')).toBe(3)
+    }))
+
   test('a restore of the standby leaves none below the log start offset', () =>
     withOutdatedOffset(async (target) => {
       await target.createPoint()

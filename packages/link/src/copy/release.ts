@@ -24,6 +24,7 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   const markers = closingMarkers(view.log, tier)
   const gapEndOffset = gapEndOf(record, position)
   const markersOffset = Math.max(position, gapEndOffset)
+  const { startOffset } = view.records
   // A follower can still have further batches from an earlier leader, and must drop them before it leads.
   const cut = {
     cutOffset: record.cutOffset < 0 ? position : Math.min(record.cutOffset, position),
@@ -31,7 +32,8 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
     rewindOffset: position,
     tombstonesMs: timestamp,
     gapEndOffset,
-    failoverStartOffset: led.topic.state === 'failed-over' ? view.records.startOffset : 0,
+    failoverStartOffset:
+      led.topic.state === 'failed-over' ? startOffset : Math.min(record.failoverStartOffset, startOffset),
   }
   if (markers.length === 0 && markersOffset === position)
     return void (await led.update({ ...cut, nextOffset: position }))

@@ -26,6 +26,8 @@ export function withInheritedOffsets(
         const record = linked?.partitions.get(one.partitionIndex)
         const point = restored?.partitions[one.partitionIndex]
         if (record === undefined) return raised(one, (point?.tier ?? point)?.startOffset ?? 0)
+        // The local link compares and replaces the stored offsets, also after a reversal.
+        if (clientId === LINK_CLIENT_ID) return capped(one, record, record.nextOffset)
         const { startOffset, nextOffset } =
           linked?.state === 'discarded'
             ? boundsAfterTrash(image, topicId, one.partitionIndex)
@@ -33,7 +35,7 @@ export function withInheritedOffsets(
         const clamped = capped(raised(one, startOffset), record, nextOffset)
         if (clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true && one.committedLeaderEpoch === copyEpochOf(record))
           return { ...clamped, committedLeaderEpoch: UNCHANGED_COPY_EPOCH }
-        return clientId === LINK_CLIENT_ID ? clamped : withoutLinkEpoch(clamped, record)
+        return withoutLinkEpoch(clamped, record)
       })
       return { ...topic, partitions }
     }),

@@ -117,6 +117,7 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
     // The source's new records can be older than the rewound ones.
     tombstonesOffset: Number.MAX_SAFE_INTEGER,
     startOffset: Math.min(record.startOffset, offset),
+    failoverStartOffset: Math.min(record.failoverStartOffset, offset),
     formerEndOffset: Math.min(record.formerEndOffset, offset),
     sourceEpochs: record.sourceEpochs.filter(({ startOffset }) => startOffset < offset),
   }

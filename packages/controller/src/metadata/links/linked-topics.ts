@@ -146,6 +146,7 @@ export function decideReversedTopic(
         rewindEpoch: firstEpoch,
         replacedEpoch: firstEpoch,
         rewindOffset: offset,
+        failoverStartOffset: Math.min(previous.failoverStartOffset, offset),
         isRewinding: true,
         sourceEpochs: offset > 0 ? [{ epoch: sharedEpoch, startOffset: 0 }] : [],
         tombstonesMs,
