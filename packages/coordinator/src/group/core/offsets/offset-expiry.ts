@@ -1,3 +1,4 @@
+import { topicFromBackup } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { redriveGroupOf } from '@kavka/protocol'
 import type { GroupRules } from '../group-rules.ts'
@@ -31,14 +32,18 @@ export function expiredOffsets(
 /**
  * A group can be active in the source of a cluster link without changing its offset. The copy of that offset must last
  * until the group moves here, so its retention counts from the cutover, or from a later restore from the trash.
+ * A restore point does not show which topics were linked, so it counts as the cutover of all.
  */
-function linkedUntilMs({ links, topics, restoredTopics }: MetadataImage, name: string): number {
+function linkedUntilMs(image: MetadataImage, name: string): number {
+  const { links, topics, restores, restoredTopics } = image
   const topicId = topics.byName.get(name)?.id
   if (topicId === undefined) return -Infinity
   const linked = links.topics.get(topicId)
   if (linked !== undefined) return linked.state === 'linked' ? Infinity : linked.cutoverMs
   const restored = restoredTopics.byId.get(topicId)
-  return restored?.formerIds.some((id) => links.topics.has(id)) === true ? restored.restoredAtMs : -Infinity
+  if (restored?.formerIds.some((id) => links.topics.has(id)) === true) return restored.restoredAtMs
+  const origin = topicFromBackup(image, topicId)
+  return (origin && restores.byId.get(origin.restoreId))?.timeMs ?? -Infinity
 }
 
 function isExpired(group: GroupRules, committed: CommittedOffset, wallMs: number, retentionMs: number): boolean {
