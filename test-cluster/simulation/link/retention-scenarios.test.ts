@@ -1,10 +1,12 @@
 /** Scripted scenarios in which a copy could delete records or offsets that its source keeps. */
 import { alterConfigs, deleteTopics } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
-import { ConfigResourceType } from '@kavka/protocol'
+import { ConfigResourceType, nodeId } from '@kavka/protocol'
 import { Position } from '../tiering/tiered-cluster.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
+
+const EXPIRING = { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '1000' }
 
 test('a topic gets the defaults of its replicas, and deletes only what all of them would', () =>
   withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
@@ -27,6 +29,38 @@ test('a topic gets the defaults of its replicas, and deletes only what all of th
     ])
   }))
 
+test('the defaults of other brokers do not apply while a replica is down', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await alterConfigs(source.kafka, { type: ConfigResourceType.BROKER, name: '1' }, [
+      ['log.cleanup.policy', 'compact'],
+    ])
+    const names = ['early', 'late']
+    const policies = () => names.map((name) => topicOverrides(target.hosts.image, name).get('cleanup.policy'))
+    for (const name of names) await source.fill(name, 1, {}, [1, 2])
+    await target.follow(source, 'early', { topicPattern: 'early' })
+    await source.hosts.stop(nodeId(2), 'clean')
+    await target.link('set', { topicPattern: '.*' })
+    await target.sleep(SYNC_MS)
+    expect(policies()).toEqual(['delete', 'delete'])
+    expect((await target.link('promote')).obstacles.join()).toContain('once all replicas of the topic respond')
+    for (const name of names) await source.configure(name, { 'cleanup.policy': 'compact' })
+    await target.sleep(SYNC_MS)
+    expect(policies()).toEqual(['compact', 'compact'])
+  }))
+
+test('the retention of copied offsets counts from the restore point of a standby', () =>
+  withTwoClusters({ target: { properties: { 'kavka.backup.enable': 'true' } } }, async (source, target) => {
+    await source.fill('orders', 2)
+    await source.commit('group', 'orders', 1)
+    await target.follow(source, 'orders')
+    await target.sleep(70_000)
+    await target.createPoint()
+    const next = await target.successor({ properties: EXPIRING })
+    await next.restore()
+    await next.sleep(SYNC_MS)
+    expect(await next.restorer.committedOffset('group', { topic: 'orders', partition: 0 })).toBe(1)
+  }))
+
 test.each(['promote', 'failover'] as const)('%s names a partition that exceeds retention.bytes', (action) =>
   withLinkedOrders(2, async (source, target) => {
     const warningsAt = async (limit: string): Promise<string> => {
@@ -39,9 +73,8 @@ test.each(['promote', 'failover'] as const)('%s names a partition that exceeds r
   }),
 )
 
-test('a former copy keeps offsets that point into its tier, and their retention counts from the restore', () => {
-  const properties = { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '1000' }
-  return withTwoClusters({ target: { properties } }, async (source, target) => {
+test('a former copy keeps offsets that point into its tier, and their retention counts from the restore', () =>
+  withTwoClusters({ target: { properties: EXPIRING } }, async (source, target) => {
     await source.fill('orders', 12)
     await source.commit('group', 'orders', 1)
     await target.follow(source, 'orders')
@@ -52,8 +85,7 @@ test('a former copy keeps offsets that point into its tier, and their retention 
     expect(await target.committed('group', 'former')).toBe(1)
     await target.sleep(60_000)
     expect(await target.committed('group', 'former')).toBe(-1)
-  })
-})
+  }))
 
 test('a former copy leaves the trash as after a failover, without waiting for its open transaction', () =>
   withLinkedOrders(5, async (source, target) => {

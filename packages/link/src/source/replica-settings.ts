@@ -5,16 +5,17 @@ import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { DescribeConfigsResponse } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 import { digestOf } from './broker-agreement.ts'
-import type { Source, SourceTopic } from './source.ts'
+import type { SourceTopic } from './source.ts'
 import { TOPIC_OVERRIDE } from './topic-settings.ts'
 
 type Described = DescribeConfigsResponse['results'][number]
 
 const TOPICS_PER_REQUEST = 200
 
-/** Returns one result for each topic if the brokers agree, and otherwise those of its reachable replicas. */
+/** Returns one result for each topic if `brokerIds` agree, and otherwise those of its replicas among them. */
 export async function describeReplicas(
-  { client, brokerIds }: Source,
+  client: KafkaClient,
+  brokerIds: readonly number[],
   topics: readonly SourceTopic[],
 ): Promise<Map<string, Described[]>> {
   const namesOf = (some: readonly SourceTopic[]): string[] => some.map(({ name }) => name)

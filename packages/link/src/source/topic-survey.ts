@@ -9,13 +9,15 @@ import { scopeOf } from './link-scope.ts'
 import { describeReplicas } from './replica-settings.ts'
 import type { Source, SourceTopic } from './source.ts'
 import { copiesOf, isRecreated } from './topic-identity.ts'
-import { mergedSettings, topicSettingsOf } from './topic-settings.ts'
+import { mergedSettings, TOPIC_OVERRIDE, topicSettingsOf } from './topic-settings.ts'
 import type { TopicSettings } from './topic-settings.ts'
 
 export interface SurveyedTopic extends SourceTopic, TopicSettings {
   readonly linked: LinkedTopic | null
   readonly sourceReplicas: number
   readonly replicationFactor: number
+  /** The inherited settings, if a replica has not responded. It may have other defaults. */
+  readonly uncertain: readonly string[]
   /** Why the topic cannot be created or followed. */
   readonly obstacle: string | null
 }
@@ -29,11 +31,14 @@ export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: S
     const linked = own.get(name)
     return linked === undefined ? scope.topic(name) : linked.state === 'linked' && !isRecreated(linked, topicId)
   })
-  const described = await describeReplicas(source, topics)
+  const { client, brokerIds } = source
+  const described = await describeReplicas(client, brokerIds, topics)
   const defaults = ports.topicConfig('')
   const surveyed = topics.map((topic): SurveyedTopic => {
     const replicas = described.get(topic.name) ?? [{ configs: [], errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }]
     const settings = replicas.map(({ configs }) => topicSettingsOf(configs, defaults))
+    const hosts = topic.partitions.flatMap(({ replicaNodes }) => replicaNodes)
+    const unconfirmed = hosts.every((nodeId) => brokerIds.includes(nodeId)) ? [] : replicas[0]!.configs
     const linked = own.get(topic.name) ?? null
     // A reassignment adds replicas for a while.
     const sourceReplicas = topic.partitions.reduce(
@@ -45,6 +50,7 @@ export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: S
       ...topic,
       ...mergedSettings(settings, defaults),
       linked,
+      uncertain: unconfirmed.filter(({ configSource }) => configSource !== TOPIC_OVERRIDE).map(({ name }) => name),
       sourceReplicas,
       replicationFactor:
         existing === undefined

@@ -5,19 +5,14 @@ import type { MetadataImage } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
-import { changeLink, partitionsOf } from '../link-metadata.ts'
+import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
 import { readAgreed } from '../source/broker-agreement.ts'
-import { cautiousCleanup } from '../source/cleanup-settings.ts'
 import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
-import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
-import type { ClusterProgress } from '../status/cluster-progress.ts'
-
-const UNCONFIRMED =
-  "The source's new settings for retention or compaction apply once all partitions are being copied. Until then, the copy has settings that delete only what both the old and the new ones would"
+import { withheldCleanups } from './withheld-cleanups.ts'
 
 export async function syncTopics(
   ports: LinkPorts,
@@ -38,34 +33,12 @@ export async function syncTopics(
     const cautious = withheld.get(topic)
     if (cautious === undefined) return followSafely(ports, link, source, topic)
     if (!isCurrent(ports.image(), cautious)) await followSafely(ports, link, source, cautious)
-    throw new ClientError(UNCONFIRMED)
+    throw new ClientError(cautious.obstacle)
   })
   return [
     ...topics,
     ...results.map(([{ name }, result]) => ({ name, obstacle: result.ok ? null : result.error.message })),
   ].flatMap(({ name, obstacle }) => (obstacle === null ? [] : [{ subject: 'topics', name, message: obstacle }]))
-}
-
-/**
- * The settings can belong to a recreated or restored topic, and the copy then has the only records. Settings that
- * delete more therefore wait for a later fetch of each partition. Returns what these topics get meanwhile.
- */
-async function withheldCleanups(
-  ports: LinkPorts,
-  { linkId, state }: LinkRecord,
-  due: readonly SurveyedTopic[],
-): Promise<Map<SurveyedTopic, SurveyedTopic>> {
-  const readMs = ports.scheduler.monotonicMs()
-  const stricter = due.flatMap((topic) => {
-    const current = Object.fromEntries(topicOverrides(ports.image(), topic.name))
-    const cleanup = topic.linked && cautiousCleanup(current, topic.configs, ports.topicConfig(''))
-    return cleanup === null ? [] : [[topic, { ...topic, configs: { ...topic.configs, ...cleanup } }] as const]
-  })
-  if (stricter.length === 0 || state !== 'active') return new Map(stricter)
-  const unconfirmed = (progress: ClusterProgress) =>
-    stricter.filter(([{ linked }]) => !partitionsOf(linked!).every((one) => progress.isConfirmedSince(one, readMs)))
-  const wait = { linkId, timeoutMs: CONFIRMATION_MS }
-  return new Map(unconfirmed(await awaitProgress(ports, wait, (progress) => unconfirmed(progress).length === 0)))
 }
 
 /** The ACLs must be as recent as the topics. A source that refuses to list them must not hold back the records. */
