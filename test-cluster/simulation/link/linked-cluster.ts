@@ -79,6 +79,15 @@ export class LinkedCluster extends BackedUpCluster {
     return alterLink(this.kafka, action, { commandId, name: LINK_NAME, properties, ...fields })
   }
 
+  /** Returns a new cluster that is restored from the last point of this one, and can reach `other`. */
+  async restoredBeside(other: LinkedCluster): Promise<LinkedCluster> {
+    const next = new LinkedCluster({ world: this.world, generation: SECOND_CLUSTER.generation + 1 })
+    joinNetworks(next.cluster, other.cluster)
+    await next.heal()
+    await next.restore({ offsetGap: 0 })
+    return next
+  }
+
   /** Creates the link, and waits until it has copied the topic. */
   async follow(source: LinkedCluster, topic: string, fields: Partial<AlterLinkRequest> = {}): Promise<void> {
     await this.link('create', { from: source, ...fields })

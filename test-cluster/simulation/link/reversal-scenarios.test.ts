@@ -278,3 +278,15 @@ test('a reversal waits for an earlier one of the same link', () =>
     await original.sleep(SYNC_MS)
     expect(await original.committed('group', 'orders')).toBe(4)
   }))
+
+test('a restored primary does not share the abort marker of its restore with the standby', () =>
+  withTwoClusters({ source: { properties: { 'kavka.backup.enable': 'true' } } }, async (original, standby) => {
+    for (const topic of ['orders', 'plain']) await original.fill(topic, 2)
+    const end = await original.beginTransaction('orders', 'open')
+    await original.createPoint()
+    await end(true)
+    await standby.follow(original, 'orders')
+    await standby.link('promote')
+    const restored = await original.restoredBeside(standby)
+    expect((await restored.link('reverse', { from: standby })).skippedTopics).toEqual(['orders'])
+  }))

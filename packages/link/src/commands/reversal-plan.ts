@@ -1,10 +1,10 @@
 /** Finds the last offset that each partition of a local topic shares with its promoted or failed-over copy. */
 import { describeTopicSetting, offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { readOnlyReason, rewindFloorOf } from '@kavka/controller'
+import { readOnlyReason, rewindFloorOf, topicFromBackup } from '@kavka/controller'
 import type { ReversedTopic, TopicImage } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkOrigin, TopicPartition } from '@kavka/protocol'
+import type { LinkOrigin, TopicPartition, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { commonEnd, epochBefore, epochEnds } from '../source/source-epochs.ts'
 import type { SourceTopic } from '../source/source.ts'
@@ -44,7 +44,7 @@ export async function planOf(
   for (const { partition, leaderEpoch } of partitions) {
     const copied = origin.partitions[partition] ?? { firstEpoch: 0, cutOffset: 0, tombstonesMs: -1, sourceEpochs: [] }
     const target = { topic: name, partition }
-    const offset = Math.min(ends[partition]!, await sharedEnd(ports, target, leaderEpoch, copied))
+    const offset = Math.min(ends[partition]!, await sharedEnd(ports, { ...target, topicId: id }, leaderEpoch, copied))
     const obstacle = await obstacleToRewind(sourceClient, target, offset, rewindFloorOf(ports.image(), id, partition))
     if (obstacle !== null) throw invalid(`Partition ${partition} ${obstacle}. ${COPY_AGAIN}`)
     planned.push({
@@ -68,11 +68,12 @@ async function isCompactedOnlyHere({ topicConfig }: LinkPorts, source: KafkaClie
 
 /** This cluster may have lost and replaced records below the cut, in the same disaster that caused the failover. */
 async function sharedEnd(
-  { local }: LinkPorts,
-  target: TopicPartition,
+  { local, image }: LinkPorts,
+  target: TopicPartition & { readonly topicId: Uuid },
   currentLeaderEpoch: number,
   { cutOffset, sourceEpochs }: LinkOrigin['partitions'][number],
 ): Promise<number> {
+  const restored = topicFromBackup(image(), target.topicId)
   const connection = await local.connectTo(await local.leaderOf(target))
   for (let offset = cutOffset; ;) {
     const leaderEpoch = epochBefore(sourceEpochs, offset)
@@ -85,7 +86,9 @@ async function sharedEnd(
       throw invalid(
         `Partition ${target.partition} does not know leader epoch ${leaderEpoch}, which was copied from it. ${COPY_AGAIN}`,
       )
-    const common = commonEnd(sourceEpochs, offset, end)
+    // For clients, the epochs from before a restore include its abort markers and its offset gap.
+    const point = restored !== null && leaderEpoch < restored.firstEpoch ? restored.partitions[target.partition] : null
+    const common = Math.min(commonEnd(sourceEpochs, offset, end), point?.endOffset ?? Infinity)
     if (common === offset) return offset
     offset = common
   }
