@@ -26,7 +26,8 @@ export function gapsAfter(ageMs: number): Gaps {
 
 /**
  * The setting is `TOPIC_ID:FLOOR:CEILING`, and the registry continues above the ceiling of another topic. `own` is this
- * cluster's value. Returns the other settings, and the new reservation.
+ * cluster's value. Returns the other settings, and the new reservation. A standby whose registry has not run has no
+ * ceiling, so the owner `restored+GAP` also has the registry skip from the topic's highest ID.
  */
 export function schemaIdGap(
   settings: readonly StartRestoreRequestSetting[],
@@ -41,7 +42,7 @@ export function schemaIdGap(
       resourceType: ConfigResourceType.BROKER,
       resourceName: '',
       name: RESERVED_IDS,
-      value: `restored:${ceiling}:${ceiling}`,
+      value: `restored+${gap}:${ceiling}:${ceiling}`,
     },
   }
 }

@@ -13,8 +13,8 @@ import type { LogFollower } from './log-follower.ts'
 const SETTING = 'kavka.schema.registry.reserved.ids'
 /** Only one registration in this many needs the controller. */
 const BLOCK_SIZE = 1_000
-/** A cutover or reversal of a cluster link writes this owner, followed by the number of IDs to skip. */
-const AFTER_LINK = 'linked+'
+/** A cluster link or a restore writes such an owner, which ends in the number of IDs to skip. */
+const SKIPPING_OWNER = /^(?:linked|restored)\+(\d+)$/
 const ALL_BROKERS = { type: ConfigResourceType.BROKER, name: '' }
 const TIMEOUT_MS = 5_000
 const RETRY_MS = 30_000
@@ -82,9 +82,10 @@ export class IdReservation {
     const [, owner, floor = 0, ceiling = 0] = /^(.*):(\d+):(\d+)$/.exec(this.#node.reservedIds()) ?? []
     const isRecorded = owner === topicId
     const { hasOwnRecords, state } = this.#follower.current
-    if (owner?.startsWith(AFTER_LINK) === true) {
-      const skipped = state.highestIdOfAllContexts() + Number(owner.slice(AFTER_LINK.length))
-      const start = Math.max(Number(ceiling), Math.ceil(skipped / BLOCK_SIZE) * BLOCK_SIZE)
+    const gap = SKIPPING_OWNER.exec(owner ?? '')?.[1]
+    if (gap !== undefined) {
+      const blockEnd = Math.ceil(state.highestIdOfAllContexts() / BLOCK_SIZE) * BLOCK_SIZE
+      const start = Math.max(Number(ceiling), blockEnd + Number(gap))
       return { floor: start, ceiling: start, isRecorded }
     }
     // A topic gets a new topic ID when it is restored from the trash. It continues if it has reached the last block.
