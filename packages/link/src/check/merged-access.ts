@@ -7,7 +7,7 @@ import { topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
 import { adoptionRule } from '../sync/access-scope.ts'
-import { coversTopic } from '../sync/promoted-access.ts'
+import { coversTopicOrSubject } from '../sync/promoted-access.ts'
 
 export async function mergedAccessFindings(
   ports: LinkPorts,
@@ -67,6 +67,6 @@ function findingOf(
   topics: readonly string[],
   messageOf: (names: string) => string,
 ): LinkFinding[] {
-  const opened = topics.filter((name) => acls.some((acl) => coversTopic(acl, name)))
+  const opened = topics.filter((name) => acls.some((acl) => coversTopicOrSubject(acl, name)))
   return opened.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message: messageOf(listed(opened)) }]
 }

@@ -6,7 +6,7 @@ import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
 import { Ledger } from '../sync/ledger.ts'
-import { coversTopic } from '../sync/promoted-access.ts'
+import { coversTopicOrSubject } from '../sync/promoted-access.ts'
 import { entryText } from '../sync/sync-access.ts'
 
 /** It does not contact the source, so that a failover can use it too. */
@@ -20,7 +20,8 @@ export async function accessWarnings(
   if (!acls.ok) return [`Failed to check the ACLs of this cluster: ${acls.error.message}`]
   const ledger = new Ledger(ports, link, 'acl')
   const local = (acls.value ?? []).filter(
-    (acl) => acl.permission === 'ALLOW' && !ledger.has(acl) && topics.some(({ name }) => coversTopic(acl, name)),
+    (acl) =>
+      acl.permission === 'ALLOW' && !ledger.has(acl) && topics.some(({ name }) => coversTopicOrSubject(acl, name)),
   )
   return local.length === 0
     ? []

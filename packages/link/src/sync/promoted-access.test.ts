@@ -10,6 +10,7 @@ function acl(permission: Acl['permission'], resourceName: string): Acl {
 
 test.each([
   ['DENY', 'hr.', false, true],
+  ['DENY', '/subjects/hr.', false, true],
   ['DENY', '*', false, true],
   ['DENY', 'shop.', false, false],
   ['ALLOW', 'hr.', false, false],
@@ -33,4 +34,10 @@ test('a DENY that the operator has deleted here is forgotten', () => {
 test('a deleted DENY stays as long as the ALLOW that it limits', () => {
   const deleted = [acl('ALLOW', 'hr.'), acl('DENY', 'hr.salaries')]
   expect(new PromotedAccess(['hr.payroll'], [], deleted).kept(deleted, true)).toEqual(deleted)
+})
+
+test('an ALLOW on subjects is withheld if only the source denies their promoted topic', () => {
+  const allowances = [acl('ALLOW', '/subjects/hr.'), acl('ALLOW', '/subjects/shop.')]
+  const access = new PromotedAccess(['hr.payroll'], [acl('DENY', 'hr.payroll'), ...allowances], [])
+  expect(access.withheld(allowances)).toEqual(allowances.slice(0, 1))
 })

@@ -42,7 +42,10 @@ export class PromotedAccess {
     )
     const denials = present
       .filter(({ permission, resourceType }) => permission === 'DENY' && resourceType === 'TOPIC')
-      .filter((acl) => topics.some((one) => coversTopic(acl, one)) || allowances.some((one) => isLimitedBy(one, acl)))
+      .filter(
+        (acl) =>
+          topics.some((one) => coversTopicOrSubject(acl, one)) || allowances.some((one) => isLimitedBy(one, acl)),
+      )
     return [...allowances, ...denials]
   }
 
@@ -60,12 +63,17 @@ export function coversTopic({ resourceType, resourceName, patternType }: Acl, to
   return patternType === 'PREFIXED' ? topic.startsWith(resourceName) : resourceName === '*' || resourceName === topic
 }
 
+/** The schema registry applies the ACLs of a topic together with those of its subjects. */
+export function coversTopicOrSubject(acl: Acl, topic: string): boolean {
+  return [topic, `/subjects/${topic}-key`, `/subjects/${topic}-value`].some((name) => coversTopic(acl, name))
+}
+
 /** Whether `denial`, which names a topic or a narrower prefix, can deny a request that `allowance` allows. */
 function isLimitedBy(allowance: Acl, denial: Acl): boolean {
   const overlap = (key: 'principal' | 'operation', wildcard: string): boolean =>
     allowance[key] === denial[key] || allowance[key] === wildcard || denial[key] === wildcard
   return (
-    coversTopic(allowance, denial.resourceName) &&
+    coversTopicOrSubject(allowance, denial.resourceName) &&
     overlap('principal', 'User:*') &&
     // Other operations imply Describe and DescribeConfigs.
     (overlap('operation', 'ALL') || denial.operation.startsWith('DESCRIBE'))

@@ -15,7 +15,7 @@ import type { Source } from '../source/source.ts'
 import { adoptionRule, independentTopics } from './access-scope.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
 import { lostTopics } from './lost-topics.ts'
-import { coversTopic, namesOneOf, PromotedAccess } from './promoted-access.ts'
+import { coversTopic, coversTopicOrSubject, namesOneOf, PromotedAccess } from './promoted-access.ts'
 
 const EMPTIED =
   'the source lacks a copied topic, so it may have lost its data. Nothing is deleted until you resolve or fail over that topic and the link has another one'
@@ -77,7 +77,7 @@ export async function syncAcls(
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
   if (!created.ok) throw created.error
   await remove(dropped.filter(({ permission }) => permission === 'DENY'))
-  const outdated = kept.filter((acl) => linked.some((name) => !lost.has(name) && coversTopic(acl, name)))
+  const outdated = kept.filter((acl) => linked.some((name) => !lost.has(name) && coversTopicOrSubject(acl, name)))
   return [
     ...problemOf(
       withheld,
