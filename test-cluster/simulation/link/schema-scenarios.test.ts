@@ -1,6 +1,7 @@
 /** The schema registries of all brokers follow a topic whose committed records are replaced. */
 import { ok } from 'node:assert/strict'
 import { nodeId } from '@kavka/protocol'
+import type { BackedUpCluster } from '../backup/backed-up-cluster.ts'
 import { blockRoutes } from './cluster-pair.ts'
 import { withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -10,14 +11,15 @@ const SETTINGS = { 'cleanup.policy': 'compact', 'min.insync.replicas': '1' }
 const properties = { 'kavka.schema.registry.enable': 'true', 'kavka.schema.registry.allow.anonymous': 'true' }
 const CLUSTERS = { source: { nodeCount: 4, properties }, target: { properties } }
 
-function registryOf({ cluster }: LinkedCluster, id: number) {
+function registryOf({ cluster }: BackedUpCluster, id: number) {
   return cluster.node(nodeId(id))!.schemaRegistry!.as({ principal: { name: 'ANONYMOUS' }, host: '127.0.0.1' })
 }
 
-async function register(cluster: LinkedCluster, subject: string): Promise<void> {
+async function register(cluster: BackedUpCluster, subject: string): Promise<number> {
   const schema = JSON.stringify({ type: 'fixed', name: subject, size: 1 })
   const result = await registryOf(cluster, 1).register(subject, { schemaType: 'AVRO', schema })
   ok(result.ok, JSON.stringify(result))
+  return result.value.id
 }
 
 async function expectSubjects(cluster: LinkedCluster, id: number, value: readonly string[]): Promise<void> {
@@ -53,6 +55,21 @@ test('a broker that misses an unclean election drops the lost schemas', () =>
     reconnect()
     await expectSubjects(cluster, 4, ['later', 'shared'])
   }))
+
+test('the restore of a standby without a registry reuses no schema ID', () =>
+  withTwoClusters(
+    { source: { properties }, target: { properties: { 'kavka.backup.enable': 'true' } } },
+    async (original, standby) => {
+      await original.configure(null, { 'kavka.schema.registry.reserved.ids': 'migrated:50000:50000' })
+      await register(original, 'shared')
+      await standby.follow(original, TOPIC)
+      await standby.createPoint()
+      const lostId = await register(original, 'lost')
+      const next = await standby.successor({ properties })
+      await next.restore()
+      expect(await register(next, 'later')).toBeGreaterThan(lostId)
+    },
+  ))
 
 /** Keeps broker 4 from reading the truncated log before it has grown again. */
 function cutOff({ cluster }: LinkedCluster, leaderId: number): () => void {
