@@ -1,7 +1,8 @@
 /** A cluster loses records to corruption that the source of its link may still have. */
 import { alterReassignments } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { batchesIn, ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
+import { filesIn } from '../operator/disk-copies.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -133,3 +134,18 @@ test('a reversal restores replaced keys in a log that has lost its compaction ch
     await original.untilEqual(standby, 'orders')
     expect(await original.consume('orders')).toEqual([0, 1])
   }))
+
+test.each([2, 3, 4])('a corrupt leader epoch in the last of %i new batches does not repeat the cutover', (count) =>
+  withLinkedOrders(1, async (_source, target) => {
+    await target.link('promote')
+    await target.produce('orders', count)
+    const { disk } = target.cluster.machine(1 as NodeId)
+    const path = [...filesIn(disk)]
+      .filter((one) => /orders-0.*\.log$/.test(one))
+      .toSorted()
+      .at(-1)!
+    disk.corrupt(path, [...batchesIn(disk.peek(path))].at(-1)!.at + 13, Buffer.of(7))
+    await target.restart('clean')
+    expect(await target.consume('orders')).toHaveLength(1 + count)
+  }),
+)

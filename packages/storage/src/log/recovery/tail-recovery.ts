@@ -3,12 +3,13 @@
  * ranges stay in the log until it is repaired.
  */
 import { batchChecker } from '../batches/batch-checker.ts'
+import type { BatchView } from '../batches/batch-view.ts'
 import type { CorruptPlace } from '../corruption/log-integrity.ts'
 import type { LeaderEpochs } from '../epochs/leader-epochs.ts'
-import { noteEpoch } from '../epochs/missing-epochs.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LoadOptions, LoadPorts } from './load-options.ts'
+import { epochRecorder } from './recovered-epochs.ts'
 import { judgeSegmentEnd, planRecovery } from './recovery-plan.ts'
 import { resumeSegment } from './segment-recovery.ts'
 import { scanSegment } from './segment-scan.ts'
@@ -44,14 +45,14 @@ export function recoverTail(log: RecoveredLog, options: LoadOptions, ports: Load
 
 class TailRecovery {
   readonly #segments: SegmentList
-  readonly #epochs: LeaderEpochs
+  readonly #noteEpoch: (batch: BatchView) => void
   readonly #verified: VerifiedTail
   readonly #options: LoadOptions
   readonly #ports: LoadPorts
 
   constructor({ segments, epochs, verified }: RecoveredLog, options: LoadOptions, ports: LoadPorts) {
     this.#segments = segments
-    this.#epochs = epochs
+    this.#noteEpoch = epochRecorder(epochs, segments, ports)
     this.#verified = verified
     this.#options = options
     this.#ports = ports
@@ -80,7 +81,7 @@ class TailRecovery {
       indexes: 'whole',
       check: batchChecker(active.baseOffset),
       // Elections compare the last epoch, so it must not depend on a file without a checksum.
-      onBatch: (batch) => noteEpoch(this.#epochs, batch),
+      onBatch: this.#noteEpoch,
     })
     if (end.kind === 'bad' || (recoveryPoint > 0 && nextOffset !== recoveryPoint)) return null
     active.writeRebuiltIndexes()
@@ -134,7 +135,7 @@ class TailRecovery {
       ...bounds,
       isCompacted: cleanedEndOffset !== null,
       indexIntervalBytes,
-      onBatch: (batch) => noteEpoch(this.#epochs, batch),
+      onBatch: this.#noteEpoch,
       walk: this.#verified.walkOf(segment),
     })
     if (scanned.corrupt.length === 0) dropTornAborted(segment, file)

@@ -1,0 +1,41 @@
+/** Takes leader epochs from the batches that recovery reads. No checksum covers them, or the checkpointed history. */
+import type { Offset } from '@kavka/protocol'
+import type { BatchView } from '../batches/batch-view.ts'
+import { walkBatches } from '../batches/walk-batches.ts'
+import { LeaderEpochs } from '../epochs/leader-epochs.ts'
+import { noteEpoch } from '../epochs/missing-epochs.ts'
+import type { SegmentList } from '../segment/segment-list.ts'
+import type { LoadPorts } from './load-options.ts'
+
+/**
+ * A batch overrides the checkpoint, unless the previous batch confirms that its epoch is too low. Such an epoch would
+ * make a replica repeat the truncation of a cluster link's cutover.
+ */
+export function epochRecorder(
+  epochs: LeaderEpochs,
+  segments: SegmentList,
+  ports: LoadPorts,
+): (batch: BatchView) => void {
+  const checkpoint = new LeaderEpochs(epochs.entries)
+  return (batch) => {
+    const offset = batch.baseOffset as Offset
+    const floor = checkpoint.epochOf((offset - 1) as Offset)
+    if (floor === null || batch.leaderEpoch < 0 || batch.leaderEpoch >= floor) return noteEpoch(epochs, batch)
+    if (epochBefore(offset, segments, ports) === floor) return void epochs.assign(checkpoint.epochOf(offset)!, offset)
+    checkpoint.clear()
+    noteEpoch(epochs, batch)
+  }
+}
+
+/** Reads the segment from its start, because its indexes are not verified yet. */
+function epochBefore(offset: number, segments: SegmentList, { files, fs }: LoadPorts): number {
+  const path = segments.all.findLast(({ baseOffset }) => baseOffset < offset)?.logPath
+  let epoch = -1
+  if (path === undefined) return epoch
+  walkBatches(files.file(path), { start: 0, end: fs.sizeBytes(path) }, (batch) => {
+    if (batch.baseOffset >= offset) return 'stop'
+    epoch = batch.leaderEpoch
+    return null
+  })
+  return epoch
+}
