@@ -39,7 +39,7 @@ test('the defaults of other brokers do not apply while a replica is down', () =>
     for (const name of names) await source.fill(name, 1, {}, [1, 2])
     await target.follow(source, 'early', { topicPattern: 'early' })
     await source.hosts.stop(nodeId(2), 'clean')
-    await target.link('set', { topicPattern: '.*' })
+    await target.link('set', { topicPattern: '.*', configs: [{ name: 'remote.storage.enable', value: 'true' }] })
     await target.sleep(SYNC_MS)
     expect(policies()).toEqual(['delete', 'delete'])
     expect((await target.link('promote')).obstacles.join()).toContain('once all replicas of the topic respond')

@@ -14,6 +14,8 @@ import type { TopicSettings } from './topic-settings.ts'
 
 export interface SurveyedTopic extends SourceTopic, TopicSettings {
   readonly linked: LinkedTopic | null
+  /** True if a replica in the source compacts the topic, also while the copy does not. */
+  readonly isCompacted: boolean
   readonly sourceReplicas: number
   readonly replicationFactor: number
   /** The inherited settings, if a replica has not responded. It may have other defaults. */
@@ -50,6 +52,7 @@ export async function surveyTopics(ports: LinkPorts, link: LinkRecord, source: S
       ...topic,
       ...mergedSettings(settings, defaults),
       linked,
+      isCompacted: settings.some(({ configs }) => configs['cleanup.policy']?.includes('compact')),
       uncertain: unconfirmed.filter(({ configSource }) => configSource !== TOPIC_OVERRIDE).map(({ name }) => name),
       sourceReplicas,
       replicationFactor:

@@ -73,14 +73,12 @@ async function followSafely(ports: LinkPorts, link: LinkRecord, source: Source, 
 }
 
 async function follow(ports: LinkPorts, link: LinkRecord, { client }: Source, topic: SurveyedTopic): Promise<void> {
-  const { name, linked, partitions, configs, replicationFactor } = topic
+  const { name, linked, partitions, configs, replicationFactor, isCompacted } = topic
   const queries = partitions.map((_, partition) => ({ topic: name, partition, time: OffsetTime.EARLIEST }))
   const starts =
     partitions.length > (linked?.partitions.size ?? 0) ? await listOffsets(client, queries, { isOnce: true }) : []
   // Compacted topics cannot be tiered.
-  const own = link.configs.filter(
-    (one) => !(configs['cleanup.policy']?.includes('compact') === true && /^(remote|local)\./.test(one.name)),
-  )
+  const own = link.configs.filter((one) => !(isCompacted && /^(remote|local)\./.test(one.name)))
   await changeLink(ports, link.linkId, {
     kind: 'topic',
     name,
