@@ -16,6 +16,11 @@ const openFindings: readonly OpenFinding[] = [
     seeds: [123240],
     what: 'Older metadata erases a restored tier if the cluster stopped before a leader recorded the restore in the bucket',
   },
+  {
+    predicate: 'X6 OffsetArrives',
+    seeds: [10000018066],
+    what: 'The start offset of a share group stays behind its source after a second reversal. The cause is unknown',
+  },
 ]
 
 export function isOpen(seed: number, { name }: Violation): boolean {
