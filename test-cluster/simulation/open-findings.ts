@@ -19,7 +19,7 @@ const openFindings: readonly OpenFinding[] = [
   {
     predicate: 'X6 OffsetArrives',
     seeds: [10000018066],
-    what: 'The start offset of a share group stays behind its source after a second reversal. The cause is unknown',
+    what: 'The copied start offset of a share group that has run here counts as a local one, so a pause hides later progress',
   },
 ]
 
