@@ -1,4 +1,4 @@
-import { buildBatch } from '@kavka/protocol'
+import { buildBatch, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import { LOG_DIR, LogFixture } from '../../testing/log-fixture.ts'
 import type { DiskLog } from '../disk-log.ts'
@@ -101,3 +101,33 @@ test.each(['kill', 'clean stop'] as const)(
     ])
   },
 )
+
+test('the last sealed batch corrects a low epoch in the file if the active segment is empty', async () => {
+  const fixture = new LogFixture()
+  append(await fixture.log(), 7, 2)
+  await fixture.settle()
+  await fixture.close()
+  fixture.fs.writeFile(`${LOG_DIR}/golden-0/${'2'.padStart(20, '0')}.log`, '')
+  fixture.fs.writeFile(`${LOG_DIR}/golden-0/leader-epoch-checkpoint`, '0\n1\n3 0\n')
+  await fixture.open()
+  expect(await fixture.log()).toMatchObject({ segmentCount: 2, latestEpoch: 7 })
+})
+
+test.each([0, 1])('a read from offset %i corrects a leader epoch that decreases', async (startOffset) => {
+  const fixture = new LogFixture()
+  append(await fixture.log(), 7, 2)
+  await fixture.settle()
+  await fixture.close()
+  const path = `${LOG_DIR}/golden-0/${'0'.repeat(20)}.log`
+  const intact = fixture.fs.readFile(path)
+  const corrupt = Buffer.from(intact)
+  setBaseOffsetAndLeaderEpoch(corrupt, intact.length / 2, 1, 3)
+  fixture.fs.writeFile(path, corrupt)
+  await fixture.open()
+  const log = await fixture.log()
+  const range = { startOffset: startOffset as Offset, endOffsetMax: log.logEndOffset }
+  const read = await log.read({ ...range, bytesMax: 1 << 20, minimum: 'none' })
+  expect(read.kind === 'read' && Buffer.concat(read.records)).toEqual(
+    intact.subarray((startOffset * intact.length) / 2),
+  )
+})

@@ -120,13 +120,16 @@ async function readSegment(log: LogState, segment: Segment, request: LogReadRequ
 }
 
 /**
- * No checksum covers the leader epoch of a batch. A follower would reject an epoch above its leader's forever, so such
- * an epoch is replaced in the buffer with the one from the epoch history.
+ * No checksum covers the leader epoch of a batch. A follower would reject an epoch above its leader's forever, and a
+ * decreasing one would erase its history. Both are replaced in the buffer with the epoch from this log's history.
  */
 function correctLeaderEpochs({ epochs }: LogState, records: Buffer): void {
   const latest = epochs.latest ?? Infinity
+  let previous: number | undefined
   for (let at = 0; at < records.length; at += batchSizeBytes(records, at)) {
-    if (batchLeaderEpoch(records, at) <= latest) continue
+    const floor = previous ?? epochs.epochAt(batchBaseOffset(records, at) - 1)
+    const epoch = (previous = batchLeaderEpoch(records, at))
+    if (epoch <= latest && (epoch >= floor || epoch < 0)) continue
     const baseOffset = batchBaseOffset(records, at)
     setBaseOffsetAndLeaderEpoch(records, at, baseOffset, epochs.epochAt(baseOffset))
   }

@@ -18,6 +18,7 @@ import type { LoadOptions, LoadPorts, NewLogOptions } from './load-options.ts'
 import type { LoadedLog } from './loaded-log.ts'
 import { distrustMissingIndexes } from './missing-indexes.ts'
 import { placesOfMissing, recreateMissingSegments } from './missing-segments.ts'
+import { raiseToSealedEpoch } from './recovered-epochs.ts'
 import { replayProducers } from './replay-producers.ts'
 import { durableEndOf, recoverTail, TRUST_ALL } from './tail-recovery.ts'
 import { removeOrphans, tidyDirectory } from './tidy-directory.ts'
@@ -70,6 +71,7 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   if (isWiped) startAgainAt(logStartOffset, segments, options, ports)
   const logEndOffset = isWiped ? logStartOffset : recovered.logEndOffset
   known.epochs.truncateFromEnd(logEndOffset as Offset)
+  raiseToSealedEpoch(known.epochs, segments, ports)
   const epochs = withEpochsFrom({ logStartOffset, logEndOffset }, known.epochs, segments, ports.files)
   epochs.truncateFromStart(logStartOffset as Offset)
   const snapshots = new ProducerSnapshots(options.directory, names, ports)

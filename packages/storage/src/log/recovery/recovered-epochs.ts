@@ -27,6 +27,19 @@ export function epochRecorder(
   }
 }
 
+/** Recovery may read only an empty active segment, which cannot correct a last epoch that is too low in the file. */
+export function raiseToSealedEpoch(epochs: LeaderEpochs, segments: SegmentList, { files }: LoadPorts): void {
+  const { active } = segments
+  const sealed = segments.all.findLast(({ sizeBytes }) => sizeBytes > 0)
+  if (sealed === undefined || sealed === active) return
+  const lastOffset = active.baseOffset - 1
+  const range = { start: sealed.indexes.offsets.positionFor(lastOffset), end: sealed.sizeBytes }
+  walkBatches(files.file(sealed.logPath), range, (batch) => {
+    if (batch.lastOffset === lastOffset && batch.leaderEpoch > (epochs.latest ?? Infinity)) noteEpoch(epochs, batch)
+    return null
+  })
+}
+
 /** Reads the segment from its start, because its indexes are not verified yet. */
 function epochBefore(offset: number, segments: SegmentList, { files, fs }: LoadPorts): number {
   const path = segments.all.findLast(({ baseOffset }) => baseOffset < offset)?.logPath
