@@ -16,11 +16,6 @@ const openFindings: readonly OpenFinding[] = [
     seeds: [123240],
     what: 'Older metadata erases a restored tier if the cluster stopped before a leader recorded the restore in the bucket',
   },
-  {
-    predicate: 'X6 OffsetArrives',
-    seeds: [10000018066],
-    what: 'The copied start offset of a share group that has run here counts as a local one, so a pause hides later progress',
-  },
 ]
 
 export function isOpen(seed: number, { name }: Violation): boolean {

@@ -11,7 +11,7 @@ import type { MetadataImage } from '@kavka/controller'
 import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
-import { groupsOf } from '../source/group-offsets.ts'
+import { groupsOf, isShareGroup } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
@@ -73,7 +73,10 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   if (!request.validateOnly) {
     await storeNewLink(command, link)
     await new FormerOffsets(ports, link).store(new Set(names), former)
-    await new UnusedGroups(ports, link).adopt(groups.filter(({ isActive }) => !isActive).map(({ group }) => group))
+    // A share group without offsets in the reversed topics can read the topics that the link creates.
+    const others = local.filter(({ group, offsets }) => done.size === 0 && isShareGroup(group) && offsets.length === 0)
+    const idle = [...groups, ...(await sharedGroups(link, source, others))].filter(({ isActive }) => !isActive)
+    await new UnusedGroups(ports, link).adopt(idle.map(({ group }) => group))
     await entries.adopt()
     if (link.groupPattern !== '') await new ShareSettings(ports, link, source).adopt()
     // A principal that has lost its access since the cutover must not read the new records.
@@ -120,7 +123,11 @@ function isLatestCutover({ links }: MetadataImage, { sourceTopicId, partitions }
 }
 
 /** A group that the source lacks stays a local one, because the failover may have come before its first copy. */
-async function sharedGroups(link: LinkRecord, { client }: Source, groups: readonly FormerGroup[]) {
+async function sharedGroups<Group extends Pick<FormerGroup, 'group'>>(
+  link: LinkRecord,
+  { client }: Source,
+  groups: readonly Group[],
+) {
   const scope = scopeOf(link)
   const selected = groups.filter(({ group }) => scope.group(group.groupId))
   const theirs = new Set(selected.length === 0 ? [] : (await groupsOf(client)).map(({ groupId }) => groupId))
