@@ -8,7 +8,7 @@ export const SOURCE_CLIENT_ID_PREFIX = 'kavka-link-'
 /** A link gets this leader epoch from a Kavka source for a committed offset that another link has copied there. */
 export const UNCHANGED_COPY_EPOCH = -2
 
-export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' | 'tombstones' | 'unreadable'
+export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' | 'tombstones' | 'unreadable' | 'gap'
 
 /**
  * - `rewind` sets aside the records that the source no longer has, and continues.

@@ -10,6 +10,7 @@ import type { LedPartition, Route } from './led-partition.ts'
 import { followStart } from './log-start.ts'
 import { findConflict, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
+import { allowsGaps, checkGap } from './source-gaps.ts'
 
 export interface Fetched {
   readonly client: KafkaClient
@@ -18,6 +19,8 @@ export interface Fetched {
   readonly sentWallMs: number
   /** The source would have returned a batch of this partition if it had one (KIP-74). */
   readonly isExhaustive: boolean
+  /** Kavka verifies the batches that it reads, so its gaps hide no corruption. */
+  readonly isKavka: boolean
 }
 
 const NO_RECORDS = Buffer.alloc(0)
@@ -27,7 +30,9 @@ const CHECKPOINT_MS_MIN = 5_000
 export async function appendFetched(led: LedPartition, route: Route, fetched: Fetched): Promise<void> {
   const { data, sentMs, sentWallMs } = fetched
   const { view, position } = led
-  const inspected = inspectFetched(data.records ?? NO_RECORDS, position, data.highWatermark, led.record.sourceEpochs)
+  const mayHaveGaps = fetched.isKavka || allowsGaps(led, route)
+  const records = data.records ?? NO_RECORDS
+  const inspected = inspectFetched(records, position, data.highWatermark, led.record.sourceEpochs, mayHaveGaps)
   if (!inspected.ok) return unreadable(led, inspected.error)
   const run = inspected.value
   const isUnchecked = route.check === 'overlap' && position > Math.max(led.startOffset, data.logStartOffset)
@@ -47,11 +52,12 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (!led.hasOpenTransaction) led.transactionFreeMs = sentWallMs
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
   if (isUnchecked && !isInformative) return checkEnd(led, data.highWatermark)
+  const firstOffset = run.batches.length > 0 ? batchBaseOffset(run.batches, 0) : position
+  if (firstOffset > position && !mayHaveGaps) return checkGap(led, route, fetched.client, firstOffset)
   if (run.batches.length > 0 && !(await append(led, route, run, data.highWatermark))) return
   if (!led.isCopying) return
-  const isEmpty = (data.records?.length ?? 0) === 0
   if (isInformative) route.check = 'passed'
-  noteEmptiness(led, route, fetched, isEmpty)
+  noteEmptiness(led, route, fetched, records.length === 0)
   const orphanOffset = orphanedTransaction(led, data)
   if (orphanOffset !== undefined)
     return led.stop(

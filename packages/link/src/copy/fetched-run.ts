@@ -39,11 +39,13 @@ export interface FetchedRun {
 /** A larger gap starts a segment, whose name vouches for its first batch. */
 const FILLED_OFFSETS_MAX = 2 ** 31
 
+/** Without `allowsGaps`, the run ends before a gap, so that only its first batch can follow one. */
 export function inspectFetched(
   fetched: Buffer,
   position: number,
   sourceEnd: number,
   known: SourceEpochs,
+  allowsGaps: boolean,
 ): Result<FetchedRun, string> {
   const converted = withCurrentFormat(fetched)
   if (!converted.ok) return converted
@@ -56,6 +58,7 @@ export function inspectFetched(
       return failure(`the batch at offset ${nextOffset} is malformed`)
     const { at } = step
     const [baseOffset, lastOffset] = [batchBaseOffset(records, at), batchLastOffset(records, at)]
+    if (!allowsGaps && end > start && baseOffset > nextOffset) break
     // The checksum does not cover the base offset.
     if (baseOffset < 0 || (end > start && baseOffset < nextOffset))
       return failure(`offset ${baseOffset} follows offset ${nextOffset - 1}`)

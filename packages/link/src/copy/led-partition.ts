@@ -21,6 +21,8 @@ export interface Route {
   check: 'epoch' | 'successors' | 'overlap' | 'passed'
   /** Fetches by topic name have paused since the last comparison, so the source may have recreated the topic. */
   wasInterrupted: boolean
+  /** This leader has reported that it compacts the topic. It is asked only about a gap. */
+  isCompacted: boolean
   /** Since this time, the source has returned nothing between the position and its high watermark. */
   emptySinceMs: number | null
   /** The source has only offsets without records from the position up to here. */

@@ -51,6 +51,7 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
     topicId,
     check: firstCheck(led),
     wasInterrupted: false,
+    isCompacted: false,
     emptySinceMs: null,
     emptyEnd: null,
   }

@@ -81,7 +81,13 @@ export class SourceFetcher {
   /** Returns how long to wait before the next fetch. */
   async #fetch(connection: BrokerConnection, routes: readonly Routed[], maxWaitMs: number): Promise<number> {
     const { scheduler, calendar } = this.#ports
-    const sent = { client: this.#source.client, sentMs: scheduler.monotonicMs(), sentWallMs: calendar.wallMs() }
+    const isKavka = connection.versions.hasExtensions
+    const sent = {
+      client: this.#source.client,
+      isKavka,
+      sentMs: scheduler.monotonicMs(),
+      sentWallMs: calendar.wallMs(),
+    }
     const versionMax = routes.some(([, { topicId }]) => topicId === ZERO_UUID) ? BY_NAME_VERSION : BY_ID_VERSION
     const request = {
       maxWaitMs,
@@ -100,7 +106,7 @@ export class SourceFetcher {
       const data = (results.get(route.topicId) ?? results.get(topic))?.get(partition)
       if (data === undefined) continue
       // Kavka also returns nothing while it lacks response memory, but its cleaner keeps the last batch.
-      const isExhaustive = sizeBytes === 0 && response.throttleTimeMs === 0 && !connection.versions.hasExtensions
+      const isExhaustive = sizeBytes === 0 && response.throttleTimeMs === 0 && !isKavka
       sizeBytes += data.records?.length ?? 0
       if (!isCurrent(routed)) continue
       if (results.has(topic) && receivedMs - (led.fetchedMs ?? receivedMs) > INTERRUPTION_MS)

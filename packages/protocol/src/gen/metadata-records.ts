@@ -1246,6 +1246,7 @@ export interface LinkedPartitionRecord {
   readonly successorEnd: number
   readonly failoverStartOffset: number
   readonly reportedLosses: readonly LinkedPartitionRecordReportedLoss[]
+  readonly acceptsGaps: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1303,6 +1304,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         successorEnd: -1,
         failoverStartOffset: 0,
         reportedLosses: [],
+        acceptsGaps: false,
       }
     }
 
@@ -1335,6 +1337,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let successorEnd: number = -1
       let failoverStartOffset: number = 0
       let reportedLosses: readonly LinkedPartitionRecordReportedLoss[] = []
+      let acceptsGaps: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1369,6 +1372,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             break
           case 9:
             reportedLosses = readLinkedPartitionRecordReportedLossList(r, v, r.compactArrayCount(17))
+            break
+          case 10:
+            acceptsGaps = r.bool()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1405,6 +1411,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           successorEnd,
           failoverStartOffset,
           reportedLosses,
+          acceptsGaps,
           unknownTags,
         }
       }
@@ -1437,6 +1444,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         successorEnd,
         failoverStartOffset,
         reportedLosses,
+        acceptsGaps,
       }
     }
 
@@ -1488,6 +1496,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const successorEnd = x.successorEnd ?? -1
       const failoverStartOffset = x.failoverStartOffset ?? 0
       const reportedLosses = x.reportedLosses ?? []
+      const acceptsGaps = x.acceptsGaps ?? false
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1500,6 +1509,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (successorEnd !== -1) tags++
       if (failoverStartOffset !== 0) tags++
       if (reportedLosses.length !== 0) tags++
+      if (acceptsGaps) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1562,6 +1572,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         const start = w.beginTag(9)
         w.unsignedVarint(reportedLosses.length + 1)
         writeLinkedPartitionRecordReportedLossList(w, reportedLosses, v)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 10)
+      if (acceptsGaps) {
+        const start = w.beginTag(10)
+        w.bool(acceptsGaps)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

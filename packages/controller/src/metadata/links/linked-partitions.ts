@@ -82,6 +82,8 @@ export function choicesOf(image: MetadataImage, record: LinkedPartitionRecord): 
       return ['recopy', 'retry']
     case 'unreadable':
       return ['retry', 'recopy']
+    case 'gap':
+      return stopOffset < 0 ? ['retry', 'recopy'] : ['retry', 'skip', 'recopy']
   }
 }
 
@@ -97,6 +99,7 @@ export function rewindFloorOf(image: MetadataImage, topicId: Uuid, partition: nu
 function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: LinkChoice): MetadataRecord[] {
   const { stopOffset: offset, stopReason } = record
   if (choice === 'retry') return [changed(record, NOT_STOPPED)]
+  if (stopReason === 'gap') return [changed(record, { ...NOT_STOPPED, acceptsGaps: true })]
   if (stopReason === 'tombstones') return [changed(record, { ...NOT_STOPPED, acceptedOffset: offset })]
   const epoch = image.topics.byId.get(record.topicId)!.partitions[record.partition]!.leaderEpoch + 1
   if (choice === 'skip')

@@ -183,6 +183,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     tombstonesMs: -1,
     tombstonesOffset: 0,
     acceptedOffset: -1,
+    acceptsGaps: false,
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,

@@ -1,0 +1,74 @@
+/** A Kafka leader skips offsets, because of corruption or compaction. */
+import { KafkaClient } from '@kavka/client'
+import { batchBaseOffset, batchesIn } from '@kavka/protocol'
+import type { NodeId } from '@kavka/protocol'
+import { withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+afterEach(() => jest.restoreAllMocks())
+
+/** Makes the link take the source for Kafka, whose leader omits these offsets. Returns a function that repairs it. */
+function skipOffsets(source: LinkedCluster, offsets: readonly number[]): () => void {
+  const { connectTo } = KafkaClient.prototype
+  jest.spyOn(KafkaClient.prototype, 'connectTo').mockImplementation(async function (this: KafkaClient, ...args) {
+    const connection = await connectTo.apply(this, args)
+    if (args[1]?.lane === 'fetch') Object.assign(connection.versions, { hasExtensions: false })
+    return connection
+  })
+  const { log } = source.cluster.node(1 as NodeId)!.replicas!.partition({ topic: 'orders', partition: 0 })!
+  const read = log.read.bind(log)
+  const corruption = jest.spyOn(log, 'read').mockImplementation(async (request) => {
+    const outcome = await read(request)
+    if (outcome.kind !== 'read') return outcome
+    const bytes = Buffer.concat(outcome.records)
+    const records = [...batchesIn(bytes)]
+      .map(({ at }, index, all) => bytes.subarray(at, all[index + 1]?.at))
+      .filter((batch) => !offsets.includes(batchBaseOffset(batch, 0)))
+    return { ...outcome, records, sizeBytes: Buffer.concat(records).length }
+  })
+  return () => corruption.mockRestore()
+}
+
+const ONE_SEGMENT = { 'segment.bytes': '1048576', 'segment.ms': '86400000' }
+
+test.each([0, 2])('a gap at offset %i stops the copy, and retry continues from an intact log', (offset) =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 5, ONE_SEGMENT)
+    const repair = skipOffsets(source, [offset, offset + 1])
+    await target.link('create', { from: source })
+    const message = expect.stringContaining(`skips offsets ${offset} to ${offset + 1},`)
+    expect(await target.untilStopped('orders')).toEqual({
+      reason: 'gap',
+      message,
+      choices: ['retry', 'skip', 'recopy'],
+    })
+    expect(await target.consume('orders')).toHaveLength(offset)
+    repair()
+    await target.link('resolve', { choice: 'retry' })
+    await target.untilEqual(source, 'orders')
+  }),
+)
+
+test('skip accepts all gaps of the partition, and keeps the older records', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 5, ONE_SEGMENT)
+    skipOffsets(source, [1, 3])
+    await target.link('create', { from: source })
+    await target.untilStopped('orders')
+    await target.link('resolve', { choice: 'skip' })
+    await target.untilCopied(source, 'orders')
+    expect(await target.consume('orders')).toEqual([0, 2, 4])
+  }))
+
+test('a gap does not stop a copy that lacks the new cleanup policy of its source', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 1, ONE_SEGMENT)
+    await target.follow(source, 'orders')
+    await target.link('pause')
+    await source.produce('orders', 2)
+    await source.configure('orders', { 'cleanup.policy': 'compact' })
+    skipOffsets(source, [1])
+    await target.link('resume')
+    await target.untilCopied(source, 'orders')
+    expect(await target.consume('orders')).toEqual([0, 2])
+  }))
