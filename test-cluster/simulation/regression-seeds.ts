@@ -509,6 +509,11 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 880358, hasBackup: true, found: 'S4: a time lookup skipped the offsets between the tier and the local log' },
   { seed: 881375, hasBackup: true, found: 'S4, a false alarm: the last record expired during the lookup' },
   { seed: 881735, hasBackup: true, loadsSlowly: true, found: 'G11: an idle share group kept a deleted start offset' },
+  {
+    seed: 885496,
+    hasBackup: true,
+    found: 'B10: a read below the log start offset changed the leader epoch of a batch',
+  },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   { seed: 10000000094, found: 'X5: the cleaner dropped segments that the disk had emptied, and the replica led' },
   { seed: 10000000323, found: 'X8: a repeated reversal failed while the source lacked a linked topic' },

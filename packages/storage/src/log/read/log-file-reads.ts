@@ -127,7 +127,7 @@ function correctLeaderEpochs({ epochs }: LogState, records: Buffer): void {
   const latest = epochs.latest ?? Infinity
   let previous: number | undefined
   for (let at = 0; at < records.length; at += batchSizeBytes(records, at)) {
-    const floor = previous ?? epochs.epochAt(batchBaseOffset(records, at) - 1)
+    const floor = previous ?? epochs.epochOf(batchBaseOffset(records, at) - 1) ?? -1
     const epoch = (previous = batchLeaderEpoch(records, at))
     if (epoch <= latest && (epoch >= floor || epoch < 0)) continue
     const baseOffset = batchBaseOffset(records, at)

@@ -32,9 +32,14 @@ export class StoredEpochs {
     return this.#epochs.latest
   }
 
+  /** Returns null for an offset below the history. */
+  epochOf(offset: number): LeaderEpoch | null {
+    return this.#epochs.epochOf(offset as Offset)
+  }
+
   /** Returns the first known epoch for an offset below the history, and 0 without a history. */
   epochAt(offset: number): number {
-    return this.#epochs.epochOf(offset as Offset) ?? this.entries[0]?.epoch ?? 0
+    return this.epochOf(offset) ?? this.entries[0]?.epoch ?? 0
   }
 
   endOffsetFor(epoch: LeaderEpoch, logEndOffset: Offset): EpochEndOffset | null {
