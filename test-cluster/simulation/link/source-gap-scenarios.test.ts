@@ -24,6 +24,8 @@ function skipOffsets(source: LinkedCluster, offsets: readonly number[]): () => v
     const records = [...batchesIn(bytes)]
       .map(({ at }, index, all) => bytes.subarray(at, all[index + 1]?.at))
       .filter((batch) => !offsets.includes(batchBaseOffset(batch, 0)))
+      // A segment ends before the first gap.
+      .filter((batch) => request.startOffset >= offsets[0]! || batchBaseOffset(batch, 0) < offsets[0]!)
     return { ...outcome, records, sizeBytes: Buffer.concat(records).length }
   })
   return () => corruption.mockRestore()

@@ -72,6 +72,9 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
       PATIENCE_MS,
       led.position,
     )
+  // Kafka reads one segment at a time, so a response can end just before the suspected batch.
+  const hasNothingMore = position >= data.highWatermark || (fetched.isExhaustive && records.length === 0)
+  if (led.suspectsNextBatch && run.batches.length === 0 && !hasNothingMore) return
   led.succeed(sentMs)
   const startOffset = Math.min(data.logStartOffset, view.highWatermark)
   const { record } = led

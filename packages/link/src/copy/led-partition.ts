@@ -118,6 +118,11 @@ export class LedPartition {
     return this.view.log.quietestTransactionMs !== null
   }
 
+  /** The source has failed to return the batch at the position, and the partition stops if that persists. */
+  get suspectsNextBatch(): boolean {
+    return this.#suspicion?.reason === 'gap' || this.#suspicion?.reason === 'unreadable'
+  }
+
   get fetchOffset(): number {
     return this.route?.check === 'overlap' && this.position > this.startOffset ? this.position - 1 : this.position
   }
