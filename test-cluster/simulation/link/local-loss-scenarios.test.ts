@@ -135,16 +135,28 @@ test('a reversal restores replaced keys in a log that has lost its compaction ch
     expect(await original.consume('orders')).toEqual([0, 1])
   }))
 
-test.each([2, 3, 4])('a corrupt leader epoch in the last of %i new batches does not repeat the cutover', (count) =>
-  withLinkedOrders(1, async (_source, target) => {
+test.each([
+  { count: 1, epoch: 7, nodeCount: 3 },
+  { count: 1, epoch: 1_000_000, nodeCount: 1 },
+  { count: 2, epoch: 1_000_000, nodeCount: 3 },
+  { count: 4, epoch: 1_000_000, nodeCount: 3 },
+])('a corrupt leader epoch in the last new batch does not repeat the cutover: %j', ({ count, epoch, nodeCount }) =>
+  withTwoClusters({ target: { nodeCount } }, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders', { replicationFactor: nodeCount })
+    await target.restart('clean')
     await target.link('promote')
     await target.produce('orders', count)
-    const { disk } = target.cluster.machine(1 as NodeId)
-    const path = [...filesIn(disk)]
-      .filter((one) => /orders-0.*\.log$/.test(one))
-      .toSorted()
-      .at(-1)!
-    disk.corrupt(path, [...batchesIn(disk.peek(path))].at(-1)!.at + 13, Buffer.of(7))
+    const bytes = Buffer.alloc(4)
+    bytes.writeInt32BE(epoch)
+    for (const id of target.cluster.nodeIds) {
+      const { disk } = target.cluster.machine(id)
+      const path = [...filesIn(disk)]
+        .filter((one) => /orders-0.*\.log$/.test(one))
+        .toSorted()
+        .at(-1)!
+      disk.corrupt(path, [...batchesIn(disk.peek(path))].at(-1)!.at + 12, bytes)
+    }
     await target.restart('clean')
     expect(await target.consume('orders')).toHaveLength(1 + count)
   }),

@@ -272,7 +272,7 @@ export class ReplicaHosting {
   #applyPartition(partition: Partition, registration: PartitionRegistration): void {
     if (partition.isLoading) this.#followOrigin(partition, partition.hasLog ? partition.log : null)
     if (partition.linkOrigin !== null && partition.hasLog && registration.leaderEpoch > partition.leaderEpoch)
-      applyLinkBounds(partition.log, partition.linkOrigin)
+      applyLinkBounds(partition.log, partition.linkOrigin, registration)
     const stateBefore = partition.current.kind === 'offline' ? null : partition.current.state
     const change = partition.follow(registration)
     const { current } = partition
@@ -310,7 +310,7 @@ export class ReplicaHosting {
         logs.directoryIdOf(topicPartition),
       )
       followLink(partition, image)
-      if (partition.linkOrigin !== null) applyLinkBounds(partition.log, partition.linkOrigin)
+      if (partition.linkOrigin !== null) applyLinkBounds(partition.log, partition.linkOrigin, registration)
     } else {
       const { errorCode, message, movedTo } = opened.error
       if (movedTo !== undefined) partition.movedTo(movedTo)

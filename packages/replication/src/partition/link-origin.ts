@@ -1,6 +1,6 @@
 /** What a replica must know if a cluster link copies its topic, or has done so. */
-import { formerTopicIds, readOnlyReason } from '@kavka/controller'
-import type { MetadataImage } from '@kavka/controller'
+import { copyEpochOf, formerTopicIds, readOnlyReason } from '@kavka/controller'
+import type { MetadataImage, PartitionRegistration } from '@kavka/controller'
 import type { LeaderEpoch, LinkedPartitionRecord, Offset, Uuid } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 
@@ -32,14 +32,22 @@ export function linkOriginOf(image: MetadataImage, topicId: Uuid, partition: num
 }
 
 /** Call it before the replica takes its role in a leader epoch. An idle replica repeats its rewind in each one. */
-export function applyLinkBounds(log: PartitionLog, origin: LinkOrigin): void {
-  const { rewindEpoch, isRewinding, startOffset, cutOffset, replacedEpoch } = origin
+export function applyLinkBounds(log: PartitionLog, origin: LinkOrigin, { replicas }: PartitionRegistration): void {
+  const { startOffset, replacedEpoch } = origin
   // The rewind may have removed the records that replace those in this log's gaps, also above the log's end.
   if (replacedEpoch >= 0 && log.cleaner.awaitsSuccessorsBefore(replacedEpoch))
     log.truncateFullyAndStartAt(Math.min(log.logStartOffset, origin.rewindOffset) as Offset, 'link-rewind')
-  // An empty log has no epoch. After the rewind, only a follower can have missed it, and its leader resets it.
-  if (log.latestEpoch === null ? isRewinding && cutOffset < 0 : log.latestEpoch < rewindEpoch) rewind(log, origin)
+  // The only replica has made the cut, or has copied it. A corrupt epoch must not cost it the later records.
+  const hasCut = replicas.length === 1 && origin.nextOffset >= 0 && (log.latestEpoch ?? -1) >= origin.replacedEpoch
+  if (!hasCut && isRewindDue(log.latestEpoch, origin)) rewind(log, origin)
   if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset as Offset, 'out-of-range')
+}
+
+function isRewindDue(latestEpoch: number | null, origin: LinkOrigin): boolean {
+  // An empty log has no epoch, and one that the link has skipped is corrupt.
+  const isUnknown = latestEpoch === null || (latestEpoch > origin.formerEpoch && latestEpoch <= copyEpochOf(origin))
+  // After the rewind, only a follower can have missed it, and its leader resets it.
+  return isUnknown ? origin.isRewinding && origin.cutOffset < 0 : latestEpoch < origin.rewindEpoch
 }
 
 function rewind(log: PartitionLog, origin: LinkOrigin): void {
