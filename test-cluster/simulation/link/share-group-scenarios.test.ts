@@ -79,6 +79,23 @@ test('a promotion names settings that were all deleted before the reversal', () 
     expect((await original.link('promote')).warnings).toEqual([DIFFERENT])
   }))
 
+test.each([
+  ['names and replaces', 'orders', 'read_uncommitted'],
+  ['keeps', 'local', 'read_committed'],
+])('a reversal %s the setting of a group that reads the topic %s', (_effect, topic, isolation) =>
+  withLinkedOrders(2, async (original, standby) => {
+    await standby.link('promote')
+    await seek(standby, 0, 1)
+    await original.fill('local', 1)
+    await alterShareGroupOffsets(original.kafka, GROUP.name, [{ topic, partition: 0, offset: 1 }])
+    await alterConfigs(original.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    const { warnings } = await original.link('reverse', { from: standby, topicPattern: 'orders' })
+    expect(warnings.join().includes(`workers (${ISOLATION}=read_committed)`)).toBe(topic === 'orders')
+    await original.sleep(SYNC_MS)
+    expect(await isolationOf(original)).toBe(isolation)
+  }),
+)
+
 test('a start offset that a recreated group lacks needs a review, and a deleted group leaves the status', () =>
   withLinkedOrders(2, async (source, target) => {
     await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])

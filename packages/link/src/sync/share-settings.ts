@@ -15,7 +15,7 @@ import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { isClusterDenial } from '../source/permissions.ts'
-import { groupsOf, isShareGroup } from '../source/group-offsets.ts'
+import { groupsOf, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
@@ -88,14 +88,26 @@ export class ShareSettings {
     )
   }
 
-  /** For a reversal: the source has copied the local settings of the groups that it knows, so they follow it now. */
-  async adopt(): Promise<void> {
-    const listed = (await groupsOf(this.#source.client)).filter(isShareGroup).map(({ groupId }) => groupId)
-    await this.#ledger.add(
-      [...new Set([...listed, ...(await configuredGroups(this.#source.client))])]
-        .filter((id) => this.#isSelected(id) && !this.#known.has(id))
-        .flatMap((id) => Array.from(this.#ownOf(id), ([name, value]): Setting => [id, name, value])),
-    )
+  /**
+   * For a reversal: the source has copied the local settings of the groups that it knows, so they will follow it. A group
+   * that reads other topics than `reversed` still needs its own. `replaced` names the values that the source lacks.
+   */
+  async planAdoption(reversed: ReadonlySet<string>): Promise<{ replaced: string[]; adopt(): Promise<void> }> {
+    const [{ client }, { local }] = [this.#source, this.#ports]
+    const listed = (await groupsOf(client)).filter(isShareGroup).map(({ groupId }) => groupId)
+    const localGroups = new Map((await groupsOf(local)).map((group) => [group.groupId, group]))
+    const settings: Setting[] = []
+    const replaced: string[] = []
+    for (const id of new Set([...listed, ...(await configuredGroups(client))])) {
+      const [own, group] = [this.#ownOf(id), localGroups.get(id)]
+      if (!this.#isSelected(id) || this.#known.has(id) || own.size === 0) continue
+      const offsets = group === undefined ? [] : await offsetsOf(local, group, false)
+      if (offsets.some(({ topic }) => !reversed.has(topic))) continue
+      settings.push(...Array.from(own, ([name, value]): Setting => [id, name, value]))
+      for (const [name, value] of (await overridesOf(client, id)) ?? [])
+        if (own.has(name) && own.get(name) !== value) replaced.push(`${id} (${name}=${own.get(name)})`)
+    }
+    return { replaced, adopt: () => this.#ledger.add(settings) }
   }
 
   /** A setting that a user has changed in this cluster stays. Returns false if the source denies the request. */
