@@ -154,6 +154,7 @@ export abstract class CommittingGroup<Held, Parts extends CommittingParts<Held>,
     const member = this.members.get(memberId)
     if (member === undefined) return ErrorCode.UNKNOWN_MEMBER_ID
     const current = this.currentOf(memberId)
+    if (isClassic(member) && this.#hasLaterOwner(current, topics)) return ErrorCode.ILLEGAL_GENERATION
     if (generationId === current.memberEpoch) return ErrorCode.NONE
     if (isClassic(member)) return ErrorCode.ILLEGAL_GENERATION
     if (generationId > current.memberEpoch || generationId <= LEAVE_EPOCH) return ErrorCode.STALE_MEMBER_EPOCH
@@ -164,6 +165,17 @@ export abstract class CommittingGroup<Held, Parts extends CommittingParts<Held>,
       }),
     )
     return ownsAll ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH
+  }
+
+  /** A cooperative member that has released partitions just before the group's migration is still in that generation. */
+  #hasLaterOwner(current: Parts['current'], topics: Committer['topics']): boolean {
+    if (current.memberEpoch >= this.target.epoch) return false
+    const hasMoved = (topic: CommittedTopic, partition: number): boolean =>
+      this.heldSince(current, topic, partition) === undefined &&
+      [...this.members.keys()].some(
+        (id) => (this.heldSince(this.currentOf(id), topic, partition) ?? -Infinity) > current.memberEpoch,
+      )
+    return topics.some((topic) => topic.partitions.some(({ partitionIndex }) => hasMoved(topic, partitionIndex)))
   }
 
   fetchErrorOf({ memberId, memberEpoch }: OffsetReader): number {
