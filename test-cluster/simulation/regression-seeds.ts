@@ -512,8 +512,11 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   {
     seed: 885496,
     hasBackup: true,
+    loadsSlowly: true,
     found: 'B10: a read below the log start offset changed the leader epoch of a batch',
   },
+  { seed: 885536, hasBackup: true, loadsSlowly: true, found: 'G8: a migration did not fence a released partition' },
+  { seed: 886066, hasBackup: true, loadsSlowly: true, found: 'T1, a false alarm: the retried batch was deleted' },
   { seed: 113, found: 'T2, a false alarm: after a restart, the checker ignored batches below the log start offset' },
   { seed: 10000000094, found: 'X5: the cleaner dropped segments that the disk had emptied, and the replica led' },
   { seed: 10000000323, found: 'X8: a repeated reversal failed while the source lacked a linked topic' },

@@ -283,7 +283,7 @@ export class ObservedLogs {
       applyRetention: () => {
         const before = log.logStartOffset
         const files = applyRetention.call(log)
-        if (log.logStartOffset > before) observer.segmentsDeleted(replica)
+        if (log.logStartOffset > before || files.length > 0) observer.segmentsDeleted(replica)
         return files
       },
     }
