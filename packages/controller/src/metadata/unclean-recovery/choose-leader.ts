@@ -24,6 +24,7 @@ export interface RecoveryFacts {
   /** The ISR and the ELR. */
   readonly eligible: readonly NodeId[]
   readonly lastKnownElr: readonly NodeId[]
+  readonly addingReplicas: readonly NodeId[]
   /** Whether the topic syncs records before it acknowledges them. */
   readonly isSynced: boolean
   /** After `kavka quorum recover`, records may have been committed without the last known ELR. */
@@ -69,7 +70,8 @@ export function chooseLeader(facts: RecoveryFacts): Choice {
   }
   // One log alone is not preferred to an eligible replica, and an empty log alone may have been deleted by mistake.
   const awaitsEligible = missing.some((id) => eligible.includes(id))
-  const isConfirmed = logs.filter(isSound).length > 1 || !(awaitsEligible || isEmpty)
+  const isConfirmed =
+    logs.filter((log) => isSound(log) && !isNew(log, facts)).length > 1 || !(awaitsEligible || isEmpty)
   if (proof !== null && isConfirmed) return electAfter('grace', `replica ${proof.replica} was in sync until it stopped`)
   if (isLegacyLastKnown && !awaitsEligible && !facts.isMetadataStale)
     return electAfter('grace', 'it is the last known leader, and its release does not report logs')
@@ -99,6 +101,11 @@ function legacyLeaderOf({ legacy, logs, lastKnownElr }: RecoveryFacts, best: Rep
   const lastKnown = lastKnownElr.find((id) => legacy.includes(id) || isReported(id))
   if (lastKnown !== undefined && legacy.includes(lastKnown)) return lastKnown
   return best === null || best.endOffset === 0 ? (legacy[0] ?? null) : null
+}
+
+/** A replica that a reassignment has not filled yet says nothing about the committed records. */
+function isNew({ replica }: ReplicaLog, { addingReplicas, lastKnownElr }: RecoveryFacts): boolean {
+  return addingReplicas.includes(replica) && !lastKnownElr.includes(replica)
 }
 
 function isSound({ isIntact, isOnKnownDisk }: ReplicaLog): boolean {

@@ -56,6 +56,7 @@ export function replicaFacts(
     absent,
     eligible,
     lastKnownElr,
+    addingReplicas,
     isSynced: syncsBeforeAcknowledging(image, settings, topic.name),
     isMetadataStale: isMetadataStale(registration),
     isFromBackup,

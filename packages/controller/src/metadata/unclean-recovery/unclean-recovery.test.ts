@@ -113,6 +113,14 @@ describe('after a restart of all brokers', () => {
     expect(cluster.isComplete).toBe(true)
   })
 
+  test('the empty replica of a reassignment does not end the wait for an eligible replica', () => {
+    const cluster = new Cluster({ 'min.insync.replicas': '2' }, [1, 2]).crash(1, 2).restart([1])
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [3, 1] }] }]
+    cluster.request(ApiKey.AlterPartitionReassignments, 0, { topics, timeoutMs: 0 })
+    expect(cluster.partition('t')).toMatchObject({ addingReplicas: [3], elr: [2] })
+    expect(cluster.after(FOREVER_MS, { 1: {}, 3: EMPTY })).toBeNull()
+  })
+
   test('the last ISR member leads again as soon as it sends a heartbeat', () => {
     const cluster = new Cluster({}, [1, 2])
     cluster.unconfirmed.add(1)
