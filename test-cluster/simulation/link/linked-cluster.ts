@@ -22,6 +22,8 @@ import { AUTHORIZER } from './link-load.ts'
 export const LINK_NAME = 'east-west'
 /** Longer than two periods of the link runner. */
 export const SYNC_MS = 11_000
+/** Users pass the properties of an application. Its client ID must not hide the link from the source. */
+const CLIENT_ID = { name: 'client.id', value: Buffer.from('application') }
 export const SECURED = { properties: AUTHORIZER }
 
 /** Starts both clusters, without a link. */
@@ -75,7 +77,7 @@ export class LinkedCluster extends BackedUpCluster {
     { from, ...fields }: Partial<AlterLinkRequest> & { readonly from?: LinkedCluster } = {},
   ): Promise<LinkResults[Action]> {
     const commandId = uuidFromBytes(Buffer.from(this.client.random.bytes(16)))
-    const properties = from === undefined ? null : propertiesFor(from.cluster)
+    const properties = from === undefined ? null : [...propertiesFor(from.cluster)!, CLIENT_ID]
     return alterLink(this.kafka, action, { commandId, name: LINK_NAME, properties, ...fields })
   }
 

@@ -44,10 +44,11 @@ export class Source {
     this.#link = link
     this.client = new KafkaClient(
       {
-        'client.id': SOURCE_CLIENT_ID_PREFIX + link.name,
         'default.api.timeout.ms': 15_000,
         'socket.connection.setup.timeout.ms': 5_000,
         ...propertiesOf(link),
+        // A Kavka source recognizes a link by this ID, and shows it the losses and copies that it hides from consumers.
+        'client.id': SOURCE_CLIENT_ID_PREFIX + link.name,
       },
       { scheduler, random, connect: (address, options) => BrokerConnection.open(address, options, scheduler, dial) },
     )

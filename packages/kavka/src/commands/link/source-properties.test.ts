@@ -24,6 +24,7 @@ test("keeps only the connection settings of an application's file", async () => 
     '  password="secret";',
     'basic.auth.user.info=other:secret',
     'ssl.truststore.location=absent.jks',
+    'client.id=shop',
   )
   expect(await sourcePropertiesOf(file)).toEqual({
     properties: {
@@ -32,7 +33,7 @@ test("keeps only the connection settings of an application's file", async () => 
       'sasl.mechanism': 'PLAIN',
       'sasl.jaas.config': 'Module required password="secret";',
     },
-    ignored: ['ssl.truststore.location'],
+    ignored: ['ssl.truststore.location', 'client.id'],
   })
   expect((await sourcePropertiesOf({ ...file, from: 'old-2:1' })).properties['bootstrap.servers']).toBe('old-2:1')
   await expect(sourcePropertiesOf({})).rejects.toThrow('use --from')

@@ -14,12 +14,12 @@ export interface SourceOptions {
 
 export interface SourceProperties {
   readonly properties: Readonly<Record<string, string>>
-  /** The names of the file's TLS and SASL settings that have no effect. */
+  /** The names of the file's TLS and SASL settings that have no effect, and `client.id`, which the link sets. */
   readonly ignored: readonly string[]
 }
 
 const STORE_KEY = /^ssl\.(keystore|truststore|key)\./
-const SECURITY_KEY = /^(ssl|sasl)\.[a-z.]+$/
+const REPORTED_KEY = /^((ssl|sasl)\.[a-z.]+|client\.id)$/
 
 /** Keeps only the connection settings, because an application's file can hold other secrets. */
 export async function sourcePropertiesOf(
@@ -41,12 +41,13 @@ export async function sourcePropertiesOf(
       'kavka: --source-config: sasl.mechanism is not set, and its default, GSSAPI (Kerberos), is not supported. Set it to SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER',
     )
   const known = new Set(rowsOf(clientKeys).map(([, { name }]) => name))
+  known.delete('client.id')
   const isUsed = (name: string): boolean =>
     known.has(name) && (usesTls || !name.startsWith('ssl.')) && (usesSasl || !name.startsWith('sasl.'))
   const kept = Object.entries(given).filter(([name]) => isUsed(name) && !STORE_KEY.test(name))
   return {
     properties: { ...Object.fromEntries(kept), ...(usesTls ? await inlineStores(config) : {}) },
-    ignored: Object.keys(file).filter((name) => SECURITY_KEY.test(name) && !isUsed(name)),
+    ignored: Object.keys(file).filter((name) => REPORTED_KEY.test(name) && !isUsed(name)),
   }
 }
 
