@@ -25,12 +25,14 @@ export async function prepareLink(command: Command): Promise<LinkRecord> {
   const wanted = newLink(command.request)
   const known = findLink(command)
   if (known === undefined) return tested(command, wanted)
+  if (known.linkId === wanted.linkId) return known
   const isSameScope = known.topicPattern === wanted.topicPattern && known.excludePattern === wanted.excludePattern
-  if (
-    known.linkId === wanted.linkId ||
-    (wanted.isReversed && isSameScope && known.isReversed && known.state !== 'ended')
-  )
-    return known
+  if (wanted.isReversed && isSameScope && known.isReversed && known.state !== 'ended') {
+    // A comparison of the properties would reveal whether a guessed password is right.
+    const repeated = withSettings(known, { ...command.request, properties: null })
+    if (JSON.stringify(repeated) === JSON.stringify(known)) return known
+    throw invalid(`Link ${known.name} exists with other options. Repeat those, or first run \`kavka link set\``)
+  }
   throw new BrokerError(
     ErrorCode.DUPLICATE_RESOURCE,
     `Link ${known.name} already exists. Use another name, \`kavka link set\` or \`kavka link delete\``,
