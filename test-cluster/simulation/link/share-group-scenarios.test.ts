@@ -96,6 +96,26 @@ test.each([
   }),
 )
 
+test('a group with offsets in a writable topic keeps a setting that the source deletes', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await seek(source, 0, 1)
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await target.sleep(SYNC_MS)
+    await target.fill('local', 1)
+    await alterShareGroupOffsets(target.kafka, GROUP.name, [{ topic: 'local', partition: 0, offset: 1 }])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, null]])
+    await target.sleep(SYNC_MS)
+    expect(await isolationOf(target)).toBe('read_committed')
+    expect((await target.link('promote')).warnings).toContainEqual(DIFFERENT)
+  }))
+
+test('a repeated reversal rejects another pattern for groups', () =>
+  withLinkedOrders(2, async (original, standby) => {
+    await standby.link('promote')
+    await original.link('reverse', { from: standby })
+    await expect(original.link('reverse', { from: standby, groupPattern: '' })).rejects.toThrow('with other options')
+  }))
+
 test('a start offset that a recreated group lacks needs a review, and a deleted group leaves the status', () =>
   withLinkedOrders(2, async (source, target) => {
     await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])

@@ -66,8 +66,8 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   // A refusal must come before the first change.
   const local = await refuseReaders(command, rewinds, false)
   warnings.push(...(await offsetsOnlyHere(link, source.client, local)))
-  const linked = new Set([...done, ...names])
-  const settings = link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(linked)
+  const settings =
+    link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
   if (settings !== null && settings.replaced.length > 0)
     warnings.push(`The source's values replace these settings of idle share groups: ${listed(settings.replaced)}`)
   const aborted = await abortTransactions(command, names)

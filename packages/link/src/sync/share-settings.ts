@@ -7,8 +7,8 @@ import {
   groupBy,
   UnsupportedVersionError,
 } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { resourceKey } from '@kavka/controller'
+import type { KafkaClient, ListedGroup } from '@kavka/client'
+import { readOnlyReason, resourceKey } from '@kavka/controller'
 import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
@@ -41,6 +41,7 @@ export class ShareSettings {
   readonly #ledger: Ledger<Setting>
   readonly #known: ReadonlyMap<string, readonly Setting[]>
   #isDoubted = false
+  #localGroups: Promise<readonly ListedGroup[]> | null = null
 
   constructor(ports: LinkPorts, link: LinkRecord, source: Source) {
     const scope = scopeOf(link)
@@ -89,20 +90,18 @@ export class ShareSettings {
   }
 
   /**
-   * For a reversal: the source has copied the local settings of the groups that it knows, so they will follow it. A group
-   * that reads other topics than `reversed` still needs its own. `replaced` names the values that the source lacks.
+   * For a reversal: the source has copied the local settings of the groups that it knows, so they will follow it.
+   * `replaced` names the values that the source lacks.
    */
   async planAdoption(reversed: ReadonlySet<string>): Promise<{ replaced: string[]; adopt(): Promise<void> }> {
-    const [{ client }, { local }] = [this.#source, this.#ports]
+    const { client } = this.#source
     const listed = (await groupsOf(client)).filter(isShareGroup).map(({ groupId }) => groupId)
-    const localGroups = new Map((await groupsOf(local)).map((group) => [group.groupId, group]))
     const settings: Setting[] = []
     const replaced: string[] = []
     for (const id of new Set([...listed, ...(await configuredGroups(client))])) {
-      const [own, group] = [this.#ownOf(id), localGroups.get(id)]
+      const own = this.#ownOf(id)
       if (!this.#isSelected(id) || this.#known.has(id) || own.size === 0) continue
-      const offsets = group === undefined ? [] : await offsetsOf(local, group, false)
-      if (offsets.some(({ topic }) => !reversed.has(topic))) continue
+      if (await this.#readsWritable(id, reversed)) continue
       settings.push(...Array.from(own, ([name, value]): Setting => [id, name, value]))
       for (const [name, value] of (await overridesOf(client, id)) ?? [])
         if (own.has(name) && own.get(name) !== value) replaced.push(`${id} (${name}=${own.get(name)})`)
@@ -118,7 +117,10 @@ export class ShareSettings {
     const before = new Map(known.map(([, name, value]) => [name, value]))
     const own = this.#ownOf(groupId)
     const differing = theirs.filter(([name, value]) => (own.get(name) ?? null) !== value)
-    const due = differing.filter(([name]) => isFollowed && own.get(name) === before.get(name))
+    const following = differing.filter(([name]) => isFollowed && own.get(name) === before.get(name))
+    const existing = following.filter(([name]) => own.has(name))
+    const needed = existing.length > 0 && (await this.#readsWritable(groupId)) ? existing : []
+    const due = following.filter((one) => !needed.includes(one))
     const replacing = due.filter(([name]) => own.has(name))
     const withheld = replacing.length === 0 || (await this.#hasSameHistory()) ? [] : replacing
     const applied = due.filter((one) => !withheld.includes(one))
@@ -127,7 +129,7 @@ export class ShareSettings {
     if (!isFollowed) return true
     if (applied.length > 0) await this.#apply(groupId, applied)
     const changed = theirs
-      .filter((one) => !withheld.includes(one))
+      .filter((one) => !withheld.includes(one) && !needed.includes(one))
       .filter(([name, value]) => (before.get(name) ?? null) !== value)
     await this.#ledger.remove(known.filter(([, name]) => changed.some(([other]) => other === name)))
     await this.#ledger.add(
@@ -138,6 +140,17 @@ export class ShareSettings {
     throw new ClientError(
       `the source has ${changes.join(' and ')}. The link applies this only while it copies all its partitions, because the source may have lost its data. If the change is intended, make it here too`,
     )
+  }
+
+  /** The source does not decide how a group reads a writable topic. The topics in `reversed` become read-only. */
+  async #readsWritable(groupId: string, reversed: ReadonlySet<string> = new Set()): Promise<boolean> {
+    const { local, image } = this.#ports
+    const group = (await (this.#localGroups ??= groupsOf(local))).find((one) => one.groupId === groupId)
+    const offsets = group === undefined ? [] : await offsetsOf(local, group, false)
+    return offsets.some(({ topic }) => {
+      const id = image().topics.byName.get(topic)?.id
+      return id !== undefined && !reversed.has(topic) && readOnlyReason(image().links, id) === null
+    })
   }
 
   /** A source that has lost its data or was restored has lost settings too. Only later fetches rule that out. */
