@@ -167,7 +167,7 @@ export abstract class CommittingGroup<Held, Parts extends CommittingParts<Held>,
     return ownsAll ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH
   }
 
-  /** A cooperative member that has released partitions just before the group's migration is still in that generation. */
+  /** A cooperative member that has released partitions just before a migration is still in that generation. */
   #hasLaterOwner(current: Parts['current'], topics: Committer['topics']): boolean {
     if (current.memberEpoch >= this.target.epoch) return false
     const hasMoved = (topic: CommittedTopic, partition: number): boolean =>
