@@ -144,6 +144,24 @@ describe("another registry's topic", () => {
     expect(registry.listing()).toEqual(['a v1 id 1'])
   })
 
+  test('a Redpanda record that may have lost a race is applied and reported', () => {
+    const put = (subject: string, seq: number) =>
+      registry.foreign({ keytype: 'SCHEMA', subject, version: 1, seq }, { id: 1, schema: '"int"' })
+    expect(put('a', 0)).toBeNull()
+    registry.foreign({ keytype: 'NOOP' }, null)
+    expect(put('b', 1)).toContain('Redpanda may have ignored it')
+    expect(put('c', 3)).toBeNull()
+    expect(registry.listing()).toHaveLength(3)
+  })
+
+  test("Redpanda's DELETE_SUBJECT has no version, and deletes all earlier versions", () => {
+    for (const version of [1, 2]) stored({ keytype: 'SCHEMA' }, 'a', version, version)
+    registry.foreign({ keytype: 'DELETE_SUBJECT', subject: 'a', seq: 2, node: 0 }, { subject: 'a' })
+    registry.register('a', '"int"')
+    registry.compact()
+    expect(registry.listing()).toEqual(['a v1 id 1 deleted', 'a v2 id 2 deleted', 'a v3 id 3'])
+  })
+
   test('the first of two schemas keeps their ID, also after a soft delete and compaction', () => {
     stored({ keytype: 'SCHEMA' }, 'a', 1, 1)
     stored({ keytype: 'SCHEMA' }, 'b', 1, 1, { schema: '"int"' })

@@ -118,6 +118,8 @@ const keySchema = z.object({
 })
 const idSchema = z.object({ id: z.int32() })
 const versionSchema = z.object({ version: z.int32() })
+/** Redpanda deletes all versions of the subject, and names none. */
+const deletionSchema = z.object({ version: z.int32().default(2 ** 31 - 1) })
 const modeSchema = z.object({ mode: z.enum(MODES) })
 const storedSchema = z.object({
   id: z.int32(),
@@ -167,7 +169,7 @@ function changeOf(key: z.infer<typeof keySchema>, json: unknown): Change | null 
     case 'MODE':
       return { type: 'MODE', subject, value: read(modeSchema)?.mode ?? null }
     case 'DELETE_SUBJECT':
-      return { type: 'DELETE_SUBJECT', subject, value: read(versionSchema)?.version ?? null }
+      return { type: 'DELETE_SUBJECT', subject, value: read(deletionSchema)?.version ?? null }
     case 'CLEAR_SUBJECT':
       return { type: 'CLEAR_SUBJECT', subject, value: json === null ? null : true }
     case 'CONTEXT':

@@ -64,6 +64,8 @@ export class RegistryState {
   /** The versions that CLEAR_SUBJECT dropped, whose records are still in the log. */
   readonly #cleared = new Map<string, Set<number>>()
   #highestSeq = -1
+  /** How far the offset of the last Redpanda record was above its `seq`. */
+  #seqShift = 0
 
   /** Includes soft-deleted subjects. */
   subjects(): string[] {
@@ -137,7 +139,7 @@ export class RegistryState {
     })
   }
 
-  /** Returns the reason if the record is skipped or conflicts with an earlier one. */
+  /** Returns the reason if the record is skipped, is doubtful or conflicts with an earlier one. */
   apply(record: LoggedRecord): string | null {
     const read = readRecord(record)
     if (!read.ok) {
@@ -148,13 +150,15 @@ export class RegistryState {
     const { change, seq } = read.value
     if (change === null) return null
     this.#noteSpelling(change, record.key)
-    // Redpanda ignores a record whose `seq` is not its offset, because the writer lost a race. A copy of the topic has
-    // other offsets, but there the loser still repeats a `seq` that an earlier record has used.
-    if (seq !== undefined && change.value !== null) {
-      if (seq <= this.#highestSeq) return null
-      this.#highestSeq = seq
-    }
-    return this.#applyChange(change, record)
+    if (seq === undefined || change.value === null) return this.#applyChange(change, record)
+    // Redpanda ignores a record whose `seq` is not its offset, because the writer lost a race. A copy of the topic can
+    // have other offsets, but there the loser still repeats the `seq` of the winner, until compaction removes that.
+    if (seq <= this.#highestSeq) return null
+    const mayHaveLost = record.offset - seq > this.#seqShift
+    this.#highestSeq = seq
+    this.#seqShift = Math.max(0, record.offset - seq)
+    const doubt = `it was applied, but Redpanda may have ignored it, because its seq is not its offset (${record.key})`
+    return this.#applyChange(change, record) ?? (mayHaveLost ? doubt : null)
   }
 
   #applyChange(change: Change, record: LoggedRecord): string | null {

@@ -13,9 +13,9 @@ export class MemoryRegistry {
   contents = contentsOf([])
   #endOffset = 0
 
-  /** Appends a record of another registry. */
-  foreign(key: object, value: object | null): void {
-    this.#append(JSON.stringify(key), value && JSON.stringify(value), false)
+  /** Appends a record of another registry, and returns the problem that a node would log. */
+  foreign(key: object, value: object | null): string | null {
+    return this.#append(JSON.stringify(key), value && JSON.stringify(value), false)
   }
 
   run<Name extends CommandName>(name: Name, given: ArgumentsOf<Name>): RegistryResult<ResultOf<Name>> {
@@ -56,10 +56,10 @@ export class MemoryRegistry {
     )
   }
 
-  #append(key: string, value: string | null, isOwn: boolean): void {
+  #append(key: string, value: string | null, isOwn: boolean): string | null {
     const record = { key, value, isOwn, offset: this.#endOffset++, timestampMs: 0 }
     this.log.push(record)
-    this.contents.state.apply(record)
+    return this.contents.state.apply(record)
   }
 }
 
