@@ -113,7 +113,7 @@ test('a repeated reversal rejects another pattern for groups', () =>
   withLinkedOrders(2, async (original, standby) => {
     await standby.link('promote')
     await original.link('reverse', { from: standby })
-    await expect(original.link('reverse', { from: standby, groupPattern: '' })).rejects.toThrow('with other options')
+    await expect(original.link('reverse', { from: standby, groupPattern: '' })).rejects.toThrow('(--groups)')
   }))
 
 test('a start offset that a recreated group lacks needs a review, and a deleted group leaves the status', () =>

@@ -10,6 +10,16 @@ const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/
 const CLIENT_KEYS = new Set(rowsOf(clientKeys).map(([, { name }]) => name))
 const PROPERTIES_BYTES_MAX = 1 << 20
 const PIECE = /[^]{1,8000}/gu
+const OPTIONS = [
+  ['topicPattern', '--topics'],
+  ['excludePattern', '--exclude-topics'],
+  ['groupPattern', '--groups'],
+  ['copiesAcls', '--no-acls'],
+  ['copiesQuotas', '--no-quotas'],
+  ['throttle', '--throttle'],
+  ['replicationFactor', '--replication-factor'],
+  ['configs', '--topic-config'],
+] as const
 
 export function newLink(request: AlterLinkRequest): LinkRecord {
   const name = request.action === 'check' ? 'check' : request.name
@@ -68,6 +78,12 @@ export function withSettings(link: LinkRecord, request: AlterLinkRequest): LinkR
     throw invalid(`Invalid regular expression (RE2 syntax; .* matches all names): ${(error as Error).message}`)
   }
   return changed
+}
+
+/** A comparison of the properties would reveal whether a guessed password is right, so they are left out. */
+export function changedOptions(link: LinkRecord, request: AlterLinkRequest): string[] {
+  const changed = withSettings(link, { ...request, properties: null })
+  return OPTIONS.flatMap(([key, option]) => (JSON.stringify(changed[key]) === JSON.stringify(link[key]) ? [] : option))
 }
 
 function storedProperties(properties: NonNullable<AlterLinkRequest['properties']>): LinkRecord['properties'] {

@@ -9,7 +9,7 @@ import { isClusterDenial } from '../source/permissions.ts'
 import { propertiesOf, withSource } from '../source/source.ts'
 import { findLink, invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
-import { newLink, withSettings } from './link-settings.ts'
+import { changedOptions, newLink, withSettings } from './link-settings.ts'
 
 export async function createLink(command: Command): Promise<LinkResults['create']> {
   const link = await prepareLink(command)
@@ -28,10 +28,11 @@ export async function prepareLink(command: Command): Promise<LinkRecord> {
   if (known.linkId === wanted.linkId) return known
   const isSameScope = known.topicPattern === wanted.topicPattern && known.excludePattern === wanted.excludePattern
   if (wanted.isReversed && isSameScope && known.isReversed && known.state !== 'ended') {
-    // A comparison of the properties would reveal whether a guessed password is right.
-    const repeated = withSettings(known, { ...command.request, properties: null })
-    if (JSON.stringify(repeated) === JSON.stringify(known)) return known
-    throw invalid(`Link ${known.name} exists with other options. Repeat those, or first run \`kavka link set\``)
+    const changed = changedOptions(known, command.request)
+    if (changed.length === 0) return known
+    throw invalid(
+      `Link ${known.name} exists with other options (${changed.join(', ')}). Repeat those, or first run \`kavka link set\``,
+    )
   }
   throw new BrokerError(
     ErrorCode.DUPLICATE_RESOURCE,

@@ -80,7 +80,7 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
   }
   const different = differentSettings.filter(({ groupId }) => !moved.has(groupId))
   if (different.length > 0) {
-    const text = `Review the settings of ${groupsText(different)}. The source has other values for ${namesText(different.flatMap(({ names }) => names))}, and the link keeps the values that were set here.`
+    const text = `Review the settings of ${groupsText(different)}. The source has other values for ${namesText(different.flatMap(({ names }) => names))}. The link keeps the values that were set here, and those of a group with offsets in a writable topic.`
     steps.push({ id: 'group-settings', ...unknown(text) })
   }
   return steps

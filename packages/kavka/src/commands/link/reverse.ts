@@ -28,7 +28,7 @@ export function addReverseCommand(link: Command): void {
         const outcome =
           options.dryRun === true
             ? `The command would make ${effect(rewinds)}. ${DRY_RUN}`
-            : `Created link ${name}, made ${effect(rewinds)}.\n${statusHint(name, options)}`
+            : `Link ${name} has made ${effect(rewinds)}.\n${statusHint(name, options)}`
         return { json: rewinds, text: paragraphs(details(rewinds), outcome) }
       }),
   )
