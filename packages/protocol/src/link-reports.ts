@@ -45,6 +45,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly problem: string | null
   /** Present if retention.bytes may delete records after the cutover. */
   readonly isOverSizeLimit?: true
+  /** Present if the copy has continued without the source's leader epochs, and so may have missed a truncation. */
+  readonly lacksEpochCheck?: true
   /** Present while the leader's log or an object in its bucket needs a repair. */
   readonly corruption?: string
 }

@@ -40,7 +40,7 @@ function* findingsOf(topic: CheckedTopic, brokers: number): Generator<LinkFindin
       level: 'note',
       subject: 'formats',
       message:
-        'Records in the message formats before Kafka 0.11 are converted, with the same offsets. Clients before 0.11 cannot read them here',
+        'Records in the message formats before Kafka 0.11 are converted, with the same offsets. Clients before 0.11 cannot read them here. These records have no leader epochs, so run `kavka link verify` before you promote',
     }
   if (topic.hasOldFormat && hasSizeLimit(topic))
     yield {

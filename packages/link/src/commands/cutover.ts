@@ -20,7 +20,7 @@ import { deletionWarnings, failoverWarnings, groupDifferences, promotionWarnings
 import { offsetsBeforeFailover, rewindGroupsAhead } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
-import { formerCopies, pendingRepairs, sizeWarnings, unfinishedRecopies } from './record-warnings.ts'
+import { copyWarnings, formerCopies, pendingRepairs, unfinishedRecopies } from './record-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
@@ -63,7 +63,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     leftoverOffsets(command, link, source.client, linked),
     accessWarnings(command.ports, link, linked),
   ])
-  return { obstacles, warnings: [...warnings, ...sizeWarnings(before, linked), ...leftovers.flat()], partitions }
+  return { obstacles, warnings: [...warnings, ...copyWarnings(before, linked), ...leftovers.flat()], partitions }
 }
 
 export async function failOver(command: Command): Promise<LinkCutover> {
@@ -92,7 +92,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   ]
   const localOffsets = await offsetsBeforeFailover(command, topics)
   const before = await clusterProgress(ports, link.linkId)
-  warnings.push(...pendingRepairs(before, topics.flatMap(partitionsOf)), ...sizeWarnings(before, topics))
+  warnings.push(...pendingRepairs(before, topics.flatMap(partitionsOf)), ...copyWarnings(before, topics))
   const partitions = await release(command, link, topics, { state: 'failed-over', before })
   const ahead = await rewindGroupsAhead(command, localOffsets, partitions)
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]

@@ -42,8 +42,22 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
   })
 }
 
-export function sizeWarnings(progress: ClusterProgress, topics: readonly LinkedTopic[]): string[] {
-  const large = topics.flatMap(partitionsOf).filter((one) => progress.of(one)?.isOverSizeLimit === true)
+export function copyWarnings(progress: ClusterProgress, topics: readonly LinkedTopic[]): string[] {
+  const partitions = topics.flatMap(partitionsOf)
+  return [...epochWarnings(progress, partitions), ...sizeWarnings(progress, partitions)]
+}
+
+function epochWarnings(progress: ClusterProgress, partitions: readonly TopicPartition[]): string[] {
+  const unchecked = partitions.filter((one) => progress.of(one)?.lacksEpochCheck === true)
+  return unchecked.length === 0
+    ? []
+    : [
+        `The link could not check the source's leader epochs of these partitions, so it can have missed an unclean leader election: ${listed(unchecked.map(topicPartitionName))}. Run \`kavka link verify\` if you have not`,
+      ]
+}
+
+function sizeWarnings(progress: ClusterProgress, partitions: readonly TopicPartition[]): string[] {
+  const large = partitions.filter((one) => progress.of(one)?.isOverSizeLimit === true)
   return large.length === 0
     ? []
     : [

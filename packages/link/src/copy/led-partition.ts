@@ -56,6 +56,8 @@ export class LedPartition {
   sourceRetention = { valueMs: Infinity, localMs: -1 }
   /** On the monotonic clock: since when the bucket has failed to return the records for a comparison. */
   uncomparedSinceMs: number | null = null
+  /** A route has continued the log although no leader epoch could show whether the source had truncated it. */
+  lacksEpochCheck = false
   readonly #updates: PartitionUpdates
   #isBusy = false
   #failures = 0
@@ -255,6 +257,7 @@ export class LedPartition {
       problem: this.problem,
       ...(corruption === null ? {} : { corruption }),
       ...(this.#isOverSizeLimit && { isOverSizeLimit: true }),
+      ...(this.lacksEpochCheck && { lacksEpochCheck: true }),
     }
   }
 }

@@ -58,7 +58,9 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
 }
 
 function firstCheck(led: LedPartition): Route['check'] {
-  return epochBefore(led.record.sourceEpochs, led.position) < 0 ? checkAfterEpoch(led) : 'epoch'
+  if (epochBefore(led.record.sourceEpochs, led.position) >= 0) return 'epoch'
+  led.lacksEpochCheck ||= led.position > led.startOffset
+  return checkAfterEpoch(led)
 }
 
 function checkAfterEpoch(led: LedPartition): Route['check'] {
@@ -87,11 +89,13 @@ export async function checkEpoch(
   source: Source,
   end: EpochEnd | undefined,
 ): Promise<void> {
-  // Before Kafka 2.3, the request needs ClusterAction.
+  // A source can reserve the request for principals with ClusterAction.
   const isUnknown = end === undefined || end.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   if (!isUnknown && end.errorCode !== ErrorCode.NONE) return checkError(led, route, end.errorCode)
   if (route.check === 'successors') return checkSuccessors(led, route, isUnknown ? -1 : end.endOffset)
-  const common = isUnknown || end.endOffset < 0 ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
+  const lacksEnd = isUnknown || end.endOffset < 0
+  led.lacksEpochCheck ||= lacksEnd
+  const common = lacksEnd ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
   if (common < led.position) return stopShorter(led, route, source, common)
   route.check = checkAfterEpoch(led)
 }

@@ -37,8 +37,14 @@ function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Find
   const problems = linkProblemsOf(link).length
   if (problems > 0) return todo(`Fix ${counted(problems, 'problem')} of the link.`)
   const unreported = linked.filter(({ progress }) => progress === null || progress.lastFetchAgeMs === null).length
-  return unreported > 0
-    ? unknown(`No leader has reported a fetch for ${counted(unreported, 'partition')}.`, 'kavka cluster health')
+  if (unreported > 0)
+    return unknown(`No leader has reported a fetch for ${counted(unreported, 'partition')}.`, 'kavka cluster health')
+  const unchecked = linked.filter(({ progress }) => progress?.lacksEpochCheck === true).length
+  return unchecked > 0
+    ? unknown(
+        `The link copies ${counted(unchecked, 'partition')} without the source's leader epochs, so it can miss an unclean leader election. Verify the copy.`,
+        `kavka link verify ${link.name}`,
+      )
     : done(`The link is copying ${counted(linked.length, 'partition')}.`)
 }
 

@@ -1,0 +1,68 @@
+/** A source whose leader epochs the link cannot check. */
+import { BrokerConnection, cutoverChecklist } from '@kavka/client'
+import { batchBaseOffset, batchesIn, ErrorCode, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
+import type { FetchResponse, OffsetForLeaderEpochResponse } from '@kavka/protocol'
+import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+afterEach(() => jest.restoreAllMocks())
+
+function changeResponses<Response>(api: string, change: (response: Response) => void): void {
+  const { request } = BrokerConnection.prototype
+  jest.spyOn(BrokerConnection.prototype, 'request').mockImplementation(async function (
+    this: BrokerConnection,
+    ...args
+  ) {
+    const response = await request.apply(this, args)
+    if (args[0] === api) change(response as Response)
+    return response
+  })
+}
+
+function eraseEpochs(): void {
+  changeResponses('Fetch', ({ responses }: FetchResponse) => {
+    for (const records of responses.flatMap(({ partitions }) => partitions).flatMap((one) => one.records ?? []))
+      for (const { at } of batchesIn(records))
+        setBaseOffsetAndLeaderEpoch(records, at, batchBaseOffset(records, at), -1)
+  })
+}
+
+function denyEpochs(): void {
+  changeResponses('OffsetForLeaderEpoch', ({ topics }: OffsetForLeaderEpochResponse) => {
+    for (const partition of topics.flatMap(({ partitions }) => partitions))
+      Object.assign(partition, { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED })
+  })
+}
+
+async function adviceAfterPause(source: LinkedCluster, target: LinkedCluster) {
+  await source.fill('orders', 3)
+  await target.follow(source, 'orders')
+  await target.link('pause')
+  await target.sleep(SYNC_MS)
+  await source.produce('orders', 1)
+  await target.link('resume')
+  await target.untilCopied(source, 'orders')
+  const [step] = cutoverChecklist(await target.linkStatus())
+  return { step, warnings: (await target.link('promote')).warnings }
+}
+
+test.each([
+  ['has records without leader epochs', eraseEpochs],
+  ['denies OffsetForLeaderEpoch', denyEpochs],
+])('the checklist and the promotion advise a verification if the source %s', (_, hideEpochs) =>
+  withTwoClusters({}, async (source, target) => {
+    hideEpochs()
+    expect(await adviceAfterPause(source, target)).toMatchObject({
+      step: { state: 'unknown', command: 'kavka link verify east-west' },
+      warnings: [expect.stringContaining('missed an unclean leader election: orders-0')],
+    })
+  }),
+)
+
+test('a source with leader epochs needs no verification, also after a reversal', () =>
+  withTwoClusters({}, async (source, target) => {
+    expect(await adviceAfterPause(source, target)).toMatchObject({ step: { state: 'done' }, warnings: [] })
+    await source.link('reverse', { from: target })
+    await source.untilCopied(target, 'orders')
+    expect((await source.link('promote')).warnings).toEqual([])
+  }))
