@@ -38,6 +38,13 @@ function shape(field: Field): 'map' | 'group' | 'message' | 'scalar' {
   return isMap(field) ? 'map' : field.kind === 'group' || field.kind === 'message' ? field.kind : 'scalar'
 }
 
+/** Karapace stores the map of a descriptor as a repeated entry message, which has the same encoding. */
+function spellsOutMap(field: Field, map: Field): boolean {
+  if (!isMap(map) || shape(field) !== 'message' || !field.isRepeated) return false
+  const { fullName, fields } = field.message!
+  return fullName === map.message!.fullName && fields.size === 2 && fields.has(1) && fields.has(2)
+}
+
 function typeText(field: Field): string {
   if (!isMap(field)) return (field.message ?? field.enum)?.fullName ?? field.kind
   // A stored entry can contain itself, so its fields are not expanded.
@@ -138,7 +145,7 @@ class Comparison {
   }
 
   #fields(read: Field, written: Field): void {
-    if (this.#types(read, written, read.fullName) && shape(read) !== 'map') this.#labels(read, written)
+    if (this.#types(read, written, read.fullName) && !isMap(read) && !isMap(written)) this.#labels(read, written)
     const [now, before] = [absentValueOf(read, written), absentValueOf(written, read)]
     if (now === before) return
     const message = `An absent value means ${before ?? 'zero'} to the writer, but ${now ?? 'zero'} to the reader.`
@@ -152,7 +159,9 @@ class Comparison {
       this.#fail(rule, path, message, `Use ${alternatives.join(' or ')} in both schemas, or ${NEW_NUMBER}.`)
       return false
     }
-    if (shape(read) !== shape(written)) return fail('FIELD_KIND_CHANGED')
+    if (spellsOutMap(written, read))
+      this.#warn('FIELD_LABEL_CHANGED', path, `${message} The reader sees one value for each key.`, 'Use unique keys.')
+    else if (shape(read) !== shape(written) && !spellsOutMap(read, written)) return fail('FIELD_KIND_CHANGED')
     if (read.message !== null && written.message !== null) {
       const { fields } = read.message
       if (shape(read) === 'map' && !isInMap) {

@@ -185,6 +185,8 @@ describe('corrupt input is rejected or stays consistent', () => {
   })
 })
 
+const ENTRIES = 'repeated AEntry a = 1; message AEntry { string key = 1; int32 value = 2; }'
+
 test.each([
   ['int32 a = 1;', 'int64 b = 1; string c = 2;', []],
   ['int64 a = 1;', 'int32 a = 1;', ['warning FIELD_TYPE_NARROWED']],
@@ -192,6 +194,10 @@ test.each([
   ['float a = 1;', 'double a = 1;', ['FIELD_SCALAR_KIND_CHANGED']],
   ['map<string, int32> a = 1;', 'map<string, string> b = 1;', ['FIELD_SCALAR_KIND_CHANGED']],
   ['map<string, int32> a = 1;', '', []],
+  [ENTRIES, 'map<string, int32> a = 1;', ['warning FIELD_LABEL_CHANGED']],
+  ['map<string, int32> a = 1;', ENTRIES, []],
+  ['map<string, string> a = 1;', ENTRIES, ['FIELD_SCALAR_KIND_CHANGED']],
+  ['map<string, int32> b = 1;', ENTRIES, ['FIELD_KIND_CHANGED']],
   ['string a = 1;', 'M a = 1;', ['FIELD_KIND_CHANGED']],
   ['N a = 1; message N {}', 'M a = 1;', ['MESSAGE_REMOVED', 'FIELD_NAMED_TYPE_CHANGED']],
   ['optional int32 a = 1;', 'repeated int32 a = 1;', ['FIELD_NUMERIC_LABEL_CHANGED']],
