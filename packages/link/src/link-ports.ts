@@ -30,6 +30,8 @@ export interface LinkPorts {
   readonly local: KafkaClient
   /** Resolves with null if no response arrives. */
   readonly askProgress: (brokerId: NodeId, request: LinkProgressRequest) => Promise<LinkProgressResponse | null>
+  /** The doubts of this node's schema registry about its topic. Empty if the registry is disabled. */
+  readonly schemaProblems: () => Promise<readonly string[]>
   readonly tierOf: (view: PartitionView) => PartitionTier | null
   readonly isDiskFull: (view: PartitionView) => boolean
 }

@@ -72,6 +72,11 @@ export class BuiltInRegistry implements SchemaRegistry {
     return this.#store.follower.catchUp()
   }
 
+  async problems(): Promise<readonly string[]> {
+    const read = await this.catchUp()
+    return read.ok ? this.#store.follower.current.problems : [`Failed to read the schemas: ${read.error.message}`]
+  }
+
   as(caller: RegistryCaller): CallerRegistry {
     return callerRegistryOf(new CallerSession(caller, this.#sessionDeps))
   }

@@ -95,5 +95,7 @@ export interface SchemaRegistry {
   readonly revision: number
   /** Applies every write that was acknowledged before the call. Concurrent calls share requests. Never rejects. */
   catchUp(): Promise<RegistryResult<void>>
+  /** Catches up, and describes the first records of the topic that were skipped, doubtful or in conflict. */
+  problems(): Promise<readonly string[]>
   as(caller: RegistryCaller): CallerRegistry
 }

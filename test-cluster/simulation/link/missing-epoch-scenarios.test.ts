@@ -34,7 +34,7 @@ function denyEpochs(): void {
   })
 }
 
-async function adviceAfterPause(source: LinkedCluster, target: LinkedCluster) {
+async function copyWithPause(source: LinkedCluster, target: LinkedCluster): Promise<void> {
   await source.fill('orders', 3)
   await target.follow(source, 'orders')
   await target.link('pause')
@@ -42,6 +42,10 @@ async function adviceAfterPause(source: LinkedCluster, target: LinkedCluster) {
   await source.produce('orders', 1)
   await target.link('resume')
   await target.untilCopied(source, 'orders')
+}
+
+async function adviceAfterPause(source: LinkedCluster, target: LinkedCluster) {
+  await copyWithPause(source, target)
   const [step] = cutoverChecklist(await target.linkStatus())
   return { step, warnings: (await target.link('promote')).warnings }
 }
@@ -58,6 +62,15 @@ test.each([
     })
   }),
 )
+
+test('a failover still warns after a restart without the source', () =>
+  withTwoClusters({}, async (source, target) => {
+    eraseEpochs()
+    await copyWithPause(source, target)
+    await target.link('pause')
+    await target.restart('kill')
+    expect((await target.link('failover')).warnings).toContainEqual(expect.stringContaining('election: orders-0'))
+  }))
 
 test('a source with leader epochs needs no verification, also after a reversal', () =>
   withTwoClusters({}, async (source, target) => {

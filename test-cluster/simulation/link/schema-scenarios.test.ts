@@ -71,6 +71,26 @@ test('the restore of a standby without a registry reuses no schema ID', () =>
     },
   ))
 
+test.each(['promote', 'failover'] as const)('%s names the schemas that have the same ID in the source', (action) =>
+  withTwoClusters({ target: { properties } }, async (source, target) => {
+    const store = (subject: string, schema: string) =>
+      source.produce(TOPIC, 1, {
+        key: JSON.stringify({ keytype: 'SCHEMA', subject, version: 1 }),
+        value: Buffer.from(JSON.stringify({ id: 2, schema })),
+      })
+    await source.createTopic(TOPIC, SETTINGS)
+    await store('stock', '"int"')
+    await target.follow(source, TOPIC)
+    expect((await target.link(action, { validateOnly: true })).warnings.join()).not.toContain('registry')
+    await store('pay', '"long"')
+    await target.untilCopied(source, TOPIC)
+    for (const validateOnly of [true, false])
+      expect((await target.link(action, { validateOnly })).warnings.join()).toContain(
+        'stock version 1 instead of pay version 1',
+      )
+  }),
+)
+
 /** Keeps broker 4 from reading the truncated log before it has grown again. */
 function cutOff({ cluster }: LinkedCluster, leaderId: number): () => void {
   return blockRoutes(cluster, [[4, leaderId]], 'cut')

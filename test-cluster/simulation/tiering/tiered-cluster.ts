@@ -30,6 +30,7 @@ const RUN_MS_MAX = 600_000
 const POLL_MS = 100
 
 interface ProduceOptions {
+  readonly value?: Buffer
   readonly valueBytes?: number
   readonly key?: string
   readonly timestamp?: number
@@ -196,10 +197,16 @@ export class TieredCluster {
 
   /** Writes `count` batches of one record. */
   async produce(name: string, count: number, options: BatchOptions & ProduceOptions = {}): Promise<void> {
-    const { valueBytes = 1_000, key = 'key', transactionalId = null, acks = -1 } = options
+    const {
+      valueBytes = 1_000,
+      value = Buffer.alloc(valueBytes),
+      key = 'key',
+      transactionalId = null,
+      acks = -1,
+    } = options
     for (let index = 0; index < count; index++) {
       const timestamp = options.timestamp ?? Math.floor(this.client.process.wallMs())
-      const records = buildBatch([{ timestamp, key: Buffer.from(key), value: Buffer.alloc(valueBytes) }], options)
+      const records = buildBatch([{ timestamp, key: Buffer.from(key), value }], options)
       const topicData = [{ name, partitionData: [{ index: 0, records }] }]
       const body = { transactionalId, acks, timeoutMs: 5_000, topicData }
       const response = await this.ask<ProduceResponse>(this.leaderOf(name), ApiKey.Produce, 12, body)

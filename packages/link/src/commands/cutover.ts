@@ -21,6 +21,7 @@ import { offsetsBeforeFailover, rewindGroupsAhead } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
 import { copyWarnings, formerCopies, pendingRepairs, unfinishedRecopies } from './record-warnings.ts'
+import { schemaWarnings } from './schema-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
@@ -62,8 +63,13 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     release(command, link, topics, { state: 'promoted', before }),
     leftoverOffsets(command, link, source.client, linked),
     accessWarnings(command.ports, link, linked),
+    schemaWarnings(command.ports, linked),
   ])
-  return { obstacles, warnings: [...warnings, ...copyWarnings(before, linked), ...leftovers.flat()], partitions }
+  return {
+    obstacles,
+    warnings: [...warnings, ...copyWarnings(before, currentPartitions(command, linked)), ...leftovers.flat()],
+    partitions,
+  }
 }
 
 export async function failOver(command: Command): Promise<LinkCutover> {
@@ -92,9 +98,13 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   ]
   const localOffsets = await offsetsBeforeFailover(command, topics)
   const before = await clusterProgress(ports, link.linkId)
-  warnings.push(...pendingRepairs(before, topics.flatMap(partitionsOf)), ...copyWarnings(before, topics))
+  warnings.push(
+    ...pendingRepairs(before, topics.flatMap(partitionsOf)),
+    ...copyWarnings(before, currentPartitions(command, topics)),
+  )
   const partitions = await release(command, link, topics, { state: 'failed-over', before })
   const ahead = await rewindGroupsAhead(command, localOffsets, partitions)
+  warnings.push(...(await schemaWarnings(ports, topics)))
   const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
   return {
     obstacles: [],

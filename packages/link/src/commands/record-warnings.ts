@@ -5,6 +5,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord, TopicPartition } from '@kavka/protocol'
 import { gapEndOf } from '../copy/release.ts'
 import { discardedTopicsOf, partitionsOf } from '../link-metadata.ts'
+import type { NamedPartition } from '../link-metadata.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import type { Command } from './command.ts'
 
@@ -42,13 +43,12 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
   })
 }
 
-export function copyWarnings(progress: ClusterProgress, topics: readonly LinkedTopic[]): string[] {
-  const partitions = topics.flatMap(partitionsOf)
-  return [...epochWarnings(progress, partitions), ...sizeWarnings(progress, partitions)]
+export function copyWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
+  return [...epochWarnings(partitions), ...sizeWarnings(progress, partitions)]
 }
 
-function epochWarnings(progress: ClusterProgress, partitions: readonly TopicPartition[]): string[] {
-  const unchecked = partitions.filter((one) => progress.of(one)?.lacksEpochCheck === true)
+function epochWarnings(partitions: readonly NamedPartition[]): string[] {
+  const unchecked = partitions.filter(({ lacksEpochCheck }) => lacksEpochCheck)
   return unchecked.length === 0
     ? []
     : [

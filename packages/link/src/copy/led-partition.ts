@@ -19,6 +19,8 @@ export interface Route {
   leaderEpoch: number
   readonly topicId: Uuid
   check: 'epoch' | 'successors' | 'overlap' | 'passed'
+  /** The source has reported the end of the log's last leader epoch. */
+  hasEpochEnd: boolean
   /** Fetches by topic name have paused since the last comparison, so the source may have recreated the topic. */
   wasInterrupted: boolean
   /** This leader has reported that it compacts the topic. It is asked only about a gap. */
@@ -56,8 +58,6 @@ export class LedPartition {
   sourceRetention = { valueMs: Infinity, localMs: -1 }
   /** On the monotonic clock: since when the bucket has failed to return the records for a comparison. */
   uncomparedSinceMs: number | null = null
-  /** A route has continued the log although no leader epoch could show whether the source had truncated it. */
-  lacksEpochCheck = false
   readonly #updates: PartitionUpdates
   #isBusy = false
   #failures = 0
@@ -257,7 +257,7 @@ export class LedPartition {
       problem: this.problem,
       ...(corruption === null ? {} : { corruption }),
       ...(this.#isOverSizeLimit && { isOverSizeLimit: true }),
-      ...(this.lacksEpochCheck && { lacksEpochCheck: true }),
+      ...(this.record.lacksEpochCheck && { lacksEpochCheck: true }),
     }
   }
 }

@@ -50,6 +50,7 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
     leaderEpoch: leaderEpoch < 0 ? leaderEpoch : Math.max(leaderEpoch, lastEpoch),
     topicId,
     check: firstCheck(led),
+    hasEpochEnd: false,
     wasInterrupted: false,
     isCompacted: false,
     emptySinceMs: null,
@@ -58,9 +59,7 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
 }
 
 function firstCheck(led: LedPartition): Route['check'] {
-  if (epochBefore(led.record.sourceEpochs, led.position) >= 0) return 'epoch'
-  led.lacksEpochCheck ||= led.position > led.startOffset
-  return checkAfterEpoch(led)
+  return epochBefore(led.record.sourceEpochs, led.position) < 0 ? checkAfterEpoch(led) : 'epoch'
 }
 
 function checkAfterEpoch(led: LedPartition): Route['check'] {
@@ -94,7 +93,7 @@ export async function checkEpoch(
   if (!isUnknown && end.errorCode !== ErrorCode.NONE) return checkError(led, route, end.errorCode)
   if (route.check === 'successors') return checkSuccessors(led, route, isUnknown ? -1 : end.endOffset)
   const lacksEnd = isUnknown || end.endOffset < 0
-  led.lacksEpochCheck ||= lacksEnd
+  route.hasEpochEnd = !lacksEnd
   const common = lacksEnd ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
   if (common < led.position) return stopShorter(led, route, source, common)
   route.check = checkAfterEpoch(led)
@@ -129,6 +128,7 @@ export async function checkError(led: LedPartition, route: Route, errorCode: num
   if (errorCode !== ErrorCode.FENCED_LEADER_EPOCH || !mayBeUnlisted) return failWith(led, errorCode)
   route.leaderEpoch++
   route.check = firstCheck(led)
+  route.hasEpochEnd = false
   route.emptySinceMs = route.emptyEnd = null
 }
 

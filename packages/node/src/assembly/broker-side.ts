@@ -16,6 +16,7 @@ import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import { createBackup } from './backup-side.ts'
 import { withFullDiskPause } from './full-disk-pause.ts'
 import { LinkSide } from './link-side.ts'
+import type { LinkSideDependencies } from './link-side.ts'
 import { directoryMoveBytesPerSecond, withMoveThrottles } from './move-throttle.ts'
 import { createPlacement } from './placement.ts'
 import { watchReplication } from './replication-check.ts'
@@ -54,7 +55,7 @@ export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
   stop(): Promise<void>
 }
 
-interface BrokerSideDependencies extends CoordinatorSideDependencies, TieringSideDependencies {
+interface BrokerSideDependencies extends CoordinatorSideDependencies, LinkSideDependencies, TieringSideDependencies {
   readonly logger: Logger
   readonly transport: Pick<NodeTransport, 'replication' | 'probeReplication'>
   /** Reports a fatal error. */

@@ -14,6 +14,11 @@ import { createBrokerConnector } from '../http/broker-connector.ts'
 import type { BrokerConnectorDeps } from '../http/broker-connector.ts'
 import type { CoordinatorSideDependencies } from './coordinator-side.ts'
 import type { NodeSettings } from './node-settings.ts'
+import type { SchemaRegistrySlot } from './registry-slot.ts'
+
+export interface LinkSideDependencies extends CoordinatorSideDependencies {
+  readonly schemaRegistry: SchemaRegistrySlot
+}
 
 interface BrokerParts {
   readonly logs: LogManager
@@ -34,7 +39,7 @@ export class LinkSide {
   #listeners: Listeners | null = null
   #loading: Promise<Links> | null = null
 
-  constructor(settings: NodeSettings, parts: BrokerParts, deps: CoordinatorSideDependencies) {
+  constructor(settings: NodeSettings, parts: BrokerParts, deps: LinkSideDependencies) {
     const { logs, dynamicConfig, channels, replicas, tiering } = parts
     const { scheduler, calendar, random, net, loggers } = deps
     const image = (): MetadataImage => dynamicConfig.image
@@ -59,6 +64,7 @@ export class LinkSide {
         ...assertPresent(this.#listeners, 'the listeners exist before any link'),
       }),
       askProgress: (brokerId, request) => channels.channel('links').request(brokerId, 'LinkProgress', request),
+      schemaProblems: async () => (await deps.schemaRegistry.current?.problems()) ?? [],
       tierOf: (view) => tiering.tierOf(view),
       isDiskFull: ({ log }) => {
         const space = logs.spaceOf(dirname(log.directory))

@@ -1247,6 +1247,7 @@ export interface LinkedPartitionRecord {
   readonly failoverStartOffset: number
   readonly reportedLosses: readonly LinkedPartitionRecordReportedLoss[]
   readonly acceptsGaps: boolean
+  readonly lacksEpochCheck: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1305,6 +1306,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         failoverStartOffset: 0,
         reportedLosses: [],
         acceptsGaps: false,
+        lacksEpochCheck: false,
       }
     }
 
@@ -1338,6 +1340,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let failoverStartOffset: number = 0
       let reportedLosses: readonly LinkedPartitionRecordReportedLoss[] = []
       let acceptsGaps: boolean = false
+      let lacksEpochCheck: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1376,6 +1379,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 10:
             acceptsGaps = r.bool()
             break
+          case 11:
+            lacksEpochCheck = r.bool()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1412,6 +1418,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           failoverStartOffset,
           reportedLosses,
           acceptsGaps,
+          lacksEpochCheck,
           unknownTags,
         }
       }
@@ -1445,6 +1452,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         failoverStartOffset,
         reportedLosses,
         acceptsGaps,
+        lacksEpochCheck,
       }
     }
 
@@ -1497,6 +1505,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const failoverStartOffset = x.failoverStartOffset ?? 0
       const reportedLosses = x.reportedLosses ?? []
       const acceptsGaps = x.acceptsGaps ?? false
+      const lacksEpochCheck = x.lacksEpochCheck ?? false
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1510,6 +1519,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (failoverStartOffset !== 0) tags++
       if (reportedLosses.length !== 0) tags++
       if (acceptsGaps) tags++
+      if (lacksEpochCheck) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1578,6 +1588,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (acceptsGaps) {
         const start = w.beginTag(10)
         w.bool(acceptsGaps)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 11)
+      if (lacksEpochCheck) {
+        const start = w.beginTag(11)
+        w.bool(lacksEpochCheck)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

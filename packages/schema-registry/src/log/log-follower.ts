@@ -16,6 +16,7 @@ export interface Replay extends Contents {
   offset: number
   /** The leader epoch of the offset before `offset`, if known. */
   lastEpoch?: number | undefined
+  readonly problems: string[]
   hasOwnRecords: boolean
   hasForeignRecords: boolean
   /** The timestamp of the last record if another writer wrote it, or else null. */
@@ -25,6 +26,7 @@ export interface Replay extends Contents {
 /** The time without progress after which a catch-up fails. */
 const CATCH_UP_TIMEOUT_MS = 10_000
 const READ_TIMEOUT_MS = 3_000
+const KEPT_PROBLEMS_MAX = 100
 
 export class LogFollower {
   readonly #options: RegistryOptions
@@ -119,11 +121,11 @@ export class LogFollower {
     const { topic } = this.#options
     for (const record of records) {
       const problem = replay.state.apply(record)
-      if (problem !== null)
-        this.#problems.write(
-          { topic, offset: record.offset },
-          `Record at offset ${record.offset} of ${topic}: ${problem}`,
-        )
+      if (problem !== null) {
+        const message = `Record at offset ${record.offset} of ${topic}: ${problem}`
+        this.#problems.write({ topic, offset: record.offset }, message)
+        if (replay.problems.length < KEPT_PROBLEMS_MAX) replay.problems.push(message)
+      }
       replay.hasOwnRecords ||= record.isOwn
       replay.hasForeignRecords ||= !record.isOwn
       // The writer of a copied record is in another cluster.
@@ -157,5 +159,14 @@ function continues({ endOffset, epochs }: LogSlice, { offset, lastEpoch }: Repla
 function emptyReplay(topicId: string | null): Replay {
   const state = new RegistryState()
   const parsed = new ParsedSchemas(state)
-  return { state, parsed, topicId, offset: 0, hasOwnRecords: false, hasForeignRecords: false, foreignTailMs: null }
+  return {
+    state,
+    parsed,
+    topicId,
+    offset: 0,
+    problems: [],
+    hasOwnRecords: false,
+    hasForeignRecords: false,
+    foreignTailMs: null,
+  }
 }

@@ -208,7 +208,9 @@ export class RegistryState {
     )
     for (const [index, key] of this.#keysOf(stored)) index.add(key, stored)
     this.#raiseHighestId(contextOf(stored.subject), stored.id)
-    return this.isShadowed(stored) ? `ID ${stored.id} already belongs to a different schema, which keeps it` : null
+    if (!this.isShadowed(stored)) return null
+    const owner = this.withId(contextOf(stored.subject), stored.id)[0]!
+    return `ID ${stored.id} already belongs to a different schema, which keeps it (${nameOf(owner)} instead of ${nameOf(stored)})`
   }
 
   #remove(stored: StoredVersion): void {
@@ -247,6 +249,10 @@ export class RegistryState {
   #raiseHighestId(context: string, id: number): void {
     if (id > this.highestId(context)) this.#highestIds.set(context, id)
   }
+}
+
+function nameOf({ subject, version }: VersionValue): string {
+  return `${subject} version ${version}`
 }
 
 function setOrDelete<Value>(map: Map<string, Value>, key: string, value: Value | null): void {

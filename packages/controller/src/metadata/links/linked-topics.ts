@@ -184,6 +184,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     tombstonesOffset: 0,
     acceptedOffset: -1,
     acceptsGaps: false,
+    lacksEpochCheck: false,
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,
