@@ -7,6 +7,8 @@ import { build, ensureInstalled } from './toolchain.mjs'
 
 // `npm start`, `npm test` and similar scripts build after the install, with progress output.
 if (process.env.KAVKA_BUILDS_LATER === undefined && process.env.npm_config_package_lock_only !== 'true') {
-  if (process.env.npm_lifecycle_event === 'prepack') ensureInstalled()
-  build('packages/kavka')
+  const isPacking = process.env.npm_lifecycle_event === 'prepack'
+  if (isPacking) ensureInstalled()
+  // Type checks take half of the compiler's time and do not change its output, so an install skips them.
+  build('packages/kavka', ...(isPacking ? [] : ['--noCheck']))
 }

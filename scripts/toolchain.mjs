@@ -22,9 +22,9 @@ export function ensureInstalled() {
   writeFileSync(stamp, '')
 }
 
-/** Compiles `projects` (default: all) incrementally and bundles the CLI. */
-export function build(...projects) {
-  run(node, [join(root, 'scripts', 'build.mjs'), ...projects])
+/** Compiles incrementally and bundles the CLI. `args` are projects (default: all) and options of `tsc -b`. */
+export function build(...args) {
+  run(node, [join(root, 'scripts', 'build.mjs'), ...args])
 }
 
 /** Runs a program with inherited output. If it fails, this process exits with the same code. */

@@ -60,7 +60,7 @@ function build(home: string, root: string): void {
   const jobs = String(availableParallelism())
   run(
     './configure',
-    [`--prefix=${librdkafka}`, '--disable-gssapi', '--disable-curl', '--disable-optimization'],
+    [`--prefix=${librdkafka}`, '--disable-gssapi', '--disable-curl', '--disable-optimization', '--CFLAGS=-g0'],
     sources,
   )
   run('make', ['--silent', '-j', jobs, 'libs', 'install-subdirs'], sources)
