@@ -187,7 +187,7 @@ function incomplete(progress: ClusterProgress, { partitions, endOffsets }: Sourc
     if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
     if (copied.corruption !== undefined) return pendingRepairs(progress, [partition])
     if (copied.endOffset !== endOffsets[index])
-      return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source`
+      return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source. If the copy does not advance, check the source's health and logs`
     if (copied.openTransactions > 0)
       return `${subject} lacks the marker of a transaction that has ended in the source. A failover would abort it`
     return progress.isConfirmedSince(partition, sinceMs)
