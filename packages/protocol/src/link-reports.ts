@@ -248,6 +248,9 @@ export interface LinkResults {
   readonly delete: object
   readonly promote: LinkCutover
   readonly failover: LinkCutover
-  readonly resolve: { readonly partitions: readonly (TopicPartition & LinkStop)[] }
+  readonly resolve: {
+    readonly partitions: readonly (TopicPartition & LinkStop)[]
+    readonly warnings: readonly string[]
+  }
   readonly verify: LinkVerification
 }

@@ -10,6 +10,7 @@ import type { Source } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
+import { watchReaders } from './late-readers.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 
@@ -35,22 +36,19 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     offset: stopOffset,
     records: Infinity,
   }))
+  const lateReaders = choice === 'rewind' || choice === 'recopy' ? await watchReaders(command) : null
   if (choice === 'rewind') {
     await withSource(ports, link, (source) => refuseUploaded(command, source, stopped))
     await rewindGroups(command, rewinds)
   }
   // A running consumer would keep its position in the new topic.
-  const replaced = selectedTopics(command, link).filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
+  const recopied = selectedTopics(command, link)
+    .filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
+    .flatMap(partitionsOf)
+    .map(({ topic, partition }) => ({ topic, partition, offset: 0, records: Infinity }))
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
   if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
-  if (choice === 'recopy') {
-    await refuseReaders(
-      command,
-      replaced
-        .flatMap(partitionsOf)
-        .map(({ topic, partition }) => ({ topic, partition, offset: 0, records: Infinity })),
-    )
-  }
+  if (choice === 'recopy') await refuseReaders(command, recopied)
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
     const partitions = records.map(({ partition, version }) => ({ partition, version }))
     await changeLink(ports, link.linkId, {
@@ -64,7 +62,10 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   }
   if (choice === 'recopy' && link.state === 'active' && !request.validateOnly)
     await command.runnerOf(link.linkId).sync('topics')
-  return { partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })) }
+  return {
+    partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
+    warnings: (await lateReaders?.(choice === 'rewind' ? rewinds : recopied)) ?? [],
+  }
 }
 
 async function refuseUploaded({ ports }: Command, source: Source, stopped: readonly NamedPartition[]): Promise<void> {

@@ -12,7 +12,7 @@ import { invalid } from './command.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
 import type { Rewind } from './rewound-groups.ts'
 
-interface Plan extends ReversedTopic {
+export interface Plan extends ReversedTopic {
   readonly name: string
   readonly partitions: readonly (ReversedTopic['partitions'][number] & Rewind)[]
 }
@@ -59,6 +59,16 @@ export async function planOf(
     })
   }
   return { kind: 'reverse', name, topicId: id, sourceTopicId: source.topicId, partitions: planned }
+}
+
+/** Adds the records and abort markers that the topic has received since the plan was made. */
+export async function recounted({ local }: LinkPorts, plan: Plan): Promise<Plan> {
+  const ends = await offsetsAt(local, plan.partitions, OffsetTime.LATEST, { isLogEnd: true })
+  const partitions = plan.partitions.map((one, index) => ({
+    ...one,
+    records: Math.max(one.records, ends[index]! - one.offset),
+  }))
+  return { ...plan, partitions }
 }
 
 async function isCompactedOnlyHere({ topicConfig }: LinkPorts, source: KafkaClient, name: string): Promise<boolean> {

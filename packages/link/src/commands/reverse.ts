@@ -23,10 +23,12 @@ import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
 import { reversalWarnings } from './group-warnings.ts'
+import { watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
-import { planOf } from './reversal-plan.ts'
+import { planOf, recounted } from './reversal-plan.ts'
+import type { Plan } from './reversal-plan.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 
 export async function reverse(command: Command): Promise<LinkRewinds> {
@@ -71,6 +73,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   if (settings !== null && settings.replaced.length > 0)
     warnings.push(`The source's values replace these settings of idle share groups: ${listed(settings.replaced)}`)
   const aborted = await abortTransactions(command, names)
+  const lateReaders = await watchReaders(command)
   const former = await rewindGroups(command, rewinds)
   const groups = await sharedGroups(link, source, former)
   warnings.push(...reversalWarnings(groups))
@@ -87,16 +90,13 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     if (names.length > 0) await syncAcls(ports, link, source, names)
   }
   warnings.unshift(...entries.warnings())
-  const applied = await attemptEach(plans, async (plan) => {
-    if (request.validateOnly) return
-    await changeLink(ports, link.linkId, plan)
-    command.changed(`topic ${plan.name} reversed by cluster link ${link.name}`)
-  })
-  const reversed = applied.flatMap(([plan, { ok }]) => (ok ? [plan] : []))
+  const applied = await attemptEach(plans, (plan) => applyPlan(command, link, plan))
+  const reversed = applied.flatMap(([, result]) => (result.ok ? [result.value] : []))
   aborted.push(...(await abortLateTransactions(command, [...done, ...reversed.map(({ name }) => name)])))
   if (aborted.length > 0)
     warnings.push(`The reversal aborts the open transactions of ${listed([...new Set(aborted)])} in this cluster`)
   if (!request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
+  warnings.unshift(...(await lateReaders(reversed.flatMap(({ partitions }) => partitions))))
   const skipped = [...planned, ...applied].flatMap(([{ name }, result]) => (result.ok ? [] : [{ name, ...result }]))
   return {
     partitions: [...earlierRewinds(image, link), ...reversed.flatMap(({ partitions }) => partitions)].map(
@@ -105,6 +105,14 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     skippedTopics: skipped.map(({ name }) => name),
     warnings: [...skipped.map(({ name, error }) => `Topic ${name} is not reversed. ${error.message}`), ...warnings],
   }
+}
+
+async function applyPlan(command: Command, link: LinkRecord, plan: Plan): Promise<Plan> {
+  if (command.request.validateOnly) return plan
+  const current = await recounted(command.ports, plan)
+  await changeLink(command.ports, link.linkId, current)
+  command.changed(`topic ${plan.name} reversed by cluster link ${link.name}`)
+  return current
 }
 
 /** The client repeats the command by itself if the runner fails, so an earlier attempt may not have been reported. */

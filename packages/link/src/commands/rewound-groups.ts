@@ -1,10 +1,11 @@
 /** Moves committed offsets back before a rewind, or groups would skip the records that get those offsets. */
 import { listed } from '@kavka/client'
-import type { CommittedOffset } from '@kavka/client'
+import type { CommittedOffset, KafkaClient } from '@kavka/client'
 import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
+import { memberTopics } from '../source/member-topics.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
@@ -45,15 +46,28 @@ export async function localGroups<Partition extends TopicPartition>(
   })
 }
 
+/** Names the groups whose members may read a partition that loses records, also before their first commit. */
+export async function activeReaders(
+  local: KafkaClient,
+  groups: Awaited<ReturnType<typeof localGroups<Rewind>>>,
+  rewinds: readonly Rewind[],
+): Promise<string[]> {
+  const replaced = new Set(rewinds.filter(({ records }) => records > 0).map(({ topic }) => topic))
+  const active = groups.filter(({ isActive }) => isActive && replaced.size > 0)
+  const results = await attemptEach(active, async ({ group, offsets }) => {
+    if (offsets.some(({ partition }) => partition.records > 0)) return true
+    return (await memberTopics(local, group))?.some((topic) => replaced.has(topic)) ?? true
+  })
+  return results.flatMap(([{ group }, reads]) => (reads.ok && !reads.value ? [] : group.groupId))
+}
+
 /** Returns all local groups. Throws if a group with members reads a partition that loses records. */
 export async function refuseReaders(command: Command, rewinds: readonly Rewind[], requireStable = true) {
   const groups = await localGroups(command, rewinds, requireStable)
-  const reading = groups.filter(
-    ({ isActive, offsets }) => isActive && offsets.some(({ partition }) => partition.records > 0),
-  )
+  const reading = await activeReaders(command.ports.local, groups, rewinds)
   if (reading.length > 0)
     throw invalid(
-      `Stop the consumers of these groups in this cluster first, because they may have read records that will be replaced: ${listed(reading.map(({ group }) => group.groupId))}`,
+      `Stop the consumers of these groups in this cluster first, because they may have read records that will be replaced: ${listed(reading)}`,
     )
   return groups
 }

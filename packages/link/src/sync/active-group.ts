@@ -1,10 +1,10 @@
 /** Compares a group that has members in this cluster. The link cannot change its offsets. */
-import { describeConsumerGroup, describeShareGroup } from '@kavka/client'
 import type { CommittedOffset, KafkaClient } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { byPartition, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import { memberTopics } from '../source/member-topics.ts'
 import { recordOf } from './group-round.ts'
 import type { GroupRound } from './group-round.ts'
 import type { Comparison, SourceGroup } from './group-status.ts'
@@ -34,14 +34,9 @@ function namesOf(offsets: readonly CommittedOffset[]): string[] {
   return [...new Set(offsets.map(({ topic }) => topic))]
 }
 
-/** Returns none if they are unknown: in a rebalance of a classic group, and in other types of groups. */
+/** Returns none if they are unknown. The local group can use another protocol than the source's. */
 async function subscribedTopics(client: KafkaClient, group: SourceGroup): Promise<string[]> {
-  if (isShareGroup(group))
-    return (await describeShareGroup(client, group.groupId)).members.flatMap((one) => one.subscribedTopicNames)
-  const described = await attempt(() => describeConsumerGroup(client, group.groupId))
-  // Only the assignment shows the topics of a pattern.
-  return (described.ok ? described.value.members : []).flatMap((one) => [
-    ...one.subscribedTopics,
-    ...(one.targetAssignment ?? []).map(({ topic }) => topic),
-  ])
+  if (isShareGroup(group)) return (await memberTopics(client, group)) ?? []
+  const topics = await attempt(() => memberTopics(client, { ...group, protocolType: 'consumer' }))
+  return topics.ok ? (topics.value ?? []) : []
 }
