@@ -64,6 +64,7 @@ test.each([
     afterLastCheck(() => act(original))
     const { warnings } = await original.link('reverse', { from: standby })
     expect(warnings[0]).toMatch(/can skip records: late\. .* offset 2 of orders-0/)
+    expect((await original.link('reverse', { from: standby })).warnings[0]).toContain('An earlier attempt')
   }),
 )
 

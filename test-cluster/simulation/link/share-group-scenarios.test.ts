@@ -2,6 +2,7 @@
 import {
   alterConfigs,
   alterShareGroupOffsets,
+  BrokerConnection,
   createPartitions,
   deleteGroup,
   deleteShareGroupOffsets,
@@ -57,6 +58,17 @@ test('a failover names a setting that the link has withheld for only one round',
     await target.until(async () => JSON.stringify(await target.linkStatus()).includes('=read_committed'))
     await target.link('pause')
     expect((await target.link('failover')).warnings.join()).toContain(`set ${ISOLATION}=read_committed`)
+  }))
+
+test('a reversal without diverged records rewrites the start offset, which drops the acknowledgments above it', () =>
+  withLinkedOrders(2, async (original, standby) => {
+    await seek(original, 0, 1)
+    await standby.link('promote')
+    const requests = jest.spyOn(BrokerConnection.prototype, 'request')
+    await original.link('reverse', { from: standby })
+    const writes = requests.mock.calls.flatMap(([api, body]) => (api === 'AlterShareGroupOffsets' ? [body] : []))
+    requests.mockRestore()
+    expect(writes).toMatchObject([{ groupId: GROUP.name, topics: [{ partitions: [{ startOffset: 1 }] }] }])
   }))
 
 test('a group with another local setting needs a review', () =>

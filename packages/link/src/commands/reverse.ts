@@ -30,6 +30,7 @@ import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
+import type { Rewind } from './rewound-groups.ts'
 
 export async function reverse(command: Command): Promise<LinkRewinds> {
   const link = await prepareLink(command)
@@ -96,12 +97,11 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   if (aborted.length > 0)
     warnings.push(`The reversal aborts the open transactions of ${listed([...new Set(aborted)])} in this cluster`)
   if (!request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
-  warnings.unshift(...(await lateReaders(reversed.flatMap(({ partitions }) => partitions))))
+  const [earlier, rewound] = [earlierRewinds(image, link), reversed.flatMap(({ partitions }) => partitions)]
+  warnings.unshift(...(await lateReaders(rewound)), ...repeatWarnings(earlier))
   const skipped = [...planned, ...applied].flatMap(([{ name }, result]) => (result.ok ? [] : [{ name, ...result }]))
   return {
-    partitions: [...earlierRewinds(image, link), ...reversed.flatMap(({ partitions }) => partitions)].map(
-      ({ topic, partition, offset, records }) => ({ topic, partition, offset, records }),
-    ),
+    partitions: [...earlier, ...rewound].map(reported),
     skippedTopics: skipped.map(({ name }) => name),
     warnings: [...skipped.map(({ name, error }) => `Topic ${name} is not reversed. ${error.message}`), ...warnings],
   }
@@ -126,6 +126,19 @@ function earlierRewinds(image: MetadataImage, link: LinkRecord): LinkRewinds['pa
       offset,
       records: divergedEndOffset - offset,
     }))
+}
+
+function reported({ topic, partition, offset, records }: Rewind): LinkRewinds['partitions'][number] {
+  return { topic, partition, offset, records }
+}
+
+function repeatWarnings(earlier: LinkRewinds['partitions']): string[] {
+  const names = [...new Set(earlier.map(({ topic }) => topic))]
+  return names.length === 0
+    ? []
+    : [
+        `An earlier attempt has reversed ${listed(names)}, and its warnings are not repeated. If you have not seen them, check the ACLs, the transactions that were open, and the offsets of the groups that ran during that attempt, which can skip records`,
+      ]
 }
 
 /** After a return, the other cluster still describes the first cutover. Each link raises the epochs. */

@@ -82,7 +82,8 @@ export async function rewindGroups(command: Command, rewinds: readonly Rewind[])
       const { offset, leaderEpoch = committed.leaderEpoch } = rewind
       if (committed.offset > offset) return { ...committed, offset, leaderEpoch, metadata: '' }
       // A share group also remembers acknowledgements above its start offset, until that is written again.
-      if (isShareGroup(group)) return rewind.records > 0 ? committed : null
+      // Even without diverged records, they would outlast a seek to that offset in the source.
+      if (isShareGroup(group)) return rewind.records > 0 || committed.isAssumed !== true ? committed : null
       return leaderEpoch === committed.leaderEpoch ? null : { ...committed, leaderEpoch }
     })
     // Another runner can have repeated the command, and copied newer offsets.

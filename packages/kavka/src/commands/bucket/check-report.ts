@@ -134,7 +134,7 @@ function explained({ topic, isInTrash, partition, key, problem, content, startOf
   const unreadable = `Consumers cannot read ${offsets} from the bucket`
   const putBack = 'Put the object back, from an earlier version in the bucket or from a copy.'
   const trim = `${isInTrash ? 'restore the topic from the trash and ' : ''}run \`kavka topic trim ${topic} --partition ${partition} --before ${endOffset}\``
-  const giveUp = `${putBack} To give up all records before offset ${endOffset} instead, ${trim}. A standby cluster then deletes its copy of them too.`
+  const giveUp = `${putBack} To give up all records before offset ${endOffset} instead, ${trim}. A standby cluster then deletes its copy of them too. If this topic is a linked copy whose source still has all its records, fail it over, delete it, and copy it with a new link instead.`
   const [effect, fix] = {
     producers: [
       `No record is affected. A replica whose log starts at offset ${endOffset} cannot recognize retries of earlier batches.`,
