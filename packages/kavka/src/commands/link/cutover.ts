@@ -6,7 +6,7 @@ import { runAndPrint } from '../../session/session.ts'
 import { durationOf, selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
 import type { PreviewOptions, SelectionOptions } from './link-options.ts'
 import { runPreviewed } from './previewed.ts'
-import { DRY_RUN, lagText, paragraphs, shortList, shortTable, statusHint, total } from './texts.ts'
+import { DRY_RUN, lagText, paragraphs, shortList, shortTable, statusHint, total, warningList } from './texts.ts'
 
 interface CutoverOptions extends SelectionOptions, PreviewOptions {
   readonly wait: string
@@ -89,7 +89,7 @@ function cutoverText(action: Action, name: string, cutover: LinkCutover, options
   if (cutover.obstacles.length > 0) {
     return paragraphs(
       `Cannot ${verb} link ${name}:\n${shortList(cutover.obstacles)}`,
-      shortList(cutover.warnings, 'Warning: '),
+      warningList(cutover.warnings),
       'Nothing was changed.\n',
     )
   }
@@ -129,6 +129,6 @@ function details(action: Action, cutover: LinkCutover): string {
   ]
   return paragraphs(
     shortTable(isFailover ? [...heads, 'TIME-LAG', 'ABORTED-TRANSACTIONS'] : heads, rows),
-    shortList(warnings, 'Warning: '),
+    warningList(warnings),
   )
 }

@@ -7,7 +7,7 @@ import { runAndPrint } from '../../session/session.ts'
 import { selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
 import type { PreviewOptions, SelectionOptions } from './link-options.ts'
 import { runPreviewed } from './previewed.ts'
-import { DRY_RUN, paragraphs, shortList, shortTable, statusHint } from './texts.ts'
+import { DRY_RUN, paragraphs, shortTable, statusHint, warningList } from './texts.ts'
 
 export function addResolveCommand(link: Command): void {
   const command = clientCommand(link, 'resolve <link>', 'continue copying stopped partitions').addArgument(
@@ -27,10 +27,7 @@ export function addResolveCommand(link: Command): void {
           options.dryRun === true
             ? `The command would apply ${effect}. ${DRY_RUN}`
             : `Applied ${effect}.\n${statusHint(name, options)}`
-        return {
-          json: resolved,
-          text: paragraphs(details(resolved), shortList(resolved.warnings, 'Warning: '), outcome),
-        }
+        return { json: resolved, text: paragraphs(details(resolved), warningList(resolved.warnings), outcome) }
       }),
   )
 }

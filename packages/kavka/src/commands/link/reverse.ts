@@ -6,7 +6,7 @@ import { runAndPrint } from '../../session/session.ts'
 import { definitionFields, durationOf, withDefinitionOptions, withPreviewOptions } from './link-options.ts'
 import type { DefinitionOptions, PreviewOptions } from './link-options.ts'
 import { runPreviewed } from './previewed.ts'
-import { DRY_RUN, paragraphs, shortList, shortTable, statusHint, total } from './texts.ts'
+import { DRY_RUN, paragraphs, shortTable, statusHint, total, warningList } from './texts.ts'
 
 export function addReverseCommand(link: Command): void {
   const command = clientCommand(
@@ -45,8 +45,5 @@ function details({ partitions, warnings }: LinkRewinds): string {
     .filter(({ records }) => records > 0)
     .toSorted((a, b) => b.records - a.records)
     .map(({ topic, partition, offset, records }) => [topic, partition, offset, records])
-  return paragraphs(
-    shortTable(['TOPIC', 'PARTITION', 'DIVERGES-AT', 'RECORDS'], rows),
-    shortList(warnings, 'Warning: '),
-  )
+  return paragraphs(shortTable(['TOPIC', 'PARTITION', 'DIVERGES-AT', 'RECORDS'], rows), warningList(warnings))
 }

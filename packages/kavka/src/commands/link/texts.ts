@@ -14,9 +14,14 @@ export function shortTable(heads: readonly string[], rows: readonly (readonly Ce
   return rows.length === 0 ? '' : table(heads, rows.slice(0, ROWS_MAX)) + omitted(rows.length - ROWS_MAX)
 }
 
-export function shortList(lines: readonly string[], prefix = '- '): string {
-  const shown = lines.slice(0, ROWS_MAX).map((line) => `${prefix}${visibleLine(line)}\n`)
+export function shortList(lines: readonly string[]): string {
+  const shown = lines.slice(0, ROWS_MAX).map((line) => `- ${visibleLine(line)}\n`)
   return shown.join('') + omitted(lines.length - ROWS_MAX)
+}
+
+/** Lists all of them, because a command that cannot be undone does not give its warnings again. */
+export function warningList(warnings: readonly string[]): string {
+  return warnings.map((line) => `Warning: ${visibleLine(line)}\n`).join('')
 }
 
 export function omitted(count: number): string {
