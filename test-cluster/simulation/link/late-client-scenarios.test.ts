@@ -1,5 +1,5 @@
-/** Clients that a reversal or a rewind cannot find by their committed offsets before it starts. */
-import { alterShareGroupOffsets, BrokerConnection, commitOffsets } from '@kavka/client'
+/** Clients that a failover, reversal or rewind cannot find by their committed offsets before it starts. */
+import { alterShareGroupOffsets, BrokerConnection, commitOffsets, describeShareGroupOffsets } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -21,11 +21,15 @@ function withDivergence(scenario: (original: LinkedCluster, standby: LinkedClust
 
 /** Runs once, when the command has checked the groups and has moved the first one back. */
 function afterLastCheck(act: () => Promise<void>): void {
+  afterResponse((api) => api === 'OffsetCommit', act)
+}
+
+function afterResponse(isDue: (api: string) => boolean, act: () => Promise<void>): void {
   const { request } = BrokerConnection.prototype
   const spy = jest.spyOn(BrokerConnection.prototype, 'request')
   spy.mockImplementation(async function (this: BrokerConnection, ...args) {
     const response = await request.apply(this, args)
-    if (args[0] !== 'OffsetCommit') return response
+    if (!isDue(args[0])) return response
     spy.mockRestore()
     await act()
     return response
@@ -73,6 +77,31 @@ test('a reversal counts a record that arrives after its last check', () =>
     afterLastCheck(() => original.produce('orders', 1))
     expect((await original.link('reverse', { from: standby })).partitions).toMatchObject([{ offset: 2, records: 4 }])
   }))
+
+test('a failover keeps a seek that is made after it has read the offsets', () =>
+  withLinkedOrders(2, async (_, target) => {
+    await target.link('pause')
+    await commitOffsets(target.kafka, 'ahead', at(4))
+    await alterShareGroupOffsets(target.kafka, 'workers', at(2))
+    let reads = 0
+    afterResponse(
+      (api) => ['OffsetFetch', 'DescribeShareGroupOffsets'].includes(api) && ++reads === 2,
+      async () => {
+        await commitOffsets(target.kafka, 'ahead', at(1))
+        await alterShareGroupOffsets(target.kafka, 'workers', at(1))
+      },
+    )
+    await target.link('failover')
+    expect(await target.committed('ahead', 'orders')).toBe(1)
+    expect(await describeShareGroupOffsets(target.kafka, 'workers')).toMatchObject([{ startOffset: 1 }])
+  }))
+
+test.each(['promote', 'failover'] as const)('a repeated %s says that earlier warnings are missing', (action) =>
+  withLinkedOrders(1, async (_, target) => {
+    expect((await target.link(action)).warnings.join()).not.toContain('An earlier attempt')
+    expect((await target.link(action)).warnings.join()).toContain('An earlier attempt')
+  }),
+)
 
 test('a rewind names a group that commits after its last check', () =>
   withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {

@@ -52,6 +52,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
       : await obstaclesToPromotion(command, runner, source, linked)
   if (obstacles.length > 0) return refused(obstacles)
   const warnings = [
+    ...repeatWarnings(topics),
     ...promotionWarnings(runner.groups.groups, linked),
     ...groupDifferences(runner.report, linked),
     ...deletionWarnings(new DeletionHistory(command.ports, link), linked),
@@ -84,6 +85,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       ? name === null || selected.length === 0 || selected.includes(name)
       : subject !== 'source' && subject !== 'acls'
   const warnings = [
+    ...repeatWarnings(topics),
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown, because the link has not read the groups since its last pause, change or restart. It cannot name the groups whose offsets or settings differ from those in the source, so check them'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
@@ -111,6 +113,16 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     warnings: [...unfinished, ...(await accessWarnings(ports, link, topics)), ...ahead, ...warnings],
     partitions,
   }
+}
+
+/** The client repeats the command by itself if the runner fails, so an earlier attempt may not have been reported. */
+function repeatWarnings(topics: readonly LinkedTopic[]): string[] {
+  const names = topics.filter(({ state }) => state !== 'linked').map(({ name }) => name)
+  return names.length === 0
+    ? []
+    : [
+        `An earlier attempt has made the cutover of ${listed(names)}, and its warnings are not repeated. If you have not seen them, check the ACLs and the settings, and compare the offsets of the groups with the source's and with the end of the copy`,
+      ]
 }
 
 function cutoverTopics(command: Command, link: LinkRecord): LinkedTopic[] {

@@ -13,7 +13,8 @@ import { attempt, attemptEach } from '../attempts.ts'
 import { gapEndOf } from '../copy/release.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
-import { isShareGroup, writeOffsets } from '../source/group-offsets.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { byPartition, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
 
@@ -48,14 +49,15 @@ export async function rewindGroupsAhead(
     ]
   const cuts = new Map(released.map((one) => [topicPartitionName(one), one.cutOffset]))
   const plans = before.value.map((local) => planOf(local, cuts))
-  const results = await attemptEach(plans, async ({ group, isActive, writes }) => {
-    if (!isActive && !request.validateOnly) await writeOffsets(ports.local, group, writes)
-  })
+  const results = await attemptEach(
+    plans,
+    async (plan) => !plan.isActive && (request.validateOnly || writeUnchanged(ports, plan)),
+  )
   const [moved, stuck]: [string[], string[]] = [[], []]
-  for (const [{ group, isActive, ahead }, written] of results) {
+  for (const [{ group, ahead }, written] of results) {
     if (ahead.length === 0) continue
     const places = ahead.map((one) => `offset ${one.offset} of ${topicPartitionName(one)}`).join(', ')
-    if (written.ok && !isActive) moved.push(group.groupId)
+    if (written.ok && written.value) moved.push(group.groupId)
     else stuck.push(`${group.groupId} to ${places}`)
   }
   const subject = 'These groups have committed records that this cluster lacks'
@@ -70,6 +72,23 @@ export async function rewindGroupsAhead(
   ].flat()
 }
 
+/** The topics are writable by now, so a newer commit or seek must stay. Returns true if it has written all offsets. */
+async function writeUnchanged(
+  { local, scheduler }: LinkPorts,
+  { group, former, writes }: ReturnType<typeof planOf>,
+): Promise<boolean> {
+  if (writes.length === 0) return true
+  const readMs = scheduler.monotonicMs()
+  const current = byPartition(await offsetsOf(local, group, false))
+  if (scheduler.monotonicMs() - readMs > READ_TIMEOUT_MS) return false
+  const unchanged = writes.filter((one) => {
+    const name = topicPartitionName(one)
+    return current.get(name)?.offset === former.get(name)!.offset
+  })
+  await writeOffsets(local, group, unchanged)
+  return unchanged.length === writes.length
+}
+
 function planOf({ group, isActive, offsets }: LocalGroup, cuts: ReadonlyMap<string, number | null>) {
   const [ahead, rewritten]: [CommittedOffset[], CommittedOffset[]] = [[], []]
   for (const { committed, partition } of offsets) {
@@ -79,5 +98,6 @@ function planOf({ group, isActive, offsets }: LocalGroup, cuts: ReadonlyMap<stri
     // A share group also remembers acknowledgements above its start offset, until that is written again.
     else if (isShareGroup(group)) rewritten.push(committed)
   }
-  return { group, isActive, ahead, writes: [...ahead, ...rewritten] }
+  const former = byPartition(offsets.map(({ committed }) => committed))
+  return { group, isActive, former, ahead, writes: [...ahead, ...rewritten] }
 }
