@@ -123,8 +123,6 @@ describe('topics', () => {
 })
 
 describe('late writes', () => {
-  const REPEATED = expect.stringContaining('An earlier attempt') as unknown
-
   const LATE = [expect.stringContaining('not copied: orders-0 from offset 2')]
 
   test('the last promotion reports those of a topic that was promoted earlier', () =>
@@ -160,7 +158,7 @@ describe('late writes', () => {
       await original.link('reverse', { from: standby })
       await original.untilCopied(standby, 'orders')
       await original.link('promote')
-      expect((await standby.link('promote')).warnings).toEqual([REPEATED])
+      expect((await standby.link('promote')).warnings).toEqual([])
     }))
 
   test('a failed-over topic counts too, also after its deletion here', () =>
@@ -180,7 +178,7 @@ describe('late writes', () => {
       await target.link('promote')
       await source.electUnclean('orders', 3)
       expect(await target.link('promote')).toMatchObject({
-        warnings: [expect.stringContaining('recreated or truncated'), REPEATED],
+        warnings: [expect.stringContaining('recreated or truncated')],
         partitions: [{ missingRecords: null }],
       })
     }))
@@ -192,6 +190,6 @@ describe('late writes', () => {
         topics: [{ name: 'orders', count: 2, assignments: null }],
         timeoutMs: 5_000,
       })
-      expect(await target.link('promote')).toMatchObject({ obstacles: [], warnings: [REPEATED] })
+      expect(await target.link('promote')).toMatchObject({ obstacles: [], warnings: [] })
     }))
 })

@@ -68,7 +68,9 @@ test.each([
     afterLastCheck(() => act(original))
     const { warnings } = await original.link('reverse', { from: standby })
     expect(warnings[0]).toMatch(/can skip records: late\. .* offset 2 of orders-0/)
-    expect((await original.link('reverse', { from: standby })).warnings[0]).toContain('An earlier attempt')
+    expect((await original.link('reverse', { from: standby })).warnings).toContain(
+      `From an earlier attempt: ${warnings[0]}`,
+    )
   }),
 )
 
@@ -95,13 +97,6 @@ test('a failover keeps a seek that is made after it has read the offsets', () =>
     expect(await target.committed('ahead', 'orders')).toBe(1)
     expect(await describeShareGroupOffsets(target.kafka, 'workers')).toMatchObject([{ startOffset: 1 }])
   }))
-
-test.each(['promote', 'failover'] as const)('a repeated %s says that earlier warnings are missing', (action) =>
-  withLinkedOrders(1, async (_, target) => {
-    expect((await target.link(action)).warnings.join()).not.toContain('An earlier attempt')
-    expect((await target.link(action)).warnings.join()).toContain('An earlier attempt')
-  }),
-)
 
 test('a rewind names a group that commits after its last check', () =>
   withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {

@@ -17,7 +17,7 @@ const IRREVERSIBLE = /promoted or failed-over copy|Add the missing ones|does not
 const ABORTED = /aborts the open transactions/
 /** The deletions wait while the source lacks a linked topic. X9 checks them. */
 const REVOKED = /^The link deletes \d+/
-const REPEATED = /^An earlier attempt has reversed/
+const REPEATED = /^From an earlier attempt/
 const WAIT_MS = 6_000
 
 export class LinkOperator {

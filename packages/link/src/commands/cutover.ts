@@ -17,7 +17,8 @@ import { accessWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { deletionWarnings, failoverWarnings, groupDifferences, promotionWarnings } from './group-warnings.ts'
-import { offsetsBeforeFailover, rewindGroupsAhead } from './groups-ahead.ts'
+import { GroupsAhead } from './groups-ahead.ts'
+import type { EndOf } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { leftoverOffsets } from './leftover-offsets.ts'
 import { copyWarnings, formerCopies, pendingRepairs, unfinishedRecopies } from './record-warnings.ts'
@@ -25,6 +26,15 @@ import { schemaWarnings } from './schema-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
+import { StoredWarnings } from './stored-warnings.ts'
+import type { Origin } from './stored-warnings.ts'
+
+interface Release {
+  readonly state: 'promoted' | 'failed-over'
+  readonly before: ClusterProgress
+  /** It becomes the topics' cutover time, by which a repeated command finds the stored warnings. */
+  readonly timeMs: number
+}
 
 export function promote(command: Command): Promise<LinkCutover> {
   const link = linkOf(command)
@@ -50,33 +60,70 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     linked.length === 0
       ? await uncopied(command, link, source)
       : await obstaclesToPromotion(command, runner, source, linked)
-  if (obstacles.length > 0) return refused(obstacles)
+  const stored = new StoredWarnings(command, link)
+  if (obstacles.length > 0) return { ...refused(obstacles), warnings: stored.withEarlier([], isCutoverOf(topics)) }
   const warnings = [
-    ...repeatWarnings(topics),
     ...promotionWarnings(runner.groups.groups, linked),
     ...groupDifferences(runner.report, linked),
     ...deletionWarnings(new DeletionHistory(command.ports, link), linked),
   ]
-  const before = await clusterProgress(command.ports, link.linkId)
-  const repairs = pendingRepairs(before, linked.flatMap(partitionsOf))
-  if (repairs.length > 0) return refused(repairs)
-  const [partitions, ...leftovers] = await Promise.all([
-    release(command, link, topics, { state: 'promoted', before }),
+  const [before, ...leftovers] = await Promise.all([
+    clusterProgress(command.ports, link.linkId),
     leftoverOffsets(command, link, source.client, linked),
     accessWarnings(command.ports, link, linked),
     schemaWarnings(command.ports, linked),
   ])
-  return {
-    obstacles,
-    warnings: [...warnings, ...copyWarnings(before, currentPartitions(command, linked)), ...leftovers.flat()],
-    partitions,
-  }
+  const late = [...stopsOf(command, linked), ...pendingRepairs(before, linked.flatMap(partitionsOf))]
+  if (late.length > 0) return refused(late)
+  warnings.push(...copyWarnings(before, currentPartitions(command, linked)), ...leftovers.flat())
+  if (linked.length > 0) await stored.store(warnings)
+  const partitions = await release(command, link, topics, { state: 'promoted', before, timeMs: stored.origin.timeMs })
+  return { obstacles, warnings: stored.withEarlier(warnings, isCutoverOf(topics)), partitions }
 }
 
 export async function failOver(command: Command): Promise<LinkCutover> {
   const { ports } = command
   const link = linkOf(command)
   const topics = cutoverTopics(command, link)
+  const linked = topics.filter(({ state }) => state === 'linked')
+  const isRepeat = topics.length > 0 && linked.length === 0
+  const found = isRepeat ? [] : syncWarnings(command, link, topics)
+  const groups = await GroupsAhead.read(command, linked)
+  const before = await clusterProgress(ports, link.linkId)
+  found.push(
+    ...pendingRepairs(before, topics.flatMap(partitionsOf)),
+    ...copyWarnings(before, currentPartitions(command, topics)),
+  )
+  // The cut is at the log end offset, unless the copy advances or an unclean election comes first.
+  const endOf: EndOf = (partition) => {
+    const record = ports.image().links.topics.get(partition.topicId)?.partitions.get(partition.partition)
+    return record !== undefined && record.cutOffset >= 0
+      ? record.cutOffset
+      : (before.of(partition)?.logEndOffset ?? null)
+  }
+  const stored = new StoredWarnings(command, link)
+  const transient = (): string[] => (isRepeat ? [] : [...groups.warnings(endOf), ...found])
+  groups.plan(endOf)
+  await stored.store(transient())
+  await groups.move(link.linkId)
+  await stored.store(transient())
+  const { timeMs } = stored.origin
+  const partitions = await release(command, link, topics, { state: 'failed-over', before, timeMs })
+  await stored.update(transient())
+  const warnings = [
+    ...unfinishedRecopies(topics, partitions),
+    ...formerCopies(command, link, partitions),
+    ...(await accessWarnings(ports, link, topics)),
+    ...groups.warnings(endOf),
+    ...found,
+    ...stopsOf(command, topics),
+    ...(await schemaWarnings(ports, topics)),
+  ]
+  return { obstacles: [], warnings: stored.withEarlier(warnings, isCutoverOf(topics)), partitions }
+}
+
+/** For a failover: the differences that the runner's last rounds have left. */
+function syncWarnings(command: Command, link: LinkRecord, topics: readonly LinkedTopic[]): string[] {
   const runner = command.runnerOf(link.linkId)
   const { groupsAgeMs, problems } = runner.report
   const { topics: selected } = command.request
@@ -84,8 +131,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     subject === 'topics'
       ? name === null || selected.length === 0 || selected.includes(name)
       : subject !== 'source' && subject !== 'acls'
-  const warnings = [
-    ...repeatWarnings(topics),
+  return [
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown, because the link has not read the groups since its last pause, change or restart. It cannot name the groups whose offsets or settings differ from those in the source, so check them'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
@@ -94,40 +140,21 @@ export async function failOver(command: Command): Promise<LinkCutover> {
       : []),
     ...groupDifferences(runner.report, topics),
     ...failoverWarnings(runner.groups.groups, topics),
-    ...deletionWarnings(new DeletionHistory(ports, link), topics),
-    ...stopsOf(command, topics),
+    ...deletionWarnings(new DeletionHistory(command.ports, link), topics),
     ...problems.filter(isRelevant).map(textOf),
   ]
-  const localOffsets = await offsetsBeforeFailover(command, topics)
-  const before = await clusterProgress(ports, link.linkId)
-  warnings.push(
-    ...pendingRepairs(before, topics.flatMap(partitionsOf)),
-    ...copyWarnings(before, currentPartitions(command, topics)),
-  )
-  const partitions = await release(command, link, topics, { state: 'failed-over', before })
-  const ahead = await rewindGroupsAhead(command, localOffsets, partitions)
-  warnings.push(...(await schemaWarnings(ports, topics)))
-  const unfinished = [...unfinishedRecopies(topics, partitions), ...formerCopies(command, link, partitions)]
-  return {
-    obstacles: [],
-    warnings: [...unfinished, ...(await accessWarnings(ports, link, topics)), ...ahead, ...warnings],
-    partitions,
-  }
 }
 
-/** The client repeats the command by itself if the runner fails, so an earlier attempt may not have been reported. */
-function repeatWarnings(topics: readonly LinkedTopic[]): string[] {
-  const names = topics.filter(({ state }) => state !== 'linked').map(({ name }) => name)
-  return names.length === 0
-    ? []
-    : [
-        `An earlier attempt has made the cutover of ${listed(names)}, and its warnings are not repeated. If you have not seen them, check the ACLs and the settings, and compare the offsets of the groups with the source's and with the end of the copy`,
-      ]
+function isCutoverOf(topics: readonly LinkedTopic[]): (origin: Origin) => boolean {
+  const times = new Set(topics.map(({ cutoverMs }) => cutoverMs))
+  return ({ timeMs }) => times.has(timeMs)
 }
 
+/** Omits the topics of completed cutovers, unless there are no others. */
 function cutoverTopics(command: Command, link: LinkRecord): LinkedTopic[] {
   const topics = selectedTopics(command, link)
-  return topics.some(isReadOnlyCopy) ? topics.filter(isReadOnlyCopy) : topics
+  const pending = new Set(topics.filter(isReadOnlyCopy).map(({ cutoverMs }) => cutoverMs))
+  return topics.filter(({ cutoverMs }) => pending.size === 0 || pending.has(cutoverMs))
 }
 
 async function obstaclesToPromotion(
@@ -212,7 +239,7 @@ async function release(
   command: Command,
   { linkId, name }: LinkRecord,
   topics: readonly LinkedTopic[],
-  { state, before }: { readonly state: 'promoted' | 'failed-over'; readonly before: ClusterProgress },
+  { state, before, timeMs }: Release,
 ): Promise<LinkCutover['partitions']> {
   const { ports, request } = command
   // A leader reports its partition until it accepts writes.
@@ -226,7 +253,7 @@ async function release(
       topicIds: topics.map(({ topicId }) => topicId),
       state,
       endsLink: request.topics.length === 0,
-      nowMs: Math.floor(ports.calendar.wallMs()),
+      nowMs: timeMs,
     })
     for (const topic of topics)
       if (topic.state === 'linked')

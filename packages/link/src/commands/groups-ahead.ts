@@ -1,103 +1,165 @@
 /**
  * A group can have committed more records than a failover keeps: it has read them in the source, or before an unclean
- * election in this cluster. It would skip the new records that get those offsets.
+ * election in this cluster. It would skip the new records that get those offsets. Such groups move back while the
+ * topics are still linked, because a later commit can refer to new records, and a repeated command could not tell.
  */
 import { ClientError } from '@kavka/client'
-import type { CommittedOffset } from '@kavka/client'
+import type { CommittedOffset, ListedGroup } from '@kavka/client'
+import { copyEpochOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { failure } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkCutover } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { gapEndOf } from '../copy/release.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { byPartition, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
+import { byPartition, isShareGroup } from '../source/group-offsets.ts'
+import { LocalOffsets } from '../sync/local-offsets.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
 
 type LocalGroup = Awaited<ReturnType<typeof localGroups<NamedPartition>>>[number]
-type LocalOffsets = Result<readonly LocalGroup[], Error>
+/** The log end offset, or null if the partition has no leader that responds. */
+export type EndOf = (partition: NamedPartition) => number | null
 
 /** A failover must work without the group coordinators. */
-const READ_TIMEOUT_MS = 3_000
+const TIMEOUT_MS = 3_000
+const RETRY_MS = 100
 
-/** Reads only partitions that are still read-only, because a later commit can refer to new records. */
-export function offsetsBeforeFailover(command: Command, topics: readonly LinkedTopic[]): Promise<LocalOffsets> {
-  const partitions = topics.filter(({ state }) => state === 'linked').flatMap(partitionsOf)
-  return new Promise((resolve, reject) => {
-    const timer = command.ports.scheduler.after(READ_TIMEOUT_MS, () =>
-      resolve(failure(new ClientError(`The group coordinators did not respond within ${READ_TIMEOUT_MS} ms`))),
+export class GroupsAhead {
+  readonly #command: Command
+  readonly #topics: ReadonlyMap<string, LinkedTopic>
+  readonly #groups: Result<readonly LocalGroup[], Error>
+  /** The offsets that each idle group gets, by partition. A group leaves this map if its move fails. */
+  readonly #moves = new Map<LocalGroup, ReadonlyMap<string, CommittedOffset>>()
+
+  private constructor(command: Command, topics: readonly LinkedTopic[], groups: Result<LocalGroup[], Error>) {
+    this.#command = command
+    this.#topics = new Map(topics.map((topic) => [topic.name, topic]))
+    this.#groups = groups
+  }
+
+  /** Call it before the ends are read, so that a group that follows the growing copy does not seem to be ahead. */
+  static async read(command: Command, linked: readonly LinkedTopic[]): Promise<GroupsAhead> {
+    const groups = await inTime(command.ports, async () =>
+      linked.length === 0 ? [] : localGroups(command, linked.flatMap(partitionsOf), false),
     )
-    attempt(async () => (partitions.length === 0 ? [] : localGroups(command, partitions, false)))
+    return new GroupsAhead(command, linked, groups)
+  }
+
+  plan(endOf: EndOf): void {
+    for (const local of this.#groups.ok ? this.#groups.value : []) {
+      const writes = local.offsets.flatMap(({ committed, partition }) => {
+        const offset = limitOf(partition, endOf) ?? Infinity
+        if (committed.offset > offset) return { ...committed, offset, leaderEpoch: -1, metadata: '' }
+        // A share group also remembers acknowledgments above its start offset, until that is written again.
+        return isShareGroup(local.group) ? committed : []
+      })
+      if (!local.isActive && writes.length > 0) this.#moves.set(local, byPartition(writes))
+    }
+  }
+
+  async move(linkId: Uuid): Promise<void> {
+    const { ports, request, runnerOf, checkAwaited } = this.#command
+    if (request.validateOnly || this.#moves.size === 0) return
+    checkAwaited()
+    const runnerPorts = await runnerOf(linkId).portsInTerm()
+    // The wait ends when no write has succeeded for one timeout, however many groups there are.
+    let lastMs = ports.scheduler.monotonicMs()
+    const results = await attemptEach([...this.#moves], async ([local, writes]) => {
+      if (ports.scheduler.monotonicMs() - lastMs >= TIMEOUT_MS) return false
+      const written = await inTime(ports, () => this.#write(runnerPorts, local, writes))
+      if (written.ok && written.value) lastMs = ports.scheduler.monotonicMs()
+      return written.ok && written.value
+    })
+    for (const [[local], written] of results) if (!written.ok || !written.value) this.#moves.delete(local)
+  }
+
+  /** No later command can find these groups, so the lists are complete. */
+  warnings(endOf: EndOf): string[] {
+    if (!this.#groups.ok)
+      return [
+        `The local committed offsets were not checked, so a group that is ahead of the copy can skip new records. ${this.#groups.error.message}`,
+      ]
+    const [stuck, moved, unchecked, unreset] = [[], [], [], []] as [string[], string[], string[], string[]]
+    for (const local of this.#groups.value) {
+      const { groupId } = local.group
+      const writes = this.#moves.get(local)
+      const places = local.offsets.map(({ committed, partition }) => {
+        const name = topicPartitionName(partition)
+        const { offset } = writes?.get(name) ?? committed
+        // OffsetFetch limits a copied offset to the cut.
+        const isCopy = committed.leaderEpoch === copyEpochOf(partition)
+        return { name, offset, isCopy, isMoved: offset < committed.offset, limit: limitOf(partition, endOf) }
+      })
+      const ahead = places.filter(({ offset, limit }) => offset > (limit ?? Infinity))
+      if (ahead.length > 0)
+        stuck.push(`${groupId} to ${ahead.map(({ name, limit }) => `offset ${limit} of ${name}`).join(', ')}`)
+      if (places.some(({ isMoved }) => isMoved)) moved.push(groupId)
+      if (places.some(({ limit, isCopy }) => limit === null && !isCopy)) unchecked.push(groupId)
+      if (isShareGroup(local.group) && !local.isActive && places.length > 0 && writes === undefined)
+        unreset.push(groupId)
+    }
+    const subject = 'These groups have committed records that this cluster lacks'
+    const lists: [string, string][] = [
+      [`${subject}, so they can skip new records. Stop their consumers, and reset them`, stuck.join('; ')],
+      [
+        `${subject}, so the failover moves them back to the end of the copy. Restart their consumers that assign their own partitions`,
+        moved.join(', '),
+      ],
+      [
+        'These groups have offsets in a partition whose leader did not respond. Reset those that are beyond the end of its copy, or they skip new records',
+        unchecked.join(', '),
+      ],
+      [
+        'Failed to write the start offsets of these share groups. After an unclean leader election in this cluster, set them with `kavka group seek`, or old acknowledgments can hide new records',
+        unreset.join(', '),
+      ],
+    ]
+    return lists.flatMap(([text, names]) => (names === '' ? [] : `${text}: ${names}`))
+  }
+
+  /** Returns false if the group has got members, or keeps changing. */
+  async #write(ports: LinkPorts, local: LocalGroup, writes: ReadonlyMap<string, CommittedOffset>): Promise<boolean> {
+    const deadlineMs = ports.scheduler.monotonicMs() + TIMEOUT_MS
+    const former = byPartition(local.offsets.map(({ committed }) => committed))
+    // The coordinator rejects the request until its metadata has the term.
+    while (ports.scheduler.monotonicMs() < deadlineMs) {
+      const stored = await LocalOffsets.read(ports, local.group)
+      if (stored === null) return false
+      const due = stored.offsets.flatMap((current) => {
+        const name = topicPartitionName(current)
+        return writes.has(name) ? (dueWrite(local.group, former.get(name)!, writes.get(name)!, current) ?? []) : []
+      })
+      if ((await stored.write(due, this.#topics)).length === due.length) return true
+      await ports.local.pause(RETRY_MS)
+    }
+    return false
+  }
+}
+
+/** A commit, seek or copy since the plan stays, unless it leaves the group ahead. */
+function dueWrite(group: ListedGroup, former: CommittedOffset, planned: CommittedOffset, current: CommittedOffset) {
+  if (former.offset > planned.offset && current.offset > planned.offset) return planned
+  return isShareGroup(group) ? current : null
+}
+
+/** No new record gets a lower offset. */
+function limitOf(partition: NamedPartition, endOf: EndOf): number | null {
+  const endOffset = endOf(partition)
+  return endOffset === null ? null : Math.max(endOffset, gapEndOf(partition, endOffset))
+}
+
+function inTime<Value>({ scheduler }: LinkPorts, call: () => Promise<Value>): Promise<Result<Value, Error>> {
+  return new Promise((resolve, reject) => {
+    const timer = scheduler.after(TIMEOUT_MS, () =>
+      resolve(failure(new ClientError(`The group coordinators did not respond within ${TIMEOUT_MS} ms`))),
+    )
+    attempt(call)
       .finally(() => timer.cancel())
       .then(resolve, reject)
   })
-}
-
-/** Moves the groups without members back to the cut. Returns warnings. */
-export async function rewindGroupsAhead(
-  { ports, request }: Command,
-  before: LocalOffsets,
-  released: LinkCutover['partitions'],
-): Promise<string[]> {
-  if (!before.ok)
-    return [
-      `The local committed offsets were not checked, so a group that is ahead of the copy can skip new records. ${before.error.message}`,
-    ]
-  const cuts = new Map(released.map((one) => [topicPartitionName(one), one.cutOffset]))
-  const plans = before.value.map((local) => planOf(local, cuts))
-  const results = await attemptEach(
-    plans,
-    async (plan) => !plan.isActive && (request.validateOnly || writeUnchanged(ports, plan)),
-  )
-  const [moved, stuck]: [string[], string[]] = [[], []]
-  for (const [{ group, ahead }, written] of results) {
-    if (ahead.length === 0) continue
-    const places = ahead.map((one) => `offset ${one.offset} of ${topicPartitionName(one)}`).join(', ')
-    if (written.ok && written.value) moved.push(group.groupId)
-    else stuck.push(`${group.groupId} to ${places}`)
-  }
-  const subject = 'These groups have committed records that this cluster lacks'
-  // A repeated command cannot find these groups again, so the lists are complete.
-  return [
-    stuck.length === 0
-      ? []
-      : `${subject}, so they can skip new records. Stop their consumers, and reset them: ${stuck.join('; ')}`,
-    moved.length === 0
-      ? []
-      : `${subject}, so the failover moves them back to the end of the copy. Restart their consumers that assign their own partitions: ${moved.join(', ')}`,
-  ].flat()
-}
-
-/** The topics are writable by now, so a newer commit or seek must stay. Returns true if it has written all offsets. */
-async function writeUnchanged(
-  { local, scheduler }: LinkPorts,
-  { group, former, writes }: ReturnType<typeof planOf>,
-): Promise<boolean> {
-  if (writes.length === 0) return true
-  const readMs = scheduler.monotonicMs()
-  const current = byPartition(await offsetsOf(local, group, false))
-  if (scheduler.monotonicMs() - readMs > READ_TIMEOUT_MS) return false
-  const unchanged = writes.filter((one) => {
-    const name = topicPartitionName(one)
-    return current.get(name)?.offset === former.get(name)!.offset
-  })
-  await writeOffsets(local, group, unchanged)
-  return unchanged.length === writes.length
-}
-
-function planOf({ group, isActive, offsets }: LocalGroup, cuts: ReadonlyMap<string, number | null>) {
-  const [ahead, rewritten]: [CommittedOffset[], CommittedOffset[]] = [[], []]
-  for (const { committed, partition } of offsets) {
-    const cutOffset = cuts.get(topicPartitionName(partition)) ?? Infinity
-    const offset = Math.max(cutOffset, gapEndOf(partition, cutOffset))
-    if (committed.offset > offset) ahead.push({ ...committed, offset, leaderEpoch: -1, metadata: '' })
-    // A share group also remembers acknowledgements above its start offset, until that is written again.
-    else if (isShareGroup(group)) rewritten.push(committed)
-  }
-  const former = byPartition(offsets.map(({ committed }) => committed))
-  return { group, isActive, former, ahead, writes: [...ahead, ...rewritten] }
 }

@@ -19,8 +19,7 @@ export async function watchReaders(command: Command): Promise<(rewinds: readonly
   return async (rewinds) => {
     const replaced = rewinds.filter(({ records }) => records > 0)
     const found = await attempt(async () => (replaced.length === 0 ? [] : lateReaders(command, replaced, before)))
-    const places = listed(replaced.map((one) => `offset ${one.offset} of ${topicPartitionName(one)}`))
-    const remedy = `Stop their consumers, and move their higher offsets back to ${places}`
+    const remedy = remedyFor(replaced)
     if (!found.ok)
       return [`Failed to check for groups that ran during the command (${found.error.message}). If any did: ${remedy}`]
     // A repeated command cannot find these groups again, so their list is complete.
@@ -28,6 +27,21 @@ export async function watchReaders(command: Command): Promise<(rewinds: readonly
       ? []
       : [`These groups ran during the command, so they can skip records: ${found.value.join(', ')}. ${remedy}`]
   }
+}
+
+/** The warning to store until the check is made. */
+export function uncheckedReaders(rewinds: readonly Rewind[]): string[] {
+  const replaced = rewinds.filter(({ records }) => records > 0)
+  return replaced.length === 0
+    ? []
+    : [
+        `The command was interrupted before it checked for groups that ran during it, which can skip records. If any did: ${remedyFor(replaced)}`,
+      ]
+}
+
+function remedyFor(replaced: readonly Rewind[]): string {
+  const places = listed(replaced.map((one) => `offset ${one.offset} of ${topicPartitionName(one)}`))
+  return `Stop their consumers, and move their higher offsets back to ${places}`
 }
 
 async function lateReaders(command: Command, replaced: readonly Rewind[], before: ShareEpochs): Promise<string[]> {

@@ -10,9 +10,10 @@ import type { Source } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
-import { watchReaders } from './late-readers.ts'
+import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
+import { StoredWarnings } from './stored-warnings.ts'
 
 export async function resolveStops(command: Command): Promise<LinkResults['resolve']> {
   const { ports, request } = command
@@ -26,8 +27,11 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
       const stop = stopOf(ports.image(), record)
       return stop?.choices.includes(choice) === true ? [{ ...record, stop }] : []
     })
-  if (stopped.length === 0)
-    throw invalid(`No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``)
+  const stored = new StoredWarnings(command, link)
+  if (stopped.length === 0) {
+    const text = `No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``
+    throw invalid(stored.withEarlier([text]).join('. '))
+  }
   if (choice === 'retry' && link.state === 'paused')
     throw invalid(`Link ${link.name} is paused, so it cannot check the source. Run \`kavka link resume ${link.name}\``)
   const rewinds = stopped.map(({ topic, partition, stopOffset }) => ({
@@ -49,6 +53,8 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
   if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
   if (choice === 'recopy') await refuseReaders(command, recopied)
+  const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
+  await stored.store(uncheckedReaders(replaced))
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
     const partitions = records.map(({ partition, version }) => ({ partition, version }))
     await changeLink(ports, link.linkId, {
@@ -62,9 +68,11 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   }
   if (choice === 'recopy' && link.state === 'active' && !request.validateOnly)
     await command.runnerOf(link.linkId).sync('topics')
+  const warnings = (await lateReaders?.(replaced)) ?? []
+  await stored.update(warnings)
   return {
     partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
-    warnings: (await lateReaders?.(choice === 'rewind' ? rewinds : recopied)) ?? [],
+    warnings: stored.withEarlier(warnings),
   }
 }
 

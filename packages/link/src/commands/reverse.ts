@@ -23,7 +23,7 @@ import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
 import { reversalWarnings } from './group-warnings.ts'
-import { watchReaders } from './late-readers.ts'
+import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
@@ -31,6 +31,7 @@ import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
+import { StoredWarnings } from './stored-warnings.ts'
 
 export async function reverse(command: Command): Promise<LinkRewinds> {
   const link = await prepareLink(command)
@@ -39,6 +40,69 @@ export async function reverse(command: Command): Promise<LinkRewinds> {
 
 async function reverseTopics(command: Command, link: LinkRecord, source: Source): Promise<LinkRewinds> {
   const { ports, request } = command
+  const { done, earlier, planned } = await planTopics(command, link, source)
+  const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
+  const rewinds = plans.flatMap(({ partitions }) => partitions)
+  const names = plans.map(({ name }) => name)
+  const entries = await entriesDeletedInSource(ports, link, source, names)
+  const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...possibleRecopies(command, rewinds)]
+  await refuseWriters(command, rewinds)
+  // A refusal must come before the first change.
+  const local = await refuseReaders(command, rewinds, false)
+  warnings.push(...(await offsetsOnlyHere(link, source.client, local)))
+  const settings =
+    link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
+  if (settings !== null && settings.replaced.length > 0)
+    warnings.push(`The source's values replace these settings of idle share groups: ${listed(settings.replaced)}`)
+  const aborted = await abortTransactions(command, names)
+  const lateReaders = await watchReaders(command)
+  const former = await rewindGroups(command, rewinds)
+  const groups = await sharedGroups(link, source, former)
+  warnings.push(...reversalWarnings(groups))
+  const stored = new StoredWarnings(command, link)
+  const found = (): string[] => [...entries.warnings(), ...warnings, ...abortWarnings(aborted)]
+  if (!request.validateOnly) {
+    // A share group without offsets in the reversed topics can read the topics that the link creates.
+    const others = local.filter(({ group, offsets }) => done.size === 0 && isShareGroup(group) && offsets.length === 0)
+    const idle = [...groups, ...(await sharedGroups(link, source, others))].filter(({ isActive }) => !isActive)
+    const store = () => stored.store(names.length === 0 ? [] : [...uncheckedReaders(rewinds), ...found()])
+    for (const step of [
+      () => storeNewLink(command, link),
+      store,
+      () => new FormerOffsets(ports, link).store(new Set(names), former),
+      () => new UnusedGroups(ports, link).adopt(idle.map(({ group }) => group)),
+      () => entries.adopt(),
+      store,
+      () => settings?.adopt(),
+    ]) {
+      // After a stall, another runner can have completed the command. Later local changes must not be adopted.
+      command.checkAwaited()
+      await step()
+    }
+    // A principal that has lost its access since the cutover must not read the new records.
+    if (names.length > 0) await syncAcls(ports, link, source, names)
+  }
+  const applied = await attemptEach(plans, (plan) => applyPlan(command, link, plan))
+  const reversed = applied.flatMap(([, result]) => (result.ok ? [result.value] : []))
+  aborted.push(...(await abortLateTransactions(command, [...done, ...reversed.map(({ name }) => name)])))
+  if (!request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
+  const rewound = reversed.flatMap(({ partitions }) => partitions)
+  const final = [...(await lateReaders(rewound)), ...found()]
+  if (names.length > 0) await stored.update(final)
+  const skipped = [...planned, ...applied].flatMap(([{ name }, result]) => (result.ok ? [] : [{ name, ...result }]))
+  return {
+    partitions: [...earlier, ...rewound].map(reported),
+    skippedTopics: skipped.map(({ name }) => name),
+    warnings: [
+      ...skipped.map(({ name, error }) => `Topic ${name} is not reversed. ${error.message}`),
+      ...stored.withEarlier(final, ({ action }) => action === 'reverse'),
+    ],
+  }
+}
+
+/** `done` and `earlier` describe the topics that the link already has. */
+async function planTopics(command: Command, link: LinkRecord, source: Source) {
+  const { ports } = command
   await source.reachFresh()
   const sources = await source.topics('all')
   const origins = await describeLinkOrigins(source.client)
@@ -60,51 +124,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
       return planOf(ports, source.client, topic, sources.get(topic.name)!, byTopicId.get(topic.id))
     throw invalid('The source does not have it, so it stays writable here')
   })
-  const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
-  const rewinds = plans.flatMap(({ partitions }) => partitions)
-  const names = plans.map(({ name }) => name)
-  const entries = await entriesDeletedInSource(ports, link, source, names)
-  const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...possibleRecopies(command, rewinds)]
-  await refuseWriters(command, rewinds)
-  // A refusal must come before the first change.
-  const local = await refuseReaders(command, rewinds, false)
-  warnings.push(...(await offsetsOnlyHere(link, source.client, local)))
-  const settings =
-    link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
-  if (settings !== null && settings.replaced.length > 0)
-    warnings.push(`The source's values replace these settings of idle share groups: ${listed(settings.replaced)}`)
-  const aborted = await abortTransactions(command, names)
-  const lateReaders = await watchReaders(command)
-  const former = await rewindGroups(command, rewinds)
-  const groups = await sharedGroups(link, source, former)
-  warnings.push(...reversalWarnings(groups))
-  if (!request.validateOnly) {
-    await storeNewLink(command, link)
-    await new FormerOffsets(ports, link).store(new Set(names), former)
-    // A share group without offsets in the reversed topics can read the topics that the link creates.
-    const others = local.filter(({ group, offsets }) => done.size === 0 && isShareGroup(group) && offsets.length === 0)
-    const idle = [...groups, ...(await sharedGroups(link, source, others))].filter(({ isActive }) => !isActive)
-    await new UnusedGroups(ports, link).adopt(idle.map(({ group }) => group))
-    await entries.adopt()
-    await settings?.adopt()
-    // A principal that has lost its access since the cutover must not read the new records.
-    if (names.length > 0) await syncAcls(ports, link, source, names)
-  }
-  warnings.unshift(...entries.warnings())
-  const applied = await attemptEach(plans, (plan) => applyPlan(command, link, plan))
-  const reversed = applied.flatMap(([, result]) => (result.ok ? [result.value] : []))
-  aborted.push(...(await abortLateTransactions(command, [...done, ...reversed.map(({ name }) => name)])))
-  if (aborted.length > 0)
-    warnings.push(`The reversal aborts the open transactions of ${listed([...new Set(aborted)])} in this cluster`)
-  if (!request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
-  const [earlier, rewound] = [earlierRewinds(image, link), reversed.flatMap(({ partitions }) => partitions)]
-  warnings.unshift(...(await lateReaders(rewound)), ...repeatWarnings(earlier))
-  const skipped = [...planned, ...applied].flatMap(([{ name }, result]) => (result.ok ? [] : [{ name, ...result }]))
-  return {
-    partitions: [...earlier, ...rewound].map(reported),
-    skippedTopics: skipped.map(({ name }) => name),
-    warnings: [...skipped.map(({ name, error }) => `Topic ${name} is not reversed. ${error.message}`), ...warnings],
-  }
+  return { done, earlier: earlierRewinds(image, link), planned }
 }
 
 async function applyPlan(command: Command, link: LinkRecord, plan: Plan): Promise<Plan> {
@@ -132,13 +152,10 @@ function reported({ topic, partition, offset, records }: Rewind): LinkRewinds['p
   return { topic, partition, offset, records }
 }
 
-function repeatWarnings(earlier: LinkRewinds['partitions']): string[] {
-  const names = [...new Set(earlier.map(({ topic }) => topic))]
-  return names.length === 0
+function abortWarnings(transactionalIds: readonly string[]): string[] {
+  return transactionalIds.length === 0
     ? []
-    : [
-        `An earlier attempt has reversed ${listed(names)}, and its warnings are not repeated. If you have not seen them, check the ACLs, the transactions that were open, and the offsets of the groups that ran during that attempt, which can skip records`,
-      ]
+    : [`The reversal aborts the open transactions of ${listed([...new Set(transactionalIds)])} in this cluster`]
 }
 
 /** After a return, the other cluster still describes the first cutover. Each link raises the epochs. */

@@ -21,6 +21,7 @@ type EntryKind =
   | 'failed-subject'
   | 'failure'
   | 'emptied-topic'
+  | 'warning'
 
 export class Ledger<Entry> {
   readonly #ports: LinkPorts

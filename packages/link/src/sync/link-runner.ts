@@ -117,6 +117,12 @@ export class LinkRunner {
     return task.last
   }
 
+  /** For a command whose requests must have no effect once another runner has begun. */
+  async portsInTerm(): Promise<LinkPorts> {
+    await this.#beginTerm()
+    return this.#ports
+  }
+
   close(): void {
     this.#isClosed = true
     this.source.close()

@@ -41,6 +41,8 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
   const link = image.links.byId.get(linkId)
   if (link === undefined) return rejected(ErrorCode.RESOURCE_NOT_FOUND, 'The link has been deleted')
   if (change.kind === 'release') return decideRelease(context, link, change)
+  if (change.kind === 'entries')
+    return updated(change.entries.map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved: change.isRemoved })))
   if (link.state === 'ended') return rejected(ErrorCode.INVALID_REQUEST, `Link ${link.name} has ended`)
   switch (change.kind) {
     case 'term':
@@ -53,10 +55,6 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
       return decideResolve(context, change)
     case 'access':
       return decideCopiedAccess(context, link, change)
-    case 'entries': {
-      const { entries, isRemoved } = change
-      return updated(entries.map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved })))
-    }
     default:
       return rejected(
         ErrorCode.UNSUPPORTED_VERSION,
