@@ -1,6 +1,7 @@
 /** Scripted scenarios of a link that copies, on the virtual clock. */
 import { createAcls, createPartitions, deleteTopics } from '@kavka/client'
 import { ApiKey, batchDeleteHorizonMs, buildBatch, ErrorCode } from '@kavka/protocol'
+import { runEmbedded } from '@kavka/kavka/embedded-commands'
 import { Position, range, TIERED } from '../tiering/tiered-cluster.ts'
 import { LINK_NAME, SECURED, SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -125,6 +126,7 @@ test('a linked topic rejects changes with an error that names the link', () =>
     await expect(target.configure('orders', { 'cleanup.policy': 'compact' })).rejects.toThrow(rejection)
     expect(JSON.stringify(await createPartitions(target.kafka, [{ name: 'orders', count: 2 }]))).toMatch(rejection)
     expect(JSON.stringify(await deleteTopics(target.kafka, ['orders']))).toMatch(rejection)
+    await expect(runEmbedded('topic trim orders --before 1 --yes'.split(' '), target.kafka)).rejects.toThrow(LINK_NAME)
     const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 1 }] }]
     expect(await target.ask(1, ApiKey.DeleteRecords, 2, { topics, timeoutMs: 1_000 })).toMatchObject({
       topics: [{ partitions: [{ errorCode }] }],

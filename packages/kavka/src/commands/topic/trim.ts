@@ -1,5 +1,7 @@
 import type { Command } from 'commander'
-import { deleteRecords } from '@kavka/client'
+import { BrokerError, ClientError, deleteRecords, describeLinks } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { ErrorCode } from '@kavka/protocol'
 import { confirm } from '../../output/confirm.ts'
 import type { ConfirmOptions } from '../../output/confirm.ts'
 import { table } from '../../output/table.ts'
@@ -32,6 +34,8 @@ export function addTrimTopicCommand(topic: Command): void {
           client,
           partitions.map((one, index) => ({ ...one, beforeOffset: offsets[index]! })),
         )
+        if (results.some(({ error }) => error instanceof BrokerError && error.code === ErrorCode.POLICY_VIOLATION))
+          await refuseLinkedTopic(client, name)
         const rows = results.map(({ item, value, error }) => {
           if (error !== null) throw asUsageError(error, `${name}, partition ${item.partition}`)
           return { partition: item.partition, start: value }
@@ -44,5 +48,16 @@ export function addTrimTopicCommand(topic: Command): void {
           ),
         }
       }),
+    )
+}
+
+/** DeleteRecords has no error message that could name the link. */
+async function refuseLinkedTopic(client: KafkaClient, topic: string): Promise<void> {
+  // Apache Kafka has no links, and the principal may not describe them.
+  const links = await describeLinks(client).catch(() => [])
+  const link = links.find(({ topics }) => topics.some(({ name, state }) => name === topic && state === 'linked'))
+  if (link !== undefined)
+    throw new ClientError(
+      `Topic ${topic} is read-only, because cluster link ${link.name} copies it. Delete the records in the source`,
     )
 }
