@@ -193,3 +193,13 @@ describe('late writes', () => {
       expect(await target.link('promote')).toMatchObject({ obstacles: [], warnings: [] })
     }))
 })
+
+test('verify names the cluster that it cannot read', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, {}, [3])
+    await target.follow(source, 'orders')
+    await source.hosts.stop(nodeId(3), 'clean')
+    expect((await target.link('verify')).partitions).toMatchObject([
+      { verdict: 'unknown', message: expect.stringMatching(/^Failed to read the source: /) },
+    ])
+  }))

@@ -1,10 +1,10 @@
 /** `kavka link verify`: the runner reads both sides as a `read_committed` consumer. */
-import { BrokerError, leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
+import { BrokerError, ClientError, leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
-import { attemptEach } from '../attempts.ts'
+import { attempt, attemptEach } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -13,6 +13,7 @@ import { uncopiedPartitions } from '../source/uncopied.ts'
 import { LogComparison } from './compare-logs.ts'
 
 type Verdict = Omit<LinkVerification['partitions'][number], keyof TopicPartition>
+type Side = 'the source' | 'the copy'
 
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
@@ -35,9 +36,7 @@ export function verifyTopics(
     const compared = results.map(([{ topic, partition }, result]) => ({
       topic,
       partition,
-      ...(result.ok
-        ? result.value
-        : ({ ...NOT_COMPARED, verdict: 'unknown', message: failureText(result.error) } as const)),
+      ...(result.ok ? result.value : ({ ...NOT_COMPARED, verdict: 'unknown', message: result.error.message } as const)),
     }))
     const absent = uncopied.map(
       (one) =>
@@ -54,9 +53,9 @@ async function verifyPartition(
   checkAwaited: () => void,
 ): Promise<Verdict> {
   // In this order, the source cannot end before the copy unless it has lost records.
-  const [highWatermark = 0] = await offsetsAt(ports.local, [record], OffsetTime.LATEST)
-  const local = await logOf(ports.local, record, checkAwaited)
-  const source = await logOf(client, record, checkAwaited)
+  const [highWatermark = 0] = await readFrom('the copy', () => offsetsAt(ports.local, [record], OffsetTime.LATEST))
+  const local = await logOf('the copy', ports.local, record, checkAwaited)
+  const source = await logOf('the source', client, record, checkAwaited)
   const isLinked = record.cutOffset < 0
   const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, record.cutOffset)
   const endOffset = Math.min(copiedEnd, source.endOffset)
@@ -91,17 +90,25 @@ async function verifyPartition(
   }
 }
 
-async function logOf(client: KafkaClient, partition: TopicPartition, checkAwaited: () => void) {
+async function logOf(side: Side, client: KafkaClient, partition: TopicPartition, checkAwaited: () => void) {
   checkAwaited()
-  const [[startOffset = 0], [endOffset = 0]] = await Promise.all([
-    offsetsAt(client, [partition], OffsetTime.EARLIEST),
-    offsetsAt(client, [partition], OffsetTime.LATEST, { isolationLevel: 'read_committed' }),
-  ])
+  const [[startOffset = 0], [endOffset = 0]] = await readFrom(side, () =>
+    Promise.all([
+      offsetsAt(client, [partition], OffsetTime.EARLIEST),
+      offsetsAt(client, [partition], OffsetTime.LATEST, { isolationLevel: 'read_committed' }),
+    ]),
+  )
   const read = (offset: number) => {
     checkAwaited()
-    return readBatches(leaderSource(client, partition), offset, READ)
+    return readFrom(side, () => readBatches(leaderSource(client, partition), offset, READ))
   }
   return { startOffset, endOffset, read }
+}
+
+async function readFrom<Value>(side: Side, read: () => Promise<Value>): Promise<Value> {
+  const result = await attempt(read)
+  if (result.ok) return result.value
+  throw new ClientError(`Failed to read ${side}: ${failureText(result.error)}`)
 }
 
 /** The client gives a throttled fetch the error code of another quota. */
