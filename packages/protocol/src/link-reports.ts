@@ -31,8 +31,6 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly leaderEpoch: number
   /** The local high watermark. */
   readonly endOffset: number
-  /** A failover keeps the records below this offset. */
-  readonly logEndOffset: number
   /** The source's high watermark at the last successful fetch. */
   readonly sourceEndOffset: number | null
   readonly lagRecords: number | null

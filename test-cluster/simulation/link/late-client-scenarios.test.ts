@@ -1,7 +1,13 @@
 /** Clients that a failover, reversal or rewind cannot find by their committed offsets before it starts. */
-import { alterShareGroupOffsets, BrokerConnection, commitOffsets, describeShareGroupOffsets } from '@kavka/client'
+import {
+  alterLink,
+  alterShareGroupOffsets,
+  BrokerConnection,
+  commitOffsets,
+  describeShareGroupOffsets,
+} from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import { LINK_NAME, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
 afterEach(() => jest.restoreAllMocks())
@@ -96,6 +102,24 @@ test('a failover keeps a seek that is made after it has read the offsets', () =>
     await target.link('failover')
     expect(await target.committed('ahead', 'orders')).toBe(1)
     expect(await describeShareGroupOffsets(target.kafka, 'workers')).toMatchObject([{ startOffset: 1 }])
+  }))
+
+test('a failover names the groups that an abandoned one has moved before its release', () =>
+  withLinkedOrders(2, async (_, target) => {
+    await target.commit('ahead', 'orders', 4)
+    const client = target.commands.connect()
+    afterResponse(
+      (api) => api === 'CopyOffsets',
+      async () => {
+        await target.hosts.stop(nodeId(1), 'kill')
+        client.close()
+      },
+    )
+    await expect(alterLink(client, 'failover', { name: LINK_NAME })).rejects.toThrow(/closed/)
+    await target.heal()
+    expect((await target.linkStatus()).state).toBe('active')
+    const { warnings } = await target.link('failover')
+    expect(warnings.join('\n')).toMatch(/earlier attempt: .* moves them back .*: ahead$/m)
   }))
 
 test('a rewind names a group that commits after its last check', () =>

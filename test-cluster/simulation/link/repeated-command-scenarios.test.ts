@@ -93,3 +93,23 @@ test('a failover names the groups that it cannot check in an offline partition',
     const { warnings } = await target.link('failover', { timeoutMs: 1_000 })
     expect(warnings.join('\n')).toMatch(/leader did not respond.*: ahead$/m)
   }))
+
+test('a failover under min ISR moves groups to an offset that a clean election keeps', () =>
+  withTwoClusters({ target: { ...THREE, nodeCount: 5, voterCount: 5 } }, async (source, target) => {
+    await source.fill('orders', 2)
+    await target.follow(source, 'orders', { replicationFactor: 2 })
+    await target.configure('orders', { 'min.insync.replicas': '2' })
+    await target.commit('ahead', 'orders', 4)
+    const { leader, replicas } = target.hosts.image.topics.byName.get('orders')!.partitions[0]!
+    await target.hosts.stop(
+      replicas.find((id) => id !== leader)!,
+      'clean',
+    )
+    await source.produce('orders', 3)
+    await target.sleep(2_000)
+    const { warnings, partitions } = await target.link('failover', { timeoutMs: 1_000 })
+    expect(partitions).toMatchObject([{ isWritable: false }])
+    expect(warnings.join('\n')).toMatch(/moves them back .*: ahead$/m)
+    await target.heal()
+    expect(await target.committed('ahead', 'orders')).toBe(2)
+  }))

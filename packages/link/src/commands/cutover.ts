@@ -94,12 +94,10 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     ...pendingRepairs(before, topics.flatMap(partitionsOf)),
     ...copyWarnings(before, currentPartitions(command, topics)),
   )
-  // The cut is at the log end offset, unless the copy advances or an unclean election comes first.
+  // Until the cut is stored, even a clean election keeps only the records below the high watermark.
   const endOf: EndOf = (partition) => {
     const record = ports.image().links.topics.get(partition.topicId)?.partitions.get(partition.partition)
-    return record !== undefined && record.cutOffset >= 0
-      ? record.cutOffset
-      : (before.of(partition)?.logEndOffset ?? null)
+    return record !== undefined && record.cutOffset >= 0 ? record.cutOffset : (before.of(partition)?.endOffset ?? null)
   }
   const stored = new StoredWarnings(command, link)
   const transient = (): string[] => (isRepeat ? [] : [...groups.warnings(endOf), ...found])
@@ -119,7 +117,11 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     ...stopsOf(command, topics),
     ...(await schemaWarnings(ports, topics)),
   ]
-  return { obstacles: [], warnings: stored.withEarlier(warnings, isCutoverOf(topics)), partitions }
+  const [isOwnCutover, isAnyCutover] = [isCutoverOf(topics), isCutoverOf([...ports.image().links.topics.values()])]
+  // A failover that was interrupted before its release can have moved groups too.
+  const isRepeated = (origin: Origin): boolean =>
+    isOwnCutover(origin) || (origin.action === 'failover' && !isAnyCutover(origin))
+  return { obstacles: [], warnings: stored.withEarlier(warnings, isRepeated), partitions }
 }
 
 /** For a failover: the differences that the runner's last rounds have left. */

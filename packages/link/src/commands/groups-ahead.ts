@@ -5,7 +5,6 @@
  */
 import { ClientError } from '@kavka/client'
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
-import { copyEpochOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { failure } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
@@ -22,7 +21,7 @@ import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
 
 type LocalGroup = Awaited<ReturnType<typeof localGroups<NamedPartition>>>[number]
-/** The log end offset, or null if the partition has no leader that responds. */
+/** The end of the records that the failover keeps, or null if the partition has no leader that responds. */
 export type EndOf = (partition: NamedPartition) => number | null
 
 /** A failover must work without the group coordinators. */
@@ -91,15 +90,13 @@ export class GroupsAhead {
       const places = local.offsets.map(({ committed, partition }) => {
         const name = topicPartitionName(partition)
         const { offset } = writes?.get(name) ?? committed
-        // OffsetFetch limits a copied offset to the cut.
-        const isCopy = committed.leaderEpoch === copyEpochOf(partition)
-        return { name, offset, isCopy, isMoved: offset < committed.offset, limit: limitOf(partition, endOf) }
+        return { name, offset, isMoved: offset < committed.offset, limit: limitOf(partition, endOf) }
       })
       const ahead = places.filter(({ offset, limit }) => offset > (limit ?? Infinity))
       if (ahead.length > 0)
         stuck.push(`${groupId} to ${ahead.map(({ name, limit }) => `offset ${limit} of ${name}`).join(', ')}`)
       if (places.some(({ isMoved }) => isMoved)) moved.push(groupId)
-      if (places.some(({ limit, isCopy }) => limit === null && !isCopy)) unchecked.push(groupId)
+      if (places.some(({ limit }) => limit === null)) unchecked.push(groupId)
       if (isShareGroup(local.group) && !local.isActive && places.length > 0 && writes === undefined)
         unreset.push(groupId)
     }
@@ -111,7 +108,7 @@ export class GroupsAhead {
         moved.join(', '),
       ],
       [
-        'These groups have offsets in a partition whose leader did not respond. Reset those that are beyond the end of its copy, or they skip new records',
+        'These groups have offsets in a partition whose leader did not respond. Start them only when it is writable. First reset those that are beyond the end of its copy, or they skip new records',
         unchecked.join(', '),
       ],
       [

@@ -248,7 +248,6 @@ export class LedPartition {
       topicId: view.topicId,
       leaderEpoch: this.leaderEpoch,
       endOffset,
-      logEndOffset: this.position,
       sourceEndOffset,
       lagRecords,
       lagMs: isCurrent ? 0 : completeMs < 0 ? null : lagMs,

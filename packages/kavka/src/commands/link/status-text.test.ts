@@ -13,7 +13,6 @@ const PROGRESS: LinkPartitionProgress = {
   lagMs: 100,
   lastFetchAgeMs: 100,
   catchUpPerSecond: 0,
-  logEndOffset: 0,
   openTransactions: 0,
   problem: null,
 }
