@@ -46,7 +46,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link is reversed without its committed offsets',
-    seed: 10_000_000_136,
+    seed: 10_000_000_139,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
@@ -85,7 +85,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link leaves a share group beyond the rewound records',
-    seed: 10_000_000_501,
+    seed: 10_000_000_551,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
