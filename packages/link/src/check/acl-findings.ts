@@ -7,8 +7,27 @@ import type { LinkFinding } from '@kavka/protocol'
 /** Eight groups in lower case, without leading zeros. */
 const JAVA_IPV6 = /^(?:(?:0|[1-9a-f][\da-f]{0,3}):){7}(?:0|[1-9a-f][\da-f]{0,3})(?:%.+)?$/
 
-export function aclFindings(acls: readonly Acl[] | null): LinkFinding[] {
-  const ignored = (acls ?? [])
+const SUBJECT = /^User:[\w.]+=/
+/** One attribute of a subject as Java writes it, without its escaped characters. */
+const JAVA_ATTRIBUTE = /^(?:(?:CN|L|ST|O|OU|C|STREET|DC|UID)=[^=#]*|[\w.]+=#[\da-f]+)$/
+
+export function aclFindings(acls: readonly Acl[], hasLegacyNames: boolean): LinkFinding[] {
+  return [...hostFindings(acls), ...(hasLegacyNames ? principalFindings(acls) : [])]
+}
+
+function principalFindings(acls: readonly Acl[]): LinkFinding[] {
+  const others = [...new Set(acls.map(({ principal }) => principal))].filter(isSubjectInOtherSpelling)
+  const message = `These principals of ACLs are certificate subjects in another spelling than Java's, which Kafka does not match: ${listed(others)}. Kavka also matches OpenSSL's spelling. For the same access as in Kafka, set kavka.ssl.legacy.principal.names=false`
+  return others.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
+}
+
+function isSubjectInOtherSpelling(principal: string): boolean {
+  const attributes = principal.slice('User:'.length).replaceAll(/\\./g, '').split(/[,+]/)
+  return SUBJECT.test(principal) && !attributes.every((one) => JAVA_ATTRIBUTE.test(one))
+}
+
+function hostFindings(acls: readonly Acl[]): LinkFinding[] {
+  const ignored = acls
     .filter(({ host }) => isIgnoredByKafka(host))
     .map(
       ({ permission, principal, host, resourceName }) => `${permission} ${principal} from ${host} on ${resourceName}`,

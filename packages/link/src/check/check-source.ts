@@ -163,7 +163,7 @@ async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkR
   }
   const findings = [
     ...(copiesAcls ? errorOf('acls', 'the ACLs', acls) : []),
-    ...(copiesAcls && acls.ok ? aclFindings(acls.value) : []),
+    ...(copiesAcls && acls.ok ? aclFindings(acls.value ?? [], ports.config().kavkaSslLegacyPrincipalNames) : []),
     ...(copiesQuotas ? errorOf('quotas', 'the quotas', quotas) : []),
     ...(quotas.ok ? quotaFindings(quotas.value ?? [], client) : []),
   ]
