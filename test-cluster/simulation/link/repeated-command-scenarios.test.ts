@@ -113,3 +113,16 @@ test('a failover under min ISR moves groups to an offset that a clean election k
     await target.heal()
     expect(await target.committed('ahead', 'orders')).toBe(2)
   }))
+
+test('a failover omits the warnings of a drill with another topic', () =>
+  withLinkedOrders(1, async (source, target) => {
+    await source.fill('jobs', 1)
+    await target.untilCopied(source, 'jobs')
+    await target.commit('ahead', 'orders', 3)
+    await target.link('failover', { topics: ['orders'] })
+    const drill = { name: 'drill', topicPattern: 'orders', copiesAcls: 0, copiesQuotas: 0 }
+    await source.link('reverse', { ...drill, from: target })
+    await source.link('failover', { name: 'drill' })
+    await target.link('reverse', { ...drill, from: source })
+    expect((await target.link('failover', { topics: ['jobs'] })).warnings.join()).not.toContain('earlier attempt')
+  }))

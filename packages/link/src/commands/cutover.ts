@@ -4,7 +4,7 @@ import { isReadOnlyCopy } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
-import { changeLink, partitionsOf } from '../link-metadata.ts'
+import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
@@ -99,7 +99,8 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     const record = ports.image().links.topics.get(partition.topicId)?.partitions.get(partition.partition)
     return record !== undefined && record.cutOffset >= 0 ? record.cutOffset : (before.of(partition)?.endOffset ?? null)
   }
-  const stored = new StoredWarnings(command, link)
+  const stored = new StoredWarnings(command, link, linked[0]?.topicId)
+  const isRepeated = isFailoverOf(topics, topicsOf(ports.image(), link))
   const transient = (): string[] => (isRepeat ? [] : [...groups.warnings(endOf), ...found])
   groups.plan(endOf)
   await stored.store(transient())
@@ -117,10 +118,6 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     ...stopsOf(command, topics),
     ...(await schemaWarnings(ports, topics)),
   ]
-  const [isOwnCutover, isAnyCutover] = [isCutoverOf(topics), isCutoverOf([...ports.image().links.topics.values()])]
-  // A failover that was interrupted before its release can have moved groups too.
-  const isRepeated = (origin: Origin): boolean =>
-    isOwnCutover(origin) || (origin.action === 'failover' && !isAnyCutover(origin))
   return { obstacles: [], warnings: stored.withEarlier(warnings, isRepeated), partitions }
 }
 
@@ -150,6 +147,13 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
 function isCutoverOf(topics: readonly LinkedTopic[]): (origin: Origin) => boolean {
   const times = new Set(topics.map(({ cutoverMs }) => cutoverMs))
   return ({ timeMs }) => times.has(timeMs)
+}
+
+/** A failover whose topic is still linked was interrupted before its release, but can have moved groups. */
+function isFailoverOf(selected: readonly LinkedTopic[], all: readonly LinkedTopic[]): (origin: Origin) => boolean {
+  const isCutover = isCutoverOf(selected)
+  const ids = new Set([...selected, ...all.filter(({ state }) => state === 'linked')].map(({ topicId }) => topicId))
+  return (origin) => isCutover(origin) || (origin.topicId !== undefined && ids.has(origin.topicId))
 }
 
 /** Omits the topics of completed cutovers, unless there are no others. */

@@ -12,6 +12,8 @@ export interface Origin {
   readonly commandId: Uuid
   readonly action: string
   readonly timeMs: number
+  /** One of the topics of a failover. */
+  readonly topicId?: Uuid | undefined
 }
 
 /** A warning can name more groups than one metadata record holds. */
@@ -33,8 +35,8 @@ export class StoredWarnings {
   #stored = new Map<string, Part[]>()
   #count = 0
 
-  constructor({ ports, request: { commandId, action, validateOnly } }: Command, link: LinkRecord) {
-    this.origin = { commandId, action, timeMs: Math.floor(ports.calendar.wallMs()) }
+  constructor({ ports, request: { commandId, action, validateOnly } }: Command, link: LinkRecord, topicId?: Uuid) {
+    this.origin = { commandId, action, timeMs: Math.floor(ports.calendar.wallMs()), topicId }
     this.#ledger = new Ledger(ports, link, 'warning')
     this.#isDryRun = validateOnly
     this.#earlier = this.#ledger.entries
