@@ -13,7 +13,7 @@ export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' |
 /**
  * - `rewind` sets aside the records that the source no longer has, and continues.
  * - `skip` continues without the records or tombstones that the source has removed.
- * - `recopy` deletes the whole topic, which moves it to the trash, and copies it again.
+ * - `recopy` deletes the whole topic, and copies it again.
  * - `retry` checks the source again.
  */
 export const LINK_CHOICES = ['rewind', 'skip', 'recopy', 'retry'] as const

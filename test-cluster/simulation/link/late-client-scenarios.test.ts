@@ -56,6 +56,17 @@ test('a reversal refuses while a group reads a diverged topic without having com
     expect((await original.link('reverse', { from: standby })).skippedTopics).toEqual([])
   }))
 
+test('a reversal refuses while a Kafka Streams application has a diverged changelog', () =>
+  withTwoClusters({}, async (original, standby) => {
+    await original.fill('app-counts-changelog', 1)
+    await standby.follow(original, 'app-counts-changelog')
+    await standby.link('failover')
+    await original.produce('app-counts-changelog', 1)
+    await original.succeed('FindCoordinator', 3, { key: 'app', keyType: 0 })
+    await original.heartbeat('app', 0)
+    await expect(original.link('reverse', { from: standby })).rejects.toThrow(/will be replaced: app\b/)
+  }))
+
 test('a reversal ignores idle groups and the readers of other topics', () =>
   withDivergence(async (original, standby) => {
     await runShareGroup(original)
@@ -134,4 +145,5 @@ test('a rewind names a group that commits after its last check', () =>
     afterLastCheck(() => commitOffsets(target.kafka, 'late', at(2)))
     const { warnings } = await target.link('resolve', { choice: 'rewind' })
     expect(warnings).toEqual([expect.stringContaining('can skip records: late.')])
+    await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow(warnings[0])
   }))

@@ -388,3 +388,19 @@ test('truncated: a rewind that keeps a transaction without a marker stops again'
     const message = expect.stringContaining('lacks the transaction that starts at offset 1') as unknown
     expect(await target.untilStopped('orders')).toMatchObject({ message, choices: ['recopy', 'retry'] })
   }))
+
+test.each([
+  ['0', [expect.stringContaining('erases the present copy permanently')]],
+  ['60000', []],
+])('the preview of recopy says whether a trash retention of %s ms erases the copy', (retentionMs, warnings) =>
+  withTwoClusters(
+    { target: { properties: { 'kavka.topic.trash.retention.ms': retentionMs } } },
+    async (source, target) => {
+      await source.fill('orders', 1)
+      await target.follow(source, 'orders')
+      await deleteTopics(source.kafka, ['orders'])
+      await target.untilStopped('orders')
+      expect(await target.link('resolve', { choice: 'recopy', validateOnly: true })).toMatchObject({ warnings })
+    },
+  ),
+)

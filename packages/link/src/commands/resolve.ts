@@ -1,5 +1,5 @@
 /** Applies the operator's choice to the stopped partitions that offer it. */
-import { groupBy } from '@kavka/client'
+import { groupBy, listTrash, trashDisabledReason } from '@kavka/client'
 import { rewindFloorOf } from '@kavka/controller'
 import { LINK_CHOICES, topicPartitionName } from '@kavka/protocol'
 import type { LinkResults } from '@kavka/protocol'
@@ -14,6 +14,9 @@ import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
+
+/** A link can be resolved many times, and the advice of an old command no longer applies. */
+const REPEATED_WITHIN_MS = 15 * 60_000
 
 export async function resolveStops(command: Command): Promise<LinkResults['resolve']> {
   const { ports, request } = command
@@ -30,7 +33,8 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const stored = new StoredWarnings(command, link)
   if (stopped.length === 0) {
     const text = `No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``
-    throw invalid(stored.withEarlier([text]).join('. '))
+    const sinceMs = stored.origin.timeMs - REPEATED_WITHIN_MS
+    throw invalid(stored.withEarlier([text], (one) => one.action === 'resolve' && one.timeMs > sinceMs).join('. '))
   }
   if (choice === 'retry' && link.state === 'paused')
     throw invalid(`Link ${link.name} is paused, so it cannot check the source. Run \`kavka link resume ${link.name}\``)
@@ -54,6 +58,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
   if (choice === 'recopy') await refuseReaders(command, recopied)
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
+  const erasure = choice === 'recopy' ? await erasureWarnings(command) : []
   await stored.store(uncheckedReaders(replaced))
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
     const partitions = records.map(({ partition, version }) => ({ partition, version }))
@@ -72,8 +77,15 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   await stored.update(warnings)
   return {
     partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
-    warnings: stored.withEarlier(warnings),
+    warnings: stored.withEarlier([...erasure, ...warnings]),
   }
+}
+
+async function erasureWarnings({ ports }: Command): Promise<string[]> {
+  const reason = trashDisabledReason(await listTrash(ports.local))
+  return reason === null
+    ? []
+    : [`The command erases the present copy permanently, including any records that the source has lost. ${reason}`]
 }
 
 async function refuseUploaded({ ports }: Command, source: Source, stopped: readonly NamedPartition[]): Promise<void> {

@@ -40,7 +40,7 @@ export async function laterStarts(
   return later.length === 0
     ? []
     : [
-        `This cluster has deleted old records of ${listed(later.map(topicPartitionName))} that the source still has. They are copied back only if you delete the topic here before the reversal`,
+        `This cluster has deleted old records of ${listed(later.map(topicPartitionName))} that the source still has. They are copied back only if you delete the topic here before the reversal, which also deletes its diverged records`,
       ]
 }
 

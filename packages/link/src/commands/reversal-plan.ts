@@ -17,7 +17,9 @@ export interface Plan extends ReversedTopic {
   readonly partitions: readonly (ReversedTopic['partitions'][number] & Rewind)[]
 }
 
-const COPY_AGAIN = 'Delete the topic in this cluster, which moves it to the trash, and the link copies it completely'
+/** The trash can be disabled, or be erased for space, so the advice does not rely on it. */
+const COPY_AGAIN =
+  'Save any records that only this cluster has, because they are neither counted nor set aside. Then delete the topic here, and the link copies it completely'
 
 export async function planOf(
   ports: LinkPorts,

@@ -56,6 +56,9 @@ export async function activeReaders(
   const active = groups.filter(({ isActive }) => isActive && replaced.size > 0)
   const results = await attemptEach(active, async ({ group, offsets }) => {
     if (offsets.some(({ partition }) => partition.records > 0)) return true
+    // Kafka Streams restores its state without subscribing.
+    if ([...replaced].some((topic) => topic.startsWith(`${group.groupId}-`) && topic.endsWith('-changelog')))
+      return true
     return (await memberTopics(local, group))?.some((topic) => replaced.has(topic)) ?? true
   })
   return results.flatMap(([{ group }, reads]) => (reads.ok && !reads.value ? [] : group.groupId))

@@ -12,7 +12,7 @@ export async function memberTopics(client: KafkaClient, group: ListedGroup): Pro
     const { topology } = await describeStreamsGroup(client, groupId)
     return (topology?.subtopologies ?? []).flatMap((one) => [
       ...one.sourceTopics,
-      ...[...one.repartitionSourceTopics, ...one.stateChangelogTopics].map(({ name }) => name),
+      ...one.repartitionSourceTopics.map(({ name }) => name),
     ])
   }
   if (protocolType !== 'consumer') return []

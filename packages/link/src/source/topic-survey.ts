@@ -76,7 +76,7 @@ function nameConflictOf({ links, topics }: MetadataImage, { linkId, isReversed }
     return 'The source has recreated this topic, and this cluster has the former one, so the new records are not copied. Stop their producer and use --exclude-topics, or delete the local topic if you no longer need it'
   return isReversed
     ? 'This cluster has a topic with this name that is not reversed. Repeat `kavka link reverse`, which names the cause'
-    : 'This cluster has another topic with this name. Delete that topic, or use --exclude-topics'
+    : 'This cluster has another topic with this name. Use --exclude-topics, or delete that topic if you no longer need its records'
 }
 
 function obstacleOf({ partitions }: SourceTopic, errorCode: number): string | null {

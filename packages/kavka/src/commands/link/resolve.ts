@@ -20,7 +20,7 @@ export function addResolveCommand(link: Command): void {
           choice === 'retry' ? { ...options, yes: true } : options,
           (validateOnly) =>
             alterLink(client, 'resolve', { name, choice, topics: selectedTopics(options), validateOnly }),
-          (preview) => paragraphs(details(preview), `${LINK_CHOICE_EFFECTS[choice]}?`),
+          (preview) => paragraphs(details(preview), warningList(preview.warnings), `${LINK_CHOICE_EFFECTS[choice]}?`),
         )
         const effect = `${choice} to ${counted(resolved.partitions.length, 'stopped partition')}`
         const outcome =
