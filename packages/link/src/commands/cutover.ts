@@ -67,15 +67,21 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     ...groupDifferences(runner.report, linked),
     ...deletionWarnings(new DeletionHistory(command.ports, link), linked),
   ]
-  const [before, ...leftovers] = await Promise.all([
+  const [before, leftovers, ...others] = await Promise.all([
     clusterProgress(command.ports, link.linkId),
     leftoverOffsets(command, link, source.client, linked),
     accessWarnings(command.ports, link, linked),
     schemaWarnings(command.ports, linked),
   ])
-  const late = [...stopsOf(command, linked), ...pendingRepairs(before, linked.flatMap(partitionsOf))]
+  const late = [
+    ...stopsOf(command, linked),
+    ...pendingRepairs(before, linked.flatMap(partitionsOf)),
+    ...leftovers.failures.map(
+      (text) => `${text}. Repeat the command, or exclude the group with \`kavka link set ${link.name} --groups\``,
+    ),
+  ]
   if (late.length > 0) return refused(late)
-  warnings.push(...copyWarnings(before, currentPartitions(command, linked)), ...leftovers.flat())
+  warnings.push(...copyWarnings(before, currentPartitions(command, linked)), ...leftovers.warnings, ...others.flat())
   if (linked.length > 0) await stored.store(warnings)
   const partitions = await release(command, link, topics, { state: 'promoted', before, timeMs: stored.origin.timeMs })
   return { obstacles, warnings: stored.withEarlier(warnings, isCutoverOf(topics)), partitions }

@@ -12,16 +12,26 @@ import { scopeOf } from '../source/link-scope.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
 
+interface Leftovers {
+  readonly warnings: readonly string[]
+  /** One for each group that the source did not return. Its local offsets can be outdated. */
+  readonly failures: readonly string[]
+}
+
 /** For a promotion: the copied offsets, and those from before a reversal, that the link could not safely delete. */
 export async function leftoverOffsets(
   command: Command,
   link: LinkRecord,
   source: KafkaClient,
   topics: readonly LinkedTopic[],
-): Promise<string[]> {
-  if (topics.length === 0 || link.groupPattern === '') return []
+): Promise<Leftovers> {
+  if (topics.length === 0 || link.groupPattern === '') return { warnings: [], failures: [] }
   const groups = await attempt(() => localGroups(command, topics.flatMap(partitionsOf), false))
-  if (!groups.ok) return [`The committed offsets were not compared with the source. ${groups.error.message}`]
+  if (!groups.ok)
+    return {
+      warnings: [`The committed offsets were not compared with the source. ${groups.error.message}`],
+      failures: [],
+    }
   const inherited = groups.value.map(({ group, isActive, offsets }) => ({
     group,
     offsets: offsets.filter(({ committed: { leaderEpoch }, partition }) =>
@@ -39,13 +49,13 @@ export async function offsetsOnlyHere(
     readonly group: ListedGroup
     readonly offsets: readonly { readonly committed: TopicPartition }[]
   }[],
-): Promise<string[]> {
+): Promise<Leftovers> {
   const scope = scopeOf(link)
   const selected = groups.filter(({ group, offsets }) => offsets.length > 0 && scope.group(group.groupId))
   const results = await attemptEach(selected, ({ group }) => offsetsOf(source, group, false))
   const absent = results.flatMap(([{ group }, theirs]) => (theirs.ok && theirs.value.length === 0 ? group.groupId : []))
   const warnings = results.flatMap(([{ group, offsets }, theirs]) => {
-    if (!theirs.ok) return `Failed to read the offsets of group ${group.groupId} in the source: ${theirs.error.message}`
+    if (!theirs.ok) return []
     const known = new Set(theirs.value.map(topicPartitionName))
     const own = offsets.map(({ committed }) => topicPartitionName(committed)).filter((name) => !known.has(name))
     return own.length === 0 || known.size === 0
@@ -56,5 +66,8 @@ export async function offsetsOnlyHere(
     warnings.push(
       `The source has no offsets for these groups, so they keep their offsets: ${listed(absent)}. If they were deleted there, delete them here too`,
     )
-  return warnings
+  const failures = results.flatMap(([{ group }, theirs]) =>
+    theirs.ok ? [] : `Failed to read the offsets of group ${group.groupId} in the source: ${theirs.error.message}`,
+  )
+  return { warnings, failures }
 }

@@ -49,7 +49,8 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   await refuseWriters(command, rewinds)
   // A refusal must come before the first change.
   const local = await refuseReaders(command, rewinds, false)
-  warnings.push(...(await offsetsOnlyHere(link, source.client, local)))
+  const leftovers = await offsetsOnlyHere(link, source.client, local)
+  warnings.push(...leftovers.failures, ...leftovers.warnings)
   const settings =
     link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
   if (settings !== null && settings.replaced.length > 0)
