@@ -65,9 +65,9 @@ test('a rewind reports its missing check of the groups if the runner crashes', (
     await source.electUnclean('orders', 3)
     await target.untilStopped('orders')
     const isResolved = (): boolean => copyOf(target)!.partitions.get(0)!.stopReason === ''
-    await expect(withCrash(target, target.link('resolve', { choice: 'rewind' }), isResolved)).rejects.toThrow(
-      /was interrupted .* offset 1 of orders-0/,
-    )
+    const { warnings } = await withCrash(target, target.link('resolve', { choice: 'rewind' }), isResolved)
+    expect(warnings).toEqual([expect.stringMatching(/was interrupted .* offset 1 of orders-0/)])
+    await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow(warnings[0])
   }))
 
 test('a repeated failover reports a long warning completely, and only for its topics', () =>

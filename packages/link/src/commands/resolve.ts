@@ -2,7 +2,7 @@
 import { groupBy, listTrash, trashDisabledReason } from '@kavka/client'
 import { rewindFloorOf } from '@kavka/controller'
 import { LINK_CHOICES, topicPartitionName } from '@kavka/protocol'
-import type { LinkResults } from '@kavka/protocol'
+import type { LinkChoice, LinkRecord, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
@@ -23,18 +23,15 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const link = linkOf(command)
   const choice = LINK_CHOICES.find((one) => one === request.choice)
   if (choice === undefined) throw invalid(`The choice must be one of ${LINK_CHOICES.join(', ')}`)
-  const stopped = selectedTopics(command, link)
-    .filter(({ state }) => state === 'linked')
-    .flatMap(partitionsOf)
-    .flatMap((record) => {
-      const stop = stopOf(ports.image(), record)
-      return stop?.choices.includes(choice) === true ? [{ ...record, stop }] : []
-    })
+  const stopped = stopsWith(command, link, choice)
   const stored = new StoredWarnings(command, link)
+  const sinceMs = stored.origin.timeMs - REPEATED_WITHIN_MS
+  const withEarlier = (warnings: readonly string[]): string[] =>
+    stored.withEarlier(warnings, ({ action, timeMs }) => action === 'resolve' && timeMs > sinceMs)
   if (stopped.length === 0) {
+    if (stored.hasEarlierAttempt) return { partitions: [], warnings: withEarlier([]) }
     const text = `No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``
-    const sinceMs = stored.origin.timeMs - REPEATED_WITHIN_MS
-    throw invalid(stored.withEarlier([text], (one) => one.action === 'resolve' && one.timeMs > sinceMs).join('. '))
+    throw invalid(withEarlier([text]).join('. '))
   }
   if (choice === 'retry' && link.state === 'paused')
     throw invalid(`Link ${link.name} is paused, so it cannot check the source. Run \`kavka link resume ${link.name}\``)
@@ -59,7 +56,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'recopy') await refuseReaders(command, recopied)
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
   const erasure = choice === 'recopy' ? await erasureWarnings(command) : []
-  await stored.store(uncheckedReaders(replaced))
+  await stored.store([...erasure, ...uncheckedReaders(replaced)])
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
     const partitions = records.map(({ partition, version }) => ({ partition, version }))
     await changeLink(ports, link.linkId, {
@@ -77,8 +74,18 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   await stored.update(warnings)
   return {
     partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
-    warnings: stored.withEarlier([...erasure, ...warnings]),
+    warnings: withEarlier([...erasure, ...warnings]),
   }
+}
+
+function stopsWith(command: Command, link: LinkRecord, choice: LinkChoice) {
+  return selectedTopics(command, link)
+    .filter(({ state }) => state === 'linked')
+    .flatMap(partitionsOf)
+    .flatMap((record) => {
+      const stop = stopOf(command.ports.image(), record)
+      return stop?.choices.includes(choice) === true ? [{ ...record, stop }] : []
+    })
 }
 
 async function erasureWarnings({ ports }: Command): Promise<string[]> {

@@ -42,6 +42,11 @@ export class StoredWarnings {
     this.#earlier = this.#ledger.entries
   }
 
+  /** Whether an earlier attempt of this command has passed its checks, and left a warning. */
+  get hasEarlierAttempt(): boolean {
+    return this.#earlier.some(({ commandId }) => commandId === this.origin.commandId)
+  }
+
   /** Replaces what this attempt has stored. */
   async store(warnings: readonly string[]): Promise<void> {
     if (this.#isDryRun) return
