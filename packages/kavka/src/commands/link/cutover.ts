@@ -51,15 +51,14 @@ export function addFailoverCommand(link: Command): void {
     .action((name: string, options: CutoverOptions) =>
       runAndPrint(options, async (client) => {
         const fields = { name, topics: selectedTopics(options), timeoutMs: durationOf(options.wait, '--wait') }
-        const cutover = await runPreviewed(
-          options,
-          (validateOnly) => alterLink(client, 'failover', { ...fields, validateOnly }),
-          (preview) =>
+        const cutover = await runPreviewed(options, {
+          run: (validateOnly) => alterLink(client, 'failover', { ...fields, validateOnly }),
+          questionOf: (preview) =>
             paragraphs(
               details('failover', preview),
               `Fail over ${scopeText(preview)}? Copying ends, and open transactions are aborted.`,
             ),
-        )
+        })
         if (isIncomplete(cutover, options)) process.exitCode = 1
         return { json: cutover, text: cutoverText('failover', name, cutover, options) }
       }),

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { alterLink, counted, LINK_CHOICE_EFFECTS } from '@kavka/client'
-import { LINK_CHOICES } from '@kavka/protocol'
+import { LINK_CHOICES, topicPartitionName } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
@@ -16,17 +16,27 @@ export function addResolveCommand(link: Command): void {
   withPreviewOptions(withTopicOption(command)).action(
     (name: string, choice: LinkChoice, options: SelectionOptions & PreviewOptions) =>
       runAndPrint(options, async (client) => {
-        const resolved = await runPreviewed(
+        const resolved = await runPreviewed<LinkResults['resolve']>(
           choice === 'retry' ? { ...options, yes: true } : options,
-          (validateOnly) =>
-            alterLink(client, 'resolve', { name, choice, topics: selectedTopics(options), validateOnly }),
-          (preview) => paragraphs(details(preview), warningList(preview.warnings), `${LINK_CHOICE_EFFECTS[choice]}?`),
+          {
+            run: (validateOnly, confirmed) => {
+              const topics = confirmed?.partitions.map(({ topic }) => topic) ?? selectedTopics(options)
+              return alterLink(client, 'resolve', { name, choice, topics: [...new Set(topics)], validateOnly })
+            },
+            questionOf: (preview) =>
+              paragraphs(details(preview), warningList(preview.warnings), `${LINK_CHOICE_EFFECTS[choice]}?`),
+            targetsOf: ({ partitions }) => partitions.map((one) => `${topicPartitionName(one)} ${one.reason}`),
+          },
         )
         const effect = `${choice} to ${counted(resolved.partitions.length, 'stopped partition')}`
+        const applied =
+          resolved.partitions.length > 0
+            ? `Applied ${effect}`
+            : `The command was repeated after a broker failure, and no selected partition still needs ${choice}`
         const outcome =
           options.dryRun === true
             ? `The command would apply ${effect}. ${DRY_RUN}`
-            : `Applied ${effect}.\n${statusHint(name, options)}`
+            : `${applied}.\n${statusHint(name, options)}`
         return { json: resolved, text: paragraphs(details(resolved), warningList(resolved.warnings), outcome) }
       }),
   )

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { alterLink, counted } from '@kavka/client'
+import { topicPartitionName } from '@kavka/protocol'
 import type { LinkRewinds } from '@kavka/protocol'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
@@ -19,11 +20,11 @@ export function addReverseCommand(link: Command): void {
       runAndPrint(options, async (client) => {
         const quietMs = durationOf(options.quietPeriod, '--quiet-period')
         const fields = { name, quietMs, ...(await definitionFields(options)) }
-        const rewinds = await runPreviewed(
-          options,
-          (validateOnly) => alterLink(client, 'reverse', { ...fields, validateOnly }),
-          (preview) => paragraphs(details(preview), `Make ${effect(preview)}?`),
-        )
+        const rewinds = await runPreviewed(options, {
+          run: (validateOnly) => alterLink(client, 'reverse', { ...fields, validateOnly }),
+          questionOf: (preview) => paragraphs(details(preview), `Make ${effect(preview)}?`),
+          targetsOf: ({ partitions }) => partitions.map((one) => `${topicPartitionName(one)} ${one.records > 0}`),
+        })
         if (rewinds.skippedTopics.length > 0) process.exitCode = 1
         const outcome =
           options.dryRun === true
