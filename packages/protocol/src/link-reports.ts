@@ -110,7 +110,7 @@ export interface LinkSync {
   readonly groups: readonly LinkGroupStatus[]
   /** The time since the offsets of `groups` were read. */
   readonly groupsAgeMs: number | null
-  /** True if the source lists only the groups that the link's principal may describe. */
+  /** True if the link's principal lacks a permission that a complete list of the source's groups needs. */
   readonly mayHideGroups: boolean
   /** The settings of share groups that have another value in the source. Such a group need not be in `groups`. */
   readonly differentSettings: readonly { readonly groupId: string; readonly names: readonly string[] }[]

@@ -10,13 +10,8 @@ import {
 } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { AUTHORIZER } from './link-load.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import { SYNC_MS, UNPRIVILEGED, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
-
-const UNPRIVILEGED = {
-  properties: { ...AUTHORIZER, 'super.users': 'User:admin', 'allow.everyone.if.no.acl.found': 'true' },
-}
 
 function commitInFirstEpoch({ kafka }: LinkedCluster, offset: number): Promise<void> {
   return commitOffsets(kafka, 'shop', [{ topic: 'orders', partition: 0, offset, leaderEpoch: 0 }])
@@ -59,7 +54,7 @@ test('a link without permissions on the source cluster can be promoted, with a w
       },
     ])
     const fields = { from: source, copiesAcls: 0, copiesQuotas: 0 }
-    const hidden = 'lists only the groups that it may describe'
+    const hidden = 'The link can miss groups'
     expect(JSON.stringify(await target.link('check', fields))).toContain(hidden)
     await target.link('create', fields)
     expect((await target.linkStatus()).sync?.mayHideGroups).toBe(true)

@@ -25,6 +25,10 @@ export const SYNC_MS = 11_000
 /** Users pass the properties of an application. Its client ID must not hide the link from the source. */
 const CLIENT_ID = { name: 'client.id', value: Buffer.from('application') }
 export const SECURED = { properties: AUTHORIZER }
+/** ACLs apply to the link and to the scenario's client. */
+export const UNPRIVILEGED = {
+  properties: { ...AUTHORIZER, 'super.users': 'User:admin', 'allow.everyone.if.no.acl.found': 'true' },
+}
 
 /** Starts both clusters, without a link. */
 export function withTwoClusters(

@@ -2,14 +2,14 @@
 import { BrokerError, describeConfigs, listed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { Result } from '@kavka/kernel'
-import { ConfigResourceType, topicPartitionName } from '@kavka/protocol'
+import { ConfigResourceType, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { LinkCheck, LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, quotasOf, sourceUsersOf } from '../source/access-entries.ts'
-import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
+import { groupsOf, hasOfflineCoordinator, OFFLINE_COORDINATOR, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
-import { HIDDEN_GROUPS, mayHideGroups } from '../source/permissions.ts'
+import { HIDDEN_GROUPS, mayDescribeCluster, mayDescribeOffsetsTopic } from '../source/permissions.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
@@ -68,7 +68,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
           purpose: 'topic settings',
           isGranted: topics.length === 0 ? null : topics.every(({ errors }) => !errors.includes(CONFIGS_DENIED)),
         },
-        { operation: 'Describe', resource: 'groups', purpose: 'committed offsets', isGranted: groups.isGranted },
+        ...groups.permissions,
         ...access.permissions,
       ],
       findings: [
@@ -126,20 +126,39 @@ async function checkTopics(
 }
 
 async function checkGroups(link: LinkRecord, client: KafkaClient) {
+  if (link.groupPattern === '') return { count: 0, permissions: [], findings: [] }
   const scope = scopeOf(link)
-  const all = await attempt(async () => (link.groupPattern === '' ? [] : groupsOf(client)))
+  const all = await attempt(() => groupsOf(client))
   const reads = await attemptEach(all.ok ? all.value.filter(({ groupId }) => scope.group(groupId)) : [], (group) =>
     offsetsOf(client, group, false),
   )
-  const isPartial = (await mayHideGroups(link, client)) === true
+  const isPartial = (await mayDescribeCluster(client)) === false
+  const seesCoordinators = await mayDescribeOffsetsTopic(client)
+  const warnings = [
+    ...(isPartial || seesCoordinators === false ? [HIDDEN_GROUPS] : []),
+    ...((await hasOfflineCoordinator(client)) ? [OFFLINE_COORDINATOR] : []),
+  ]
   const failed = reads.filter(([, { ok }]) => !ok)
   return {
     count: all.ok
       ? reads.filter(([, read]) => read.ok && read.value.some(({ topic }) => scope.topic(topic))).length
       : null,
-    isGranted: isPartial && failed.length === 0 ? null : isGranted(reads.map(([, read]) => read)),
+    permissions: [
+      {
+        operation: 'Describe',
+        resource: 'groups',
+        purpose: 'committed offsets',
+        isGranted: isPartial && failed.length === 0 ? null : isGranted(reads.map(([, read]) => read)),
+      },
+      {
+        operation: 'Describe',
+        resource: GROUP_METADATA_TOPIC,
+        purpose: 'offline coordinators',
+        isGranted: seesCoordinators,
+      },
+    ],
     findings: [
-      ...(isPartial ? [{ level: 'warning', subject: 'groups', message: HIDDEN_GROUPS } as const] : []),
+      ...warnings.map((message): LinkFinding => ({ level: 'warning', subject: 'groups', message })),
       ...errorOf('groups', 'the list of groups', all),
       ...failed
         .slice(0, 1)

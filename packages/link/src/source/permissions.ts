@@ -1,24 +1,39 @@
 /** Detects the permissions on the source cluster that the link's principal lacks. */
 import { BrokerError } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { aclsOf } from './access-entries.ts'
 
-export const HIDDEN_GROUPS =
-  "The link's principal lacks Describe on the source cluster, so the source lists only the groups that it may describe. Other groups get no offsets, and apply auto.offset.reset. Compare the groups with your own list"
+export const HIDDEN_GROUPS = `The link can miss groups, because its principal lacks Describe on the source cluster or on topic ${GROUP_METADATA_TOPIC}. Such groups get no offsets, and apply auto.offset.reset. Grant both permissions, or compare the groups with your own list`
 
 export function isClusterDenial(error: Error): boolean {
   return error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
 }
 
 /**
- * ListGroups omits groups without an error, but DescribeAcls needs the same permission and fails. Returns null if the
- * request fails for another reason.
+ * Without an error, ListGroups omits the groups that the principal may not describe, and those of an offline or moving
+ * coordinator. Returns null if the permissions are unknown.
  */
-export async function mayHideGroups({ groupPattern }: LinkRecord, source: KafkaClient): Promise<boolean | null> {
-  if (groupPattern === '') return false
+export async function mayHideGroups(
+  link: LinkRecord,
+  source: KafkaClient,
+  hasReadAcls: boolean,
+): Promise<boolean | null> {
+  if (link.groupPattern === '') return false
+  const granted = [hasReadAcls || (await mayDescribeCluster(source)), await mayDescribeOffsetsTopic(source)]
+  return granted.includes(false) || (granted.includes(null) ? null : false)
+}
+
+/** DescribeAcls needs the same permission as a complete ListGroups, and fails without it. */
+export async function mayDescribeCluster(source: KafkaClient): Promise<boolean | null> {
   const acls = await attempt(() => aclsOf(source))
-  return acls.ok ? false : isClusterDenial(acls.error) || null
+  return acls.ok || (isClusterDenial(acls.error) ? false : null)
+}
+
+/** Only the leaders of this topic show that a coordinator is offline or has moved. */
+export async function mayDescribeOffsetsTopic(source: KafkaClient): Promise<boolean | null> {
+  const metadata = await attempt(() => source.refresh([GROUP_METADATA_TOPIC]))
+  return metadata.ok ? metadata.value.topics[0]?.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED : null
 }

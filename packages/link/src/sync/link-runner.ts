@@ -158,7 +158,7 @@ export class LinkRunner {
     this.#missingUsers = users.ok ? users.value : null
     const result = await attempt(() => syncAcls(this.#ports, link, source, [...topics]))
     const failed: Subject[] = result.ok && result.value.length === 0 ? [] : ['acls']
-    const hidesGroups = link.copiesAcls && result.ok ? false : await mayHideGroups(link, source.client)
+    const hidesGroups = await mayHideGroups(link, source.client, link.copiesAcls && result.ok)
     if (hidesGroups ?? this.#failed.has('groups')) failed.push('groups')
     if (!this.#isClosed) await this.#failed.set(failed)
     if (!result.ok) throw result.error

@@ -1,8 +1,13 @@
 /** Reads the source's groups with their offsets. */
-import { GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
-import { groupsOf, hasMembers, positionsOf } from '../source/group-offsets.ts'
+import {
+  groupsOf,
+  hasMembers,
+  hasOfflineCoordinator,
+  OFFLINE_COORDINATOR,
+  positionsOf,
+} from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { groupProblems } from './group-status.ts'
@@ -19,19 +24,12 @@ export async function readSourceGroups(
   const scope = scopeOf(link)
   const problems: LinkProblem[] = []
   if (link.groupPattern === '') return { groups: [], problems }
-  // No broker lists the groups of an offline coordinator.
-  if (
-    (await source.topics([GROUP_METADATA_TOPIC]))
-      .get(GROUP_METADATA_TOPIC)
-      ?.partitions.some(({ leaderId }) => leaderId < 0) === true
-  )
-    problems.push({
-      subject: 'groups',
-      name: null,
-      message: `The source has an offline partition of ${GROUP_METADATA_TOPIC}, so groups may be missing`,
-    })
+  const wasOffline = await hasOfflineCoordinator(client)
   const known = [...previous].filter(({ offsets, unset }) => offsets.length + unset.length > 0)
   const listed = new Map([...known, ...(await groupsOf(client))].map((one) => [one.groupId, one]))
+  // The listing waits until the source has fenced a failed broker.
+  if (wasOffline || (await hasOfflineCoordinator(client)))
+    problems.push({ subject: 'groups', name: null, message: OFFLINE_COORDINATOR })
   const results = await attemptEach(
     [...listed.keys()]
       .filter((id) => scope.group(id))

@@ -49,7 +49,7 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
   const steps: CutoverStep[] = []
   if (mayHideGroups) {
     const text =
-      'The link copies only the groups that its principal may describe in the source. Grant it Describe on the source cluster, or compare the groups with your own list. Other groups get no offsets.'
+      'The link can miss groups, which then get no offsets. Grant its principal Describe on the source cluster and on topic __consumer_offsets, or compare the groups with your own list.'
     steps.push({ id: 'hidden-groups', ...unknown(text) })
   }
   const truncated = waiting.filter(({ truncatedPartitions }) => truncatedPartitions.length > 0)

@@ -86,7 +86,7 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ['a group in both clusters', group({ state: 'moved', hasSourceMembers: true }), '[ ] Stop the consumers'],
   ['a group with other topics', group({ unlinkedTopics: ['audit'] }), 'outside the link: audit'],
   ['withheld offsets', group({ state: 'moved', withheldTopics: ['orders'] }), '[ ] The source has later offsets'],
-  ['hidden groups', sync({ groups: [], mayHideGroups: true }), '[?] The link copies only the groups that'],
+  ['hidden groups', sync({ groups: [], mayHideGroups: true }), '[?] The link can miss groups'],
   [
     'a topic that the source omits',
     group({ omittedTopics: ['orders'] }),
