@@ -67,8 +67,7 @@ export class Mover {
   async run(): Promise<void> {
     while (!this.#stopped) {
       try {
-        this.#life ??= await this.#begin()
-        await this.#round(this.#life)
+        await this.#round(this.#life ?? (await this.#begin()))
       } catch (error) {
         // After any error, restart. The brokers resolve the open transaction for the next incarnation.
         this.#deps.failed(error)
@@ -88,12 +87,6 @@ export class Mover {
       'linger.ms': 0,
       ...only(TIMES, ['transaction', 'request', 'default', 'delivery']),
     })
-    try {
-      await producer.initTransactions()
-    } catch (error) {
-      producer.abort()
-      throw error
-    }
     const consumer = new Consumer({
       ...common,
       'group.id': MOVERS_GROUP,
@@ -103,8 +96,11 @@ export class Mover {
       'max.poll.records': 20,
       ...only(TIMES, ['session', 'request', 'default']),
     })
+    // `abort` must reach the producer while it waits for its coordinator.
+    const life = (this.#life = { consumer, producer })
+    await producer.initTransactions()
     consumer.subscribe([input])
-    return { consumer, producer }
+    return life
   }
 
   async #round({ consumer, producer }: Life): Promise<void> {
