@@ -7,6 +7,7 @@ import {
   deleteRecords,
   deleteTopics,
   KafkaClient,
+  linkProblemsOf,
 } from '@kavka/client'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
@@ -247,6 +248,28 @@ describe('a source without topic IDs', () => {
       await source.sleep(SYNC_MS)
       await source.produce('orders', 1)
       await target.untilCopied(source, 'orders')
+      expect(await target.consume('orders')).toEqual([0, 1, 2])
+    }))
+
+  test('the status names a quota that rejects all fetches, until the quota is raised', () =>
+    withOldSource(async (source, target) => {
+      const problems = async () => linkProblemsOf(await target.linkStatus())
+      const { request } = BrokerConnection.prototype
+      const quota = jest.spyOn(BrokerConnection.prototype, 'request').mockImplementation(async function (
+        this: BrokerConnection,
+        ...args
+      ) {
+        const response = await request.apply(this, args)
+        return args[0] === 'Fetch' ? { ...response, throttleTimeMs: 4_000, responses: [] } : response
+      })
+      await source.produce('orders', 1)
+      await source.sleep(10_000)
+      expect(await problems()).toEqual([])
+      await source.sleep(15_000)
+      expect(await problems()).toEqual([expect.stringMatching(/throttled every fetch.*consumer_byte_rate/)])
+      quota.mockRestore()
+      await source.sleep(SYNC_MS)
+      expect(await problems()).toEqual([])
       expect(await target.consume('orders')).toEqual([0, 1, 2])
     }))
 

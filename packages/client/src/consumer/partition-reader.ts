@@ -116,6 +116,14 @@ function stalledError(partition: TopicPartition, offset: number, endOffset: numb
   )
 }
 
+/** The default message of this error code names the controller mutation quota. */
+function throttledError(): BrokerError {
+  return new BrokerError(
+    ErrorCode.THROTTLING_QUOTA_EXCEEDED,
+    "The broker has throttled the fetch. Raise the client's consumer_byte_rate quota in that cluster",
+  )
+}
+
 /** Reads from whichever broker leads the partition, with the permissions and quotas of `kafka`. */
 export function leaderSource(
   kafka: KafkaClient,
@@ -140,7 +148,8 @@ export function leaderSource(
         errorOf: (response) => {
           const data = response.responses[0]?.partitions[0]
           // A throttled fetch has no partitions, and the client retries it.
-          if (data === undefined) return response.errorCode || ErrorCode.THROTTLING_QUOTA_EXCEEDED
+          if (data === undefined && response.errorCode === ErrorCode.NONE) throw throttledError()
+          if (data === undefined) return response.errorCode
           return data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE ? ErrorCode.NONE : data.errorCode
         },
       })

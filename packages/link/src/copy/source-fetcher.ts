@@ -24,6 +24,9 @@ const SMALL_RESPONSE_BYTES = 256 << 10
 const REPLICATION_MS = 1_000
 /** Longer than two fetches that wait. */
 const INTERRUPTION_MS = 1_000
+/** Longer than Kafka's default quota window, so that ordinary throttling is not reported. */
+const STARVED_MS = 15_000
+const STARVED = `The source has throttled every fetch for more than ${STARVED_MS / 1_000} s. A batch may be too large for its quota. Raise consumer_byte_rate for the link's user in the source`
 const BY_NAME_VERSION = 12
 const BY_ID_VERSION = 13
 
@@ -35,6 +38,8 @@ export class SourceFetcher {
   readonly #source: Source
   readonly #rate: CopyRate
   #responseBytes = RESPONSE_BYTES_MAX
+  /** On the monotonic clock: since when the source has answered every fetch only with a throttle time. */
+  #starvedSinceMs: number | null = null
 
   constructor(ports: LinkPorts, source: Source, rate: CopyRate) {
     this.#ports = ports
@@ -117,6 +122,11 @@ export class SourceFetcher {
       else led.run(() => checkError(led, route, data.errorCode))
     }
     this.#rate.take(sizeBytes)
+    // Kafka always returns a whole batch, and withholds the response if that exceeds the window of a quota.
+    this.#starvedSinceMs =
+      results.size === 0 && response.throttleTimeMs > 0 ? (this.#starvedSinceMs ?? receivedMs) : null
+    if (receivedMs - (this.#starvedSinceMs ?? receivedMs) > STARVED_MS)
+      for (const [led] of routes.filter(isCurrent)) led.problem = STARVED
     // Old versions of Kafka never serve a response that exceeds the whole window of a quota.
     this.#responseBytes =
       sizeBytes === 0 && response.throttleTimeMs > 0

@@ -1,8 +1,7 @@
 /** `kavka link verify`: the runner reads both sides as a `read_committed` consumer. */
-import { BrokerError, ClientError, leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
+import { ClientError, leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
-import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
@@ -108,12 +107,5 @@ async function logOf(side: Side, client: KafkaClient, partition: TopicPartition,
 async function readFrom<Value>(side: Side, read: () => Promise<Value>): Promise<Value> {
   const result = await attempt(read)
   if (result.ok) return result.value
-  throw new ClientError(`Failed to read ${side}: ${failureText(result.error)}`)
-}
-
-/** The client gives a throttled fetch the error code of another quota. */
-function failureText({ cause, message }: Error): string {
-  return cause instanceof BrokerError && cause.code === ErrorCode.THROTTLING_QUOTA_EXCEEDED
-    ? "The source has throttled the fetch until it timed out. Raise the link's consumer_byte_rate quota there"
-    : message
+  throw new ClientError(`Failed to read ${side}: ${result.error.message}`)
 }
