@@ -48,12 +48,21 @@ export function securedText(
 \`${kavka} secure ${directory}${installedAt === null ? '' : ` --installed-at ${installedAt}`}\` and do another rolling restart to require authentication.`
   return `Updated ${secured.members.map(near).join(', ')}. Certificates and passwords are in ${near(secured.clientFile).replace(/[^/]*$/, '')}
 Move authority-key.pem to a safe place: this CA key can impersonate any node. You need it to run this command again.
-${secured.hasOpenMetrics ? OPEN_METRICS : ''}
+${secured.hasOpenMetrics ? OPEN_METRICS : ''}${replacedStoresText(secured)}
 ${next}
 
 ${consoleText(secured)}
 
 ${connecting(secured)}`
+}
+
+function replacedStoresText({ replacedStores }: SecuredCluster): string {
+  return replacedStores.length === 0
+    ? ''
+    : `Warning: the command replaced your own ssl.keystore.location or ssl.truststore.location in ${replacedStores.map(near).join(', ')}.
+Clients that trust only your CA will fail after a restart. To keep your certificates, set them with the prefix listener.name.LISTENER.
+See docs/operate/security.md#use-your-own-certificates.
+`
 }
 
 function consoleText({ consoleUrl, administrator }: SecuredCluster): string {

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseProperties } from '@kavka/kernel'
@@ -128,4 +128,15 @@ describe('the console', () => {
     await secure()
     expect(consoleSettings()).toEqual([])
   })
+})
+
+test("a run reports that it replaces the user's own key store, and keeps the key store of a listener", async () => {
+  const file = join(directory, 'node-1.properties')
+  await secure()
+  expect(await secure({ installedAt: '/etc/kavka' })).toMatchObject({ replacedStores: [] })
+  const ofListener = 'listener.name.plaintext.ssl.keystore.location'
+  appendFileSync(file, `ssl.keystore.location=/etc/own.p12\n${ofListener}=/etc/own.p12\n`)
+  expect(await secure()).toMatchObject({ replacedStores: [file] })
+  expect(parseProperties(readFileSync(file, 'utf8')).get(ofListener)).toBe('/etc/own.p12')
+  expect(await secure()).toMatchObject({ replacedStores: [] })
 })

@@ -2,9 +2,9 @@
  * Secures the cluster whose properties files are in a directory. A second run renews the certificates and keeps
  * everything else.
  */
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { addressText } from '@kavka/client'
-import { isLoopbackHost, makeDirectory, readTextFile } from '@kavka/kernel'
+import { isLoopbackHost, makeDirectory, parseProperties, readTextFile } from '@kavka/kernel'
 import type { NodeSettings } from '@kavka/node'
 import type { KeyGenerator } from '@kavka/security'
 import { readClusterDirectory } from '../cluster/cluster-directory.ts'
@@ -32,6 +32,8 @@ export interface SecuredCluster {
   readonly hasOpenMetrics: boolean
   /** Null if no node serves the console. */
   readonly consoleUrl: string | null
+  /** The properties files that named a key store or trust store of the user's own, which the nodes will not use. */
+  readonly replacedStores: readonly string[]
 }
 
 const ADMINISTRATOR = 'admin'
@@ -51,6 +53,7 @@ export async function secureDirectory(
   const secrets = secretsOf(secured[0])
   const httpPorts = httpPortsOf(members.map(({ settings }) => settings))
   const written: NodeSettings[] = []
+  const replacedStores: string[] = []
   for (const [index, member] of members.entries()) {
     const { file, settings } = member
     await renewCertificate(member, authority, { security: here, hosts: [...options.hosts, ownHostName()] })
@@ -64,7 +67,9 @@ export async function secureDirectory(
       ['kavka.http.port', String(httpPorts[index])],
     ])
     const access = accessOfNode(file, settings.layout.dataDirectories)
-    writeSecret(file, withSecuredLines(readTextFile(member.file), lines, remarksOf(options)), access)
+    const text = readTextFile(file)
+    if (replacesStore(text, lines)) replacedStores.push(file)
+    writeSecret(file, withSecuredLines(text, lines, remarksOf(options)), access)
     // Validate the result now instead of at the next start.
     written.push(settingsOf(readSettingsFile(file), file))
   }
@@ -92,7 +97,16 @@ export async function secureDirectory(
     administrator,
     hasOpenMetrics,
     consoleUrl: consoleUrlOf(written),
+    replacedStores,
   }
+}
+
+/** Compares only the file names, because `--installed-at` can change the directory. */
+function replacesStore(text: string, lines: ReadonlyMap<string, string>): boolean {
+  const before = parseProperties(text)
+  return ['ssl.keystore.location', 'ssl.truststore.location'].some(
+    (key) => before.has(key) && basename(before.get(key)!) !== basename(lines.get(key)!),
+  )
 }
 
 function consoleUrlOf(nodes: readonly NodeSettings[]): string | null {
