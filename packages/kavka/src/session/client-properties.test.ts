@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { clientPropertiesOf } from './client-properties.ts'
@@ -27,4 +27,17 @@ test('precedence is options, environment, current profile, default', () => {
   expect(clientPropertiesOf({ property: ['request.timeout.ms=7'] }, environment)['request.timeout.ms']).toBe('7')
   expect(() => brokersOf({ profile: 'lvie' })).toThrow('profile lvie does not exist; available profiles: live, test')
   expect(readProfiles(profilesFile(environment)).current).toBe('live')
+})
+
+test("a profile reads its properties file for each command, below the profile's own address and properties", () => {
+  const commandConfig = join(home, 'admin.properties')
+  const live = { brokers: 'live:9092', properties: { 'request.timeout.ms': '5' }, commandConfig }
+  writeProfiles({ version: 1, current: 'live', profiles: { live } }, profilesFile(environment))
+  expect(() => clientPropertiesOf({}, environment)).toThrow(commandConfig)
+  writeFileSync(commandConfig, 'bootstrap.servers=file:9092\nrequest.timeout.ms=9\nsecurity.protocol=SASL_SSL\n')
+  expect(clientPropertiesOf({}, environment)).toMatchObject({
+    'bootstrap.servers': 'live:9092',
+    'request.timeout.ms': '5',
+    'security.protocol': 'SASL_SSL',
+  })
 })

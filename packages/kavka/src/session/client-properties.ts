@@ -19,6 +19,7 @@ export function clientPropertiesOf(options: ClientOptions, environment: Environm
   const brokers = options.brokers ?? (options.profile === undefined ? environment['KAVKA_BROKERS'] : undefined)
   const properties = {
     'client.id': 'kavka-cli',
+    ...(profile?.commandConfig === undefined ? {} : propertiesIn(profile.commandConfig)),
     ...profile?.properties,
     ...file,
     'bootstrap.servers': brokers || file['bootstrap.servers'] || profile?.brokers || DEFAULT_BROKERS,
@@ -27,7 +28,7 @@ export function clientPropertiesOf(options: ClientOptions, environment: Environm
   return { ...properties, 'bootstrap.servers': withDefaultPort(String(properties['bootstrap.servers'])) }
 }
 
-function propertiesIn(file: string): ClientProperties {
+export function propertiesIn(file: string): ClientProperties {
   try {
     return readPropertiesFile(file)
   } catch (error) {

@@ -11,6 +11,8 @@ import { UsageError } from '../usage-error.ts'
 export interface Profile {
   readonly brokers: string
   readonly properties: Readonly<Record<string, string>>
+  /** The absolute path of a client properties file. Each command reads it, so the profile follows a new password. */
+  readonly commandConfig?: string
 }
 
 export interface Profiles {

@@ -1,9 +1,13 @@
+import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { parseBrokerAddress } from '@kavka/client'
 import { table } from '../../output/table.ts'
 import { appended, pairsOf } from '../../session/client-options.ts'
+import type { ClientOptions } from '../../session/client-options.ts'
+import { propertiesIn } from '../../session/client-properties.ts'
 import { DEFAULT_BROKERS, withDefaultPort } from '../../session/default-brokers.ts'
 import { profileNamed, readProfiles, writeProfiles } from '../../session/profiles.ts'
+import type { Profile } from '../../session/profiles.ts'
 import { expandUnits } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
 
@@ -42,18 +46,30 @@ function addCreate(profile: Command): void {
   profile
     .command('create <name>')
     .description('create a profile and make it the current one')
-    .requiredOption('-b, --brokers <addresses>', 'bootstrap servers, as host[:port],…', withDefaultPort)
+    .option('-b, --brokers <addresses>', 'bootstrap servers, as host[:port],… (default: those of --command-config)')
+    .option('--command-config <file>', 'Kafka client properties file, which each command reads')
     .option('-X, --property <key=value>', 'Kafka client property; may be repeated', appended)
-    .action(
-      (name: string, { brokers, property }: { readonly brokers: string; readonly property?: readonly string[] }) => {
-        const wrong = brokers.split(',').find((text) => parseBrokerAddress(text) === null)
-        if (wrong !== undefined) throw new UsageError(`kavka: invalid address '${wrong}': expected host:port`)
-        const before = readProfiles()
-        const created = { brokers, properties: expandUnits(pairsOf(property, '--property')) }
-        writeProfiles({ ...before, current: name, profiles: { ...before.profiles, [name]: created } })
-        process.stdout.write(inUse(name, brokers))
-      },
-    )
+    .action((name: string, options: ClientOptions) => {
+      const created = profileOf(options)
+      const before = readProfiles()
+      writeProfiles({ ...before, current: name, profiles: { ...before.profiles, [name]: created } })
+      process.stdout.write(inUse(name, created.brokers))
+    })
+}
+
+function profileOf({ brokers: given, commandConfig, property }: ClientOptions): Profile {
+  const file = commandConfig === undefined ? {} : propertiesIn(commandConfig)
+  const addresses = given ?? file['bootstrap.servers']
+  if (addresses === undefined)
+    throw new UsageError('kavka: a profile needs --brokers, or a --command-config file with bootstrap.servers')
+  const brokers = withDefaultPort(String(addresses))
+  const wrong = brokers.split(',').find((text) => parseBrokerAddress(text) === null)
+  if (wrong !== undefined) throw new UsageError(`kavka: invalid address '${wrong}': expected host:port`)
+  return {
+    brokers,
+    properties: expandUnits(pairsOf(property, '--property')),
+    ...(commandConfig !== undefined && { commandConfig: resolve(commandConfig) }),
+  }
 }
 
 /** Environment variables override the current profile and are easy to overlook, so mention them. */
