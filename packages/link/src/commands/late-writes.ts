@@ -42,7 +42,9 @@ export async function withLateWrites(
           ? one
           : { ...one, missingRecords: counts.get(topicPartitionName(one)) ?? null },
       ),
-      ...late.filter(({ topic }) => obstacles.length === 0 && !reported.has(topic)),
+      ...late
+        .filter(({ topic }) => obstacles.length === 0 && !reported.has(topic))
+        .map((one) => ({ ...one, hadEarlierCutover: true as const })),
     ],
   }
 }

@@ -19,7 +19,7 @@ export function addPromoteCommand(link: Command): void {
     clientCommand(
       link,
       'promote <link>',
-      "make linked topics writable once the source's producers have stopped and all records are copied; exit code 1 otherwise",
+      "make linked topics writable once the source's producers have stopped and all records are copied; exit code 1 otherwise, or if the source has received records since a promotion",
     ),
   )
     .option('--quiet-period <duration>', 'how long the source must receive no records', '2s')
@@ -78,12 +78,17 @@ function longestLag({ partitions }: Pick<LinkCutover, 'partitions'>): string | n
   return lagText(partitions.reduce((longest, { lagMs }) => Math.max(longest, lagMs!), 0))
 }
 
-function scopeText({ partitions }: LinkCutover): string {
+function ownPartitions({ partitions }: LinkCutover): LinkCutover['partitions'] {
+  return partitions.filter(({ hadEarlierCutover }) => hadEarlierCutover !== true)
+}
+
+function scopeText(cutover: LinkCutover): string {
+  const partitions = ownPartitions(cutover)
   const topics = new Set(partitions.map(({ topic }) => topic))
   return `${counted(topics.size, 'topic')} with ${counted(partitions.length, 'partition')}`
 }
 
-function cutoverText(action: Action, name: string, cutover: LinkCutover, options: CutoverOptions): string {
+export function cutoverText(action: Action, name: string, cutover: LinkCutover, options: CutoverOptions): string {
   const [verb, past] = action === 'promote' ? ['promote', 'Promoted'] : ['fail over', 'Failed over']
   if (cutover.obstacles.length > 0) {
     return paragraphs(
@@ -99,12 +104,19 @@ function cutoverText(action: Action, name: string, cutover: LinkCutover, options
     pending === 0
       ? 'All of them are writable.\n'
       : `Not writable yet: ${counted(pending, 'partition')}. The brokers continue in the background.\n${statusHint(name, options)}`
-  return paragraphs(details(action, cutover), `${past} ${scopeText(cutover)}. ${outcome}`)
+  const missing = action === 'promote' ? knownMissing(cutover) : 0
+  return paragraphs(
+    details(action, cutover),
+    `${past} ${scopeText(cutover)}. ${outcome}`,
+    missing === 0
+      ? ''
+      : `The copy is incomplete: the source has ${counted(missing, 'record')} more. See the warnings.\n`,
+  )
 }
 
 function details(action: Action, cutover: LinkCutover): string {
   const isFailover = action === 'failover'
-  const rows = [...groupBy(cutover.partitions, ({ topic }) => topic)]
+  const rows = [...groupBy(ownPartitions(cutover), ({ topic }) => topic)]
     .map(([topic, partitions]) => ({ topic, partitions, pending: partitions.filter((one) => !one.isWritable).length }))
     .toSorted((a, b) => knownMissing(b) - knownMissing(a) || b.pending - a.pending)
     .map(({ topic, partitions, pending }) => [

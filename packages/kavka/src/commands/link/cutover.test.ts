@@ -1,0 +1,20 @@
+import type { LinkCutover } from '@kavka/protocol'
+import { cutoverText } from './cutover.ts'
+
+const PROMOTED = { partition: 0, isWritable: true, cutOffset: 5, missingRecords: 0, lagMs: 0, abortedTransactions: 0 }
+
+const textOf = (partitions: LinkCutover['partitions']): string =>
+  cutoverText('promote', 'old', { obstacles: [], warnings: [], partitions }, { wait: '30s' })
+
+test('a complete promotion ends with its scope', () => {
+  expect(textOf([{ ...PROMOTED, topic: 'audit' }])).toMatch(/1 topic with 1 partition\. All of them are writable\.\n$/)
+})
+
+test('a promotion ends with the late records of an earlier one, and does not count its topic', () => {
+  const text = textOf([
+    { ...PROMOTED, topic: 'audit' },
+    { ...PROMOTED, topic: 'orders', missingRecords: 2, hadEarlierCutover: true },
+  ])
+  expect(text).toContain('Promoted 1 topic with 1 partition.')
+  expect(text).toMatch(/The copy is incomplete: the source has 2 records more\. See the warnings\.\n$/)
+})
