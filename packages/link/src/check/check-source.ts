@@ -25,6 +25,8 @@ import { userFindings } from './user-findings.ts'
 
 type Outcome = Result<unknown, Error>
 
+const READ_DENIED = "The link's principal lacks Read on the topic in the source"
+
 export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkCheck> {
   return withSource(ports, link, async (source) => {
     const { client } = source
@@ -111,7 +113,9 @@ async function checkTopics(
     const errors = [
       ...(existingCopy === null && topic.obstacle !== null ? [topic.obstacle] : []),
       ...(configs !== undefined && isGranted([configs]) === false ? [CONFIGS_DENIED] : []),
-      ...(read.ok ? [] : [`Failed to read the records: ${read.error.message}`]),
+      ...(read.ok
+        ? []
+        : [isGranted([read]) === false ? READ_DENIED : `Failed to read the records: ${read.error.message}`]),
     ]
     return {
       ...topic,
@@ -159,11 +163,16 @@ async function checkGroups(link: LinkRecord, client: KafkaClient) {
     ],
     findings: [
       ...warnings.map((message): LinkFinding => ({ level: 'warning', subject: 'groups', message })),
-      ...errorOf('groups', 'the list of groups', all),
+      ...errorOf('groups', 'the list of groups', 'Describe on the cluster', all),
       ...failed
         .slice(0, 1)
         .flatMap(([, read]) =>
-          errorOf('groups', `the offsets of ${listed(failed.map(([{ groupId }]) => groupId))}`, read),
+          errorOf(
+            'groups',
+            `the offsets of ${listed(failed.map(([{ groupId }]) => groupId))}`,
+            'Describe on the groups',
+            read,
+          ),
         ),
     ],
   }
@@ -181,9 +190,9 @@ async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkR
     missingUsers: users.ok ? (users.value?.missing ?? null) : null,
   }
   const findings = [
-    ...(copiesAcls ? errorOf('acls', 'the ACLs', acls) : []),
+    ...(copiesAcls ? errorOf('acls', 'the ACLs', 'Describe on the cluster', acls) : []),
     ...(copiesAcls && acls.ok ? aclFindings(acls.value ?? [], ports.config().kavkaSslLegacyPrincipalNames) : []),
-    ...(copiesQuotas ? errorOf('quotas', 'the quotas', quotas) : []),
+    ...(copiesQuotas ? errorOf('quotas', 'the quotas', 'DescribeConfigs on the cluster', quotas) : []),
     ...(quotas.ok ? quotaFindings(quotas.value ?? [], client) : []),
   ]
   const add = (level: LinkFinding['level'], subject: LinkFinding['subject'], message: string): void =>
@@ -222,13 +231,13 @@ function isGranted(outcomes: readonly Outcome[]): boolean | null {
   return outcomes.length > 0 && outcomes.every(({ ok }) => ok) ? true : null
 }
 
-function errorOf(subject: LinkFinding['subject'], what: string, outcome: Outcome): LinkFinding[] {
+function errorOf(subject: LinkFinding['subject'], what: string, permission: string, outcome: Outcome): LinkFinding[] {
   if (outcome.ok) return []
   // Kafka's own message prints its whole request object.
   const alternative = subject === 'groups' ? 'select other groups with --groups' : `use --no-${subject}`
   const cause =
     isGranted([outcome]) === false
-      ? `the source denied the request. Grant the missing permission, or ${alternative}`
+      ? `the source denied the request. Grant the link's principal ${permission}, or ${alternative}`
       : outcome.error.message
   return [{ level: 'error', subject, message: `Failed to read ${what}: ${cause}` }]
 }

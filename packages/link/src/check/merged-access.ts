@@ -50,7 +50,7 @@ export async function mergedAccessFindings(
       allowancesOnlyIn(link.copiesAcls ? theirs : [], added).filter((acl) => !isAdoptable(acl)),
       copied.map(({ name }) => name),
       (names) =>
-        `Both clusters already have wildcard or prefixed ACLs for these topics: ${names}. They also cover other topics here, so revoke them in both clusters`,
+        `Both clusters already have wildcard or prefixed ACLs for these topics: ${names}. They also cover other topics here, so the link will not delete them if the source does. When you revoke one, do so in both clusters`,
     ),
   ]
 }

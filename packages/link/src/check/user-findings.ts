@@ -11,11 +11,12 @@ export function* userFindings(users: SourceUsers | null): Generator<LinkFinding>
       'warning',
       'The source does not list its SCRAM users. That needs Kafka 2.7 and Describe on the cluster',
     )
-  const { missing, inSettings, own } = users
+  const { missing, mechanisms, inSettings, own } = users
+  const described = missing.map((user) => `${user} (${mechanisms.get(user)!.join(' and ')})`)
   if (missing.length > 0)
     yield finding(
       'warning',
-      `SCRAM passwords cannot be read. Create these users with \`kavka user create\`: ${listed(missing)}`,
+      `SCRAM passwords cannot be read. Create these users with \`kavka user create --mechanism\`: ${listed(described)}`,
     )
   if (inSettings.length > 0)
     yield finding(

@@ -81,7 +81,7 @@ function movedGroupWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
   for (const { groupId, aheadTopics, skippedTopics, withheldTopics } of groups) {
     if (aheadTopics.some((name) => names.has(name)))
       warnings.push(
-        `Group ${groupId} has higher offsets here than in the source. If it has not moved yet, reset them before you start it, or it skips records`,
+        `Group ${groupId} has higher offsets here than in the source, which is expected if you have moved it. Otherwise reset them before you start it, or it skips records`,
       )
     const skipped = skippedTopics.filter((name) => names.has(name))
     if (skipped.length > 0)

@@ -72,7 +72,7 @@ export async function writersSince(client: KafkaClient, before: SourceEnds): Pro
           : 'Stop its producer cleanly or wait for its transaction.timeout.ms, and repeat the command'
       const unnamed = partitions.some(({ now }) => now === null)
         ? 'The source does not describe its producers'
-        : 'The source knows only idempotent producers, and none of them has written'
+        : 'The source lists no active producer ID, which is normal for a producer that is not idempotent'
       return `Topic ${topic} ${evidence}. ${ids.size === 0 ? unnamed : `Active producer IDs: ${listed(Array.from(ids, (id) => `${id}${names.get(id) ?? ''}`))}`}. ${advice}`
     },
   )

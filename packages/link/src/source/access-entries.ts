@@ -5,6 +5,7 @@ import {
   describeLinks,
   describeQuotas,
   listAcls,
+  listUsers,
   parseLoginModules,
   UnsupportedVersionError,
 } from '@kavka/client'
@@ -39,9 +40,11 @@ export async function quotasOf(client: KafkaClient): Promise<QuotaValue[] | null
   )
 }
 
-/** The source's SCRAM users that have no stored credentials in this cluster. */
+/** The source's SCRAM users that have no stored credential in this cluster for any of their mechanisms. */
 export interface SourceUsers {
   readonly missing: string[]
+  /** The mechanisms of each user in the source. */
+  readonly mechanisms: ReadonlyMap<string, readonly string[]>
   /** This broker's sasl.jaas.config defines them. Creating one would replace that password. */
   readonly inSettings: string[]
   /** The link's own user, which it needs only in the source. */
@@ -53,15 +56,18 @@ export async function sourceUsersOf(ports: LinkPorts, client: KafkaClient): Prom
   await ifSupported(listAcls(client, { resourceType: 'CLUSTER' }))
   const users = await ifSupported(describeCredentials(client, null))
   if (users === null) return null
-  const names = users
-    .map(({ user }) => user)
-    .filter((user) => !ports.image().scram.has(user))
+  const mechanisms = new Map(users.map(({ user, credentials }) => [user, credentials.map((one) => one.mechanism)]))
+  const ours = new Map((await listUsers(ports.local)).map(({ user, credentials }) => [user, credentials]))
+  const names = [...mechanisms]
+    .filter(([user, theirs]) => !(ours.get(user) ?? []).some(({ mechanism }) => theirs.includes(mechanism)))
+    .map(([user]) => user)
     .toSorted()
   const inSettings = await staticUsersAmong(ports.local, names)
   const absent = names.filter((name) => !inSettings.has(name))
   const own = saslUserOf(client)
   return {
     missing: absent.filter((name) => name !== own),
+    mechanisms,
     inSettings: [...inSettings],
     own: absent.find((name) => name === own) ?? null,
   }

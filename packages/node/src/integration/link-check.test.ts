@@ -98,7 +98,17 @@ async function findingsOn(wanted: LinkFinding['subject']): Promise<string[]> {
 
 test("the users to create omit this cluster's administrator and the link's own user", async () => {
   expect((await check()).missingUsers).toEqual(['ann'])
-  expect((await findingsOn('users')).join()).toMatch(/: ann,.*sasl.jaas.config: admin\..*its user link only/)
+  expect((await findingsOn('users')).join()).toMatch(
+    /: ann \(SCRAM-SHA-512\),.*sasl.jaas.config: admin\..*its user link only/,
+  )
+})
+
+test('a user is missing until it has a mechanism that it has in the source', async () => {
+  const ann = { user: 'ann', credentials: [] }
+  await setUserPassword(target.client, ann, { password: PASSWORD, mechanisms: ['SCRAM-SHA-256'] })
+  expect((await check()).missingUsers).toEqual(['ann'])
+  await setUserPassword(target.client, ann, { password: PASSWORD, mechanisms: ['SCRAM-SHA-512'] })
+  expect((await check()).missingUsers).toEqual([])
 })
 
 test('a check names the link that copies a topic, and still reports denied permissions', async () => {
@@ -114,7 +124,7 @@ test('a check names the link that copies a topic, and still reports denied permi
   expect(await findingsOn('topics')).toEqual([
     note,
     expect.stringMatching(/^error: .*lacks DescribeConfigs/),
-    expect.stringMatching(/^error: .*Failed to read the records/),
+    expect.stringMatching(/^error: .*lacks Read/),
   ])
   expect((await check()).permissions.slice(0, 2)).toMatchObject([{ isGranted: false }, { isGranted: false }])
   await deleteAcls(source.client, denials)

@@ -29,7 +29,7 @@ function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Find
   if (link.state === 'paused') return todo('Resume the link.', `kavka link resume ${link.name}`)
   if (isSourceFailing(link.sync))
     return todo(
-      'Restore the connection to the source. If the source is lost, fail over instead.',
+      `Restore the connection to the source. If its address or credentials have changed, update them with \`kavka link set ${link.name}\`. If the source is lost, fail over instead.`,
       `kavka link failover ${link.name} --dry-run`,
     )
   const stopped = linked.filter(({ state }) => state === 'stopped').length
@@ -73,7 +73,10 @@ function users({ sync }: LinkStatus): Finding {
   if (missing === null) return unknown("The source's users are unknown. Check that your clients can authenticate here.")
   return missing.length === 0
     ? done("No SCRAM user of the source is missing. The link's own user is not checked.")
-    : todo(`Create ${counted(missing.length, 'SCRAM user')}: ${listed(missing)}.`, 'kavka user create USER')
+    : todo(
+        `Create ${counted(missing.length, 'SCRAM user')}: ${listed(missing)}. Use the mechanism that each has in the source.`,
+        'kavka user create USER --mechanism MECHANISM',
+      )
 }
 
 /** One status cannot show that the producers have stopped. Only a promotion watches the source for a quiet period. */

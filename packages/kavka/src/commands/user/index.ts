@@ -41,7 +41,9 @@ export function addUserCommands(program: Command): void {
     .action((name: string, options: PasswordOptions) =>
       runAndPrint(options, async (client) => {
         if ((await listUsers(client)).some((one) => one.user === name))
-          throw new UsageError(`kavka: user ${name} already exists; \`kavka user set-password\` changes its password`)
+          throw new UsageError(
+            `kavka: user ${name} already exists; \`kavka user set-password\` changes its password, and adds a mechanism with --mechanism`,
+          )
         return setPassword(client, await describeUser(client, name), { mechanism: ['SCRAM-SHA-512'], ...options })
       }),
     )
