@@ -146,7 +146,12 @@ export class LinkOperator {
     cluster.world.judge('X9 AccessArrives', missedChange() === undefined, { afterPromotion: missedChange() })
     for (const { id, records } of debts) {
       const topic = cluster.image.topics.byName.get(id.topic)
-      const wasPromoted = result.partitions.some((one) => one.topic === id.topic)
+      // A repeated attempt does not list a promoted topic that has been deleted since.
+      const wasPromoted =
+        result.partitions.some((one) => one.topic === id.topic) ||
+        [...cluster.image.links.topics.values()].some(
+          (one) => one.sourceTopicId === id.topicId && one.state === 'promoted',
+        )
       if (topic === undefined && (wasPromoted || this.source.cluster.metadata.isGone(id.topicId))) continue
       // A topic that was created again after a failover has an unrelated local namesake.
       if (topic !== undefined && cluster.image.links.topics.get(topic.id)?.sourceTopicId !== id.topicId) continue
