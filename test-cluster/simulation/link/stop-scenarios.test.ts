@@ -234,6 +234,16 @@ describe('a source without topic IDs', () => {
       expect(await target.consume('orders')).toEqual([0, 1, 2])
     }))
 
+  test('a topic whose name is the text of the zero ID does not supply the records of other topics', () =>
+    withOldSource(async (source, target) => {
+      await source.fill(ZERO_UUID, 2)
+      await target.untilEqual(source, ZERO_UUID)
+      await source.produce(ZERO_UUID, 3)
+      await target.untilEqual(source, ZERO_UUID)
+      await source.produce('orders', 1)
+      await target.untilEqual(source, 'orders')
+    }))
+
   test('the copy continues under a quota that rejects all large fetches', () =>
     withOldSource(async (source, target) => {
       const { request } = BrokerConnection.prototype

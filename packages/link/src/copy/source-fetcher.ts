@@ -102,20 +102,21 @@ export class SourceFetcher {
     }
     const response = await connection.request('Fetch', request, { versionMax })
     throwUnlessNone(response.errorCode)
-    const results = resultsOf(response)
+    // A topic's name can equal the text of an ID, so the two are never mixed. Version 13 has no names.
+    const isByName = response.responses.some(({ topic }) => topic !== '')
+    const results = resultsOf(response, isByName)
     const receivedMs = scheduler.monotonicMs()
     let sizeBytes = 0
     for (const routed of routes) {
       const [led, route] = routed
       const { topic, partition } = led.view.topicPartition
-      const data = (results.get(route.topicId) ?? results.get(topic))?.get(partition)
+      const data = results.get(isByName ? topic : route.topicId)?.get(partition)
       if (data === undefined) continue
       // Kavka also returns nothing while it lacks response memory, but its cleaner keeps the last batch.
       const isExhaustive = sizeBytes === 0 && response.throttleTimeMs === 0 && !isKavka
       sizeBytes += data.records?.length ?? 0
       if (!isCurrent(routed)) continue
-      if (results.has(topic) && receivedMs - (led.fetchedMs ?? receivedMs) > INTERRUPTION_MS)
-        route.wasInterrupted = true
+      if (isByName && receivedMs - (led.fetchedMs ?? receivedMs) > INTERRUPTION_MS) route.wasInterrupted = true
       if ((data.records?.length ?? 0) > 0 && this.partitions.delete(led)) this.partitions.set(led, route)
       if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, { ...sent, data, isExhaustive }))
       else if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) led.run(() => checkRange(led, route, this.#source))
@@ -170,11 +171,10 @@ function fetchTopicsOf(routes: readonly Routed[]) {
   return topics
 }
 
-/** By topic name or, from version 13 on, by topic ID. */
-function resultsOf({ responses }: FetchResponse) {
+function resultsOf({ responses }: FetchResponse, isByName: boolean) {
   const results = new Map<string, Map<number, (typeof responses)[number]['partitions'][number]>>()
   for (const { topic, topicId, partitions } of responses) {
-    const key = topic || topicId
+    const key = isByName ? topic : topicId
     if (!results.has(key)) results.set(key, new Map())
     for (const data of partitions) results.get(key)!.set(data.partitionIndex, data)
   }
