@@ -92,6 +92,8 @@ export interface LinkGroupStatus {
   readonly skippedTopics: readonly string[]
   /** The partitions in which its offset in the source is beyond the end of the committed leader epoch or the log. */
   readonly truncatedPartitions: readonly TopicPartition[]
+  /** The partitions in which this cluster has deleted records after the group's offset in the source. */
+  readonly expiredPartitions: readonly TopicPartition[]
   /** The linked partitions that this share group reads in the source without a stored start offset. */
   readonly unsetPartitions: readonly TopicPartition[]
   /** The linked topics in which it has offsets here, but which the source has deleted, recreated or hidden. */

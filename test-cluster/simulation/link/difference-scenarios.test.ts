@@ -51,6 +51,33 @@ describe('committed offsets', () => {
       expect(await standby.committed('group', 'orders')).toBe(3)
     }))
 
+  test('a return to a cluster that has deleted unread records names the group, and keeps its backlog', () =>
+    withLinkedOrders(5, async (original, standby) => {
+      await standby.link('failover')
+      await standby.commit('group', 'orders', 1)
+      await original.trim('orders', 3)
+      await original.link('reverse', { from: standby })
+      await original.sleep(2 * SYNC_MS)
+      expect((await original.linkStatus()).sync!.groups).toMatchObject([{ state: 'review' }])
+      expect(await original.committed('group', 'orders')).toBe(3)
+      const { obstacles, warnings } = await original.link('promote')
+      expect([obstacles, warnings]).toEqual([
+        [],
+        [expect.stringContaining('of orders-0 that group group has not read')],
+      ])
+      expect(await original.committed('group', 'orders')).toBe(3)
+    }))
+
+  test.each(['promote', 'failover'] as const)('%s names an excluded group that keeps copied offsets', (action) =>
+    withLinkedOrders(2, async (source, target) => {
+      await source.commit('group', 'orders', 2)
+      await target.sleep(SYNC_MS)
+      await target.commit('trial', 'orders', 1)
+      await target.link('set', { groupPattern: '' })
+      expect((await target.link(action)).warnings).toContainEqual(expect.stringMatching(/match --groups.*: group$/))
+    }),
+  )
+
   test('a restore of the standby leaves none below the log start offset', () =>
     withOutdatedOffset(async (target) => {
       await target.createPoint()

@@ -20,7 +20,7 @@ import { deletionWarnings, failoverWarnings, groupDifferences, promotionWarnings
 import { GroupsAhead } from './groups-ahead.ts'
 import type { EndOf } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
-import { leftoverOffsets } from './leftover-offsets.ts'
+import { excludedGroups, leftoverOffsets } from './leftover-offsets.ts'
 import { copyWarnings, formerCopies, pendingRepairs, unfinishedRecopies } from './record-warnings.ts'
 import { schemaWarnings } from './schema-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
@@ -49,7 +49,13 @@ export function promote(command: Command): Promise<LinkCutover> {
 async function promoteTopics(command: Command, link: LinkRecord, source: Source): Promise<LinkCutover> {
   const runner = command.runnerOf(link.linkId)
   const problems =
-    link.state === 'ended' ? [] : await Promise.all([runner.sync('topics'), runner.sync('acls'), runner.sync('quotas')])
+    link.state === 'ended'
+      ? []
+      : await Promise.all([
+          runner.syncForCommand('topics'),
+          runner.syncForCommand('acls'),
+          runner.syncForCommand('quotas'),
+        ])
   const unsynced = problems
     .flat()
     .filter(({ name }) => name === null || command.request.topics.length === 0 || command.request.topics.includes(name))
@@ -97,6 +103,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const groups = await GroupsAhead.read(command, linked)
   const before = await clusterProgress(ports, link.linkId)
   found.push(
+    ...excludedGroups(link, groups.all),
     ...pendingRepairs(before, topics.flatMap(partitionsOf)),
     ...copyWarnings(before, currentPartitions(command, topics)),
   )
@@ -203,7 +210,7 @@ async function obstaclesToPromotion(
       )
     },
     async () => {
-      const problems = await runner.sync('groups', names)
+      const problems = await runner.syncForCommand('groups', names)
       const behind = runner.groups.groups.filter((group) => group.behind.some((name) => names.has(name)))
       return problems.length > 0
         ? problems.map(textOf)
@@ -263,6 +270,9 @@ async function release(
     await changeLink(ports, linkId, {
       kind: 'release',
       topicIds: topics.map(({ topicId }) => topicId),
+      ...(state === 'promoted' && {
+        partitionCounts: Object.fromEntries(topics.map(({ topicId, partitions }) => [topicId, partitions.size])),
+      }),
       state,
       endsLink: request.topics.length === 0,
       nowMs: timeMs,

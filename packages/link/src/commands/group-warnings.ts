@@ -68,6 +68,7 @@ export function groupDifferences(
     ...(mayHideGroups ? [HIDDEN_GROUPS] : []),
     ...movedGroupWarnings(groups, topics),
     ...truncationWarnings(groups, topics),
+    ...expiryWarnings(groups, topics),
     ...unsetWarnings(groups, topics),
     ...omissionWarnings(groups, topics),
     ...settings,
@@ -113,6 +114,16 @@ function truncationWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
     return affected.length === 0
       ? []
       : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}, or beyond the end of the log. If the source has recreated the topic or had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
+  })
+}
+
+function expiryWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {
+  const names = new Set(topics.map(({ name }) => name))
+  return groups.flatMap(({ groupId, expiredPartitions }) => {
+    const affected = expiredPartitions.filter(({ topic }) => names.has(topic)).map(topicPartitionName)
+    return affected.length === 0
+      ? []
+      : `This cluster has deleted records of ${listed(affected)} that group ${groupId} has not read in the source. The group continues at the log start offset here, so read them in the source if it needs them`
   })
 }
 

@@ -19,8 +19,8 @@ import { byPartition, isShareGroup } from '../source/group-offsets.ts'
 import { LocalOffsets } from '../sync/local-offsets.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
+import type { LocalGroup } from './rewound-groups.ts'
 
-type LocalGroup = Awaited<ReturnType<typeof localGroups<NamedPartition>>>[number]
 /** The end of the records that the failover keeps, or null if the partition has no leader that responds. */
 export type EndOf = (partition: NamedPartition) => number | null
 
@@ -49,8 +49,13 @@ export class GroupsAhead {
     return new GroupsAhead(command, linked, groups)
   }
 
+  /** Empty if the coordinators have not responded. */
+  get all(): readonly LocalGroup[] {
+    return this.#groups.ok ? this.#groups.value : []
+  }
+
   plan(endOf: EndOf): void {
-    for (const local of this.#groups.ok ? this.#groups.value : []) {
+    for (const local of this.all) {
       const writes = local.offsets.flatMap(({ committed, partition }) => {
         const offset = limitOf(partition, endOf) ?? Infinity
         if (committed.offset > offset) return { ...committed, offset, leaderEpoch: -1, metadata: '' }

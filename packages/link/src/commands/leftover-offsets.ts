@@ -11,6 +11,7 @@ import { offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
+import type { LocalGroup } from './rewound-groups.ts'
 
 interface Leftovers {
   readonly warnings: readonly string[]
@@ -25,7 +26,7 @@ export async function leftoverOffsets(
   source: KafkaClient,
   topics: readonly LinkedTopic[],
 ): Promise<Leftovers> {
-  if (topics.length === 0 || link.groupPattern === '') return { warnings: [], failures: [] }
+  if (topics.length === 0) return { warnings: [], failures: [] }
   const groups = await attempt(() => localGroups(command, topics.flatMap(partitionsOf), false))
   if (!groups.ok)
     return {
@@ -38,7 +39,23 @@ export async function leftoverOffsets(
       link.isReversed && !isActive ? leaderEpoch <= copyEpochOf(partition) : leaderEpoch === copyEpochOf(partition),
     ),
   }))
-  return offsetsOnlyHere(link, source, inherited)
+  const { warnings, failures } = await offsetsOnlyHere(link, source, inherited)
+  return { warnings: [...warnings, ...excludedGroups(link, groups.value)], failures }
+}
+
+/** Names the groups that keep copied offsets although `--groups` has been changed to exclude them. */
+export function excludedGroups(link: LinkRecord, groups: readonly LocalGroup[]): string[] {
+  const scope = scopeOf(link)
+  const excluded = groups.filter(
+    ({ group, offsets }) =>
+      !scope.group(group.groupId) &&
+      offsets.some(({ committed, partition }) => committed.leaderEpoch === copyEpochOf(partition)),
+  )
+  return excluded.length === 0
+    ? []
+    : [
+        `These groups do not match --groups, but keep the offsets that the link copied earlier. Set or delete those offsets before you start the groups: ${excluded.map(({ group }) => group.groupId).join(', ')}`,
+      ]
 }
 
 /** Such offsets stay, because the failover may have come before their first copy. */

@@ -4,6 +4,7 @@ import type { CommittedOffset, KafkaClient } from '@kavka/client'
 import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
+import type { NamedPartition } from '../link-metadata.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
 import { memberTopics } from '../source/member-topics.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
@@ -17,6 +18,8 @@ export interface Rewind extends TopicPartition {
   /** In a reversal, all offsets get this epoch. It is below the later ones, so a promotion recognizes them. */
   readonly leaderEpoch?: number
 }
+
+export type LocalGroup = Awaited<ReturnType<typeof localGroups<NamedPartition>>>[number]
 
 /** Returns all local groups, with their offsets in these partitions. */
 export async function localGroups<Partition extends TopicPartition>(

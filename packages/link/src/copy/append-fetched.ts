@@ -7,7 +7,7 @@ import { epochBefore } from '../source/source-epochs.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'
 import type { FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
-import { followStart } from './log-start.ts'
+import { followStart, storeLaterStart } from './log-start.ts'
 import { findConflict, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, checkGap } from './source-gaps.ts'
@@ -77,6 +77,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   // Kafka reads one segment at a time, so a response can end just before the suspected batch.
   const hasNothingMore = position >= data.highWatermark || (fetched.isExhaustive && records.length === 0)
   if (led.suspectsNextBatch && run.batches.length === 0 && !hasNothingMore) return
+  if (!(await storeLaterStart(led, data.logStartOffset))) return
   led.succeed(sentMs)
   const startOffset = Math.min(data.logStartOffset, view.highWatermark)
   const { record } = led

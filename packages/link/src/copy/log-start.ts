@@ -15,6 +15,19 @@ export async function followStart(led: LedPartition, startOffset: number): Promi
   view.deleteRecordsBefore(startOffset as Offset)
 }
 
+/**
+ * After a reversal, this log can start later than the source's. A committed offset in between is valid there, but would
+ * be out of range here, and `auto.offset.reset` would skip the group's backlog. Returns true once the record has the
+ * offset to which the coordinators raise it.
+ */
+export async function storeLaterStart(led: LedPartition, sourceStartOffset: number): Promise<boolean> {
+  const { startOffset } = led.view.records
+  const stored = led.record.failoverStartOffset
+  const isLater = sourceStartOffset >= 0 && startOffset > sourceStartOffset
+  const failoverStartOffset = isLater ? startOffset : Math.min(stored, startOffset)
+  return failoverStartOffset === stored || led.update({ failoverStartOffset })
+}
+
 /** A skip empties only the local log. The tier must follow even if no fetch succeeds before the failover. */
 export function hasSkippedUploads(led: LedPartition): boolean {
   const { view, ports } = led

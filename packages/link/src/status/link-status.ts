@@ -123,6 +123,7 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
         skippedTopics: shown(group.skippedTopics),
         aheadTopics: shown(group.aheadTopics),
         unsetPartitions: group.unsetPartitions.filter(({ topic }) => visible.topic(topic)),
+        expiredPartitions: group.expiredPartitions.filter(({ topic }) => visible.topic(topic)),
         truncatedPartitions: group.truncatedPartitions.filter(({ topic }) => visible.topic(topic)),
       })),
     differentSettings: sync.differentSettings.filter(({ groupId }) => visible.group(groupId)),

@@ -32,12 +32,13 @@ interface Findings {
   readonly isLinked: (topic: string) => boolean
   /** Returns null if the end of the source is unknown. */
   readonly isTruncated: (offset: CommittedOffset) => boolean | null
+  readonly isExpired: (offset: CommittedOffset) => boolean
 }
 
 /** A source often fails in steps, so the `previous` findings stay until a round can check them again. */
 export function groupStatus(
   { groupId, offsets, unset, hasSourceMembers }: SourceGroup,
-  { comparison, hasFailed, hasDifferentSettings, unlisted, isLinked, isTruncated }: Findings,
+  { comparison, hasFailed, hasDifferentSettings, unlisted, isLinked, isTruncated, isExpired }: Findings,
   previous: SyncedGroup | undefined,
 ): SyncedGroup {
   const names = [...new Set([...offsets, ...unset].map(({ topic }) => topic))].toSorted()
@@ -49,9 +50,11 @@ export function groupStatus(
   const truncatedPartitions = offsets
     .filter((one) => isTruncated(one) ?? known.has(topicPartitionName(one)))
     .map(({ topic, partition }): TopicPartition => ({ topic, partition }))
+  const expiredPartitions = offsets.filter(isExpired).map(({ topic, partition }) => ({ topic, partition }))
   const unsetPartitions = [...unset.filter(({ topic }) => isLinked(topic)), ...unlisted]
   const needsReview =
-    aheadTopics.length + truncatedPartitions.length + unsetPartitions.length > 0 || hasDifferentSettings
+    [aheadTopics, truncatedPartitions, expiredPartitions, unsetPartitions].some(({ length }) => length > 0) ||
+    hasDifferentSettings
   const copiedState = hasSourceMembers ? 'active' : needsReview ? 'review' : 'ready'
   return {
     groupId,
@@ -64,6 +67,7 @@ export function groupStatus(
     aheadTopics,
     skippedTopics,
     truncatedPartitions,
+    expiredPartitions,
     unsetPartitions,
     omittedTopics: [],
   }
@@ -94,6 +98,7 @@ function statusWithoutOffsets(groupId: string, hasSourceMembers: boolean): Synce
     aheadTopics: [],
     skippedTopics: [],
     truncatedPartitions: [],
+    expiredPartitions: [],
     unsetPartitions: [],
     omittedTopics: [],
   }

@@ -1,7 +1,7 @@
 /** The runner's periodic work for one term of a link. Only new topics wait for another subject. */
-import { ClientClosedError } from '@kavka/client'
+import { BrokerError, ClientClosedError } from '@kavka/client'
 import { isCurrentTerm, newTerm } from '@kavka/controller'
-import { uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
+import { ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
@@ -115,6 +115,13 @@ export class LinkRunner {
       return problems
     })
     return task.last
+  }
+
+  /** A closed runner's problems say nothing about the source. NOT_COORDINATOR makes the client repeat its command. */
+  async syncForCommand(subject: Subject, topics?: ReadonlySet<string>): Promise<LinkProblem[]> {
+    const problems = await this.sync(subject, topics)
+    if (this.#isClosed) throw new BrokerError(ErrorCode.NOT_COORDINATOR)
+    return problems
   }
 
   /** For a command whose requests must have no effect once another runner has begun. */

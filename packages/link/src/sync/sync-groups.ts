@@ -95,6 +95,7 @@ export class GroupSync {
         unlisted: isShareGroup(group) ? unlistedPartitions(round, group) : [],
         isLinked: (topic: string) => topics.has(topic),
         isTruncated: (offset: CommittedOffset) => isTruncated(round, offset),
+        isExpired: (one: CommittedOffset) => one.offset < (recordOf(round, one)?.failoverStartOffset ?? 0),
       }
       return groupStatus(group, findings, statuses.get(groupId))
     })

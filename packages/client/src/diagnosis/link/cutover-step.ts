@@ -7,6 +7,7 @@ export interface CutoverStep {
     | 'offsets'
     | 'hidden-groups'
     | 'truncated-offsets'
+    | 'expired-offsets'
     | 'unset-offsets'
     | 'higher-offsets'
     | 'skipped-offsets'

@@ -58,6 +58,12 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
     const text = `Review the offsets of ${groupsText(truncated)} in ${namesText(partitions)}. In the source, they are beyond the end of the log or of their leader epoch. If the source has recreated the topic or had an unclean leader election, reset them there, or the group skips records.`
     steps.push({ id: 'truncated-offsets', ...todo(text) })
   }
+  const expired = waiting.filter(({ expiredPartitions }) => expiredPartitions.length > 0)
+  if (expired.length > 0) {
+    const partitions = expired.flatMap(({ expiredPartitions }) => expiredPartitions.map(topicPartitionName))
+    const text = `Let ${groupsText(expired)} catch up in the source. This cluster has deleted unread records of ${namesText(partitions)}, so a group would continue at the log start offset here.`
+    steps.push({ id: 'expired-offsets', ...todo(text) })
+  }
   const unset = waiting.filter(({ unsetPartitions }) => unsetPartitions.length > 0)
   if (unset.length > 0) {
     const text = `Set the missing start offsets of ${groupsText(unset)}. The source has stored none in some partitions, which \`kavka link status --json\` lists as unsetPartitions. A group can skip waiting records there, or receive old ones. Stop it, and set all these offsets in the source to its first unprocessed records: run \`kavka group seek\` with --topic and --partition. If you are unsure, use --to start.`

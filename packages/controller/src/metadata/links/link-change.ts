@@ -19,6 +19,8 @@ export type LinkChange =
   | {
       readonly kind: 'release'
       readonly topicIds: readonly Uuid[]
+      /** For a promotion: the number of checked partitions of each topic. */
+      readonly partitionCounts?: Readonly<Record<string, number>>
       readonly state: 'promoted' | 'failed-over'
       readonly endsLink: boolean
       readonly nowMs: number
