@@ -1,5 +1,5 @@
 /** Scripted scenarios of promotion and failover, on the virtual clock. */
-import { commitOffsets, fetchCommitted } from '@kavka/client'
+import { commitOffsets, createPartitions, fetchCommitted } from '@kavka/client'
 import { ApiKey, ErrorCode, uuidFromBytes } from '@kavka/protocol'
 import type { FetchResponse, OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { offsetsIn, range } from '../tiering/tiered-cluster.ts'
@@ -19,6 +19,24 @@ describe('promotion', () => {
       await target.sleep(6_000)
       await expect(target.link('promote', request)).rejects.toThrow('cancelled')
       await expect(target.produce('orders', 1)).rejects.toThrow(LINK_NAME)
+    }))
+
+  test('it fails if a topic gets a partition during the checks', () =>
+    withLinkedOrders(1, async (source, target) => {
+      const promotion = target.link('promote', { quietMs: 3 * SYNC_MS })
+      await source.sleep(1_000)
+      await createPartitions(source.kafka, [{ name: 'orders', count: 2 }])
+      await expect(promotion).rejects.toThrow('Topic orders has got a new partition')
+      await expect(target.produce('orders', 1)).rejects.toThrow(LINK_NAME)
+      expect((await target.link('promote')).partitions).toMatchObject([{ isWritable: true }, { isWritable: true }])
+    }))
+
+  test('it starts again if the link is changed during the checks', () =>
+    withLinkedOrders(1, async (_source, target) => {
+      const promotion = target.link('promote', { quietMs: 3_000 })
+      await target.sleep(1_000)
+      await target.link('set', { throttle: 1_000_000 })
+      expect(await promotion).toMatchObject({ obstacles: [], partitions: [{ isWritable: true }] })
     }))
 
   test('it copies the last records and offsets, and only the chosen topic becomes writable', () =>

@@ -106,6 +106,14 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
       ErrorCode.INVALID_UPDATE_VERSION,
       `Link ${link.name} has got a new topic meanwhile. Repeat the command`,
     )
+  const grown = released.find(
+    ({ topicId, partitions }) => partitions.size > (change.partitionCounts?.[topicId] ?? Infinity),
+  )
+  if (grown !== undefined)
+    return rejected(
+      ErrorCode.INVALID_UPDATE_VERSION,
+      `Topic ${grown.name} has got a new partition during the checks, so nothing was promoted. Repeat the command`,
+    )
   return updated([
     ...released.map((topic) => linkedTopicRecord(topic, change.state, change.nowMs)),
     ...released.flatMap(({ name }) => schemaIdGap(context, name)),
