@@ -533,6 +533,7 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 10000017749, found: 'X6: a reversal returned an offset to below the log start offset' },
   { seed: 10000018066, found: 'X6: a reversal did not adopt a share group that read no reversed topic' },
   { seed: 10000019359, found: 'X5: the empty replica of a reassignment confirmed a log that had lost synced records' },
+  { seed: 10000030307, found: 'X4: the model lacked the deletion of a promoted topic between two attempts' },
   {
     seed: 549,
     hasOperator: true,
