@@ -1,5 +1,5 @@
 /** Commands that the operator repeats, or that the client repeats because the runner has failed. */
-import { alterShareGroupOffsets, describeShareGroupOffsets } from '@kavka/client'
+import { alterShareGroupOffsets, deleteTopics, describeShareGroupOffsets } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -125,4 +125,13 @@ test('a failover omits the warnings of a drill with another topic', () =>
     await source.link('failover', { name: 'drill' })
     await target.link('reverse', { ...drill, from: source })
     expect((await target.link('failover', { topics: ['jobs'] })).warnings.join()).not.toContain('earlier attempt')
+  }))
+
+test('a recopy of a deleted topic succeeds if the runner crashes', () =>
+  withTrial(async (source, target) => {
+    await deleteTopics(source.kafka, ['orders'])
+    await target.untilStopped('orders')
+    const command = target.link('resolve', { choice: 'recopy', topics: ['orders'] })
+    const { partitions } = await withCrash(target, command, () => copyOf(target)?.state !== 'linked')
+    expect(partitions).toEqual([])
   }))

@@ -1,9 +1,10 @@
 /** Applies the operator's choice to the stopped partitions that offer it. */
 import { groupBy, listTrash, trashDisabledReason } from '@kavka/client'
 import { rewindFloorOf } from '@kavka/controller'
+import type { LinkedTopic } from '@kavka/controller'
 import { LINK_CHOICES, topicPartitionName } from '@kavka/protocol'
-import type { LinkChoice, LinkRecord, LinkResults } from '@kavka/protocol'
-import { changeLink, partitionsOf } from '../link-metadata.ts'
+import type { LinkChoice, LinkResults } from '@kavka/protocol'
+import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
@@ -23,8 +24,12 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const link = linkOf(command)
   const choice = LINK_CHOICES.find((one) => one === request.choice)
   if (choice === undefined) throw invalid(`The choice must be one of ${LINK_CHOICES.join(', ')}`)
-  const stopped = stopsWith(command, link, choice)
   const stored = new StoredWarnings(command, link)
+  // An earlier attempt of `recopy` can have deleted a selected topic.
+  const topics = stored.hasEarlierAttempt
+    ? topicsOf(ports.image(), link).filter(({ name }) => request.topics.length === 0 || request.topics.includes(name))
+    : selectedTopics(command, link)
+  const stopped = stopsWith(command, topics, choice)
   const sinceMs = stored.origin.timeMs - REPEATED_WITHIN_MS
   const withEarlier = (warnings: readonly string[]): string[] =>
     stored.withEarlier(warnings, ({ action, timeMs }) => action === 'resolve' && timeMs > sinceMs)
@@ -47,7 +52,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     await rewindGroups(command, rewinds)
   }
   // A running consumer would keep its position in the new topic.
-  const recopied = selectedTopics(command, link)
+  const recopied = topics
     .filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
     .flatMap(partitionsOf)
     .map(({ topic, partition }) => ({ topic, partition, offset: 0, records: Infinity }))
@@ -78,8 +83,8 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   }
 }
 
-function stopsWith(command: Command, link: LinkRecord, choice: LinkChoice) {
-  return selectedTopics(command, link)
+function stopsWith(command: Command, topics: readonly LinkedTopic[], choice: LinkChoice) {
+  return topics
     .filter(({ state }) => state === 'linked')
     .flatMap(partitionsOf)
     .flatMap((record) => {
