@@ -116,7 +116,9 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
   )
   if (done.size === 0 && !selected.some(({ id }) => byTopicId.has(id)))
     throw invalid(
-      'The source has no promoted or failed-over copy of a selected topic. Run this command on the cluster that was the source of the latest cutover, or use `kavka link create`',
+      origins.some((one) => isCutOver(one) && selected.some(({ id }) => id === one.sourceTopicId))
+        ? 'The source has only copies from before a later reversal of this cluster, so their shared records are unknown. Run this command on the cluster that was the source of the latest cutover, or save and delete the topics here and use `kavka link create`'
+        : 'The source has no promoted or failed-over copy of a selected topic. Run this command on the cluster that was the source of the latest cutover, or use `kavka link create`',
     )
   if (findLink(command) === undefined)
     refuseAbsentTopics(selected.map(({ name }) => name).filter((name) => !sources.has(name)))
@@ -160,9 +162,13 @@ function abortWarnings(transactionalIds: readonly string[]): string[] {
 }
 
 /** After a return, the other cluster still describes the first cutover. Each link raises the epochs. */
-function isLatestCutover({ links }: MetadataImage, { sourceTopicId, partitions }: LinkOrigin): boolean {
-  const ownEpoch = links.topics.get(sourceTopicId)?.partitions.get(0)?.firstEpoch ?? -1
-  return partitions.every(({ cutOffset }) => cutOffset >= 0) && partitions[0]!.firstEpoch > ownEpoch
+function isLatestCutover({ links }: MetadataImage, origin: LinkOrigin): boolean {
+  const ownEpoch = links.topics.get(origin.sourceTopicId)?.partitions.get(0)?.firstEpoch ?? -1
+  return isCutOver(origin) && origin.partitions[0]!.firstEpoch > ownEpoch
+}
+
+function isCutOver({ partitions }: LinkOrigin): boolean {
+  return partitions.every(({ cutOffset }) => cutOffset >= 0)
 }
 
 /** A group that the source lacks stays a local one, because the failover may have come before its first copy. */
