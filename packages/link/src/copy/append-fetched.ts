@@ -6,11 +6,13 @@ import { emptyBatches, openTransactionsOf } from '@kavka/replication'
 import { epochBefore } from '../source/source-epochs.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'
 import type { FetchedRun } from './fetched-run.ts'
+import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { followStart, storeLaterStart } from './log-start.ts'
 import { findConflict, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, checkGap } from './source-gaps.ts'
+import { followReplica } from './source-replica.ts'
 
 export interface Fetched {
   readonly client: KafkaClient
@@ -51,6 +53,8 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (data.logStartOffset > position && (run.batches.length === 0 || batchBaseOffset(run.batches, 0) > position))
     return expired(led, data.logStartOffset)
   if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
+  if (led.sourceBrokerId !== route.brokerId) led.transactionFreeMs = -1
+  led.sourceBrokerId = route.brokerId
   if (!led.hasOpenTransaction) led.transactionFreeMs = sentWallMs
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
   if (isUnchecked && !isInformative) return checkEnd(led, data.highWatermark)
@@ -99,7 +103,9 @@ function isCheckpointDue(led: LedPartition): boolean {
   const { tombstonesMs, storedTombstonesMs, record, topic, position, deleteRetentionMs } = led
   // The stored time would make the next leader stop without a cause.
   const isOutdated =
-    position < record.tombstonesOffset || (record.tombstonesMs < topic.raisedAtMs && topic.raisedAtMs <= tombstonesMs)
+    position < record.tombstonesOffset ||
+    (record.tombstonesBrokerId !== ANY_REPLICA && led.hasBeenComplete) ||
+    (record.tombstonesMs < topic.raisedAtMs && topic.raisedAtMs <= tombstonesMs)
   const intervalMs = isOutdated ? 0 : Math.max(CHECKPOINT_MS_MIN, deleteRetentionMs / 4)
   return tombstonesMs - storedTombstonesMs > intervalMs
 }
@@ -138,6 +144,7 @@ async function append(led: LedPartition, route: Route, run: FetchedRun, sourceEn
   const { view, position, ports } = led
   const baseOffset = batchBaseOffset(run.batches, 0)
   if (baseOffset < position && position > led.startOffset) return stopTruncated(led, baseOffset).then(() => false)
+  if (!(await followReplica(led, route)) || !led.isCopying) return false
   if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, sourceEnd).then(() => false)
   const successors = run.gapEnd >= 0 && view.log.cleaner.isCompacted ? successorsOf(led, route, sourceEnd) : null
   if (run.epochs !== led.record.sourceEpochs || successors !== null) {
@@ -173,7 +180,9 @@ function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> 
   const cause =
     led.tombstonesMs < 0
       ? 'and the copy has gone back to that offset after a loss of records or a rewind'
-      : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs})`
+      : led.record.tombstonesBrokerId === SEVERAL_REPLICAS
+        ? 'and its leader has changed before the copy was complete. Each replica compacts at its own time'
+        : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs})`
   const message = `The source has compacted offsets from ${led.position} on ${cause}. Tombstones and transaction markers may be missing`
   if (!led.hasOpenTransaction) return led.stop('tombstones', message, sourceEnd)
   return led.stop('tombstones', `${message}. The outcome of an open transaction is unknown, so skip is not possible`)
@@ -202,8 +211,9 @@ function noteEmptiness(
 
 /** Before a promotion: uses up the offsets without records at the source's end, which consumers may have committed. */
 export async function skipEmptyEnd(led: LedPartition): Promise<void> {
-  const endOffset = led.route?.emptyEnd ?? null
-  if (endOffset === null) return
+  const { route } = led
+  const endOffset = route?.emptyEnd ?? null
+  if (route === null || endOffset === null || !(await followReplica(led, route)) || !led.isCopying) return
   if (mayHideTombstone(led, endOffset)) return stopForTombstones(led, endOffset)
   led.route = null
   const stamp = { partitionLeaderEpoch: led.leaderEpoch, timestamp: -1 }

@@ -31,6 +31,10 @@ export interface Route {
   emptyEnd: number | null
 }
 
+/** Values of `tombstonesBrokerId`. */
+export const ANY_REPLICA = -1
+export const SEVERAL_REPLICAS = -2
+
 const BACKOFF_MS_MIN = 50
 const BACKOFF_MS_MAX = 2_000
 /** A partition without lag in records has none in time either, as long as its last fetch is this recent. */
@@ -50,8 +54,10 @@ export class LedPartition {
   lastAppend = { offset: 0, timeMs: -Infinity, timestampMs: -1 }
   /** When the log was last empty. It had no record then that an earlier tombstone deletes. */
   emptyMs = -1
-  /** When the log last had no open transaction. The source still had the records of all later ones then. */
+  /** When the log last had no open transaction. The source's leader still had the records of all later ones then. */
   transactionFreeMs = -1
+  /** The source broker of the last response. */
+  sourceBrokerId = -1
   /** On the monotonic clock: when this leader last stored the end of the successors. */
   successorsMs = -Infinity
   /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
@@ -143,6 +149,11 @@ export class LedPartition {
     return Math.max(this.storedTombstonesMs, this.#observedMs)
   }
 
+  /** Whether this leader has seen the log complete since it was last empty. */
+  get hasBeenComplete(): boolean {
+    return this.lag.completeMs !== null && this.lag.completeMs >= this.emptyMs
+  }
+
   /** The next leader would get this time. The record's own time can be later, if another clock has set it. */
   get storedTombstonesMs(): number {
     const { record, position, view } = this
@@ -153,7 +164,12 @@ export class LedPartition {
   /** The fields that pass this leader's knowledge on, if it is newer than the stored one. */
   get tombstonesUpdate(): PartitionUpdate['fields'] {
     const tombstonesMs = this.#observedMs
-    return tombstonesMs > this.storedTombstonesMs ? { tombstonesMs, tombstonesOffset: this.view.highWatermark } : {}
+    if (tombstonesMs <= this.storedTombstonesMs) return {}
+    return {
+      tombstonesMs,
+      tombstonesOffset: this.view.highWatermark,
+      ...(this.hasBeenComplete && { tombstonesBrokerId: ANY_REPLICA }),
+    }
   }
 
   /** Records that are both on the disk and in the bucket count twice. */

@@ -1248,6 +1248,7 @@ export interface LinkedPartitionRecord {
   readonly reportedLosses: readonly LinkedPartitionRecordReportedLoss[]
   readonly acceptsGaps: boolean
   readonly lacksEpochCheck: boolean
+  readonly tombstonesBrokerId: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1307,6 +1308,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         reportedLosses: [],
         acceptsGaps: false,
         lacksEpochCheck: false,
+        tombstonesBrokerId: -1,
       }
     }
 
@@ -1341,6 +1343,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let reportedLosses: readonly LinkedPartitionRecordReportedLoss[] = []
       let acceptsGaps: boolean = false
       let lacksEpochCheck: boolean = false
+      let tombstonesBrokerId: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1382,6 +1385,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 11:
             lacksEpochCheck = r.bool()
             break
+          case 12:
+            tombstonesBrokerId = r.int32()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1419,6 +1425,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           reportedLosses,
           acceptsGaps,
           lacksEpochCheck,
+          tombstonesBrokerId,
           unknownTags,
         }
       }
@@ -1453,6 +1460,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         reportedLosses,
         acceptsGaps,
         lacksEpochCheck,
+        tombstonesBrokerId,
       }
     }
 
@@ -1506,6 +1514,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const reportedLosses = x.reportedLosses ?? []
       const acceptsGaps = x.acceptsGaps ?? false
       const lacksEpochCheck = x.lacksEpochCheck ?? false
+      const tombstonesBrokerId = x.tombstonesBrokerId ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1520,6 +1529,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (reportedLosses.length !== 0) tags++
       if (acceptsGaps) tags++
       if (lacksEpochCheck) tags++
+      if (tombstonesBrokerId !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1594,6 +1604,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (lacksEpochCheck) {
         const start = w.beginTag(11)
         w.bool(lacksEpochCheck)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 12)
+      if (tombstonesBrokerId !== -1) {
+        const start = w.beginTag(12)
+        w.int32(tombstonesBrokerId)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -182,6 +182,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     sourceEpochs: [],
     tombstonesMs: -1,
     tombstonesOffset: 0,
+    tombstonesBrokerId: -1,
     acceptedOffset: -1,
     acceptsGaps: false,
     lacksEpochCheck: false,

@@ -1,0 +1,39 @@
+/**
+ * Each replica of the source compacts its log at its own time. One can still have a record whose tombstone or abort
+ * marker another has long removed. A copy that began with an empty log is therefore safe only in the log of one replica,
+ * until it has been complete.
+ */
+import type { PartitionUpdate } from '@kavka/controller'
+import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
+import type { LedPartition, Route } from './led-partition.ts'
+import { allowsGaps } from './source-gaps.ts'
+
+/** Kafka's default for `message.timestamp.after.max.ms`. */
+const CLOCK_SKEW_MS_MAX = 3_600_000
+
+/** Call it before an append. Returns true if the record's `tombstonesMs` holds for the route's replica. */
+export async function followReplica(led: LedPartition, route: Route): Promise<boolean> {
+  const { view, position } = led
+  const { brokerId } = route
+  const { tombstonesBrokerId } = led.record
+  if (brokerId === tombstonesBrokerId) return true
+  if (position === view.log.logStartOffset)
+    return !allowsGaps(led, route) || led.update({ tombstonesBrokerId: brokerId })
+  if (tombstonesBrokerId < 0) return true
+  // The new time must hold for every later leader of the copy.
+  if (view.highWatermark < position) return false
+  const fields = await timeForAllReplicas(led)
+  if (!led.isCopying) return false
+  led.emptyMs = -1
+  return led.update({ ...fields, tombstonesOffset: position })
+}
+
+/** The source appended all uncopied records after the copy was last complete, and after the newest copied record. */
+async function timeForAllReplicas(led: LedPartition): Promise<PartitionUpdate['fields']> {
+  if (led.hasBeenComplete) return { tombstonesMs: Math.floor(led.lag.completeMs!), tombstonesBrokerId: ANY_REPLICA }
+  const { tombstonesMs } = led
+  const newest = await led.view.log.offsetOfMaxTimestamp()
+  const timestamp = newest === null || newest === 'corrupt' ? 0 : newest.timestampMs
+  const isCredible = timestamp > 0 && timestamp <= led.ports.calendar.wallMs() + CLOCK_SKEW_MS_MAX
+  return { tombstonesMs: Math.min(tombstonesMs, isCredible ? timestamp : 0), tombstonesBrokerId: SEVERAL_REPLICAS }
+}

@@ -1,0 +1,57 @@
+/** The source's leader changes, and the new leader has a gap that may hide a tombstone for a copied record. */
+import { nodeId } from '@kavka/protocol'
+import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+const DAY_MS = 86_400_000
+const COMPACTED = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01', 'min.insync.replicas': '1' }
+const SOURCE = { nodeCount: 3, properties: { 'log.cleaner.backoff.ms': '500' } }
+
+interface Situation {
+  readonly ageMs: number
+  readonly isComplete?: boolean
+  readonly changesLeader?: boolean
+}
+
+/** The link pauses in the middle of the topic, or at its end. The source then compacts records that were not copied. */
+function withGap(
+  { ageMs, isComplete = false, changesLeader = true }: Situation,
+  scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>,
+): Promise<void> {
+  return withTwoClusters({ source: SOURCE }, async (source, target) => {
+    const timestamp = Math.floor(source.client.process.wallMs()) - ageMs
+    await source.createTopic('orders', COMPACTED, [2, 3])
+    for (let index = 0; index < 4; index++) await source.produce('orders', 1, { timestamp, key: `${index}` })
+    await target.link('create', { from: source, throttle: isComplete ? 0 : 1 })
+    await target.sleep(SYNC_MS)
+    await target.link('pause')
+    expect((await target.records('orders')).length).toBe(isComplete ? 4 : 1)
+    await source.produce('orders', 8)
+    await source.sleep(4 * SYNC_MS)
+    if (changesLeader) await source.failOver('orders')
+    await target.restart('clean')
+    await target.link('set', { throttle: 0 })
+    await target.link('resume')
+    await scenario(source, target)
+  })
+}
+
+test('a first copy of old records stops, and can be copied again from the new leader', () =>
+  withGap({ ageMs: 2 * DAY_MS }, async (source, target) => {
+    expect(source.leaderOf('orders')).toBe(nodeId(3))
+    const { reason, message } = await target.untilStopped('orders')
+    expect([reason, message]).toEqual(['tombstones', expect.stringContaining('its leader has changed')])
+    await target.link('resolve', { choice: 'recopy' })
+    await target.untilEqual(source, 'orders')
+  }))
+
+test.each<[string, Situation]>([
+  ['a first copy of recent records', { ageMs: DAY_MS / 2 }],
+  ['a first copy from the same leader', { ageMs: 2 * DAY_MS, changesLeader: false }],
+  ['a copy that has been complete', { ageMs: 2 * DAY_MS, isComplete: true }],
+])('%s continues', (_, situation) =>
+  withGap(situation, async (source, target) => {
+    await target.untilCopied(source, 'orders')
+    expect((await target.records('orders')).length).toBeLessThan(12)
+  }),
+)
