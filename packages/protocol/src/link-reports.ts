@@ -215,7 +215,7 @@ export interface LinkCutover {
     /** Records that the source received in this time before the command may be missing. */
     readonly lagMs: number | null
     readonly abortedTransactions: number | null
-    /** The partition had an earlier cutover. A promotion lists it only because the source has received records since. */
+    /** A promotion lists such a partition only because the source has received records since its cutover. */
     readonly hadEarlierCutover?: true
   })[]
 }

@@ -1,7 +1,7 @@
 /**
  * Each replica of the source compacts its log at its own time. One can still have a record whose tombstone or abort
- * marker another has long removed. A copy that began with an empty log is therefore safe only in the log of one replica,
- * until it has been complete.
+ * marker another has long removed. A copy that began with an empty log is therefore safe only in the log of one
+ * replica, until it has been complete.
  */
 import type { PartitionUpdate } from '@kavka/controller'
 import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
