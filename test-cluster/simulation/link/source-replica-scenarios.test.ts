@@ -36,14 +36,18 @@ function withGap(
   })
 }
 
-test('a first copy of old records stops, and can be copied again from the new leader', () =>
-  withGap({ ageMs: 2 * DAY_MS }, async (source, target) => {
+test.each([
+  ['old records', 2 * DAY_MS],
+  ['records that are old if their timestamps were ahead', DAY_MS - 1_800_000],
+])('a first copy of %s stops, and can be copied again from the new leader', (_, ageMs) =>
+  withGap({ ageMs }, async (source, target) => {
     expect(source.leaderOf('orders')).toBe(nodeId(3))
     const { reason, message } = await target.untilStopped('orders')
     expect([reason, message]).toEqual(['tombstones', expect.stringContaining('its leader has changed')])
     await target.link('resolve', { choice: 'recopy' })
     await target.untilEqual(source, 'orders')
-  }))
+  }),
+)
 
 test.each<[string, Situation]>([
   ['a first copy of recent records', { ageMs: DAY_MS / 2 }],

@@ -98,7 +98,10 @@ export async function replacesRecords(led: LedPartition, overlap: Buffer): Promi
 }
 
 /** Returns null if the bucket fails. */
-async function localBatch({ view, position }: LedPartition, offset: number): Promise<readonly LogRecord[] | null> {
+export async function localBatch(
+  { view, position }: LedPartition,
+  offset: number,
+): Promise<readonly LogRecord[] | null> {
   const read = await view.records.readOrWait({
     startOffset: offset as Offset,
     endOffsetMax: position as Offset,

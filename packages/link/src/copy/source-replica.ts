@@ -6,9 +6,10 @@
 import type { PartitionUpdate } from '@kavka/controller'
 import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
+import { localBatch } from './shared-history.ts'
 import { allowsGaps } from './source-gaps.ts'
 
-/** Kafka's default for `message.timestamp.after.max.ms`. */
+/** How far a producer's timestamps may be ahead. It is Kafka's default for `message.timestamp.after.max.ms`. */
 const CLOCK_SKEW_MS_MAX = 3_600_000
 
 /** Call it before an append. Returns true if the record's `tombstonesMs` holds for the route's replica. */
@@ -28,12 +29,12 @@ export async function followReplica(led: LedPartition, route: Route): Promise<bo
   return led.update({ ...fields, tombstonesOffset: position })
 }
 
-/** The source appended all uncopied records after the copy was last complete, and after the newest copied record. */
+/** The source appended all uncopied records after the copy was last complete, and after the last copied batch. */
 async function timeForAllReplicas(led: LedPartition): Promise<PartitionUpdate['fields']> {
   if (led.hasBeenComplete) return { tombstonesMs: Math.floor(led.lag.completeMs!), tombstonesBrokerId: ANY_REPLICA }
   const { tombstonesMs } = led
-  const newest = await led.view.log.offsetOfMaxTimestamp()
-  const timestamp = newest === null || newest === 'corrupt' ? 0 : newest.timestampMs
-  const isCredible = timestamp > 0 && timestamp <= led.ports.calendar.wallMs() + CLOCK_SKEW_MS_MAX
-  return { tombstonesMs: Math.min(tombstonesMs, isCredible ? timestamp : 0), tombstonesBrokerId: SEVERAL_REPLICAS }
+  const [first] = (await localBatch(led, led.position - 1)) ?? []
+  const writtenMs = (first?.timestamp ?? 0) - CLOCK_SKEW_MS_MAX
+  const isCredible = writtenMs > 0 && writtenMs <= led.ports.calendar.wallMs()
+  return { tombstonesMs: Math.min(tombstonesMs, isCredible ? writtenMs : 0), tombstonesBrokerId: SEVERAL_REPLICAS }
 }
