@@ -58,6 +58,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (!led.hasOpenTransaction) led.transactionFreeMs = sentWallMs
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
   if (isUnchecked && !isInformative) return checkEnd(led, data.highWatermark)
+  if (led.fullDirectory !== null) return awaitSpace(led, led.fullDirectory, data.logStartOffset)
   const firstOffset = run.batches.length > 0 ? batchBaseOffset(run.batches, 0) : position
   if (firstOffset > position && !mayHaveGaps) return checkGap(led, route, fetched.client, firstOffset)
   if (run.batches.length > 0 && !(await append(led, route, run, data.highWatermark))) return
@@ -89,6 +90,12 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
     await led.update({ isRewinding: false })
   else if (startOffset > view.records.startOffset) await followStart(led, startOffset)
   else if (isCheckpointDue(led)) await led.update(led.tombstonesUpdate)
+}
+
+async function awaitSpace(led: LedPartition, directory: string, sourceStartOffset: number): Promise<void> {
+  const startOffset = Math.min(sourceStartOffset, led.view.highWatermark)
+  if (startOffset > led.view.records.startOffset) await followStart(led, startOffset)
+  led.fail(`The copy waits, because log directory ${directory} of broker ${led.ports.nodeId} is nearly full`)
 }
 
 /** The fetch of the last copied offset is still in range if the source has lost only that one. */

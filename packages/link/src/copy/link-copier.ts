@@ -55,9 +55,8 @@ export class LinkCopier {
       if (stopsForLocalLoss(led) || !led.isCopying) continue
       const directory = dirname(led.view.log.directory)
       if (!isFull.has(directory)) isFull.set(directory, this.#ports.isDiskFull(led.view))
-      if (isFull.get(directory)!)
-        led.fail(`The copy waits, because log directory ${directory} of broker ${this.#ports.nodeId} is nearly full`)
-      else if (led.route === null && led.isIdle) unrouted.push(led)
+      led.fullDirectory = isFull.get(directory)! ? directory : null
+      if (led.route === null && led.isIdle) unrouted.push(led)
     }
     if (this.#session !== null && this.#ports.scheduler.monotonicMs() >= this.#session.auditDueMs)
       void this.#audit(this.#session)

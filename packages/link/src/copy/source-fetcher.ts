@@ -156,7 +156,7 @@ async function checkEpochs(source: Source, connection: BrokerConnection, routes:
 /** Keeps the order of the partitions, so a topic can appear more than once. */
 function fetchTopicsOf(routes: readonly Routed[]) {
   const topics: { topic: string; topicId: Uuid; partitions: object[] }[] = []
-  for (const [{ view, fetchOffset }, { topicId, leaderEpoch }] of routes) {
+  for (const [{ view, fetchOffset, fullDirectory }, { topicId, leaderEpoch }] of routes) {
     const { topic, partition } = view.topicPartition
     if (topics.at(-1)?.topic !== topic) topics.push({ topic, topicId, partitions: [] })
     topics
@@ -165,7 +165,7 @@ function fetchTopicsOf(routes: readonly Routed[]) {
         partition,
         fetchOffset,
         currentLeaderEpoch: leaderEpoch,
-        partitionMaxBytes: PARTITION_BYTES_MAX,
+        partitionMaxBytes: fullDirectory === null ? PARTITION_BYTES_MAX : RESPONSE_BYTES_MIN,
       })
   }
   return topics
