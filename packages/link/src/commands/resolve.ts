@@ -13,6 +13,7 @@ import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
+import { refuseFullDisks } from './rewind-space.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 
@@ -49,6 +50,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const lateReaders = choice === 'rewind' || choice === 'recopy' ? await watchReaders(command) : null
   if (choice === 'rewind') {
     await withSource(ports, link, (source) => refuseUploaded(command, source, stopped))
+    await refuseFullDisks(command, rewinds)
     await rewindGroups(command, rewinds)
   }
   // A running consumer would keep its position in the new topic.

@@ -29,6 +29,7 @@ import { prepareLink, storeNewLink } from './manage.ts'
 import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
+import { refuseFullDisks } from './rewind-space.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
@@ -46,6 +47,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const names = plans.map(({ name }) => name)
   const entries = await entriesDeletedInSource(ports, link, source, names)
   const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...possibleRecopies(command, rewinds)]
+  await refuseFullDisks(command, rewinds)
   await refuseWriters(command, rewinds)
   // A refusal must come before the first change.
   const local = await refuseReaders(command, rewinds, false)

@@ -1,0 +1,37 @@
+/** Scripted scenarios in which the disks report little free space. */
+import { MemoryFileSystem } from '@kavka/testkit'
+import { Position } from '../tiering/tiered-cluster.ts'
+import { SYNC_MS, withLinkedOrders } from './linked-cluster.ts'
+
+function reportFreeBytes(usableBytes: number) {
+  return jest.spyOn(MemoryFileSystem.prototype, 'space').mockReturnValue({ totalBytes: 2 ** 30, usableBytes })
+}
+
+afterEach(() => jest.restoreAllMocks())
+
+test("a copy on a nearly full disk appends nothing, but reports its lag and follows the source's deletions", () =>
+  withLinkedOrders(5, async (source, target) => {
+    const full = reportFreeBytes(100_000)
+    await target.sleep(SYNC_MS)
+    await source.produce('orders', 2)
+    await source.trim('orders', 3)
+    await target.sleep(SYNC_MS)
+    expect(await target.offsetAt('orders', Position.earliest)).toBe(3)
+    const { progress } = (await target.partitionStatus('orders'))!
+    expect(progress).toMatchObject({ endOffset: 5, lagRecords: 2 })
+    expect(progress!.problem).toContain('is nearly full')
+    full.mockRestore()
+    await target.untilEqual(source, 'orders')
+  }))
+
+test('a reversal is refused until there is room to set the diverged records aside', () =>
+  withLinkedOrders(1, async (original, standby) => {
+    await standby.link('failover')
+    await original.produce('orders', 1)
+    const full = reportFreeBytes(500)
+    await original.sleep(SYNC_MS)
+    await expect(original.link('reverse', { from: standby })).rejects.toThrow(/diverged records of orders-0 aside/)
+    full.mockRestore()
+    await original.sleep(SYNC_MS)
+    expect((await original.link('reverse', { from: standby })).partitions).toMatchObject([{ offset: 1, records: 1 }])
+  }))
