@@ -7,8 +7,11 @@ import type { LinkedCluster } from './linked-cluster.ts'
 
 afterEach(() => jest.restoreAllMocks())
 
-/** Makes the link take the source for Kafka, whose leader omits these offsets. Returns a function that repairs it. */
-function skipOffsets(source: LinkedCluster, offsets: readonly number[]): () => void {
+/**
+ * Makes the link take the source for Kafka, whose leader omits these offsets, and returns nothing at `emptyOffset`.
+ * Returns a function that repairs it.
+ */
+function skipOffsets(source: LinkedCluster, offsets: readonly number[], emptyOffset = -1): () => void {
   const { connectTo } = KafkaClient.prototype
   jest.spyOn(KafkaClient.prototype, 'connectTo').mockImplementation(async function (this: KafkaClient, ...args) {
     const connection = await connectTo.apply(this, args)
@@ -23,7 +26,7 @@ function skipOffsets(source: LinkedCluster, offsets: readonly number[]): () => v
     const bytes = Buffer.concat(outcome.records)
     const records = [...batchesIn(bytes)]
       .map(({ at }, index, all) => bytes.subarray(at, all[index + 1]?.at))
-      .filter((batch) => !offsets.includes(batchBaseOffset(batch, 0)))
+      .filter((batch) => request.startOffset !== emptyOffset && !offsets.includes(batchBaseOffset(batch, 0)))
       // A segment ends before the first gap.
       .filter((batch) => request.startOffset >= offsets[0]! || batchBaseOffset(batch, 0) < offsets[0]!)
     return { ...outcome, records, sizeBytes: Buffer.concat(records).length }
@@ -74,3 +77,24 @@ test('a gap does not stop a copy that lacks the new cleanup policy of its source
     await target.untilCopied(source, 'orders')
     expect(await target.consume('orders')).toEqual([0, 2])
   }))
+
+describe('a compacted topic whose leader returns nothing below its high watermark', () => {
+  const COMPACTED = { ...ONE_SEGMENT, 'cleanup.policy': 'compact' }
+
+  test('is promoted with empty offsets if it has no later records', () =>
+    withTwoClusters({}, async (source, target) => {
+      await source.fill('orders', 4, COMPACTED)
+      skipOffsets(source, [2, 3])
+      await target.link('create', { from: source })
+      expect(await target.link('promote')).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4 }] })
+    }))
+
+  test('stops if it has later records', () =>
+    withTwoClusters({}, async (source, target) => {
+      await source.fill('orders', 5, COMPACTED)
+      skipOffsets(source, [2], 2)
+      await target.link('create', { from: source })
+      const { reason, message } = await target.untilStopped('orders')
+      expect([reason, message]).toEqual(['unreadable', expect.stringContaining('no records at offset 2,')])
+    }))
+})

@@ -1,6 +1,7 @@
 /** Applies one partition of a Fetch response to the local log. */
+import { leaderSource } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, batchBaseOffset, ErrorCode } from '@kavka/protocol'
 import type { FetchResponsePartitionData } from '@kavka/protocol'
 import { emptyBatches, openTransactionsOf } from '@kavka/replication'
 import { epochBefore } from '../source/source-epochs.ts'
@@ -64,7 +65,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (run.batches.length > 0 && !(await append(led, route, run, data.highWatermark))) return
   if (!led.isCopying) return
   if (isInformative) route.check = 'passed'
-  noteEmptiness(led, route, fetched, records.length === 0)
+  if (!(await noteEmptiness(led, route, fetched, records.length === 0))) return
   const orphanOffset = orphanedTransaction(led, data)
   if (orphanOffset !== undefined)
     return led.stop(
@@ -203,17 +204,32 @@ function unreadable(led: LedPartition, problem: string): Promise<void> {
   )
 }
 
-/** Older versions of Kafka can compact away the last batches of a log, so that no fetch reaches the high watermark. */
-function noteEmptiness(
-  led: LedPartition,
-  route: Route,
-  { data, isExhaustive, sentMs }: Fetched,
-  isEmpty: boolean,
-): void {
+/**
+ * Older versions of Kafka can compact away the last batches of a log, so that no fetch reaches the high watermark.
+ * Kafka also returns nothing at a batch with a corrupt length, but then still serves later offsets. Returns false if
+ * the partition does not continue.
+ */
+async function noteEmptiness(led: LedPartition, route: Route, fetched: Fetched, isEmpty: boolean): Promise<boolean> {
+  const { client, data, isExhaustive, sentMs } = fetched
   if (!isEmpty || led.position >= data.highWatermark || !led.view.log.cleaner.isCompacted) {
     route.emptySinceMs = null
     route.emptyEnd = null
-  } else if (isExhaustive && sentMs - (route.emptySinceMs ??= sentMs) >= EMPTY_MS) route.emptyEnd ??= data.highWatermark
+    return true
+  }
+  if (!isExhaustive || sentMs - (route.emptySinceMs ??= sentMs) < EMPTY_MS || route.emptyEnd !== null) return true
+  const source = leaderSource(client, led.view.topicPartition)
+  const last = await source.fetch(data.highWatermark - 1, { isolation: 'read_uncommitted', bytesMax: 1 })
+  const batch = ('records' in last ? last.records : null) ?? NO_RECORDS
+  if (!led.isCopying) return false
+  if (batch.length < BATCH_HEADER_BYTES || batchBaseOffset(batch, 0) >= data.highWatermark) {
+    route.emptyEnd = data.highWatermark
+    return true
+  }
+  await led.stop(
+    'unreadable',
+    `Broker ${route.brokerId} of the source returns no records at offset ${led.position}, although it has later ones. Its log may be corrupt, so make another replica the leader and retry`,
+  )
+  return false
 }
 
 /** Before a promotion: uses up the offsets without records at the source's end, which consumers may have committed. */
