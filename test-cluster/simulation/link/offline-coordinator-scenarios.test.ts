@@ -1,6 +1,6 @@
 /** A source lists the groups of its other coordinators without an error. */
-import { alterReassignments, createAcls } from '@kavka/client'
-import { GROUP_METADATA_TOPIC, nodeId } from '@kavka/protocol'
+import { alterReassignments, BrokerConnection, createAcls } from '@kavka/client'
+import { ErrorCode, GROUP_METADATA_TOPIC, nodeId } from '@kavka/protocol'
 import { SYNC_MS, UNPRIVILEGED, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -28,6 +28,26 @@ test('a check reports an offline coordinator, and a promotion refuses', () =>
     expect(JSON.stringify(await target.link('check', { from: source }))).toContain(offline)
     await target.follow(source, 'orders')
     expect((await target.link('promote')).obstacles).toEqual([expect.stringContaining(offline)])
+  }))
+
+test('a check reports a coordinator that has failed to load its groups, and a promotion refuses', () =>
+  withGroup(async (source, target) => {
+    const { request } = BrokerConnection.prototype
+    const failure = jest.spyOn(BrokerConnection.prototype, 'request').mockImplementation(async function (
+      this: BrokerConnection,
+      ...args
+    ) {
+      const response = await request.apply(this, args)
+      if (args[0] === 'ListGroups') return { ...response, groups: [] }
+      return args[0] === 'DescribeGroups' ? { ...response, errorCode: ErrorCode.NOT_COORDINATOR } : response
+    })
+    const unloaded = 'coordinator of __consumer_offsets-0 does not serve its groups'
+    expect(JSON.stringify(await target.link('check', { from: source }))).toContain(unloaded)
+    await target.follow(source, 'orders')
+    expect((await target.link('promote')).obstacles).toEqual([expect.stringContaining(unloaded)])
+    failure.mockRestore()
+    expect((await target.link('promote')).obstacles).toEqual([])
+    expect(await target.committed('shop', 'orders')).toBe(2)
   }))
 
 test('a check and a promotion warn if the link cannot see the coordinators', () =>

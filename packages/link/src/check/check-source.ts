@@ -7,7 +7,8 @@ import type { LinkCheck, LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, quotasOf, sourceUsersOf } from '../source/access-entries.ts'
-import { groupsOf, hasOfflineCoordinator, OFFLINE_COORDINATOR, offsetsOf } from '../source/group-offsets.ts'
+import { hasOfflineCoordinator, OFFLINE_COORDINATOR, unloadedCoordinators } from '../source/coordinators.ts'
+import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { HIDDEN_GROUPS, mayDescribeCluster, mayDescribeOffsetsTopic } from '../source/permissions.ts'
 import { withSource } from '../source/source.ts'
@@ -141,6 +142,7 @@ async function checkGroups(link: LinkRecord, client: KafkaClient) {
   const warnings = [
     ...(isPartial || seesCoordinators === false ? [HIDDEN_GROUPS] : []),
     ...((await hasOfflineCoordinator(client)) ? [OFFLINE_COORDINATOR] : []),
+    ...(await unloadedCoordinators(client)),
   ]
   const failed = reads.filter(([, { ok }]) => !ok)
   return {

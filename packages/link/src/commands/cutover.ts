@@ -6,6 +6,7 @@ import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
+import { unloadedCoordinators } from '../source/coordinators.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
@@ -198,7 +199,11 @@ async function obstaclesToPromotion(
     ]
   const ends = await sourceEnds(client, partitions)
   const sinceMs = ports.scheduler.monotonicMs()
-  await client.pause(Math.max(0, request.quietMs))
+  const [unloaded] = await Promise.all([
+    link.groupPattern === '' ? [] : unloadedCoordinators(client),
+    client.pause(Math.max(0, request.quietMs)),
+  ])
+  if (unloaded.length > 0) return unloaded
   const checks = [
     () => writersSince(client, ends),
     async () => {

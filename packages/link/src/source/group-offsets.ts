@@ -10,7 +10,7 @@ import {
   OffsetTime,
 } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
-import { ErrorCode, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 
@@ -20,8 +20,6 @@ const WITHOUT_OFFSETS = ['connect', 'sr']
 export const OFFSETS_PER_COMMIT = 200
 /** A share group's assignment epoch rises only while it has members. */
 export const FIRST_ASSIGNMENT_EPOCH = 1
-
-export const OFFLINE_COORDINATOR = `The source has an offline partition of ${GROUP_METADATA_TOPIC}, so groups may be missing`
 
 export interface GroupOffset extends CommittedOffset {
   /** True for offset 0 of an empty partition, if the cluster may not have stored it. */
@@ -36,12 +34,6 @@ export interface GroupPositions {
 
 export async function groupsOf(client: KafkaClient): Promise<ListedGroup[]> {
   return (await listGroups(client)).filter(({ protocolType }) => !WITHOUT_OFFSETS.includes(protocolType))
-}
-
-/** No broker lists the groups of an offline coordinator. */
-export async function hasOfflineCoordinator(client: KafkaClient): Promise<boolean> {
-  const { topics } = await client.refresh([GROUP_METADATA_TOPIC])
-  return topics.some(({ partitions }) => partitions.some(({ leaderId }) => leaderId < 0))
 }
 
 export function isShareGroup({ protocolType }: ListedGroup): boolean {

@@ -1,13 +1,8 @@
 /** Reads the source's groups with their offsets. */
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
-import {
-  groupsOf,
-  hasMembers,
-  hasOfflineCoordinator,
-  OFFLINE_COORDINATOR,
-  positionsOf,
-} from '../source/group-offsets.ts'
+import { hasOfflineCoordinator, OFFLINE_COORDINATOR } from '../source/coordinators.ts'
+import { groupsOf, hasMembers, positionsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { groupProblems } from './group-status.ts'
