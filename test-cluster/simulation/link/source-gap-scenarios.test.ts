@@ -1,7 +1,8 @@
 /** A Kafka leader skips offsets, because of corruption or compaction. */
-import { KafkaClient } from '@kavka/client'
+import { BrokerConnection, KafkaClient } from '@kavka/client'
 import { batchBaseOffset, batchesIn } from '@kavka/protocol'
-import type { NodeId } from '@kavka/protocol'
+import type { FetchResponse, NodeId } from '@kavka/protocol'
+import { Position } from '../tiering/tiered-cluster.ts'
 import { withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -86,7 +87,36 @@ describe('a compacted topic whose leader returns nothing below its high watermar
       await source.fill('orders', 4, COMPACTED)
       skipOffsets(source, [2, 3])
       await target.link('create', { from: source })
+      expect((await target.link('promote', { validateOnly: true })).obstacles).toEqual([])
+      expect(await target.offsetAt('orders', Position.latest)).toBe(2)
       expect(await target.link('promote')).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4 }] })
+    }))
+
+  test('is copied if a slow read of another topic is the cause', () =>
+    withTwoClusters({}, async (source, target) => {
+      await source.fill('archive', 1)
+      await source.fill('orders', 4, COMPACTED)
+      skipOffsets(source, [4])
+      const archiveId = source.hosts.image.topics.byName.get('archive')!.id
+      const { request } = BrokerConnection.prototype
+      jest.spyOn(BrokerConnection.prototype, 'request').mockImplementation(async function (
+        this: BrokerConnection,
+        ...args
+      ) {
+        const response = await request.apply(this, args)
+        if (args[0] !== 'Fetch') return response
+        const { responses } = response as FetchResponse
+        const slow = responses.findIndex(({ topicId }) => topicId === archiveId)
+        const withheld = responses.map((topic, index) =>
+          slow < 0 || index < slow
+            ? topic
+            : { ...topic, partitions: topic.partitions.map((one) => ({ ...one, records: null })) },
+        )
+        return { ...(response as FetchResponse), responses: withheld }
+      })
+      await target.link('create', { from: source })
+      expect((await target.link('promote', { topics: ['orders'] })).obstacles).toEqual([])
+      expect(await target.records('orders')).toEqual(await source.records('orders'))
     }))
 
   test('stops if it has later records', () =>

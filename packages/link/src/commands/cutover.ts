@@ -207,12 +207,10 @@ async function obstaclesToPromotion(
   const checks = [
     () => writersSince(client, ends),
     async () => {
-      const wait = { linkId: link.linkId, timeoutMs: request.timeoutMs, promoting: [...names] }
-      return incomplete(
-        await awaitProgress(ports, wait, (progress) => incomplete(progress, ends, sinceMs).length === 0),
-        ends,
-        sinceMs,
-      )
+      const { timeoutMs, validateOnly: isDryRun } = request
+      const wait = { linkId: link.linkId, timeoutMs, promoting: isDryRun ? [] : [...names] }
+      const obstaclesIn = (progress: ClusterProgress) => incomplete(progress, ends, { sinceMs, isDryRun })
+      return obstaclesIn(await awaitProgress(ports, wait, (progress) => obstaclesIn(progress).length === 0))
     },
     async () => {
       const problems = await runner.syncForCommand('groups', names)
@@ -242,14 +240,24 @@ async function uncopied({ ports, request }: Command, link: LinkRecord, source: S
       ]
 }
 
-function incomplete(progress: ClusterProgress, { partitions, endOffsets }: SourceEnds, sinceMs: number): string[] {
+function incomplete(
+  progress: ClusterProgress,
+  { partitions, endOffsets }: SourceEnds,
+  { sinceMs, isDryRun }: { readonly sinceMs: number; readonly isDryRun: boolean },
+): string[] {
   return partitions.flatMap((partition, index) => {
     const subject = `Partition ${topicPartitionName(partition)}`
     const copied = progress.of(partition)
     if (copied === null) return `${subject} has no leader that responds. Run \`kavka cluster health\``
     if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
     if (copied.corruption !== undefined) return pendingRepairs(progress, [partition])
-    if (copied.endOffset !== endOffsets[index])
+    // A dry run does not use up the offsets without records at the source's end.
+    const lacksOnlyEmptyEnd =
+      isDryRun &&
+      copied.lagRecords === 0 &&
+      copied.sourceEndOffset === endOffsets[index] &&
+      copied.endOffset < endOffsets[index]
+    if (copied.endOffset !== endOffsets[index] && !lacksOnlyEmptyEnd)
       return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source. If the copy does not advance, check the source's health and logs`
     if (copied.openTransactions > 0)
       return `${subject} lacks the marker of a transaction that has ended in the source. A failover would abort it`

@@ -217,19 +217,32 @@ async function noteEmptiness(led: LedPartition, route: Route, fetched: Fetched, 
     return true
   }
   if (!isExhaustive || sentMs - (route.emptySinceMs ??= sentMs) < EMPTY_MS || route.emptyEnd !== null) return true
-  const source = leaderSource(client, led.view.topicPartition)
-  const last = await source.fetch(data.highWatermark - 1, { isolation: 'read_uncommitted', bytesMax: 1 })
-  const batch = ('records' in last ? last.records : null) ?? NO_RECORDS
+  // The empty offsets are used up for good, so requests for this partition alone must confirm them.
+  const hasLater = await hasRecordsBelow(led, client, data.highWatermark - 1, data.highWatermark)
+  const hasNext = led.isCopying && (await hasRecordsBelow(led, client, led.position, data.highWatermark))
   if (!led.isCopying) return false
-  if (batch.length < BATCH_HEADER_BYTES || batchBaseOffset(batch, 0) >= data.highWatermark) {
-    route.emptyEnd = data.highWatermark
-    return true
-  }
+  if (hasNext) route.emptySinceMs = null
+  else if (!hasLater) route.emptyEnd = data.highWatermark
+  if (hasNext || !hasLater) return true
   await led.stop(
     'unreadable',
     `Broker ${route.brokerId} of the source returns no records at offset ${led.position}, although it has later ones. Its log may be corrupt, so make another replica the leader and retry`,
   )
   return false
+}
+
+async function hasRecordsBelow(
+  led: LedPartition,
+  client: KafkaClient,
+  offset: number,
+  endOffset: number,
+): Promise<boolean> {
+  const data = await leaderSource(client, led.view.topicPartition).fetch(offset, {
+    isolation: 'read_uncommitted',
+    bytesMax: 1,
+  })
+  const batch = ('records' in data ? data.records : null) ?? NO_RECORDS
+  return batch.length >= BATCH_HEADER_BYTES && batchBaseOffset(batch, 0) < endOffset
 }
 
 /** Before a promotion: uses up the offsets without records at the source's end, which consumers may have committed. */

@@ -31,7 +31,7 @@ const BY_NAME_VERSION = 12
 const BY_ID_VERSION = 13
 
 export class SourceFetcher {
-  /** A partition that has returned records moves to the end, so that the size limit starves none. */
+  /** A partition that has returned or withheld records moves to the end, so that the size limit starves none. */
   readonly partitions = new Map<LedPartition, Route>()
   isDone = false
   readonly #ports: LinkPorts
@@ -107,20 +107,28 @@ export class SourceFetcher {
     const results = resultsOf(response, isByName)
     const receivedMs = scheduler.monotonicMs()
     let sizeBytes = 0
+    /** The first partition that has returned nothing below its high watermark. */
+    let withheld: Routed | null = null
     for (const routed of routes) {
       const [led, route] = routed
       const { topic, partition } = led.view.topicPartition
       const data = results.get(isByName ? topic : route.topicId)?.get(partition)
       if (data === undefined) continue
       // Kavka also returns nothing while it lacks response memory, but its cleaner keeps the last batch.
-      const isExhaustive = sizeBytes === 0 && response.throttleTimeMs === 0 && !isKavka
+      // Kafka counts a pending read from tiered storage against the limits of the later partitions.
+      const isExhaustive = sizeBytes === 0 && withheld === null && response.throttleTimeMs === 0 && !isKavka
       sizeBytes += data.records?.length ?? 0
+      if (sizeBytes === 0 && isCurrent(routed) && led.fetchOffset < data.highWatermark) withheld ??= routed
       if (!isCurrent(routed)) continue
       if (isByName && receivedMs - (led.fetchedMs ?? receivedMs) > INTERRUPTION_MS) route.wasInterrupted = true
       if ((data.records?.length ?? 0) > 0 && this.partitions.delete(led)) this.partitions.set(led, route)
       if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, { ...sent, data, isExhaustive }))
       else if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) led.run(() => checkRange(led, route, this.#source))
       else led.run(() => checkError(led, route, data.errorCode))
+    }
+    if (withheld !== null && this.partitions.get(withheld[0]) === withheld[1]) {
+      this.partitions.delete(withheld[0])
+      this.partitions.set(...withheld)
     }
     this.#rate.take(sizeBytes)
     // Kafka always returns a whole batch, and withholds the response if that exceeds the window of a quota.
