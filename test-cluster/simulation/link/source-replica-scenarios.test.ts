@@ -11,21 +11,29 @@ interface Situation {
   readonly ageMs: number
   readonly isComplete?: boolean
   readonly changesLeader?: boolean
+  readonly settings?: Readonly<Record<string, string>>
+  /** The topic is compacted only from the pause on. */
+  readonly isCompactedLater?: boolean
 }
 
 /** The link pauses in the middle of the topic, or at its end. The source then compacts records that were not copied. */
 function withGap(
-  { ageMs, isComplete = false, changesLeader = true }: Situation,
+  { ageMs, isComplete = false, changesLeader = true, settings, isCompactedLater = false }: Situation,
   scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>,
 ): Promise<void> {
   return withTwoClusters({ source: SOURCE }, async (source, target) => {
     const timestamp = Math.floor(source.client.process.wallMs()) - ageMs
-    await source.createTopic('orders', COMPACTED, [2, 3])
+    await source.createTopic(
+      'orders',
+      { ...COMPACTED, ...settings, ...(isCompactedLater && { 'cleanup.policy': 'delete' }) },
+      [2, 3],
+    )
     for (let index = 0; index < 4; index++) await source.produce('orders', 1, { timestamp, key: `${index}` })
     await target.link('create', { from: source, throttle: isComplete ? 0 : 1 })
     await target.sleep(SYNC_MS)
     await target.link('pause')
     expect((await target.records('orders')).length).toBe(isComplete ? 4 : 1)
+    if (isCompactedLater) await source.configure('orders', COMPACTED)
     await source.produce('orders', 8)
     await source.sleep(4 * SYNC_MS)
     if (changesLeader) await source.failOver('orders')
@@ -36,11 +44,13 @@ function withGap(
   })
 }
 
-test.each([
-  ['old records', 2 * DAY_MS],
-  ['records that are old if their timestamps were ahead', DAY_MS - 1_800_000],
-])('a first copy of %s stops, and can be copied again from the new leader', (_, ageMs) =>
-  withGap({ ageMs }, async (source, target) => {
+test.each<[string, Situation]>([
+  ['old records', { ageMs: 2 * DAY_MS }],
+  ['records that are old if their timestamps were ahead', { ageMs: DAY_MS - 1_800_000 }],
+  ['a topic whose retention may have been raised', { ageMs: 0, settings: { 'delete.retention.ms': `${30 * DAY_MS}` } }],
+  ['a topic whose cleanup policy arrives late', { ageMs: 2 * DAY_MS, isCompactedLater: true }],
+])('a first copy of %s stops, and can be copied again from the new leader', (_, situation) =>
+  withGap(situation, async (source, target) => {
     expect(source.leaderOf('orders')).toBe(nodeId(3))
     const { reason, message } = await target.untilStopped('orders')
     expect([reason, message]).toEqual(['tombstones', expect.stringContaining('its leader has changed')])

@@ -11,6 +11,8 @@ import { allowsGaps } from './source-gaps.ts'
 
 /** How far a producer's timestamps may be ahead. It is Kafka's default for `message.timestamp.after.max.ms`. */
 const CLOCK_SKEW_MS_MAX = 3_600_000
+/** Kafka's default for `delete.retention.ms`. */
+const DEFAULT_RETENTION_MS = 86_400_000
 
 /** Call it before an append. Returns true if the record's `tombstonesMs` holds for the route's replica. */
 export async function followReplica(led: LedPartition, route: Route): Promise<boolean> {
@@ -18,8 +20,9 @@ export async function followReplica(led: LedPartition, route: Route): Promise<bo
   const { brokerId } = route
   const { tombstonesBrokerId } = led.record
   if (brokerId === tombstonesBrokerId) return true
-  if (position === view.log.logStartOffset)
-    return !allowsGaps(led, route) || led.update({ tombstonesBrokerId: brokerId })
+  // A new copy may not have the source's cleanup policy yet.
+  const mayNeedTombstones = allowsGaps(led, route) || led.lag.completeMs === null
+  if (position === view.log.logStartOffset) return !mayNeedTombstones || led.update({ tombstonesBrokerId: brokerId })
   if (tombstonesBrokerId < 0) return true
   // The new time must hold for every later leader of the copy.
   if (view.highWatermark < position) return false
@@ -35,6 +38,8 @@ async function timeForAllReplicas(led: LedPartition): Promise<PartitionUpdate['f
   const { tombstonesMs } = led
   const [first] = (await localBatch(led, led.position - 1)) ?? []
   const writtenMs = (first?.timestamp ?? 0) - CLOCK_SKEW_MS_MAX
-  const isCredible = writtenMs > 0 && writtenMs <= led.ports.calendar.wallMs()
+  // A value above the default may have been set only after the new leader had removed tombstones.
+  const mayBeRaised = led.view.log.config.deleteRetentionMs > DEFAULT_RETENTION_MS
+  const isCredible = !mayBeRaised && writtenMs > 0 && writtenMs <= led.ports.calendar.wallMs()
   return { tombstonesMs: Math.min(tombstonesMs, isCredible ? writtenMs : 0), tombstonesBrokerId: SEVERAL_REPLICAS }
 }
