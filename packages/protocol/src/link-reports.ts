@@ -161,6 +161,8 @@ export interface LinkOrigin {
   readonly topicId: Uuid
   readonly sourceClusterId: string
   readonly sourceTopicId: Uuid
+  /** The topic's `delete.retention.ms` at its cutover, or -1. */
+  readonly cutoverRetentionMs: number
   readonly partitions: readonly {
     readonly firstEpoch: number
     /** -1 while the partition is being copied. */

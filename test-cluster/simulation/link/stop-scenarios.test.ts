@@ -367,6 +367,18 @@ test('a partition stops if the source raises delete.retention.ms after it has re
     expect((await target.untilStopped('orders')).message).toContain('delete.retention.ms (3000)')
   }))
 
+test('a reversed partition stops if both clusters raise delete.retention.ms after the removal of a tombstone', () =>
+  withTwoClusters({ target: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
+    await original.fill('orders', 1, COMPACTED)
+    await original.produce('orders', 1, { key: GONE })
+    await standby.follow(original, 'orders')
+    await standby.link('failover')
+    await causes.tombstones(standby)
+    for (const site of [original, standby]) await site.configure('orders', { 'delete.retention.ms': '3600000' })
+    await original.link('reverse', { from: standby })
+    expect((await original.untilStopped('orders')).message).toContain('delete.retention.ms (3000)')
+  }))
+
 describe('a source that fails around a recopy', () => {
   test('before it, the choice is refused', () =>
     withStop('expired', async (source, target) => {

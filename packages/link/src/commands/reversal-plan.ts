@@ -60,7 +60,14 @@ export async function planOf(
       tombstonesOffset: copied.cutOffset,
     })
   }
-  return { kind: 'reverse', name, topicId: id, sourceTopicId: source.topicId, partitions: planned }
+  return {
+    kind: 'reverse',
+    name,
+    topicId: id,
+    sourceTopicId: source.topicId,
+    formerRetentionMs: origin.cutoverRetentionMs,
+    partitions: planned,
+  }
 }
 
 /** Adds the records and abort markers that the topic has received since the plan was made. */

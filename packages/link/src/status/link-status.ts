@@ -70,6 +70,7 @@ export function linkOrigins({ links, topics }: MetadataImage, visible: LinkScope
       topicId: topic.topicId,
       sourceClusterId: topic.sourceClusterId,
       sourceTopicId: topic.sourceTopicId,
+      cutoverRetentionMs: topic.state === 'linked' ? -1 : topic.formerRetentionMs,
       partitions: partitionsOf(topic).map(({ firstEpoch, cutOffset, nextOffset, tombstonesMs, sourceEpochs }) => ({
         firstEpoch,
         // An unclean election can lower the cut until the partition is writable.

@@ -88,22 +88,28 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
 
 /** A tombstone keeps the delete horizon of its first compaction, so a higher value protects only later ones. */
 function raisedRetention(
-  { image, settings }: DecisionContext,
+  context: DecisionContext,
   topic: LinkedTopic,
   overrides: ReadonlyMap<string, string>,
   raisedAtMs: number,
 ): MetadataRecord[] {
-  const [before, after] = [topicOverrides(image, topic.name), overrides].map((values) =>
-    Number(
-      values.get('delete.retention.ms') ??
-        clusterOverrides(image).get('log.cleaner.delete.retention.ms') ??
-        settings.config.logCleanerDeleteRetentionMs,
-    ),
-  ) as [number, number]
+  const before = deleteRetentionMsOf(context, topicOverrides(context.image, topic.name))
+  const after = deleteRetentionMsOf(context, overrides)
   if (after <= before) return []
   const isPending = [...topic.partitions.values()].some(({ tombstonesMs }) => tombstonesMs < topic.raisedAtMs)
   const formerRetentionMs = Math.min(before, isPending ? topic.formerRetentionMs : Number.MAX_SAFE_INTEGER)
   return [linkedTopicRecord({ ...topic, raisedAtMs, formerRetentionMs }, topic.state)]
+}
+
+export function deleteRetentionMsOf(
+  { image, settings }: DecisionContext,
+  overrides: ReadonlyMap<string, string>,
+): number {
+  return Number(
+    overrides.get('delete.retention.ms') ??
+      clusterOverrides(image).get('log.cleaner.delete.retention.ms') ??
+      settings.config.logCleanerDeleteRetentionMs,
+  )
 }
 
 function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, sourceEpoch: number): MetadataRecord[] {
@@ -116,7 +122,7 @@ function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, source
 export function decideReversedTopic(
   context: DecisionContext,
   link: LinkRecord,
-  { topicId, sourceTopicId, partitions }: ReversedTopic,
+  { topicId, sourceTopicId, formerRetentionMs = -1, partitions }: ReversedTopic,
 ): Update {
   const { image } = context
   const topic = image.topics.byId.get(topicId)
@@ -130,8 +136,11 @@ export function decideReversedTopic(
   if (!isAsExpected) return rejected(ErrorCode.INVALID_UPDATE_VERSION, `${CHANGED}. Repeat the command`)
   if (partitions.some(({ sourceEpoch }) => sourceEpoch > EPOCH_MAX))
     return rejected(ErrorCode.INVALID_REQUEST, EPOCH_TOO_HIGH)
+  // Nothing has watched the source's setting since the cutover, so it may have been raised at any time.
+  const raisedAtMs =
+    formerRetentionMs < 0 ? -1 : partitions.reduce((latest, one) => Math.max(latest, one.tombstonesMs + 1), -1)
   return updated([
-    linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId }, 'linked'),
+    linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId, raisedAtMs, formerRetentionMs }, 'linked'),
     ...schemaIdGap(context, topic.name),
     ...partitions.flatMap((planned, partition) => {
       const { leaderEpoch, offset, records, sourceEpoch, sharedEpoch, tombstonesMs, tombstonesOffset } = planned

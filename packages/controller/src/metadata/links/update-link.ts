@@ -2,6 +2,7 @@
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, UpdateLinkRequest } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
+import { topicOverrides } from '../effective-configs.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { isReadOnlyCopy, linkedTopicRecord, succeedsLink } from '../links-part.ts'
@@ -13,7 +14,7 @@ import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import { decideCopiedAccess } from './copied-access.ts'
 import type { LinkChange } from './link-change.ts'
 import { decideResolve, partitionUpdates } from './linked-partitions.ts'
-import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
+import { decideFollowedTopic, decideReversedTopic, deleteRetentionMsOf } from './linked-topics.ts'
 import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
 import { absentSchemasGap, schemaIdGap } from '../configs/schema-id-gap.ts'
 
@@ -115,7 +116,10 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
       `Topic ${grown.name} has got a new partition during the checks, so nothing was promoted. Repeat the command`,
     )
   return updated([
-    ...released.map((topic) => linkedTopicRecord(topic, change.state, change.nowMs)),
+    ...released.map((topic) => {
+      const formerRetentionMs = deleteRetentionMsOf(context, topicOverrides(context.image, topic.name))
+      return linkedTopicRecord({ ...topic, formerRetentionMs }, change.state, change.nowMs)
+    }),
     ...released.flatMap(({ name }) => schemaIdGap(context, name)),
     ...(released.length > 0 ? absentSchemasGap(context) : []),
     ...(change.endsLink ? [{ ...link, kind: 'link', version: link.version + 1, state: 'ended' } as const] : []),
