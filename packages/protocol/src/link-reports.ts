@@ -161,7 +161,7 @@ export interface LinkOrigin {
   readonly topicId: Uuid
   readonly sourceClusterId: string
   readonly sourceTopicId: Uuid
-  /** The topic's `delete.retention.ms` at its cutover, or -1. */
+  /** The topic's lowest `delete.retention.ms` since its cutover, or -1. */
   readonly cutoverRetentionMs: number
   readonly partitions: readonly {
     readonly firstEpoch: number

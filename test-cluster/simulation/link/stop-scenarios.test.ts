@@ -379,6 +379,19 @@ test('a reversed partition stops if both clusters raise delete.retention.ms afte
     expect((await original.untilStopped('orders')).message).toContain('delete.retention.ms (3000)')
   }))
 
+test('a reversed partition stops if its source has lowered and restored delete.retention.ms', () =>
+  withTwoClusters({ target: { properties: { 'log.cleaner.backoff.ms': '500' } } }, async (original, standby) => {
+    await original.fill('orders', 1, { ...COMPACTED, 'delete.retention.ms': '3600000' })
+    await original.produce('orders', 1, { key: GONE })
+    await standby.follow(original, 'orders')
+    await standby.link('failover')
+    await standby.configure('orders', COMPACTED)
+    await causes.tombstones(standby)
+    await standby.configure('orders', { 'delete.retention.ms': '3600000' })
+    await original.link('reverse', { from: standby })
+    expect((await original.untilStopped('orders')).message).toContain('delete.retention.ms (3000)')
+  }))
+
 describe('a source that fails around a recopy', () => {
   test('before it, the choice is refused', () =>
     withStop('expired', async (source, target) => {

@@ -27,7 +27,7 @@ import type { MetadataImage } from '../image.ts'
 import { resourceKey } from '../image.ts'
 import { elrEnabled } from '../partitions/partition-changes.ts'
 import type { ConfigRecord } from '../records.ts'
-import { checkLinkedSettings } from './linked-settings.ts'
+import { checkLinkedSettings, loweredTombstoneRetentions } from './linked-settings.ts'
 import { checkBackupSettings } from './backup-settings.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
@@ -95,7 +95,8 @@ function decideResources(
   const elrChanges = elrAfterMinIsrChange(context, records as readonly ConfigRecord[])
   // A tier ends before its setting does, because the setting keeps brokers from deleting records that it lacks.
   const endedTiers = tiersDisabledBy(context.image, records as readonly ConfigRecord[])
-  return decidedInParts([...elrChanges, ...endedTiers, ...records], { responses })
+  const retentions = loweredTombstoneRetentions(context.image, records as readonly ConfigRecord[])
+  return decidedInParts([...elrChanges, ...endedTiers, ...retentions, ...records], { responses })
 }
 
 function alterResource(

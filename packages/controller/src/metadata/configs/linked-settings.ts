@@ -1,9 +1,10 @@
 /** The topic settings that a cluster link keeps equal to the source's. */
-import { ErrorCode } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
 import type { ApiError } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
-import { readOnlyReason } from '../links-part.ts'
+import { linkedTopicRecord, readOnlyReason } from '../links-part.ts'
+import type { ConfigRecord, MetadataRecord } from '../records.ts'
 
 type Overrides = ReadonlyMap<string, string>
 
@@ -36,4 +37,19 @@ export function checkLinkedSettings(
     (name) => isFollowedSetting(name) && before.get(name) !== after.get(name),
   )
   return changed === undefined ? null : apiError(ErrorCode.POLICY_VIOLATION, `Cannot change ${changed}. ${reason}`)
+}
+
+/** A reversal must know the lowest `delete.retention.ms` since the cutover, also if the topic's value is restored. */
+export function loweredTombstoneRetentions(
+  { links, topics }: MetadataImage,
+  configs: readonly ConfigRecord[],
+): MetadataRecord[] {
+  return configs.flatMap(({ resourceType, resourceName, name, value }) => {
+    if (resourceType !== ConfigResourceType.TOPIC || name !== 'delete.retention.ms' || value === null) return []
+    const topic = links.topics.get(topics.byName.get(resourceName)!.id)
+    const formerRetentionMs = Number(value)
+    return topic !== undefined && topic.state !== 'linked' && formerRetentionMs < topic.formerRetentionMs
+      ? [linkedTopicRecord({ ...topic, formerRetentionMs }, topic.state, topic.cutoverMs)]
+      : []
+  })
 }

@@ -56,7 +56,7 @@ export interface ReversedTopic {
   readonly kind: 'reverse'
   readonly topicId: Uuid
   readonly sourceTopicId: Uuid
-  /** The source's `delete.retention.ms` at its cutover. */
+  /** The source's lowest `delete.retention.ms` since its cutover. */
   readonly formerRetentionMs?: number
   readonly partitions: readonly {
     /** In this local epoch, both clusters had the same records below `offset`. */

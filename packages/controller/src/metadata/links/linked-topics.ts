@@ -136,7 +136,7 @@ export function decideReversedTopic(
   if (!isAsExpected) return rejected(ErrorCode.INVALID_UPDATE_VERSION, `${CHANGED}. Repeat the command`)
   if (partitions.some(({ sourceEpoch }) => sourceEpoch > EPOCH_MAX))
     return rejected(ErrorCode.INVALID_REQUEST, EPOCH_TOO_HIGH)
-  // Nothing has watched the source's setting since the cutover, so it may have been raised at any time.
+  // The source may have raised its setting at any time since the cutover.
   const raisedAtMs =
     formerRetentionMs < 0 ? -1 : partitions.reduce((latest, one) => Math.max(latest, one.tombstonesMs + 1), -1)
   return updated([
