@@ -299,7 +299,9 @@ async function release(
   }
   return currentPartitions(command, topics).map((record) => {
     const known = before.of(record)
-    const cutOffset = record.cutOffset < 0 ? (known?.endOffset ?? null) : record.cutOffset
+    // A promotion reaches the source's end, although its dry run does not use up the empty offsets there.
+    const endOffset = state === 'promoted' && known?.lagRecords === 0 ? known.sourceEndOffset : known?.endOffset
+    const cutOffset = record.cutOffset < 0 ? (endOffset ?? null) : record.cutOffset
     return {
       topic: record.topic,
       partition: record.partition,

@@ -251,7 +251,8 @@ export async function skipEmptyEnd(led: LedPartition): Promise<void> {
   const endOffset = route?.emptyEnd ?? null
   if (route === null || endOffset === null || !(await followReplica(led, route)) || !led.isCopying) return
   if (mayHideTombstone(led, endOffset)) return stopForTombstones(led, endOffset)
-  led.route = null
+  // The route stays checked, because the source has no last batch to compare.
+  route.emptySinceMs = route.emptyEnd = null
   const stamp = { partitionLeaderEpoch: led.leaderEpoch, timestamp: -1 }
   led.view.appendCopied(Buffer.concat(emptyBatches(led.position, endOffset, stamp)))
 }
