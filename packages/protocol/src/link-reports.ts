@@ -47,6 +47,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly isOverSizeLimit?: true
   /** Present if the copy has continued without the source's leader epochs, and so may have missed a truncation. */
   readonly lacksEpochCheck?: true
+  /** The number of offsets at the source's end for which it returns no records, if there are any. */
+  readonly emptyEndOffsets?: number
   /** Present while the leader's log or an object in its bucket needs a repair. */
   readonly corruption?: string
 }

@@ -90,7 +90,10 @@ describe('a compacted topic whose leader returns nothing below its high watermar
       const preview = await target.link('promote', { validateOnly: true })
       expect(preview).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4, missingRecords: 0 }] })
       expect(await target.offsetAt('orders', Position.latest)).toBe(2)
-      expect(await target.link('promote')).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4 }] })
+      const promotion = await target.link('promote')
+      expect(promotion).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4 }] })
+      for (const { warnings } of [preview, promotion])
+        expect(warnings).toEqual([expect.stringContaining('no records at the end of orders-0 (2 offsets)')])
     }))
 
   test('is copied if a slow read of another topic is the cause', () =>

@@ -1,5 +1,5 @@
 /** Names the partitions that may lack records after a cutover. */
-import { listed } from '@kavka/client'
+import { counted, listed } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord, TopicPartition } from '@kavka/protocol'
@@ -44,7 +44,23 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
 }
 
 export function copyWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
-  return [...epochWarnings(partitions), ...sizeWarnings(progress, partitions)]
+  return [
+    ...epochWarnings(partitions),
+    ...sizeWarnings(progress, partitions),
+    ...emptyEndWarnings(progress, partitions),
+  ]
+}
+
+function emptyEndWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
+  const affected = partitions.flatMap((partition) => {
+    const count = progress.of(partition)?.emptyEndOffsets
+    return count === undefined ? [] : `${topicPartitionName(partition)} (${counted(count, 'offset')})`
+  })
+  return affected.length === 0
+    ? []
+    : [
+        `The source's leader returns no records at the end of ${listed(affected)}, so this cluster has none there. Compaction in an old Kafka release can cause this. So can a corrupt batch, whose records another replica of the source may still have`,
+      ]
 }
 
 function epochWarnings(partitions: readonly NamedPartition[]): string[] {

@@ -253,6 +253,7 @@ export async function skipEmptyEnd(led: LedPartition): Promise<void> {
   if (mayHideTombstone(led, endOffset)) return stopForTombstones(led, endOffset)
   // The route stays checked, because the source has no last batch to compare.
   route.emptySinceMs = route.emptyEnd = null
+  led.filledOffsets += endOffset - led.position
   const stamp = { partitionLeaderEpoch: led.leaderEpoch, timestamp: -1 }
   led.view.appendCopied(Buffer.concat(emptyBatches(led.position, endOffset, stamp)))
 }

@@ -58,6 +58,8 @@ export class LedPartition {
   emptyMs = -1
   /** When the log last had no open transaction. The source's leader still had the records of all later ones then. */
   transactionFreeMs = -1
+  /** The offsets that this leader has filled for a promotion. */
+  filledOffsets = 0
   /** The source broker of the last response. */
   sourceBrokerId = -1
   /** On the monotonic clock: when this leader last stored the end of the successors. */
@@ -275,6 +277,7 @@ export class LedPartition {
       problem: this.problem,
       ...(corruption === null ? {} : { corruption }),
       ...(this.#isOverSizeLimit && { isOverSizeLimit: true }),
+      ...(emptyOffsets + this.filledOffsets > 0 && { emptyEndOffsets: emptyOffsets + this.filledOffsets }),
       ...(this.record.lacksEpochCheck && { lacksEpochCheck: true }),
     }
   }
