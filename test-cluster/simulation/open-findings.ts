@@ -16,11 +16,6 @@ const openFindings: readonly OpenFinding[] = [
     seeds: [123240],
     what: 'Older metadata erases a restored tier if the cluster stopped before a leader recorded the restore in the bucket',
   },
-  {
-    predicate: 'P13 OffsetDensity',
-    seeds: [10000036211],
-    what: "A misdirected write leaves another log's batch at the end of a corrupt segment, and the log opens with that batch's end offset",
-  },
 ]
 
 export function isOpen(seed: number, { name }: Violation): boolean {

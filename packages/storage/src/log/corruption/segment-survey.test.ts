@@ -46,3 +46,15 @@ test.each([
     nextOffset: 5,
   })
 })
+
+test('the last batch is foreign if the overwritten bytes before it are too few for the skipped offsets', () => {
+  expect(survey(batchAt(0), GARBAGE, batchAt(135))).toEqual({ ranges: [[1, null]], nextOffset: 1 })
+})
+
+test.each([
+  ['other data that has room for the skipped offset', GARBAGE, 2],
+  ['other data that starts in an earlier sector', Buffer.alloc(512, 0xee), 135],
+  ['a flipped byte in a compacted log', flipped(batchAt(1), 9), 135],
+])('the last batch is kept after %s', (_, corrupt, offset) => {
+  expect(survey(batchAt(0), corrupt, batchAt(offset))).toEqual({ ranges: [[1, offset]], nextOffset: offset + 1 })
+})

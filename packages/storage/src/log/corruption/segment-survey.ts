@@ -17,6 +17,9 @@ const SLICE_BYTES = 1024 * 1024
 const BATCH_BYTES_MAX = 256 * 1024 * 1024
 /** The most that one misdirected write replaces. */
 const PAGE_BYTES = 4096
+export const SECTOR_BYTES = 512
+/** An uncompressed record has seven fields of at least one byte. */
+export const RECORD_BYTES_MIN = 7
 export const LENGTH_AT = 8
 export const MAGIC_AT = 16
 export const MAGIC = 2
@@ -98,7 +101,9 @@ export function* surveySegment(file: File, scope: SurveyScope): Generator<void, 
     }
     yield
   }
-  return { ranges, nextOffset: cursor.nextOffset }
+  const last = ranges.at(-1)
+  if (last === undefined || !hasForeignEnd(file, last, cursor, scope)) return { ranges, nextOffset: cursor.nextOffset }
+  return { ranges: ranges.with(-1, { ...last, end: scope.end, endOffset: null }), nextOffset: last.firstOffset }
 }
 
 /** Runs a survey without time slices, for startup. */
@@ -129,6 +134,18 @@ function* pastForeignBatches(
   if (next !== null && next.nextOffset < previous.endOffset) return { next }
   const isInOnePage = Math.floor(previous.end / PAGE_BYTES) === Math.floor((corrupt.position - 1) / PAGE_BYTES)
   return isInOnePage && isOverwritten(file, previous, scope) ? { next } : null
+}
+
+/**
+ * Foreign batches can also reach exactly to the end of the file. The log's own last batches look almost the same, so
+ * this needs more evidence: they start in the overwritten sector, and the range is too short for the skipped offsets.
+ */
+function hasForeignEnd(file: File, range: CorruptRange, { nextOffset }: Cursor, scope: SurveyScope): boolean {
+  const { start, end, firstOffset, endOffset } = range
+  if (nextOffset === scope.endOffset || scope.end - start > PAGE_BYTES) return false
+  const isInOneSector = Math.floor(start / SECTOR_BYTES) === Math.floor(end / SECTOR_BYTES)
+  const isTooShort = end - start < BATCH_HEADER_BYTES + (endOffset! - firstOffset) * RECORD_BYTES_MIN
+  return isInOneSector && isTooShort && isOverwritten(file, range, scope)
 }
 
 /** Returns true if other data has replaced the batch boundaries in the range. Zeros and flipped bytes do not count. */

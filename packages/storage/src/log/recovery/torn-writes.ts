@@ -11,15 +11,13 @@ import {
   batchRecordCount,
   batchSizeBytes,
 } from '@kavka/protocol'
-import { bytesAt, isIntactAt, MAGIC, MAGIC_AT } from '../corruption/segment-survey.ts'
+import { bytesAt, isIntactAt, MAGIC, MAGIC_AT, RECORD_BYTES_MIN, SECTOR_BYTES } from '../corruption/segment-survey.ts'
 import type { CorruptRange } from '../corruption/segment-survey.ts'
 import { singleByteError } from '../corruption/single-byte-error.ts'
 
-const EMPTY_SECTOR = Buffer.alloc(512)
+const EMPTY_SECTOR = Buffer.alloc(SECTOR_BYTES)
 /** Limits how far a corrupt record count can move the log end offset. */
 const RECORDS_MAX = 1 << 20
-/** An uncompressed record has seven fields of at least one byte. */
-const RECORD_BYTES_MIN = 7
 
 export interface RecoveredRanges {
   /** Corrupt ranges, which stay in the file. */
