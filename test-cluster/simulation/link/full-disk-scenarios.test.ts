@@ -1,7 +1,7 @@
 /** Scripted scenarios in which the disks report little free space. */
 import { MemoryFileSystem } from '@kavka/testkit'
 import { Position } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders } from './linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 
 function reportFreeBytes(usableBytes: number) {
   return jest.spyOn(MemoryFileSystem.prototype, 'space').mockReturnValue({ totalBytes: 2 ** 30, usableBytes })
@@ -34,4 +34,19 @@ test('a reversal is refused until there is room to set the diverged records asid
     full.mockRestore()
     await original.sleep(SYNC_MS)
     expect((await original.link('reverse', { from: standby })).partitions).toMatchObject([{ offset: 1, records: 1 }])
+  }))
+
+test('a reversal counts the size of the diverged records, however small the others are', () =>
+  withTwoClusters({}, async (original, standby) => {
+    await original.fill('orders', 20, { 'segment.bytes': `${2 ** 20}` })
+    await standby.follow(original, 'orders')
+    await standby.link('failover')
+    await original.produce('orders', 1, { valueBytes: 50_000 })
+    const reverseWith = async (freeBytes: number) => {
+      reportFreeBytes(freeBytes)
+      await original.sleep(SYNC_MS)
+      return original.link('reverse', { from: standby, validateOnly: true })
+    }
+    await expect(reverseWith(45_000)).rejects.toThrow(/diverged records of orders-0 aside/)
+    expect((await reverseWith(55_000)).partitions).toMatchObject([{ offset: 20, records: 1 }])
   }))
