@@ -69,3 +69,19 @@ test.each<[string, Situation]>([
     expect((await target.records('orders')).length).toBeLessThan(12)
   }),
 )
+
+test('a recopy remembers that delete.retention.ms was lower', () =>
+  withGap({ ageMs: DAY_MS / 2, settings: { 'delete.retention.ms': '3600000' } }, async (source, target) => {
+    await target.untilStopped('orders')
+    await source.configure('orders', { 'delete.retention.ms': `${DAY_MS}` })
+    await target.link('set', { throttle: 1 })
+    await target.link('resolve', { choice: 'recopy' })
+    await target.sleep(SYNC_MS)
+    expect(await target.records('orders')).toHaveLength(1)
+    await source.heal()
+    await source.until(() => source.leaderOf('orders') === nodeId(2))
+    await target.link('set', { throttle: 0 })
+    expect((await target.untilStopped('orders')).reason).toBe('tombstones')
+    await target.link('resolve', { choice: 'recopy' })
+    await target.untilEqual(source, 'orders')
+  }))

@@ -18,6 +18,7 @@ import type { Update } from '../runner-updates.ts'
 import { tierOf } from '../tiers-part.ts'
 import { trashRecords } from '../trash/trashed-topics.ts'
 import type { PartitionUpdate, ResolvedStops } from './link-change.ts'
+import { lowestRetentionMs } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
 export const NOT_STOPPED = { stopReason: '', stopMessage: '', stopOffset: -1 } as const
@@ -56,7 +57,7 @@ export function decideResolve(context: DecisionContext, { topicId, choice, parti
       `Cannot copy topic ${linked.name} again, because delete.topic.enable is false`,
     )
   return updated([
-    linkedTopicRecord(linked, 'discarded'),
+    linkedTopicRecord({ ...linked, formerRetentionMs: lowestRetentionMs(context, linked) }, 'discarded'),
     ...schemaIdGap(context, linked.name),
     ...trashRecords(context, image.topics.byId.get(topicId)!, nowMs),
     { kind: 'remove-topic', topicId },

@@ -3,10 +3,9 @@ import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch, LinkedPartitionRecord, LinkRecord, Uuid } from '@kavka/protocol'
 import { isFollowedSetting } from '../configs/linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
-import { clusterOverrides, topicOverrides } from '../effective-configs.ts'
+import { topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
 import { copyEpochOf, linkedTopicRecord, readOnlyReason } from '../links-part.ts'
-import type { LinkedTopic } from '../links-part.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { newPartition, placed } from '../partitions/replica-assignment.ts'
 import type { MetadataRecord } from '../records.ts'
@@ -16,6 +15,7 @@ import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import type { FollowedTopic, ReversedTopic } from './link-change.ts'
 import { changedInEpoch, NO_SUCCESSORS, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
+import { discardedRetention, raisedRetention } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
 /** A client ignores metadata with a lower leader epoch than it has seen in the source. */
@@ -50,7 +50,7 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
   const topicId = linked?.topicId ?? newTopicId(context)
   const created = [
     { kind: 'topic', topicId, name } as const,
-    linkedTopicRecord({ ...link, topicId, name, sourceTopicId }, 'linked'),
+    linkedTopicRecord({ ...link, topicId, name, sourceTopicId, ...discardedRetention(image, link, wanted) }, 'linked'),
   ]
   return updated([
     ...(linked === null ? created : raisedRetention(context, linked, after.value, wanted.nowMs)),
@@ -84,32 +84,6 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
           }) as const,
       ),
   ])
-}
-
-/** A tombstone keeps the delete horizon of its first compaction, so a higher value protects only later ones. */
-function raisedRetention(
-  context: DecisionContext,
-  topic: LinkedTopic,
-  overrides: ReadonlyMap<string, string>,
-  raisedAtMs: number,
-): MetadataRecord[] {
-  const before = deleteRetentionMsOf(context, topicOverrides(context.image, topic.name))
-  const after = deleteRetentionMsOf(context, overrides)
-  if (after <= before) return []
-  const isPending = [...topic.partitions.values()].some(({ tombstonesMs }) => tombstonesMs < topic.raisedAtMs)
-  const formerRetentionMs = Math.min(before, isPending ? topic.formerRetentionMs : Number.MAX_SAFE_INTEGER)
-  return [linkedTopicRecord({ ...topic, raisedAtMs, formerRetentionMs }, topic.state)]
-}
-
-export function deleteRetentionMsOf(
-  { image, settings }: DecisionContext,
-  overrides: ReadonlyMap<string, string>,
-): number {
-  return Number(
-    overrides.get('delete.retention.ms') ??
-      clusterOverrides(image).get('log.cleaner.delete.retention.ms') ??
-      settings.config.logCleanerDeleteRetentionMs,
-  )
 }
 
 function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, sourceEpoch: number): MetadataRecord[] {
