@@ -27,7 +27,7 @@ function withDivergence(scenario: (original: LinkedCluster, standby: LinkedClust
 
 /** Runs once, when the command has checked the groups and has moved the first one back. */
 function afterLastCheck(act: () => Promise<void>): void {
-  afterResponse((api) => api === 'OffsetCommit', act)
+  afterResponse((api) => api === 'CopyOffsets', act)
 }
 
 function afterResponse(isDue: (api: string) => boolean, act: () => Promise<void>): void {

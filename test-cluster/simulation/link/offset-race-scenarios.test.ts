@@ -1,7 +1,7 @@
 /** Scripted scenarios of groups that change in this cluster while the link is changing their offsets. */
 import { commitOffsets, deleteGroup, describeShareGroupOffsets, fetchCommitted } from '@kavka/client'
 import type { MetadataImage } from '@kavka/controller'
-import { ErrorCode, nodeId } from '@kavka/protocol'
+import { ErrorCode, nodeId, ZERO_UUID } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -113,4 +113,38 @@ test('a runner that has stalled in a round does not overwrite later offsets', ()
     await target.sleep(2 * SYNC_MS)
     for (const group of GROUPS) expect(await target.committed(group, 'orders')).toBe(3)
     expect(await target.committed('later', 'orders')).toBe(4)
+  }))
+
+/** Moves all groups to offset 0 once the command has changed the first one. A later change would skip records. */
+async function expectSeeksToStay(site: LinkedCluster, command: Promise<unknown>): Promise<void> {
+  for (let polls = 0; polls < 50_000 && (await site.committed(GROUPS[0]!, 'orders')) !== 1;) polls++
+  expect(await site.committed(GROUPS.at(-1)!, 'orders')).toBe(2)
+  await Promise.all(GROUPS.toReversed().map((group) => site.commit(group, 'orders', 0)))
+  await command
+  for (const group of GROUPS) expect(await site.committed(group, 'orders')).toBe(0)
+}
+
+test('a seek stays while a reversal moves the groups back', () =>
+  withLinkedOrders(1, async (original, standby) => {
+    await standby.link('failover')
+    await original.produce('orders', 1)
+    for (const group of GROUPS) await original.commit(group, 'orders', 2)
+    await expectSeeksToStay(original, original.link('reverse', { from: standby }))
+  }))
+
+test('a seek stays while a rewind moves the groups back', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, {}, [2, 3])
+    await source.hosts.stop(nodeId(3), 'clean')
+    await source.produce('orders', 1)
+    await target.follow(source, 'orders')
+    for (const group of GROUPS) await target.commit(group, 'orders', 2)
+    await source.electUnclean('orders', 3)
+    await target.untilStopped('orders')
+    await expectSeeksToStay(target, target.link('resolve', { choice: 'rewind' }))
+  }))
+
+test('a delayed request of a reversal has no effect once the topic is linked', () =>
+  withLinkedOrders(3, async (_, target) => {
+    await expect(copyOffset(target, 'late', 1, { term: ZERO_UUID })).rejects.toMatchObject(CONFLICT)
   }))

@@ -66,9 +66,9 @@ test('a reversal without diverged records rewrites the start offset, which drops
     await standby.link('promote')
     const requests = jest.spyOn(BrokerConnection.prototype, 'request')
     await original.link('reverse', { from: standby })
-    const writes = requests.mock.calls.flatMap(([api, body]) => (api === 'AlterShareGroupOffsets' ? [body] : []))
+    const writes = requests.mock.calls.flatMap(([api, body]) => (api === 'CopyOffsets' ? [body] : []))
     requests.mockRestore()
-    expect(writes).toMatchObject([{ groupId: GROUP.name, topics: [{ partitions: [{ startOffset: 1 }] }] }])
+    expect(writes).toMatchObject([{ groupId: GROUP.name, topics: [{ partitions: [{ committedOffset: 1 }] }] }])
   }))
 
 test('a group with another local setting needs a review', () =>

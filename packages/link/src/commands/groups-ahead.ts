@@ -26,7 +26,6 @@ export type EndOf = (partition: NamedPartition) => number | null
 
 /** A failover must work without the group coordinators. */
 const TIMEOUT_MS = 3_000
-const RETRY_MS = 100
 
 export class GroupsAhead {
   readonly #command: Command
@@ -126,20 +125,15 @@ export class GroupsAhead {
 
   /** Returns false if the group has got members, or keeps changing. */
   async #write(ports: LinkPorts, local: LocalGroup, writes: ReadonlyMap<string, CommittedOffset>): Promise<boolean> {
-    const deadlineMs = ports.scheduler.monotonicMs() + TIMEOUT_MS
     const former = byPartition(local.offsets.map(({ committed }) => committed))
-    // The coordinator rejects the request until its metadata has the term.
-    while (ports.scheduler.monotonicMs() < deadlineMs) {
-      const stored = await LocalOffsets.read(ports, local.group)
-      if (stored === null) return false
-      const due = stored.offsets.flatMap((current) => {
+    const scope = { topics: this.#topics, timeoutMs: TIMEOUT_MS }
+    const written = await LocalOffsets.update(ports, local.group, scope, (offsets) =>
+      offsets.flatMap((current) => {
         const name = topicPartitionName(current)
         return writes.has(name) ? (dueWrite(local.group, former.get(name)!, writes.get(name)!, current) ?? []) : []
-      })
-      if ((await stored.write(due, this.#topics)).length === due.length) return true
-      await ports.local.pause(RETRY_MS)
-    }
-    return false
+      }),
+    )
+    return written !== null
   }
 }
 

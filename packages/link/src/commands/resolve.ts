@@ -2,7 +2,7 @@
 import { groupBy, listTrash, trashDisabledReason } from '@kavka/client'
 import { rewindFloorOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
-import { LINK_CHOICES, topicPartitionName } from '@kavka/protocol'
+import { LINK_CHOICES, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
@@ -41,8 +41,9 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   }
   if (choice === 'retry' && link.state === 'paused')
     throw invalid(`Link ${link.name} is paused, so it cannot check the source. Run \`kavka link resume ${link.name}\``)
-  const rewinds = stopped.map(({ topic, partition, stopOffset }) => ({
+  const rewinds = stopped.map(({ topic, topicId, partition, stopOffset }) => ({
     topic,
+    topicId,
     partition,
     offset: stopOffset,
     records: Infinity,
@@ -51,13 +52,14 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'rewind') {
     await withSource(ports, link, (source) => refuseUploaded(command, source, stopped))
     await refuseFullDisks(command, rewinds)
-    await rewindGroups(command, rewinds)
+    const term = request.validateOnly ? ZERO_UUID : (await command.runnerOf(link.linkId).portsInTerm()).term
+    await rewindGroups(command, rewinds, term)
   }
   // A running consumer would keep its position in the new topic.
   const recopied = topics
     .filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
     .flatMap(partitionsOf)
-    .map(({ topic, partition }) => ({ topic, partition, offset: 0, records: Infinity }))
+    .map(({ topic, topicId, partition }) => ({ topic, topicId, partition, offset: 0, records: Infinity }))
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
   if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
   if (choice === 'recopy') await refuseReaders(command, recopied)

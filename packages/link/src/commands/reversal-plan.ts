@@ -45,8 +45,8 @@ export async function planOf(
   const planned: Plan['partitions'][number][] = []
   for (const { partition, leaderEpoch } of partitions) {
     const copied = origin.partitions[partition] ?? { firstEpoch: 0, cutOffset: 0, tombstonesMs: -1, sourceEpochs: [] }
-    const target = { topic: name, partition }
-    const offset = Math.min(ends[partition]!, await sharedEnd(ports, { ...target, topicId: id }, leaderEpoch, copied))
+    const target = { topic: name, topicId: id, partition }
+    const offset = Math.min(ends[partition]!, await sharedEnd(ports, target, leaderEpoch, copied))
     const obstacle = await obstacleToRewind(sourceClient, target, offset, rewindFloorOf(ports.image(), id, partition))
     if (obstacle !== null) throw invalid(`Partition ${partition} ${obstacle}. ${COPY_AGAIN}`)
     planned.push({

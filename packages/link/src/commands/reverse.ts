@@ -8,6 +8,7 @@ import {
   terminateTransaction,
 } from '@kavka/client'
 import type { MetadataImage } from '@kavka/controller'
+import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
@@ -59,7 +60,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     warnings.push(`The source's values replace these settings of idle share groups: ${listed(settings.replaced)}`)
   const aborted = await abortTransactions(command, names)
   const lateReaders = await watchReaders(command)
-  const former = await rewindGroups(command, rewinds)
+  const former = await rewindGroups(command, rewinds, ZERO_UUID)
   const groups = await sharedGroups(link, source, former)
   warnings.push(...reversalWarnings(groups))
   const stored = new StoredWarnings(command, link)
@@ -153,7 +154,7 @@ function earlierRewinds(image: MetadataImage, link: LinkRecord): LinkRewinds['pa
     }))
 }
 
-function reported({ topic, partition, offset, records }: Rewind): LinkRewinds['partitions'][number] {
+function reported({ topic, partition, offset, records }: Omit<Rewind, 'topicId'>): LinkRewinds['partitions'][number] {
   return { topic, partition, offset, records }
 }
 

@@ -1,17 +1,22 @@
 /** Moves committed offsets back before a rewind, or groups would skip the records that get those offsets. */
 import { listed } from '@kavka/client'
-import type { CommittedOffset, KafkaClient } from '@kavka/client'
+import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
+import type { TopicPartition, Uuid } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import type { NamedPartition } from '../link-metadata.ts'
-import { groupsOf, hasMembers, isShareGroup, offsetsOf, writeOffsets } from '../source/group-offsets.ts'
+import { groupsOf, hasMembers, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import type { GroupOffset } from '../source/group-offsets.ts'
 import { memberTopics } from '../source/member-topics.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
+import { LocalOffsets } from '../sync/local-offsets.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 
+const WRITE_TIMEOUT_MS = 10_000
+
 export interface Rewind extends TopicPartition {
+  readonly topicId: Uuid
   readonly offset: number
   /** The number of offsets that are set aside. */
   readonly records: number
@@ -78,29 +83,43 @@ export async function refuseReaders(command: Command, rewinds: readonly Rewind[]
   return groups
 }
 
-/** Returns the groups that have offsets in these partitions, with their new offsets. */
-export async function rewindGroups(command: Command, rewinds: readonly Rewind[]): Promise<FormerGroup[]> {
+/**
+ * Returns the groups that have offsets in these partitions, with their new offsets. `term` is the runner's term, or
+ * zero for topics that are not linked yet.
+ */
+export async function rewindGroups(command: Command, rewinds: readonly Rewind[], term: Uuid): Promise<FormerGroup[]> {
   const { ports, request } = command
+  const byName = new Map(rewinds.map((one) => [topicPartitionName(one), one]))
+  const scope = { topics: new Map(rewinds.map((one) => [one.topic, one])), timeoutMs: WRITE_TIMEOUT_MS }
+  const isRewound = (one: TopicPartition): boolean => byName.has(topicPartitionName(one))
+  const groups = await refuseReaders(command, rewinds, !request.validateOnly)
   const rewound: FormerGroup[] = []
-  for (const { group, isActive, offsets } of await refuseReaders(command, rewinds, !request.validateOnly)) {
-    const changes = offsets.map(({ committed, partition: rewind }): CommittedOffset | null => {
-      if (isActive) return null
-      const { offset, leaderEpoch = committed.leaderEpoch } = rewind
-      if (committed.offset > offset) return { ...committed, offset, leaderEpoch, metadata: '' }
-      // A share group also remembers acknowledgements above its start offset, until that is written again.
-      // Even without diverged records, they would outlast a seek to that offset in the source.
-      if (isShareGroup(group)) return rewind.records > 0 || committed.isAssumed !== true ? committed : null
-      return leaderEpoch === committed.leaderEpoch ? null : { ...committed, leaderEpoch }
-    })
-    // Another runner can have repeated the command, and copied newer offsets.
-    command.checkAwaited()
-    if (!request.validateOnly)
-      await writeOffsets(
-        ports.local,
-        group,
-        changes.filter((one) => one !== null),
+  for (const { group, isActive, offsets } of groups.filter((one) => one.offsets.length > 0)) {
+    const changeOf = (one: GroupOffset) =>
+      isActive ? null : rewoundOffset(group, one, byName.get(topicPartitionName(one))!)
+    const result =
+      isActive || request.validateOnly
+        ? offsets.map(({ committed }) => changeOf(committed) ?? committed)
+        : await LocalOffsets.update({ ...ports, term }, group, scope, (current) => {
+            // Another runner can have repeated the command, and copied newer offsets.
+            command.checkAwaited()
+            return current.filter(isRewound).flatMap((one) => changeOf(one) ?? [])
+          })
+    if (result === null)
+      throw invalid(
+        `Failed to move the offsets of group ${group.groupId} back, because the group or the link has changed meanwhile. Stop the group's consumers, and repeat the command`,
       )
-    rewound.push({ group, isActive, offsets: offsets.map(({ committed }, index) => changes[index] ?? committed) })
+    rewound.push({ group, isActive, offsets: result.filter(isRewound) })
   }
-  return rewound.filter(({ offsets }) => offsets.length > 0)
+  return rewound
+}
+
+/** Returns null if the offset needs no write. */
+function rewoundOffset(group: ListedGroup, committed: GroupOffset, rewind: Rewind): CommittedOffset | null {
+  const { offset, leaderEpoch = committed.leaderEpoch } = rewind
+  if (committed.offset > offset) return { ...committed, offset, leaderEpoch, metadata: '' }
+  // A share group also remembers acknowledgements above its start offset, until that is written again.
+  // Even without diverged records, they would outlast a seek to that offset in the source.
+  if (isShareGroup(group)) return rewind.records > 0 || committed.isAssumed !== true ? committed : null
+  return leaderEpoch === committed.leaderEpoch ? null : { ...committed, leaderEpoch }
 }

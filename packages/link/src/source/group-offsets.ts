@@ -1,8 +1,6 @@
-/** Reads and writes the offsets of consumer, streams and share groups in one form. */
+/** Reads the offsets of consumer, streams and share groups in one form. */
 import {
-  alterShareGroupOffsets,
   BrokerError,
-  commitOffsets,
   describeShareGroupOffsets,
   fetchCommitted,
   listGroups,
@@ -12,12 +10,9 @@ import {
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { chunksOf } from '../attempts.ts'
 
 /** Kafka Connect's workers and schema registries use groups only for elections. */
 const WITHOUT_OFFSETS = ['connect', 'sr']
-/** One commit is one batch of the offsets topic. */
-export const OFFSETS_PER_COMMIT = 200
 /** A share group's assignment epoch rises only while it has members. */
 export const FIRST_ASSIGNMENT_EPOCH = 1
 
@@ -92,14 +87,4 @@ async function startOffsetsOf(client: KafkaClient, groupId: string): Promise<Gro
     else offsets.push({ topic, partition, offset: startOffset ?? 0, leaderEpoch: -1, metadata: '', isAssumed })
   }
   return { offsets, unset }
-}
-
-/** The coordinator rejects this for a group that has members. */
-export async function writeOffsets(
-  client: KafkaClient,
-  group: ListedGroup,
-  offsets: readonly CommittedOffset[],
-): Promise<void> {
-  for (const chunk of chunksOf(offsets, OFFSETS_PER_COMMIT))
-    await (isShareGroup(group) ? alterShareGroupOffsets : commitOffsets)(client, group.groupId, chunk)
 }

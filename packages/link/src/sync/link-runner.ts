@@ -125,7 +125,7 @@ export class LinkRunner {
   }
 
   /** For a command whose requests must have no effect once another runner has begun. */
-  async portsInTerm(): Promise<LinkPorts> {
+  async portsInTerm(): Promise<Required<LinkPorts>> {
     await this.#beginTerm()
     return this.#ports
   }

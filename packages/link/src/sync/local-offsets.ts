@@ -9,16 +9,14 @@ import { assert } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import {
-  byPartition,
-  FIRST_ASSIGNMENT_EPOCH,
-  isShareGroup,
-  OFFSETS_PER_COMMIT,
-  positionsOf,
-} from '../source/group-offsets.ts'
+import { byPartition, FIRST_ASSIGNMENT_EPOCH, isShareGroup, positionsOf } from '../source/group-offsets.ts'
 import type { GroupPositions } from '../source/group-offsets.ts'
 
-type Topics = ReadonlyMap<string, LinkedTopic>
+type Topics = ReadonlyMap<string, Pick<LinkedTopic, 'topicId'>>
+
+const RETRY_MS = 100
+/** One commit is one batch of the offsets topic. */
+const OFFSETS_PER_COMMIT = 200
 
 export class LocalOffsets {
   readonly offsets: GroupPositions['offsets']
@@ -42,6 +40,29 @@ export class LocalOffsets {
     return epoch === null
       ? null
       : new LocalOffsets(ports, group.groupId, epoch, await positionsOf(ports.local, group, true))
+  }
+
+  /**
+   * Writes the changes that `plan` derives from the current offsets, and starts again if the group changes meanwhile.
+   * Returns all resulting offsets, or null if the group has got members or keeps changing.
+   */
+  static async update(
+    ports: LinkPorts,
+    group: ListedGroup,
+    { topics, timeoutMs }: { readonly topics: Topics; readonly timeoutMs: number },
+    plan: (current: GroupPositions['offsets']) => readonly CommittedOffset[],
+  ): Promise<CommittedOffset[] | null> {
+    const deadlineMs = ports.scheduler.monotonicMs() + timeoutMs
+    // The coordinator also rejects the request until its metadata has the term.
+    while (ports.scheduler.monotonicMs() < deadlineMs) {
+      const stored = await LocalOffsets.read(ports, group)
+      if (stored === null) return null
+      const due = plan(stored.offsets)
+      if ((await stored.write(due, topics)).length === due.length)
+        return [...byPartition([...stored.offsets, ...due]).values()]
+      await ports.local.pause(RETRY_MS)
+    }
+    return null
   }
 
   /** Returns the first offsets, as far as they were written before the group changed. */

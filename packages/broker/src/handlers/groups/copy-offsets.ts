@@ -2,7 +2,7 @@
 import { isCurrentTerm } from '@kavka/controller'
 import { commitOffsetsIfUnchanged, deleteOffsetsIfUnchanged } from '@kavka/coordinator'
 import type { RequestContext } from '@kavka/network'
-import { ApiKey, ErrorCode, errorCodesIn } from '@kavka/protocol'
+import { ApiKey, ErrorCode, errorCodesIn, ZERO_UUID } from '@kavka/protocol'
 import type { CopyOffsetsRequest, CopyOffsetsResponse } from '@kavka/protocol'
 import { CLUSTER } from '../../security/authorizer.ts'
 import type { ApiHandler } from '../handler.ts'
@@ -37,9 +37,12 @@ export const copyOffsetsHandler: ApiHandler<
       if (topic === undefined || requested.partitions.some((one) => topic.partitions[one.partitionIndex] === undefined))
         return { kind: 'response', body: { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } }
       const linked = image.links.topics.get(topic.id)
-      // A failover does not wait for the requests of the link.
-      if (linked?.state !== 'linked' || !isCurrentTerm(image.links, linked.linkId, request.term))
-        return { kind: 'response', body: { errorCode: ErrorCode.INVALID_UPDATE_VERSION } }
+      // Neither a failover nor a repeated reversal waits for earlier requests.
+      const isCurrent =
+        linked?.state === 'linked'
+          ? isCurrentTerm(image.links, linked.linkId, request.term)
+          : request.term === ZERO_UUID
+      if (!isCurrent) return { kind: 'response', body: { errorCode: ErrorCode.INVALID_UPDATE_VERSION } }
       topics.push({ ...requested, name: topic.name })
     }
     const change = request.assignmentEpoch < 0 ? changeCommittedOffsets : changeStartOffsets
