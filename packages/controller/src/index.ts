@@ -172,6 +172,12 @@ export { isFollowedSetting } from './metadata/configs/linked-settings.ts'
 export { isCurrentTerm, newTerm } from './metadata/links/runner-term.ts'
 export { copyEpochOf, isReadOnlyCopy, readOnlyReason, succeedsLink } from './metadata/links-part.ts'
 export type { LinkedTopic } from './metadata/links-part.ts'
-export type { AccessRequest, LinkChange, PartitionUpdate, ReversedTopic } from './metadata/links/link-change.ts'
+export type {
+  AccessRequest,
+  EmptyEnd,
+  LinkChange,
+  PartitionUpdate,
+  ReversedTopic,
+} from './metadata/links/link-change.ts'
 export { choicesOf, rewindFloorOf } from './metadata/links/linked-partitions.ts'
 export { PRODUCER_ID_GAP } from './metadata/producer-ids/allocate-producer-ids.ts'

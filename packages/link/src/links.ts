@@ -26,10 +26,7 @@ export class Links {
       ...ports,
       askProgress: async (brokerId, request) =>
         brokerId === ports.nodeId
-          ? {
-              errorCode: ErrorCode.NONE,
-              result: Buffer.from(JSON.stringify(this.progress(request.linkId, request.promoting))),
-            }
+          ? { errorCode: ErrorCode.NONE, result: Buffer.from(JSON.stringify(this.progress(request.linkId))) }
           : ports.askProgress(brokerId, request),
     }
     this.commands = new LinkCommands(this.#ports, (linkId) => {
@@ -43,12 +40,8 @@ export class Links {
   }
 
   /** This broker's part of a link's status. */
-  progress(linkId: Uuid, promoting: readonly string[] = []): LinkProgress {
-    const copied = this.#copiers.get(linkId)?.progress(new Set(promoting)) ?? {
-      partitions: [],
-      bytesPerSecond: 0,
-      copiedBytes: 0,
-    }
+  progress(linkId: Uuid): LinkProgress {
+    const copied = this.#copiers.get(linkId)?.progress() ?? { partitions: [], bytesPerSecond: 0, copiedBytes: 0 }
     return { ...copied, sync: this.#runners.get(linkId)?.report ?? null }
   }
 

@@ -86,14 +86,38 @@ describe('a compacted topic whose leader returns nothing below its high watermar
     withTwoClusters({}, async (source, target) => {
       await source.fill('orders', 4, COMPACTED)
       skipOffsets(source, [2, 3])
+      await source.commit('billing', 'orders', 4)
       await target.link('create', { from: source })
       const preview = await target.link('promote', { validateOnly: true })
       expect(preview).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4, missingRecords: 0 }] })
       expect(await target.offsetAt('orders', Position.latest)).toBe(2)
       const promotion = await target.link('promote')
-      expect(promotion).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4 }] })
+      expect(promotion).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4, missingRecords: 0 }] })
+      expect(await target.committed('billing', 'orders')).toBe(4)
       for (const { warnings } of [preview, promotion])
         expect(warnings).toEqual([expect.stringContaining('no records at the end of orders-0 (2 offsets)')])
+    }))
+
+  test('gets those records from an intact log after a refused promotion', () =>
+    withTwoClusters({}, async (source, target) => {
+      await source.fill('orders', 4, COMPACTED)
+      await source.fill('busy', 1)
+      const repair = skipOffsets(source, [2, 3])
+      await target.link('create', { from: source })
+      const promotion = target.link('promote', { quietMs: 0 })
+      await target.sleep(3_000)
+      await source.produce('busy', 1)
+      expect((await promotion).obstacles).toEqual([expect.stringContaining('busy-0')])
+      repair()
+      await target.untilEqual(source, 'orders')
+    }))
+
+  test('stops if a follower has those records', () =>
+    withTwoClusters({ source: { nodeCount: 2 } }, async (source, target) => {
+      await source.fill('orders', 4, COMPACTED, [1, 2])
+      skipOffsets(source, [2, 3])
+      await target.link('create', { from: source })
+      expect((await target.untilStopped('orders')).message).toContain('at offset 2, although broker 2 has some')
     }))
 
   test('is copied if a slow read of another topic is the cause', () =>

@@ -60,8 +60,7 @@ const describeLinks: Handler<'DescribeLinks'> = {
 const linkProgress: Handler<'LinkProgress'> = {
   apiKey: ApiKey.LinkProgress,
   versions: [0, 0],
-  handle: async ({ linkId, promoting }, _context, { links }) =>
-    resultOf((await links.load()).progress(linkId, promoting)),
+  handle: async ({ linkId }, _context, { links }) => resultOf((await links.load()).progress(linkId)),
 }
 
 export const linkHandlers: readonly AnyApiHandler<BrokerServices>[] = [

@@ -1,19 +1,14 @@
 /** Promotion and failover. Both can be repeated: topics that are no longer linked are only reported. */
-import { listed } from '@kavka/client'
 import { isReadOnlyCopy } from '@kavka/controller'
-import type { LinkedTopic } from '@kavka/controller'
-import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
-import { unloadedCoordinators } from '../source/coordinators.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
-import { uncopiedPartitions } from '../source/uncopied.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { DeletionHistory } from '../sync/deletion-history.ts'
-import type { LinkRunner } from '../sync/link-runner.ts'
 import { accessWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
@@ -22,17 +17,24 @@ import { GroupsAhead } from './groups-ahead.ts'
 import type { EndOf } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { excludedGroups, leftoverOffsets } from './leftover-offsets.ts'
-import { copyWarnings, formerCopies, pendingRepairs, unfinishedRecopies } from './record-warnings.ts'
+import { checkPromotion, currentPartitions, stopsOf, textOf } from './promotion-checks.ts'
+import {
+  copyWarnings,
+  emptyEndsOf,
+  emptyEndWarnings,
+  formerCopies,
+  pendingRepairs,
+  unfinishedRecopies,
+} from './record-warnings.ts'
 import { schemaWarnings } from './schema-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
-import { sourceEnds, writersSince } from './source-writers.ts'
-import type { SourceEnds } from './source-writers.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 import type { Origin } from './stored-warnings.ts'
 
 interface Release {
   readonly state: 'promoted' | 'failed-over'
   readonly before: ClusterProgress
+  readonly emptyEnds?: readonly EmptyEnd[]
   /** It becomes the topics' cutover time, by which a repeated command finds the stored warnings. */
   readonly timeMs: number
 }
@@ -63,10 +65,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
   if (unsynced.length > 0) return refused(unsynced.map(textOf))
   const topics = cutoverTopics(command, link)
   const linked = topics.filter(({ state }) => state === 'linked')
-  const obstacles =
-    linked.length === 0
-      ? await uncopied(command, link, source)
-      : await obstaclesToPromotion(command, runner, source, linked)
+  const { obstacles, emptyEnds = [] } = await checkPromotion(command, runner, source, linked)
   const stored = new StoredWarnings(command, link)
   if (obstacles.length > 0) return { ...refused(obstacles), warnings: stored.withEarlier([], isCutoverOf(topics)) }
   const warnings = [
@@ -88,9 +87,15 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     ),
   ]
   if (late.length > 0) return refused(late)
-  warnings.push(...copyWarnings(before, currentPartitions(command, linked)), ...leftovers.warnings, ...others.flat())
+  warnings.push(
+    ...copyWarnings(before, currentPartitions(command, linked)),
+    ...emptyEndWarnings(emptyEnds),
+    ...leftovers.warnings,
+    ...others.flat(),
+  )
   if (linked.length > 0) await stored.store(warnings)
-  const partitions = await release(command, link, topics, { state: 'promoted', before, timeMs: stored.origin.timeMs })
+  const { timeMs } = stored.origin
+  const partitions = await release(command, link, topics, { state: 'promoted', before, emptyEnds, timeMs })
   return { obstacles, warnings: stored.withEarlier(warnings, isCutoverOf(topics)), partitions }
 }
 
@@ -107,6 +112,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     ...excludedGroups(link, groups.all),
     ...pendingRepairs(before, topics.flatMap(partitionsOf)),
     ...copyWarnings(before, currentPartitions(command, topics)),
+    ...emptyEndWarnings(emptyEndsOf(before, topics.flatMap(partitionsOf))),
   )
   // Until the cut is stored, even a clean election keeps only the records below the high watermark.
   const endOf: EndOf = (partition) => {
@@ -177,101 +183,11 @@ function cutoverTopics(command: Command, link: LinkRecord): LinkedTopic[] {
   return topics.filter(({ cutoverMs }) => pending.size === 0 || pending.has(cutoverMs))
 }
 
-async function obstaclesToPromotion(
-  command: Command,
-  runner: LinkRunner,
-  source: Source,
-  topics: readonly LinkedTopic[],
-): Promise<string[]> {
-  const { ports, request } = command
-  const { link } = runner
-  const { client } = source
-  const partitions = topics.flatMap(partitionsOf)
-  const names = new Set(topics.map(({ name }) => name))
-  const stops = stopsOf(command, topics)
-  if (stops.length > 0) return stops
-  const deleted = [...(await source.topics([...names])).values()].filter(
-    ({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  )
-  if (deleted.length > 0)
-    return [
-      `The source no longer has these topics: ${listed(deleted.map(({ name }) => name))}. See \`kavka link status ${link.name}\``,
-    ]
-  const ends = await sourceEnds(client, partitions)
-  const sinceMs = ports.scheduler.monotonicMs()
-  const [unloaded] = await Promise.all([
-    link.groupPattern === '' ? [] : unloadedCoordinators(client),
-    client.pause(Math.max(0, request.quietMs)),
-  ])
-  if (unloaded.length > 0) return unloaded
-  const checks = [
-    () => writersSince(client, ends),
-    async () => {
-      const { timeoutMs, validateOnly: isDryRun } = request
-      const wait = { linkId: link.linkId, timeoutMs, promoting: isDryRun ? [] : [...names] }
-      const obstaclesIn = (progress: ClusterProgress) => incomplete(progress, ends, { sinceMs, isDryRun })
-      return obstaclesIn(await awaitProgress(ports, wait, (progress) => obstaclesIn(progress).length === 0))
-    },
-    async () => {
-      const problems = await runner.syncForCommand('groups', names)
-      const behind = runner.groups.groups.filter((group) => group.behind.some((name) => names.has(name)))
-      return problems.length > 0
-        ? problems.map(textOf)
-        : behind.map(({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`)
-    },
-    () => uncopied(command, link, source),
-    () => writersSince(client, ends),
-  ]
-  for (const check of checks) {
-    const found = await check()
-    // A partition can stop during the check.
-    const obstacles = [...stopsOf(command, topics), ...found]
-    if (obstacles.length > 0) return obstacles
-  }
-  return []
-}
-
-async function uncopied({ ports, request }: Command, link: LinkRecord, source: Source): Promise<string[]> {
-  const partitions = await uncopiedPartitions(ports, link, source, request.topics)
-  return partitions.length === 0
-    ? []
-    : [
-        `The source has new partitions that were not copied: ${listed(partitions.map(topicPartitionName))}. Repeat the command. If their topic or the link is past its cutover, send their records again and delete the topic in the source`,
-      ]
-}
-
-function incomplete(
-  progress: ClusterProgress,
-  { partitions, endOffsets }: SourceEnds,
-  { sinceMs, isDryRun }: { readonly sinceMs: number; readonly isDryRun: boolean },
-): string[] {
-  return partitions.flatMap((partition, index) => {
-    const subject = `Partition ${topicPartitionName(partition)}`
-    const copied = progress.of(partition)
-    if (copied === null) return `${subject} has no leader that responds. Run \`kavka cluster health\``
-    if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
-    if (copied.corruption !== undefined) return pendingRepairs(progress, [partition])
-    // A dry run does not use up the offsets without records at the source's end.
-    const lacksOnlyEmptyEnd =
-      isDryRun &&
-      copied.lagRecords === 0 &&
-      copied.sourceEndOffset === endOffsets[index] &&
-      copied.endOffset < endOffsets[index]
-    if (copied.endOffset !== endOffsets[index] && !lacksOnlyEmptyEnd)
-      return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source. If the copy does not advance, check the source's health and logs`
-    if (copied.openTransactions > 0)
-      return `${subject} lacks the marker of a transaction that has ended in the source. A failover would abort it`
-    return progress.isConfirmedSince(partition, sinceMs)
-      ? []
-      : `${subject} has not been compared with the source during this command`
-  })
-}
-
 async function release(
   command: Command,
   { linkId, name }: LinkRecord,
   topics: readonly LinkedTopic[],
-  { state, before, timeMs }: Release,
+  { state, before, emptyEnds = [], timeMs }: Release,
 ): Promise<LinkCutover['partitions']> {
   const { ports, request } = command
   // A leader reports its partition until it accepts writes.
@@ -285,6 +201,7 @@ async function release(
       topicIds: topics.map(({ topicId }) => topicId),
       ...(state === 'promoted' && {
         partitionCounts: Object.fromEntries(topics.map(({ topicId, partitions }) => [topicId, partitions.size])),
+        emptyEnds,
       }),
       state,
       endsLink: request.topics.length === 0,
@@ -319,18 +236,4 @@ async function release(
 
 function refused(obstacles: readonly string[]): LinkCutover {
   return { obstacles: [...new Set(obstacles)], warnings: [], partitions: [] }
-}
-
-function currentPartitions({ ports }: Command, topics: readonly LinkedTopic[]): NamedPartition[] {
-  return topics.flatMap((topic) => partitionsOf(ports.image().links.topics.get(topic.topicId) ?? topic))
-}
-
-function stopsOf(command: Command, topics: readonly LinkedTopic[]): string[] {
-  return currentPartitions(command, topics)
-    .filter(({ stopReason }) => stopReason !== '')
-    .map((record) => `Partition ${topicPartitionName(record)} has stopped. ${record.stopMessage}`)
-}
-
-function textOf({ subject, name, message }: LinkProblem): string {
-  return name === null ? message : `${subject === 'groups' ? 'Group' : 'Topic'} ${name}: ${message}`
 }

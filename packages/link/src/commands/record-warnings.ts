@@ -1,6 +1,6 @@
 /** Names the partitions that may lack records after a cutover. */
 import { counted, listed } from '@kavka/client'
-import type { LinkedTopic } from '@kavka/controller'
+import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord, TopicPartition } from '@kavka/protocol'
 import { gapEndOf } from '../copy/release.ts'
@@ -44,22 +44,31 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
 }
 
 export function copyWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
-  return [
-    ...epochWarnings(partitions),
-    ...sizeWarnings(progress, partitions),
-    ...emptyEndWarnings(progress, partitions),
-  ]
+  return [...epochWarnings(partitions), ...sizeWarnings(progress, partitions)]
 }
 
-function emptyEndWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
-  const affected = partitions.flatMap((partition) => {
-    const count = progress.of(partition)?.emptyEndOffsets
-    return count === undefined ? [] : `${topicPartitionName(partition)} (${counted(count, 'offset')})`
+export function emptyEndsOf(progress: ClusterProgress, partitions: readonly NamedPartition[]): EmptyEnd[] {
+  return partitions.flatMap(({ topic, topicId, partition }) => {
+    const copied = progress.of({ topic, partition })
+    if (copied?.emptyEndOffsets === undefined) return []
+    return {
+      topic,
+      topicId,
+      partition,
+      startOffset: copied.endOffset,
+      endOffset: copied.endOffset + copied.emptyEndOffsets,
+    }
   })
+}
+
+export function emptyEndWarnings(ends: readonly EmptyEnd[]): string[] {
+  const affected = ends.map(
+    (end) => `${topicPartitionName(end)} (${counted(end.endOffset - end.startOffset, 'offset')})`,
+  )
   return affected.length === 0
     ? []
     : [
-        `The source's leader returns no records at the end of ${listed(affected)}, so this cluster has none there. Compaction in an old Kafka release can cause this. So can a corrupt batch, whose records another replica of the source may still have`,
+        `The source's leader returns no records at the end of ${listed(affected)}, so this cluster has none there. Compaction in an old Kafka release can cause this. So can a corrupt batch, whose records an unreachable replica of the source may still have`,
       ]
 }
 

@@ -1,33 +1,21 @@
 /** Applies one partition of a Fetch response to the local log. */
-import { leaderSource } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { BATCH_HEADER_BYTES, batchBaseOffset, ErrorCode } from '@kavka/protocol'
+import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
 import type { FetchResponsePartitionData } from '@kavka/protocol'
-import { emptyBatches, openTransactionsOf } from '@kavka/replication'
+import { openTransactionsOf } from '@kavka/replication'
 import { epochBefore } from '../source/source-epochs.ts'
+import { noteEmptiness } from './empty-end.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'
-import type { FetchedRun } from './fetched-run.ts'
-import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
+import type { Fetched, FetchedRun } from './fetched-run.ts'
+import { ANY_REPLICA } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { followStart, storeLaterStart } from './log-start.ts'
+import { mayHideTombstone, stopForTombstones } from './missed-tombstones.ts'
 import { findConflict, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, checkGap } from './source-gaps.ts'
 import { followReplica } from './source-replica.ts'
 
-export interface Fetched {
-  readonly client: KafkaClient
-  readonly data: FetchResponsePartitionData
-  readonly sentMs: number
-  readonly sentWallMs: number
-  /** The source would have returned a batch of this partition if it had one (KIP-74). */
-  readonly isExhaustive: boolean
-  /** Kavka verifies the batches that it reads, so its gaps hide no corruption. */
-  readonly isKavka: boolean
-}
-
 const NO_RECORDS = Buffer.alloc(0)
-const EMPTY_MS = 5_000
 const CHECKPOINT_MS_MIN = 5_000
 
 export async function appendFetched(led: LedPartition, route: Route, fetched: Fetched): Promise<void> {
@@ -176,84 +164,10 @@ function successorsOf(led: LedPartition, { leaderEpoch }: Route, sourceEnd: numb
   return isDue ? { successorEpoch: leaderEpoch, successorEnd: sourceEnd } : null
 }
 
-function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
-  if (gapEnd < 0 || led.position <= led.view.log.logStartOffset) return false
-  const isExpired = (timeMs: number): boolean => led.ports.calendar.wallMs() - timeMs >= led.deleteRetentionMs
-  // `skip` accepts missing tombstones, but no missing marker. The producer's next one would decide its transaction.
-  const mayHideMarker = led.hasOpenTransaction && isExpired(led.transactionFreeMs)
-  return isExpired(led.tombstonesMs) && (gapEnd > led.record.acceptedOffset || mayHideMarker)
-}
-
-function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> {
-  const cause =
-    led.tombstonesMs < 0
-      ? 'and the copy has gone back to that offset after a loss of records or a rewind'
-      : led.record.tombstonesBrokerId === SEVERAL_REPLICAS
-        ? 'and its leader has changed before the copy was complete. Each replica compacts at its own time'
-        : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs})`
-  const message = `The source has compacted offsets from ${led.position} on ${cause}. Tombstones and transaction markers may be missing`
-  if (!led.hasOpenTransaction) return led.stop('tombstones', message, sourceEnd)
-  return led.stop('tombstones', `${message}. The outcome of an open transaction is unknown, so skip is not possible`)
-}
-
 function unreadable(led: LedPartition, problem: string): Promise<void> {
   return led.suspect(
     'unreadable',
     `The source returns corrupt records from offset ${led.position} on: ${problem.replace(/\.$/, '')}`,
     PATIENCE_MS,
   )
-}
-
-/**
- * Older versions of Kafka can compact away the last batches of a log, so that no fetch reaches the high watermark.
- * Kafka also returns nothing at a batch with a corrupt length, but then still serves later offsets. Returns false if
- * the partition does not continue.
- */
-async function noteEmptiness(led: LedPartition, route: Route, fetched: Fetched, isEmpty: boolean): Promise<boolean> {
-  const { client, data, isExhaustive, sentMs } = fetched
-  if (!isEmpty || led.position >= data.highWatermark || !led.view.log.cleaner.isCompacted) {
-    route.emptySinceMs = null
-    route.emptyEnd = null
-    return true
-  }
-  if (!isExhaustive || sentMs - (route.emptySinceMs ??= sentMs) < EMPTY_MS || route.emptyEnd !== null) return true
-  // The empty offsets are used up for good, so requests for this partition alone must confirm them.
-  const hasLater = await hasRecordsBelow(led, client, data.highWatermark - 1, data.highWatermark)
-  const hasNext = led.isCopying && (await hasRecordsBelow(led, client, led.position, data.highWatermark))
-  if (!led.isCopying) return false
-  if (hasNext) route.emptySinceMs = null
-  else if (!hasLater) route.emptyEnd = data.highWatermark
-  if (hasNext || !hasLater) return true
-  await led.stop(
-    'unreadable',
-    `Broker ${route.brokerId} of the source returns no records at offset ${led.position}, although it has later ones. Its log may be corrupt, so make another replica the leader and retry`,
-  )
-  return false
-}
-
-async function hasRecordsBelow(
-  led: LedPartition,
-  client: KafkaClient,
-  offset: number,
-  endOffset: number,
-): Promise<boolean> {
-  const data = await leaderSource(client, led.view.topicPartition).fetch(offset, {
-    isolation: 'read_uncommitted',
-    bytesMax: 1,
-  })
-  const batch = ('records' in data ? data.records : null) ?? NO_RECORDS
-  return batch.length >= BATCH_HEADER_BYTES && batchBaseOffset(batch, 0) < endOffset
-}
-
-/** Before a promotion: uses up the offsets without records at the source's end, which consumers may have committed. */
-export async function skipEmptyEnd(led: LedPartition): Promise<void> {
-  const { route } = led
-  const endOffset = route?.emptyEnd ?? null
-  if (route === null || endOffset === null || !(await followReplica(led, route)) || !led.isCopying) return
-  if (mayHideTombstone(led, endOffset)) return stopForTombstones(led, endOffset)
-  // The route stays checked, because the source has no last batch to compare.
-  route.emptySinceMs = route.emptyEnd = null
-  led.filledOffsets += endOffset - led.position
-  const stamp = { partitionLeaderEpoch: led.leaderEpoch, timestamp: -1 }
-  led.view.appendCopied(Buffer.concat(emptyBatches(led.position, endOffset, stamp)))
 }

@@ -1,4 +1,5 @@
 /** Inspects the batches that a fetch has returned for one partition, and prepares them for the local log. Pure. */
+import type { KafkaClient } from '@kavka/client'
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import {
@@ -20,10 +21,22 @@ import {
   verifyBatchCrc,
   writeBatchHeader,
 } from '@kavka/protocol'
+import type { FetchResponsePartitionData } from '@kavka/protocol'
 import { emptyBatches } from '@kavka/replication'
 import { withCurrentFormat } from '../source/legacy-messages.ts'
 import { withEpoch } from '../source/source-epochs.ts'
 import type { SourceEpochs } from '../source/source-epochs.ts'
+
+export interface Fetched {
+  readonly client: KafkaClient
+  readonly data: FetchResponsePartitionData
+  readonly sentMs: number
+  readonly sentWallMs: number
+  /** The source would have returned a batch of this partition if it had one (KIP-74). */
+  readonly isExhaustive: boolean
+  /** Kavka verifies the batches that it reads, so its gaps hide no corruption. */
+  readonly isKavka: boolean
+}
 
 export interface FetchedRun {
   /** The last batch below the position, which the log should already have. */

@@ -14,6 +14,7 @@ import type { PartitionUpdates } from './partition-updates.ts'
 /** The partition's leader in the source. Any error discards the route, and with it the results of its checks. */
 export interface Route {
   readonly brokerId: number
+  readonly followerIds: readonly number[]
   /** The leader epoch in the source's metadata. Requests can use a higher one. */
   readonly listedEpoch: number
   leaderEpoch: number
@@ -58,8 +59,6 @@ export class LedPartition {
   emptyMs = -1
   /** When the log last had no open transaction. The source's leader still had the records of all later ones then. */
   transactionFreeMs = -1
-  /** The offsets that this leader has filled for a promotion. */
-  filledOffsets = 0
   /** The source broker of the last response. */
   sourceBrokerId = -1
   /** On the monotonic clock: when this leader last stored the end of the successors. */
@@ -254,7 +253,7 @@ export class LedPartition {
     const endOffset = view.highWatermark
     lag.advance(endOffset)
     const sourceEndOffset = lag.latest?.endOffset ?? null
-    const emptyOffsets = (route?.emptyEnd ?? this.position) - this.position
+    const emptyOffsets = Math.max(0, (route?.emptyEnd ?? 0) - this.position)
     const lagRecords = sourceEndOffset === null ? null : Math.max(0, sourceEndOffset - endOffset - emptyOffsets)
     const lastFetchAgeMs = this.fetchedMs === null ? null : Math.ceil(ports.scheduler.monotonicMs() - this.fetchedMs)
     const isCurrent = lagRecords === 0 && lastFetchAgeMs !== null && lastFetchAgeMs < CURRENT_MS
@@ -277,7 +276,7 @@ export class LedPartition {
       problem: this.problem,
       ...(corruption === null ? {} : { corruption }),
       ...(this.#isOverSizeLimit && { isOverSizeLimit: true }),
-      ...(emptyOffsets + this.filledOffsets > 0 && { emptyEndOffsets: emptyOffsets + this.filledOffsets }),
+      ...(emptyOffsets > 0 && { emptyEndOffsets: emptyOffsets }),
       ...(this.record.lacksEpochCheck && { lacksEpochCheck: true }),
     }
   }

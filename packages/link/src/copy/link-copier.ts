@@ -6,7 +6,6 @@ import type { PartitionView } from '@kavka/replication'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { Source } from '../source/source.ts'
-import { skipEmptyEnd } from './append-fetched.ts'
 import { CopyRate } from './copy-rate.ts'
 import { LedPartition } from './led-partition.ts'
 import { stopsForLocalLoss } from './local-loss.ts'
@@ -71,9 +70,8 @@ export class LinkCopier {
     if (!this.#session.isRouting) void this.#route(this.#session, unrouted)
   }
 
-  progress(promoting: ReadonlySet<string>): Omit<LinkProgress, 'sync'> {
+  progress(): Omit<LinkProgress, 'sync'> {
     const leading = [...this.#led.values()].filter(({ isLeading }) => isLeading)
-    for (const led of leading) if (led.isCopying && promoting.has(led.topic.name)) led.run(() => skipEmptyEnd(led))
     return {
       partitions: leading.map((led) => led.progress()),
       bytesPerSecond: this.#rate.perSecond,

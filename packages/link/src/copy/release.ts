@@ -1,7 +1,7 @@
 /** Makes a partition writable after a promotion or failover. A new leader continues from the metadata and its log. */
 import { tierOf } from '@kavka/controller'
 import type { LinkedPartitionRecord } from '@kavka/protocol'
-import { closingMarkers, gapAndMarkers } from '@kavka/replication'
+import { closingMarkers, emptyBatches, gapAndMarkers } from '@kavka/replication'
 import type { LedPartition } from './led-partition.ts'
 
 /**
@@ -19,6 +19,11 @@ export function gapEndOf(record: LinkedPartitionRecord, cutOffset: number): numb
 export async function advanceRelease(led: LedPartition): Promise<void> {
   const { view, position, leaderEpoch, record } = led
   if (view.highWatermark < position) return
+  // Consumers can have committed the empty offsets at the source's end.
+  if (record.cutOffset < 0 && position === record.emptyStartOffset) {
+    const stamp = { partitionLeaderEpoch: leaderEpoch, timestamp: -1 }
+    return void view.appendCopied(Buffer.concat(emptyBatches(position, record.emptyEndOffset, stamp)))
+  }
   const timestamp = Math.floor(led.ports.calendar.wallMs())
   const tier = tierOf(led.ports.image(), record.topicId)?.partitions.get(record.partition) ?? null
   const markers = closingMarkers(view.log, tier)

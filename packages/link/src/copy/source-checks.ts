@@ -46,6 +46,7 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
   const lastEpoch = epochBefore(led.record.sourceEpochs, led.position)
   led.route = {
     brokerId: leaderId,
+    followerIds: partition.replicaNodes.filter((id) => id !== leaderId),
     listedEpoch: leaderEpoch,
     leaderEpoch: leaderEpoch < 0 ? leaderEpoch : Math.max(leaderEpoch, lastEpoch),
     topicId,

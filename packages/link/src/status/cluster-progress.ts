@@ -18,18 +18,14 @@ export const CONFIRMATION_MS = 2_000
 const RESPONSE_TIMEOUT_MS = 3_000
 const POLL_MS = 100
 
-export async function clusterProgress(
-  ports: LinkPorts,
-  linkId: Uuid,
-  promoting: readonly string[] = [],
-): Promise<ClusterProgress> {
+export async function clusterProgress(ports: LinkPorts, linkId: Uuid): Promise<ClusterProgress> {
   const { scheduler, image } = ports
   const askedMs = scheduler.monotonicMs()
   const brokers = [...image().brokers.values()].filter(({ fenced }) => !fenced)
   const reports: LinkProgress[] = []
   const responded = new Signal()
   for (const { id } of brokers)
-    void ports.askProgress(id, { linkId, promoting }).then((response) => {
+    void ports.askProgress(id, { linkId }).then((response) => {
       if (response?.result != null) reports.push(JSON.parse(response.result.toString()) as LinkProgress)
       responded.notify()
     })
@@ -55,16 +51,12 @@ export async function clusterProgress(
 /** Returns the first progress that satisfies the condition, or the last one before the timeout. */
 export async function awaitProgress(
   ports: LinkPorts,
-  {
-    linkId,
-    timeoutMs,
-    promoting,
-  }: { readonly linkId: Uuid; readonly timeoutMs: number; readonly promoting?: readonly string[] },
+  { linkId, timeoutMs }: { readonly linkId: Uuid; readonly timeoutMs: number },
   isReached: (progress: ClusterProgress) => boolean,
 ): Promise<ClusterProgress> {
   const deadlineMs = ports.scheduler.monotonicMs() + timeoutMs
   for (;;) {
-    const progress = await clusterProgress(ports, linkId, promoting)
+    const progress = await clusterProgress(ports, linkId)
     if (isReached(progress) || ports.scheduler.monotonicMs() >= deadlineMs) return progress
     await ports.local.pause(POLL_MS)
   }

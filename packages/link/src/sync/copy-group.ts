@@ -22,6 +22,8 @@ interface CopyRound extends ConfirmedRound {
   readonly previous: ReadonlyMap<string, SourceGroup>
   /** The groups of which this round deletes offsets, if a fetch confirms that. */
   readonly deleting: ReadonlySet<string>
+  /** The topics whose empty ends a promotion is about to fill. */
+  readonly promoting: ReadonlySet<string>
 }
 
 export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<Comparison> {
@@ -56,10 +58,11 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
     // An unconfirmed offset is still compared, because a failover must name the differences.
     const source = isUsable ? confirmed : read
     const isReset = isCopiedShare && own !== undefined && source.offset < (local?.offset ?? 0)
+    const filled = round.promoting.has(read.topic) ? (copied?.emptyEndOffsets ?? 0) : 0
     const facts = {
       source,
       local: isReset ? undefined : local,
-      endOffset: isUsable ? Math.max(copied.endOffset, gapEndOf(record, copied.endOffset)) : Infinity,
+      endOffset: isUsable ? Math.max(copied.endOffset + filled, gapEndOf(record, copied.endOffset)) : Infinity,
       copyEpoch: copyEpochOf(record),
       isFormer: local !== undefined && former.isReplaceable(group.groupId, record, local, source),
       // An offset that the previous round lacked may only have been hidden by an ACL.

@@ -62,6 +62,7 @@ export class GroupSync {
       ...begun,
       progress,
       readMs,
+      promoting,
       former: new FormerOffsets(ports, link),
       confirmed: this.#confirmed,
       previous: this.#previous,

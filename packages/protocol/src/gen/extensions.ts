@@ -3148,7 +3148,6 @@ export const describeReportResponseCodec: MessageCodec<DescribeReportResponse> =
 
 export interface LinkProgressRequest {
   readonly linkId: Uuid
-  readonly promoting: readonly string[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -3161,26 +3160,21 @@ export const linkProgressRequestCodec: MessageCodec<LinkProgressRequest> = defin
     function defaultLinkProgressRequest(): LinkProgressRequest {
       return {
         linkId: ZERO_UUID,
-        promoting: [],
       }
     }
 
     function readLinkProgressRequest(r: Reader, _v: number): LinkProgressRequest {
       const linkId: Uuid = r.uuid()
-      const promoting: readonly string[] = r.compactStrings(r.compactArrayCount(1))
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { linkId, promoting, unknownTags }
+        return { linkId, unknownTags }
       }
-      return { linkId, promoting }
+      return { linkId }
     }
 
     function writeLinkProgressRequest(w: Writer, x: Encodable<LinkProgressRequest>, _v: number): void {
       const linkId = x.linkId ?? ZERO_UUID
       w.uuid(linkId)
-      const promoting = x.promoting ?? []
-      w.unsignedVarint(promoting.length + 1)
-      w.compactStrings(promoting)
       w.unknownTagsOnly(x.unknownTags)
     }
 

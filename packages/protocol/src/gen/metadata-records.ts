@@ -1249,6 +1249,8 @@ export interface LinkedPartitionRecord {
   readonly acceptsGaps: boolean
   readonly lacksEpochCheck: boolean
   readonly tombstonesBrokerId: number
+  readonly emptyStartOffset: number
+  readonly emptyEndOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1309,6 +1311,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         acceptsGaps: false,
         lacksEpochCheck: false,
         tombstonesBrokerId: -1,
+        emptyStartOffset: -1,
+        emptyEndOffset: -1,
       }
     }
 
@@ -1344,6 +1348,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let acceptsGaps: boolean = false
       let lacksEpochCheck: boolean = false
       let tombstonesBrokerId: number = -1
+      let emptyStartOffset: number = -1
+      let emptyEndOffset: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1388,6 +1394,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 12:
             tombstonesBrokerId = r.int32()
             break
+          case 13:
+            emptyStartOffset = r.int64()
+            break
+          case 14:
+            emptyEndOffset = r.int64()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1426,6 +1438,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           acceptsGaps,
           lacksEpochCheck,
           tombstonesBrokerId,
+          emptyStartOffset,
+          emptyEndOffset,
           unknownTags,
         }
       }
@@ -1461,6 +1475,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         acceptsGaps,
         lacksEpochCheck,
         tombstonesBrokerId,
+        emptyStartOffset,
+        emptyEndOffset,
       }
     }
 
@@ -1515,6 +1531,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const acceptsGaps = x.acceptsGaps ?? false
       const lacksEpochCheck = x.lacksEpochCheck ?? false
       const tombstonesBrokerId = x.tombstonesBrokerId ?? -1
+      const emptyStartOffset = x.emptyStartOffset ?? -1
+      const emptyEndOffset = x.emptyEndOffset ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1530,6 +1548,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (acceptsGaps) tags++
       if (lacksEpochCheck) tags++
       if (tombstonesBrokerId !== -1) tags++
+      if (emptyStartOffset !== -1) tags++
+      if (emptyEndOffset !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1610,6 +1630,18 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (tombstonesBrokerId !== -1) {
         const start = w.beginTag(12)
         w.int32(tombstonesBrokerId)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 13)
+      if (emptyStartOffset !== -1) {
+        const start = w.beginTag(13)
+        w.int64(emptyStartOffset)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 14)
+      if (emptyEndOffset !== -1) {
+        const start = w.beginTag(14)
+        w.int64(emptyEndOffset)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

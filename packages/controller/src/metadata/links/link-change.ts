@@ -21,6 +21,7 @@ export type LinkChange =
       readonly topicIds: readonly Uuid[]
       /** For a promotion: the number of checked partitions of each topic. */
       readonly partitionCounts?: Readonly<Record<string, number>>
+      readonly emptyEnds?: readonly EmptyEnd[]
       readonly state: 'promoted' | 'failed-over'
       readonly endsLink: boolean
       readonly nowMs: number
@@ -96,4 +97,13 @@ export interface CopiedAccess {
 export interface PartitionUpdate extends Pick<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'> {
   readonly leaderEpoch: number
   readonly fields: Partial<Omit<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'>>
+}
+
+/** The offsets at the end of a source partition that have no records. */
+export interface EmptyEnd {
+  readonly topic: string
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly startOffset: number
+  readonly endOffset: number
 }

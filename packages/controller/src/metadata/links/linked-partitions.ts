@@ -17,7 +17,7 @@ import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import { tierOf } from '../tiers-part.ts'
 import { trashRecords } from '../trash/trashed-topics.ts'
-import type { PartitionUpdate, ResolvedStops } from './link-change.ts'
+import type { EmptyEnd, PartitionUpdate, ResolvedStops } from './link-change.ts'
 import { lowestRetentionMs } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
@@ -38,6 +38,15 @@ export function partitionUpdates(
     return fields.startOffset === undefined
       ? [changed(record, fields)]
       : changedInEpoch(image, record, fields, leaderEpoch + 1)
+  })
+}
+
+/** Skips the topics that an earlier attempt has promoted. */
+export function emptyEndRecords({ links }: MetadataImage, ends: readonly EmptyEnd[]): MetadataRecord[] {
+  return ends.flatMap(({ topicId, partition, startOffset, endOffset }) => {
+    const topic = links.topics.get(topicId)
+    const record = topic?.state === 'linked' ? topic.partitions.get(partition) : undefined
+    return record === undefined ? [] : changed(record, { emptyStartOffset: startOffset, emptyEndOffset: endOffset })
   })
 }
 

@@ -173,6 +173,8 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     cutOffset: -1,
     nextOffset: -1,
     gapEndOffset: -1,
+    emptyStartOffset: -1,
+    emptyEndOffset: -1,
     earlierEnds: [],
     copyEpoch: -1,
     divergedEndOffset: -1,

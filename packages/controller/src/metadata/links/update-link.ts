@@ -13,7 +13,7 @@ import type { Update } from '../runner-updates.ts'
 import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import { decideCopiedAccess } from './copied-access.ts'
 import type { LinkChange } from './link-change.ts'
-import { decideResolve, partitionUpdates } from './linked-partitions.ts'
+import { decideResolve, emptyEndRecords, partitionUpdates } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
 import { deleteRetentionMsOf } from './tombstone-retention.ts'
 import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
@@ -117,6 +117,7 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
       `Topic ${grown.name} has got a new partition during the checks, so nothing was promoted. Repeat the command`,
     )
   return updated([
+    ...emptyEndRecords(context.image, change.emptyEnds ?? []),
     ...released.map((topic) => {
       const formerRetentionMs = deleteRetentionMsOf(context, topicOverrides(context.image, topic.name))
       return linkedTopicRecord({ ...topic, formerRetentionMs }, change.state, change.nowMs)

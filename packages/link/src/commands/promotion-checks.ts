@@ -1,0 +1,120 @@
+/** Checks that the source's writers have stopped and that the copy is complete. No check changes a log. */
+import { listed } from '@kavka/client'
+import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
+import type { LinkProblem, LinkRecord } from '@kavka/protocol'
+import { partitionsOf } from '../link-metadata.ts'
+import type { NamedPartition } from '../link-metadata.ts'
+import { unloadedCoordinators } from '../source/coordinators.ts'
+import type { Source } from '../source/source.ts'
+import { uncopiedPartitions } from '../source/uncopied.ts'
+import { awaitProgress } from '../status/cluster-progress.ts'
+import type { ClusterProgress } from '../status/cluster-progress.ts'
+import type { LinkRunner } from '../sync/link-runner.ts'
+import type { Command } from './command.ts'
+import { emptyEndsOf, pendingRepairs } from './record-warnings.ts'
+import { sourceEnds, writersSince } from './source-writers.ts'
+import type { SourceEnds } from './source-writers.ts'
+
+interface PromotionCheck {
+  readonly obstacles: readonly string[]
+  readonly emptyEnds?: readonly EmptyEnd[]
+}
+
+export async function checkPromotion(
+  command: Command,
+  runner: LinkRunner,
+  source: Source,
+  topics: readonly LinkedTopic[],
+): Promise<PromotionCheck> {
+  const { ports, request } = command
+  const { link } = runner
+  const { client } = source
+  if (topics.length === 0) return { obstacles: await uncopied(command, link, source) }
+  const partitions = topics.flatMap(partitionsOf)
+  const names = new Set(topics.map(({ name }) => name))
+  const stops = stopsOf(command, topics)
+  if (stops.length > 0) return { obstacles: stops }
+  const deleted = [...(await source.topics([...names])).values()].filter(
+    ({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  )
+  if (deleted.length > 0)
+    return {
+      obstacles: [
+        `The source no longer has these topics: ${listed(deleted.map(({ name }) => name))}. See \`kavka link status ${link.name}\``,
+      ],
+    }
+  const ends = await sourceEnds(client, partitions)
+  const sinceMs = ports.scheduler.monotonicMs()
+  const [unloaded] = await Promise.all([
+    link.groupPattern === '' ? [] : unloadedCoordinators(client),
+    client.pause(Math.max(0, request.quietMs)),
+  ])
+  if (unloaded.length > 0) return { obstacles: unloaded }
+  let emptyEnds: EmptyEnd[] = []
+  const checks = [
+    () => writersSince(client, ends),
+    async () => {
+      const wait = { linkId: link.linkId, timeoutMs: request.timeoutMs }
+      const progress = await awaitProgress(ports, wait, (now) => incomplete(now, ends, sinceMs).length === 0)
+      emptyEnds = emptyEndsOf(progress, partitions)
+      return incomplete(progress, ends, sinceMs)
+    },
+    async () => {
+      const problems = await runner.syncForCommand('groups', names)
+      const behind = runner.groups.groups.filter((group) => group.behind.some((name) => names.has(name)))
+      return problems.length > 0
+        ? problems.map(textOf)
+        : behind.map(({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`)
+    },
+    () => uncopied(command, link, source),
+    () => writersSince(client, ends),
+  ]
+  for (const check of checks) {
+    const found = await check()
+    // A partition can stop during the check.
+    const obstacles = [...stopsOf(command, topics), ...found]
+    if (obstacles.length > 0) return { obstacles }
+  }
+  return { obstacles: [], emptyEnds }
+}
+
+async function uncopied({ ports, request }: Command, link: LinkRecord, source: Source): Promise<string[]> {
+  const partitions = await uncopiedPartitions(ports, link, source, request.topics)
+  return partitions.length === 0
+    ? []
+    : [
+        `The source has new partitions that were not copied: ${listed(partitions.map(topicPartitionName))}. Repeat the command. If their topic or the link is past its cutover, send their records again and delete the topic in the source`,
+      ]
+}
+
+function incomplete(progress: ClusterProgress, { partitions, endOffsets }: SourceEnds, sinceMs: number): string[] {
+  return partitions.flatMap((partition, index) => {
+    const subject = `Partition ${topicPartitionName(partition)}`
+    const copied = progress.of(partition)
+    if (copied === null) return `${subject} has no leader that responds. Run \`kavka cluster health\``
+    if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
+    if (copied.corruption !== undefined) return pendingRepairs(progress, [partition])
+    if (copied.endOffset + (copied.emptyEndOffsets ?? 0) !== endOffsets[index])
+      return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source. If the copy does not advance, check the source's health and logs`
+    if (copied.openTransactions > 0)
+      return `${subject} lacks the marker of a transaction that has ended in the source. A failover would abort it`
+    return progress.isConfirmedSince(partition, sinceMs)
+      ? []
+      : `${subject} has not been compared with the source during this command`
+  })
+}
+
+export function currentPartitions({ ports }: Command, topics: readonly LinkedTopic[]): NamedPartition[] {
+  return topics.flatMap((topic) => partitionsOf(ports.image().links.topics.get(topic.topicId) ?? topic))
+}
+
+export function stopsOf(command: Command, topics: readonly LinkedTopic[]): string[] {
+  return currentPartitions(command, topics)
+    .filter(({ stopReason }) => stopReason !== '')
+    .map((record) => `Partition ${topicPartitionName(record)} has stopped. ${record.stopMessage}`)
+}
+
+export function textOf({ subject, name, message }: LinkProblem): string {
+  return name === null ? message : `${subject === 'groups' ? 'Group' : 'Topic'} ${name}: ${message}`
+}

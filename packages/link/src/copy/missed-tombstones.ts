@@ -1,0 +1,23 @@
+/** Stops at a gap from which the source may have removed a tombstone or marker for a copied record. */
+import { SEVERAL_REPLICAS } from './led-partition.ts'
+import type { LedPartition } from './led-partition.ts'
+
+export function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
+  if (gapEnd < 0 || led.position <= led.view.log.logStartOffset) return false
+  const isExpired = (timeMs: number): boolean => led.ports.calendar.wallMs() - timeMs >= led.deleteRetentionMs
+  // `skip` accepts missing tombstones, but no missing marker. The producer's next one would decide its transaction.
+  const mayHideMarker = led.hasOpenTransaction && isExpired(led.transactionFreeMs)
+  return isExpired(led.tombstonesMs) && (gapEnd > led.record.acceptedOffset || mayHideMarker)
+}
+
+export function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> {
+  const cause =
+    led.tombstonesMs < 0
+      ? 'and the copy has gone back to that offset after a loss of records or a rewind'
+      : led.record.tombstonesBrokerId === SEVERAL_REPLICAS
+        ? 'and its leader has changed before the copy was complete. Each replica compacts at its own time'
+        : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs})`
+  const message = `The source has compacted offsets from ${led.position} on ${cause}. Tombstones and transaction markers may be missing`
+  if (!led.hasOpenTransaction) return led.stop('tombstones', message, sourceEnd)
+  return led.stop('tombstones', `${message}. The outcome of an open transaction is unknown, so skip is not possible`)
+}
