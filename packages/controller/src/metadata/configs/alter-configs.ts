@@ -95,7 +95,7 @@ function decideResources(
   const elrChanges = elrAfterMinIsrChange(context, records as readonly ConfigRecord[])
   // A tier ends before its setting does, because the setting keeps brokers from deleting records that it lacks.
   const endedTiers = tiersDisabledBy(context.image, records as readonly ConfigRecord[])
-  const retentions = loweredTombstoneRetentions(context.image, records as readonly ConfigRecord[])
+  const retentions = loweredTombstoneRetentions(context, records as readonly ConfigRecord[])
   return decidedInParts([...elrChanges, ...endedTiers, ...retentions, ...records], { responses })
 }
 

@@ -1,7 +1,8 @@
 /** The earlier values of a linked topic's `delete.retention.ms`, by which the source may have removed tombstones. */
 import type { LinkRecord } from '@kavka/protocol'
+import { deleteRetentionMsOf } from '../configs/linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
-import { clusterOverrides, topicOverrides } from '../effective-configs.ts'
+import { topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
 import { linkedTopicRecord } from '../links-part.ts'
 import type { LinkedTopic } from '../links-part.ts'
@@ -11,7 +12,7 @@ import type { FollowedTopic } from './link-change.ts'
 /** The value that a discarded copy passes on to the next one. */
 export function lowestRetentionMs(context: DecisionContext, topic: LinkedTopic): number {
   const currentMs = deleteRetentionMsOf(context, topicOverrides(context.image, topic.name))
-  return Math.min(currentMs, topic.raisedAtMs < 0 ? Number.MAX_SAFE_INTEGER : topic.formerRetentionMs)
+  return Math.min(currentMs, topic.raisedAtMs < 0 ? Infinity : topic.formerRetentionMs)
 }
 
 /** Operators raise `delete.retention.ms` before a recopy. The source has removed older tombstones by the old value. */
@@ -34,17 +35,6 @@ export function raisedRetention(
   const after = deleteRetentionMsOf(context, overrides)
   if (after <= before) return []
   const isPending = [...topic.partitions.values()].some(({ tombstonesMs }) => tombstonesMs < topic.raisedAtMs)
-  const formerRetentionMs = Math.min(before, isPending ? topic.formerRetentionMs : Number.MAX_SAFE_INTEGER)
+  const formerRetentionMs = Math.min(before, isPending ? topic.formerRetentionMs : Infinity)
   return [linkedTopicRecord({ ...topic, raisedAtMs, formerRetentionMs }, topic.state)]
-}
-
-export function deleteRetentionMsOf(
-  { image, settings }: DecisionContext,
-  overrides: ReadonlyMap<string, string>,
-): number {
-  return Number(
-    overrides.get('delete.retention.ms') ??
-      clusterOverrides(image).get('log.cleaner.delete.retention.ms') ??
-      settings.config.logCleanerDeleteRetentionMs,
-  )
 }
