@@ -103,7 +103,8 @@ export function* surveySegment(file: File, scope: SurveyScope): Generator<void, 
   }
   const last = ranges.at(-1)
   if (last === undefined || !hasForeignEnd(file, last, cursor, scope)) return { ranges, nextOffset: cursor.nextOffset }
-  return { ranges: ranges.with(-1, { ...last, end: scope.end, endOffset: null }), nextOffset: last.firstOffset }
+  const widened = { ...last, end: scope.end, endOffset: null }
+  return { ranges: [...ranges.slice(0, -1), widened], nextOffset: last.firstOffset }
 }
 
 /** Runs a survey without time slices, for startup. */
