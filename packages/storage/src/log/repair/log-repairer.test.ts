@@ -90,23 +90,21 @@ describe.each([
 ] as const)('a flipped byte in a %s log that was %s', (how, end) => {
   const ALL = [0, 2, 4, 6]
   /** Every byte of the header, and one in the records. */
-  const places = (batchBytes: number): number[] =>
-    [...Array(62).keys()].filter((at) => !isEpochByte(at)).concat(batchBytes - 9)
+  const places = [...Array(62).keys()].filter((at) => !isEpochByte(at)).concat(batchOf(0).length - 9)
+  const cases = [0, 2, 3].flatMap((index) => places.map((at) => [at, index] as const))
 
-  test.each([0, 2, 3])('in batch %i loses at most that batch, and none of its offsets is reused', async (index) => {
-    for (const at of places(batchOf(0).length)) {
-      const { fixture, batches } = await written(4, how)
-      if (end === 'killed') fixture.kill()
-      else await fixture.close()
-      flip(fixture, index * batches[0]!.length + at)
-      const log = await fixture.log()
-      const offsets = await served(fixture, log)
-      const isLost = !offsets.includes(index * 2)
-      expect({ at, offsets: isLost ? offsets.toSpliced(index, 0, index * 2) : offsets }).toEqual({ at, offsets: ALL })
-      expect({ at, isReused: log.logEndOffset < 8 }).toEqual({ at, isReused: false })
-      expect({ at, kept: setAsideFiles(fixture).length }).toEqual({ at, kept: isLost ? 1 : 0 })
-      expect(log.repair.lostOffsetCount > 0).toBe(isLost)
-    }
+  test.each(cases)('at byte %i of batch %i loses at most that batch, and reuses no offset', async (at, index) => {
+    const { fixture, batches } = await written(4, how)
+    if (end === 'killed') fixture.kill()
+    else await fixture.close()
+    flip(fixture, index * batches[0]!.length + at)
+    const log = await fixture.log()
+    const offsets = await served(fixture, log)
+    const isLost = !offsets.includes(index * 2)
+    expect(isLost ? offsets.toSpliced(index, 0, index * 2) : offsets).toEqual(ALL)
+    expect(log.logEndOffset).toBeGreaterThanOrEqual(8)
+    expect(setAsideFiles(fixture)).toHaveLength(isLost ? 1 : 0)
+    expect(log.repair.lostOffsetCount > 0).toBe(isLost)
   })
 })
 
