@@ -63,6 +63,7 @@ test.each([
   ['a replaced value', '1b1 2a2', '0a1,1b1 2a2'],
   ['a value that is replaced beyond the copy', '1b1 2c1 3a2', '0a1 1b1'],
   ['an expired tombstone', '2b1', '0a1 1a 2b1'],
+  ['a replaced tombstone', '0a1,2a2', '0a1 1a 2a2'],
   ['a removed aborted batch', '1b1', '0a1! 1b1'],
 ])('compaction explains %s on either side', async (_, one, other) => {
   expect([await compare(one, other, true), await compare(other, one, true)]).toEqual([null, null])
@@ -71,6 +72,13 @@ test.each([
 test.each([
   ['a tombstone that expired before it was copied', '2b1', '0a1 2b1', /Only this cluster .* offset 0/],
   ['a tombstone that only the source has', '1a 2b1', '0a1 2b1', /Only this cluster .* offset 0/],
+  ['a missing tombstone for a shared value', '0a1 1a 2b1', '0a1 2b1', /Only the source has the tombstone at offset 1/],
+  [
+    'a tombstone that the source has lost',
+    '0a1 3b1',
+    '0a1 1a2,2a 3b1',
+    /Only this cluster has the tombstone at offset 2/,
+  ],
   ['a missing latest value', '0a1 1a2 2b1', '0a1 2b1', /Only the source .* offset 1/],
 ])('compaction does not explain %s', async (_, source, local, difference) => {
   expect(await compare(source, local, true)).toMatch(difference)

@@ -9,6 +9,7 @@ import type { LogRecord } from '@kavka/protocol'
 import { isSameRecord } from '../same-record.ts'
 import { hasCommittedRecords, LogCursor } from './log-cursor.ts'
 import type { BatchReader } from './log-cursor.ts'
+import { ENTRY_BYTES, UnmatchedTombstones } from './unmatched-tombstones.ts'
 
 export interface ComparedLog {
   readonly read: BatchReader
@@ -25,7 +26,6 @@ const SIDES = ['the source', 'this cluster'] as const
 type Side = 0 | 1
 
 const KEY_BYTES_MAX = 64 << 20
-const ENTRY_BYTES = 80
 
 export class LogComparison {
   records = 0
@@ -34,12 +34,17 @@ export class LogComparison {
   readonly #cursors: readonly [LogCursor, LogCursor]
   /** By key: the latest record, if only one side has it. */
   readonly #unmatched = new Map<string, { readonly side: Side; readonly offset: number }>()
+  /** By the side that has them. */
+  readonly #tombstones: readonly UnmatchedTombstones[]
   #keyBytes = 0
 
   constructor(source: ComparedLog, local: ComparedLog, range: ComparedRange) {
     const { startOffset, endOffset } = range
     this.#logs = [source, local]
     this.#range = range
+    this.#tombstones = [local, source].map(
+      (other) => new UnmatchedTombstones(() => new LogCursor(other.read, startOffset, other.endOffset)),
+    )
     this.#cursors = [
       new LogCursor(source.read, startOffset, endOffset),
       new LogCursor(local.read, startOffset, endOffset),
@@ -59,8 +64,10 @@ export class LogComparison {
         if (theirs !== null) source.open()
         if (ours !== null) local.open()
       } else {
-        if (this.#nextOffset >= this.#range.endOffset) return this.#firstUnexplained()
-        const difference = this.#compareOpenRecords()
+        if (this.#nextOffset >= this.#range.endOffset)
+          return (await this.#firstUnexplained()) ?? this.#missedTombstone()
+        const isFull = this.#tombstones.some((one) => one.isFull)
+        const difference = isFull ? await this.#missedTombstone() : this.#compareOpenRecords()
         if (difference !== null) return difference
       }
     }
@@ -109,7 +116,10 @@ export class LogComparison {
     // Compaction removes records without a key.
     if (record.key === null) return
     const key = record.key.toString('latin1')
-    if (record.value === null) return this.#explain(record, side)
+    if (record.value === null) {
+      this.#tombstones[side]!.add(key, record.offset)
+      return this.#explain(record, side)
+    }
     if (!this.#unmatched.has(key)) this.#keyBytes += key.length + ENTRY_BYTES
     this.#unmatched.set(key, { side, offset: record.offset })
     if (this.#keyBytes > KEY_BYTES_MAX)
@@ -126,6 +136,15 @@ export class LogComparison {
     if (earlier === undefined || earlier.side !== (side ?? earlier.side)) return
     this.#unmatched.delete(key)
     this.#keyBytes -= key.length + ENTRY_BYTES
+  }
+
+  async #missedTombstone(): Promise<string | null> {
+    for (const [side, tombstones] of this.#tombstones.entries()) {
+      const offset = await tombstones.findMissed()
+      if (offset !== undefined)
+        return `Only ${SIDES[side]} has the tombstone at offset ${offset}, and ${SIDES[1 - side]} still has a value for its key`
+    }
+    return null
   }
 
   /** The record that has replaced a key on one side can be beyond the compared range. */
