@@ -15,6 +15,8 @@ const RECORD_TIMES = new Set([
 const SATURATED = new Set([
   'OffsetCommitRequest.RetentionTimeMs',
   'OffsetCommitRequest.CommittedOffset',
+  'OffsetFetchResponse.CommittedOffset',
+  'TxnOffsetCommitRequest.CommittedOffset',
   'FetchRequest.FetchOffset',
   'DeleteRecordsRequest.Offset',
   'StreamsGroupHeartbeatRequest.Offset',

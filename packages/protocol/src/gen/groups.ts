@@ -2983,7 +2983,7 @@ export const offsetFetchResponseCodec: MessageCodec<OffsetFetchResponse> = defin
 
     function readOffsetFetchResponseOffsetFetchResponsePartition(r: Reader, v: number): OffsetFetchResponseOffsetFetchResponsePartition {
       const partitionIndex: number = r.int32()
-      const committedOffset: number = r.int64()
+      const committedOffset: number = r.saturatedInt64()
       const committedLeaderEpoch: number = v <= 4 ? -1 : r.int32()
       const metadata: string | null = v <= 5 ? r.nullableString() : r.compactNullableString()
       const errorCode: number = r.int16()
@@ -3103,7 +3103,7 @@ export const offsetFetchResponseCodec: MessageCodec<OffsetFetchResponse> = defin
 
     function readOffsetFetchResponseOffsetFetchResponsePartitions(r: Reader, _v: number): OffsetFetchResponseOffsetFetchResponsePartitions {
       const partitionIndex: number = r.int32()
-      const committedOffset: number = r.int64()
+      const committedOffset: number = r.saturatedInt64()
       const committedLeaderEpoch: number = r.int32()
       const metadata: string | null = r.compactNullableString()
       const errorCode: number = r.int16()

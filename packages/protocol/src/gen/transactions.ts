@@ -1470,7 +1470,7 @@ export const txnOffsetCommitRequestCodec: MessageCodec<TxnOffsetCommitRequest> =
 
     function readTxnOffsetCommitRequestTxnOffsetCommitRequestPartition(r: Reader, v: number): TxnOffsetCommitRequestTxnOffsetCommitRequestPartition {
       const partitionIndex: number = r.int32()
-      const committedOffset: number = r.int64()
+      const committedOffset: number = r.saturatedInt64()
       const committedLeaderEpoch: number = v <= 1 ? -1 : r.int32()
       const committedMetadata: string | null = v <= 2 ? r.nullableString() : r.compactNullableString()
       const unknownTags = v >= 3 ? r.unknownTags() : undefined
