@@ -10,6 +10,12 @@ const REQUEST_TIMEOUT_MS = 10_000
 
 export type NamedPartition = LinkedPartitionRecord & { readonly topic: string }
 
+export class ControllerTimeoutError extends BrokerError {
+  constructor() {
+    super(ErrorCode.REQUEST_TIMED_OUT, 'The active controller did not respond. Repeat the command')
+  }
+}
+
 /** Resolves when this broker's metadata shows the result. After REQUEST_TIMED_OUT, the change may still take effect. */
 export async function changeLink(ports: LinkPorts, linkId: Uuid, change: LinkChange): Promise<void> {
   const { nodeId, controller, changes, image, scheduler, stopped } = ports
@@ -19,8 +25,7 @@ export async function changeLink(ports: LinkPorts, linkId: Uuid, change: LinkCha
     nodeRequest(nodeId, { apiKey: ApiKey.UpdateLink, apiVersion: 0, body }),
     REQUEST_TIMEOUT_MS,
   )
-  if (reply.kind !== 'answered')
-    throw new BrokerError(ErrorCode.REQUEST_TIMED_OUT, 'The active controller did not respond. Repeat the command')
+  if (reply.kind !== 'answered') throw new ControllerTimeoutError()
   const { errorCode, errorMessage, metadataOffset } = reply.body as UpdateLinkResponse
   if (errorCode === ErrorCode.UNSUPPORTED_VERSION)
     throw new BrokerError(

@@ -135,3 +135,19 @@ test('a recopy of a deleted topic succeeds if the runner crashes', () =>
     const { partitions } = await withCrash(target, command, () => copyOf(target)?.state !== 'linked')
     expect(partitions).toEqual([])
   }))
+
+test.each(['promote', 'failover'] as const)('%s continues if the active controller crashes', (action) =>
+  withTrial(async (_, target) => {
+    // Node 1 is the runner, and must survive.
+    while (target.cluster.activeController!.id === 1) {
+      await target.hosts.stop(nodeId(1), 'clean')
+      await target.heal()
+    }
+    const controller = target.cluster.activeController!
+    controller.process.pause()
+    const command = target.link(action)
+    await target.sleep(50)
+    await target.hosts.stop(controller.id, 'kill')
+    expect((await command).partitions).toMatchObject([{ isWritable: true }])
+  }),
+)

@@ -6,7 +6,7 @@ import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { AlterLinkRequest, AlterLinkResponse, Encodable, LinkResults, Uuid } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { checkSource } from '../check/check-source.ts'
-import { changeLink } from '../link-metadata.ts'
+import { changeLink, ControllerTimeoutError } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import type { LinkRunner } from '../sync/link-runner.ts'
 import { verifyTopics } from '../verify/verify-topics.ts'
@@ -50,6 +50,9 @@ const ACTIONS: { readonly [Action in keyof LinkResults]: (command: Command) => P
 
 /** These move committed offsets back by a plan, which another such command would make outdated. */
 const REWINDING = new Set(['reverse', 'resolve'])
+const CUTOVERS = new Set(['promote', 'failover'])
+const ELECTION_MS_MAX = 20_000
+const RETRY_MS = 500
 const RESPONSE_WAIT_MS = 1_000
 const ABANDONED_MS = 5_000
 const KEPT_MS = 120_000
@@ -139,8 +142,7 @@ export class LinkCommands {
         await this.#completed.until(() => this.#mayStart(job), ports.scheduler, RESPONSE_WAIT_MS)
         command.checkAwaited()
       }
-      await changeLink(ports, ZERO_UUID, { kind: 'barrier' })
-      return ACTIONS[request.action as keyof LinkResults](command)
+      return execute(command)
     })
     job.response = result.ok ? { result: Buffer.from(JSON.stringify(result.value)) } : responseTo(result.error)
     this.#completed.notify()
@@ -151,6 +153,23 @@ export class LinkCommands {
     const isRival = ({ request, response }: Job): boolean =>
       response === null && REWINDING.has(request.action) && request.name === job.request.name
     return !isRival(job) || [...this.#jobs.values()].find(isRival) === job
+  }
+}
+
+/** A cutover must not end halfway because the active controller has failed. */
+async function execute(command: Command): Promise<object> {
+  const { ports, request } = command
+  for (let failedMs: number | undefined; ;) {
+    try {
+      await changeLink(ports, ZERO_UUID, { kind: 'barrier' })
+      return await ACTIONS[request.action as keyof LinkResults](command)
+    } catch (error) {
+      const isRepeated = error instanceof ControllerTimeoutError && CUTOVERS.has(request.action)
+      const nowMs = ports.scheduler.monotonicMs()
+      if (!isRepeated || nowMs - (failedMs ??= nowMs) >= ELECTION_MS_MAX) throw error
+      await ports.local.pause(RETRY_MS)
+      command.checkAwaited()
+    }
   }
 }
 
