@@ -18,7 +18,7 @@ export const linkMutants: readonly Mutant[] = [
     name: 'a link copies across expired tombstones',
     seed: 10_000_000_789,
     takes: 'link-pause',
-    file: 'packages/link/src/copy/append-fetched.ts',
+    file: 'packages/link/src/copy/missed-tombstones.ts',
     find: 'isExpired(led.tombstonesMs) &&',
     replace: 'false &&',
   },
@@ -46,7 +46,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link is reversed without its committed offsets',
-    seed: 10_000_000_164,
+    seed: 10_000_000_188,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
