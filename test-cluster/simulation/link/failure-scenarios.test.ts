@@ -172,3 +172,25 @@ describe('a link notices a source that was restored from a cold backup', () => {
       }
     }))
 })
+
+test.each([0, 4])(
+  'a rewind copies a restored source again although it looks truncated (log start offset %i)',
+  (start) =>
+    withTwoClusters({}, async (source, target) => {
+      await source.fill('orders', 1)
+      const restore = await coldBackup(source)
+      await source.produce('orders', 5)
+      await source.trim('orders', start)
+      await target.follow(source, 'orders')
+      await target.commit('moved', 'orders', 6)
+      await target.link('pause')
+      await restore()
+      await source.produce('orders', 2, { key: 'new' })
+      await target.link('resume')
+      expect((await target.untilStopped('orders')).message).toContain('at offsets 3 to 5')
+      const { warnings } = await target.link('resolve', { choice: 'rewind' })
+      expect(warnings).toEqual([expect.stringContaining("go back to the source's log start offset: orders-0")])
+      await target.untilEqual(source, 'orders')
+      expect(await target.committed('moved', 'orders')).toBe(0)
+    }),
+)

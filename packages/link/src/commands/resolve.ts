@@ -1,18 +1,15 @@
 /** Applies the operator's choice to the stopped partitions that offer it. */
 import { groupBy, listTrash, trashDisabledReason } from '@kavka/client'
-import { rewindFloorOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { LINK_CHOICES, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
-import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
-import type { Source } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
-import { obstacleToRewind } from './rewind-floor.ts'
+import { planRewinds } from './rewind-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
@@ -41,16 +38,11 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   }
   if (choice === 'retry' && link.state === 'paused')
     throw invalid(`Link ${link.name} is paused, so it cannot check the source. Run \`kavka link resume ${link.name}\``)
-  const rewinds = stopped.map(({ topic, topicId, partition, stopOffset }) => ({
-    topic,
-    topicId,
-    partition,
-    offset: stopOffset,
-    records: Infinity,
-  }))
+  const plan =
+    choice === 'rewind' ? await withSource(ports, link, (source) => planRewinds(command, source, stopped)) : null
+  const rewinds = plan?.rewinds ?? []
   const lateReaders = choice === 'rewind' || choice === 'recopy' ? await watchReaders(command) : null
   if (choice === 'rewind') {
-    await withSource(ports, link, (source) => refuseUploaded(command, source, stopped))
     await refuseFullDisks(command, rewinds)
     const term = request.validateOnly ? ZERO_UUID : (await command.runnerOf(link.linkId).portsInTerm()).term
     await rewindGroups(command, rewinds, term)
@@ -64,10 +56,15 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
   if (choice === 'recopy') await refuseReaders(command, recopied)
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
-  const erasure = choice === 'recopy' ? await erasureWarnings(command) : []
-  await stored.store([...erasure, ...uncheckedReaders(replaced)])
+  const effects = choice === 'recopy' ? await erasureWarnings(command) : (plan?.warnings ?? [])
+  await stored.store([...effects, ...uncheckedReaders(replaced)])
+  const offsets = new Map(rewinds.map((one) => [topicPartitionName(one), one.offset]))
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
-    const partitions = records.map(({ partition, version }) => ({ partition, version }))
+    const partitions = records.map(({ topic, partition, version }) => ({
+      partition,
+      version,
+      rewindOffset: offsets.get(topicPartitionName({ topic, partition })),
+    }))
     await changeLink(ports, link.linkId, {
       kind: 'resolve',
       topicId,
@@ -83,7 +80,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   await stored.update(warnings)
   return {
     partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
-    warnings: withEarlier([...erasure, ...warnings]),
+    warnings: withEarlier([...effects, ...warnings]),
   }
 }
 
@@ -102,13 +99,4 @@ async function erasureWarnings({ ports }: Command): Promise<string[]> {
   return reason === null
     ? []
     : [`The command erases the present copy permanently, including any records that the source has lost. ${reason}`]
-}
-
-async function refuseUploaded({ ports }: Command, source: Source, stopped: readonly NamedPartition[]): Promise<void> {
-  const floorOf = ({ topicId, partition }: NamedPartition): number => rewindFloorOf(ports.image(), topicId, partition)
-  for (const record of stopped.filter((one) => floorOf(one) > 0)) {
-    await source.topics([record.topic])
-    const obstacle = await obstacleToRewind(source.client, record, record.stopOffset, floorOf(record))
-    if (obstacle !== null) throw invalid(`Partition ${topicPartitionName(record)} ${obstacle}. Choose recopy`)
-  }
 }

@@ -6,19 +6,9 @@ import { ClientError, leaderSource, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { batchLastOffset, batchMaxTimestamp, batchRecordCount, recordsOf } from '@kavka/protocol'
 import type { LogRecord, Offset } from '@kavka/protocol'
-import { isSameRecord } from '../same-record.ts'
-import { withCurrentFormat } from '../source/legacy-messages.ts'
+import { compareBatch, compareNewest } from '../source/shared-records.ts'
 import type { LedPartition } from './led-partition.ts'
 import { PATIENCE_MS } from './source-checks.ts'
-
-/** A number is an offset with different records. `unknown`: no offset has a record in both clusters. */
-type Verdict = 'same' | 'unreadable' | 'unknown' | number
-
-const READ = { isolation: 'read_uncommitted', bytesMax: 256 << 10 } as const
-const FIRST_WINDOW_OFFSETS = 64
-/** The search is not throttled. */
-const READS_MAX = 64
-const BATCHES_PER_WINDOW_MAX = 256
 
 /** `overlap` is the source's last batch below the position. Returns an offset with different records, or null. */
 export async function findConflict(
@@ -27,23 +17,11 @@ export async function findConflict(
   source: { readonly client: KafkaClient; readonly startOffset: number },
 ): Promise<number | null> {
   const { topicPartition } = led.view
-  const floor = Math.max(led.startOffset, source.startOffset)
+  const range = { startOffset: Math.max(led.startOffset, source.startOffset), endOffset: led.position }
+  const copy = { batchAt: (offset: number) => localBatch(led, offset), isCurrent: () => led.isCopying }
   const startedMs = led.ports.scheduler.monotonicMs()
-  let verdict = overlap === null ? 'unknown' : await compare(led, overlap)
-  let [end, reads] = [led.position, 0]
-  // Compaction has removed the last copied records, so the search goes back in growing windows.
-  for (let width = FIRST_WINDOW_OFFSETS; verdict === 'unknown' && end > floor && reads < READS_MAX; width *= 2) {
-    const start = Math.max(floor, end - width)
-    let newest: Buffer[] = []
-    for (let offset = start; offset < end && reads++ < READS_MAX && led.isCopying;) {
-      const { batches, nextOffset } = await readBatches(leaderSource(source.client, topicPartition), offset, READ)
-      const below = batches.filter(({ lastOffset }) => lastOffset < end).map(({ bytes }) => bytes)
-      newest = [...newest, ...below].slice(-BATCHES_PER_WINDOW_MAX)
-      offset = nextOffset > offset ? nextOffset : end
-    }
-    while (verdict === 'unknown' && newest.length > 0) verdict = await compare(led, newest.pop()!)
-    end = start
-  }
+  let verdict = overlap === null ? 'unknown' : await compareBatch(copy, overlap)
+  if (verdict === 'unknown') verdict = await compareNewest(leaderSource(source.client, topicPartition), copy, range)
   if (verdict === 'unreadable') retryOrSkip(led, startedMs)
   led.uncomparedSinceMs = null
   return typeof verdict === 'number' ? verdict : null
@@ -57,7 +35,7 @@ export async function lastCopiedInSource(
 ): Promise<Buffer | null> {
   if (position <= Math.max(startOffset, sourceStart)) return null
   const { batches } = await readBatches(leaderSource(client, view.topicPartition), position - 1, {
-    ...READ,
+    isolation: 'read_uncommitted',
     bytesMax: 1,
   })
   return batches.find(({ lastOffset }) => lastOffset < position)?.bytes ?? null
@@ -72,18 +50,6 @@ function retryOrSkip(led: LedPartition, startedMs: number): void {
     { event: 'link-comparison-skipped', partition: led.name },
     `${problem}. Linked partition ${led.name} continues without that check. Run \`kavka link verify\` when the bucket works again`,
   )
-}
-
-async function compare(led: LedPartition, sourceBatch: Buffer): Promise<Verdict> {
-  const converted = withCurrentFormat(sourceBatch)
-  const theirs = converted.ok && converted.value.length > 0 ? recordsOf(converted.value, 0) : null
-  if (theirs?.ok !== true || theirs.value.length === 0 || !led.isCopying) return 'unknown'
-  const ours = await localBatch(led, theirs.value.at(-1)!.offset)
-  if (ours === null) return 'unreadable'
-  const byOffset = new Map(ours.map((record) => [record.offset, record]))
-  const shared = theirs.value.filter(({ offset }) => byOffset.has(offset))
-  if (shared.length === 0) return 'unknown'
-  return shared.find((record) => !isSameRecord(record, byOffset.get(record.offset)!))?.offset ?? 'same'
 }
 
 /**

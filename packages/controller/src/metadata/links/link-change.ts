@@ -77,7 +77,12 @@ export interface ResolvedStops {
   readonly kind: 'resolve'
   readonly topicId: Uuid
   readonly choice: LinkChoice
-  readonly partitions: readonly { readonly partition: number; readonly version: number }[]
+  readonly partitions: readonly {
+    readonly partition: number
+    readonly version: number
+    /** Replaces the offset of the stop, if the earlier records differ too. */
+    readonly rewindOffset?: number | undefined
+  }[]
   readonly nowMs: number
 }
 

@@ -53,8 +53,9 @@ export function emptyEndRecords({ links }: MetadataImage, ends: readonly EmptyEn
 export function decideResolve(context: DecisionContext, { topicId, choice, partitions, nowMs }: ResolvedStops): Update {
   const { image } = context
   const linked = image.links.topics.get(topicId)
-  const stopped = partitions.flatMap(({ partition, version }) => {
-    const record = linked?.partitions.get(partition)
+  const stopped = partitions.flatMap(({ partition, version, rewindOffset }) => {
+    const stored = linked?.partitions.get(partition)
+    const record = stored && { ...stored, stopOffset: rewindOffset ?? stored.stopOffset }
     return record?.version === version && choicesOf(image, record).includes(choice) ? [record] : []
   })
   if (linked?.state !== 'linked' || stopped.length < partitions.length)

@@ -1,0 +1,59 @@
+/**
+ * Finds the offsets of a rewind. A recreated topic or a restored source can reuse leader epochs, so it looks truncated
+ * at its end although its earlier records differ too. The rewind can remove the last evidence of that.
+ */
+import { leaderSource, listed, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { rewindFloorOf } from '@kavka/controller'
+import { recordsOf, topicPartitionName } from '@kavka/protocol'
+import { attemptEach } from '../attempts.ts'
+import type { NamedPartition } from '../link-metadata.ts'
+import { compareNewest } from '../source/shared-records.ts'
+import type { Source } from '../source/source.ts'
+import { invalid } from './command.ts'
+import type { Command } from './command.ts'
+import { obstacleToRewind } from './rewind-floor.ts'
+import type { Rewind } from './rewound-groups.ts'
+
+const ONE_BATCH = { isolation: 'read_uncommitted', bytesMax: 1 } as const
+
+export async function planRewinds(
+  { ports, checkAwaited }: Command,
+  source: Source,
+  stopped: readonly NamedPartition[],
+): Promise<{ rewinds: Rewind[]; warnings: string[] }> {
+  await source.topics([...new Set(stopped.map(({ topic }) => topic))])
+  const results = await attemptEach(stopped, async (record) => {
+    checkAwaited()
+    const offset = await sharedEnd(ports.local, source.client, record)
+    const floor = rewindFloorOf(ports.image(), record.topicId, record.partition)
+    return { offset, obstacle: await obstacleToRewind(source.client, record, offset, floor) }
+  })
+  const rewinds = results.map(([{ topic, topicId, partition }, result]) => {
+    const name = topicPartitionName({ topic, partition })
+    if (!result.ok)
+      throw invalid(
+        `Failed to compare partition ${name} with the source: ${result.error.message}. Repeat the command, or choose recopy`,
+      )
+    if (result.value.obstacle !== null) throw invalid(`Partition ${name} ${result.value.obstacle}. Choose recopy`)
+    return { topic, topicId, partition, offset: result.value.offset, records: Infinity }
+  })
+  const lowered = rewinds.filter(({ offset }, index) => offset < stopped[index]!.stopOffset)
+  const warning = `The earlier records of these partitions differ from the source's or cannot be compared, so the copy and its groups go back to the source's log start offset: ${listed(lowered.map(topicPartitionName))}`
+  return { rewinds, warnings: lowered.length === 0 ? [] : [warning] }
+}
+
+async function sharedEnd(local: KafkaClient, source: KafkaClient, record: NamedPartition): Promise<number> {
+  const startOf = async (client: KafkaClient) => (await offsetsAt(client, [record], OffsetTime.EARLIEST))[0]!
+  const endOffset = record.stopOffset
+  const sourceStart = await startOf(source)
+  if (endOffset <= sourceStart) return endOffset
+  const batchAt = async (offset: number) => {
+    const [batch] = (await readBatches(leaderSource(local, record), offset, ONE_BATCH)).batches
+    const records = batch === undefined ? null : recordsOf(batch.bytes, 0)
+    return records?.ok === true ? records.value : []
+  }
+  const range = { startOffset: Math.max(sourceStart, await startOf(local)), endOffset }
+  const verdict = await compareNewest(leaderSource(source, record), { batchAt, isCurrent: () => true }, range)
+  return verdict === 'same' ? endOffset : sourceStart
+}
