@@ -194,3 +194,15 @@ test.each([0, 4])(
       expect(await target.committed('moved', 'orders')).toBe(0)
     }),
 )
+
+test('the failover of an expired partition counts the records that it lacks', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders')
+    await target.link('pause')
+    await source.produce('orders', 5)
+    await source.trim('orders', 3)
+    await target.link('resume')
+    await target.untilStopped('orders')
+    expect((await target.link('failover')).partitions).toMatchObject([{ missingRecords: 5 }])
+  }))

@@ -40,7 +40,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   }
   // Kavka lets readers pass deleted offsets that had no records, but a copy needs the abort markers among them.
   if (data.logStartOffset > position && (run.batches.length === 0 || batchBaseOffset(run.batches, 0) > position))
-    return expired(led, data.logStartOffset)
+    return expired(led, data.logStartOffset, data.highWatermark)
   if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
   if (led.sourceBrokerId !== route.brokerId) led.transactionFreeMs = -1
   led.sourceBrokerId = route.brokerId

@@ -140,7 +140,7 @@ export async function checkRange(led: LedPartition, route: Route, source: Source
     offsetsAt(client, [led.view.topicPartition], OffsetTime.LATEST),
   ])
   if (!led.isCopying) return
-  if (startOffset > led.position) return expired(led, startOffset)
+  if (startOffset > led.position) return expired(led, startOffset, endOffset)
   if (endOffset < led.position) return stopShorter(led, route, source, endOffset)
   if (startOffset > led.fetchOffset) route.check = 'passed'
   else failWith(led, ErrorCode.OFFSET_OUT_OF_RANGE)
@@ -156,8 +156,10 @@ async function stopShorter(led: LedPartition, route: Route, { client }: Source, 
 }
 
 /** Kafka Streams deletes the records of a repartition topic as soon as it has processed them. */
-export async function expired(led: LedPartition, startOffset: number): Promise<void> {
+export async function expired(led: LedPartition, startOffset: number, endOffset: number): Promise<void> {
   const { position, record, topic } = led
+  // The status and a failover count the missing records up to this end.
+  if (endOffset > position) led.lag.observe({ timeMs: led.ports.calendar.wallMs(), endOffset }, led.view.highWatermark)
   const message = `The source deleted offsets ${position} to ${startOffset - 1} before they were copied`
   const isUnstarted =
     position === record.startOffset &&
