@@ -95,3 +95,14 @@ test.each(['promote', 'failover'] as const)('%s names the schemas that have the 
 function cutOff({ cluster }: LinkedCluster, leaderId: number): () => void {
   return blockRoutes(cluster, [[4, leaderId]], 'cut')
 }
+
+test('the cutover of one topic warns if the schemas are not copied', () =>
+  withTwoClusters({}, async (source, target) => {
+    for (const cluster of [source, target]) await cluster.createTopic(TOPIC, SETTINGS)
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders')
+    for (const action of ['promote', 'failover'] as const) {
+      const { warnings } = await target.link(action, { topics: ['orders'], validateOnly: true })
+      expect(warnings).toContainEqual(expect.stringMatching(/^Topic _schemas has a problem.* another topic/))
+    }
+  }))

@@ -26,7 +26,7 @@ import {
   pendingRepairs,
   unfinishedRecopies,
 } from './record-warnings.ts'
-import { schemaWarnings } from './schema-warnings.ts'
+import { schemaWarnings, uncopiedSchemas } from './schema-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 import type { Origin } from './stored-warnings.ts'
@@ -69,6 +69,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
   const stored = new StoredWarnings(command, link)
   if (obstacles.length > 0) return { ...refused(obstacles), warnings: stored.withEarlier([], isCutoverOf(topics)) }
   const warnings = [
+    ...uncopiedSchemas(command, problems.flat()),
     ...promotionWarnings(runner.groups.groups, linked),
     ...groupDifferences(runner.report, linked),
     ...deletionWarnings(new DeletionHistory(command.ports, link), linked),
@@ -161,6 +162,7 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
     ...failoverWarnings(runner.groups.groups, topics),
     ...deletionWarnings(new DeletionHistory(command.ports, link), topics),
     ...problems.filter(isRelevant).map(textOf),
+    ...uncopiedSchemas(command, problems),
   ]
 }
 

@@ -1,6 +1,10 @@
 /** An equal copy of the schemas topic can still give other schemas than the source's registry did. */
 import type { LinkedTopic } from '@kavka/controller'
+import type { LinkProblem } from '@kavka/protocol'
+import { topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { linkOf } from './command.ts'
+import type { Command } from './command.ts'
 
 const PROBLEMS_MAX = 10
 
@@ -13,4 +17,19 @@ export async function schemaWarnings(ports: LinkPorts, topics: readonly LinkedTo
     : [
         `The built-in registry may serve other schemas than the registry of the source, so compare both. ${problems.slice(0, PROBLEMS_MAX).join('. ')}${more}`,
       ]
+}
+
+/** The records of the selected topics need their schemas, also if the command does not select the schemas topic. */
+export function uncopiedSchemas(command: Command, problems: readonly LinkProblem[]): string[] {
+  const { ports, request } = command
+  const topic = ports.config().kavkaSchemaRegistryTopic
+  if (request.topics.length === 0 || request.topics.includes(topic)) return []
+  const copy = topicsOf(ports.image(), linkOf(command)).find(({ name, state }) => name === topic && state === 'linked')
+  const causes = [
+    ...problems.flatMap(({ subject, name, message }) => (subject === 'topics' && name === topic ? message : [])),
+    ...[...(copy?.partitions.values() ?? [])].flatMap(({ stopMessage }) => stopMessage || []),
+  ]
+  return causes.map(
+    (cause) => `Topic ${topic} has a problem, so schema IDs can be unknown here or refer to other schemas. ${cause}`,
+  )
 }
