@@ -1,5 +1,6 @@
 /** Topic settings that a link stores in its own records. */
 import { alterConfigs, describeLinkOrigins } from '@kavka/client'
+import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
 import { withTwoClusters } from './linked-cluster.ts'
 
@@ -43,3 +44,17 @@ test.each([
     }
   }),
 )
+
+test("a link's local retention is lowered to the retention of the source", () =>
+  withTwoClusters({}, async (source, target) => {
+    const localRetention = () => topicOverrides(target.hosts.image, 'orders').get('local.retention.ms')
+    const configs = [
+      { name: 'remote.storage.enable', value: 'true' },
+      { name: 'local.retention.ms', value: '86400000' },
+    ]
+    await source.fill('orders', 1, { 'retention.ms': '7200000' })
+    await target.follow(source, 'orders', { configs })
+    expect(localRetention()).toBe('7200000')
+    await source.configure('orders', { 'retention.ms': '3600000' })
+    await target.until(() => localRetention() === '3600000')
+  }))

@@ -37,10 +37,10 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
   if (partitions.some(({ sourceEpoch }) => sourceEpoch > EPOCH_MAX))
     return rejected(ErrorCode.INVALID_REQUEST, EPOCH_TOO_HIGH)
   const before = topicOverrides(image, name)
-  const settings = [
+  const settings = withCappedLocalRetention([
     ...[...before].filter(([key]) => !isFollowedSetting(key)),
     ...Object.entries(wanted.configs).filter(([key]) => linked === null || isFollowedSetting(key)),
-  ]
+  ])
   const after = topicConfigs(context, { name, configs: settings.map(([key, value]) => ({ name: key, value })) })
   if (!after.ok) return rejected(after.error.errorCode, after.error.errorMessage)
   const existing = linked?.partitions.size ?? 0
@@ -84,6 +84,16 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
           }) as const,
       ),
   ])
+}
+
+/** The local retention is this cluster's own setting, and must not block a shorter retention of the source. */
+function withCappedLocalRetention(settings: readonly (readonly [string, string])[]): [string, string][] {
+  const capped = new Map(settings)
+  for (const name of ['retention.ms', 'retention.bytes']) {
+    const [local, total] = [Number(capped.get(`local.${name}`)), Number(capped.get(name))]
+    if (total >= 0 && (local > total || local === -1)) capped.set(`local.${name}`, capped.get(name)!)
+  }
+  return [...capped]
 }
 
 function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, sourceEpoch: number): MetadataRecord[] {
