@@ -49,6 +49,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly lacksEpochCheck?: true
   /** The number of offsets at the source's end for which it returns no records, if there are any. */
   readonly emptyEndOffsets?: number
+  /** The number of offsets that the source has below the copy's log start offset, if there are any. */
+  readonly deletedOffsets?: number
   /** Present while the leader's log or an object in its bucket needs a repair. */
   readonly corruption?: string
 }

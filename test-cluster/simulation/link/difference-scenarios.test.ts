@@ -63,7 +63,10 @@ describe('committed offsets', () => {
       const { obstacles, warnings } = await original.link('promote')
       expect([obstacles, warnings]).toEqual([
         [],
-        [expect.stringContaining('of orders-0 that group group has not read')],
+        [
+          expect.stringContaining('of orders-0 that group group has not read'),
+          expect.stringContaining('older records'),
+        ],
       ])
       expect(await original.committed('group', 'orders')).toBe(3)
     }))

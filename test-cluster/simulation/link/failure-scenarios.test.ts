@@ -206,3 +206,14 @@ test('the failover of an expired partition counts the records that it lacks', ()
     await target.untilStopped('orders')
     expect((await target.link('failover')).partitions).toMatchObject([{ missingRecords: 5 }])
   }))
+
+test("a promotion names the source's records below the start of the copy", () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 3)
+    const restore = await coldBackup(source)
+    await source.trim('orders', 2)
+    await target.follow(source, 'orders')
+    await restore()
+    const { warnings } = await target.link('promote')
+    expect(warnings).toEqual([expect.stringContaining('older records than the copy of orders-0 (2 offsets)')])
+  }))

@@ -44,7 +44,7 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
 }
 
 export function copyWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
-  return [...epochWarnings(partitions), ...sizeWarnings(progress, partitions)]
+  return [...epochWarnings(partitions), ...sizeWarnings(progress, partitions), ...startWarnings(progress, partitions)]
 }
 
 export function emptyEndsOf(progress: ClusterProgress, partitions: readonly NamedPartition[]): EmptyEnd[] {
@@ -78,6 +78,18 @@ function epochWarnings(partitions: readonly NamedPartition[]): string[] {
     ? []
     : [
         `The link could not check the source's leader epochs of these partitions, so it can have missed an unclean leader election: ${listed(unchecked.map(topicPartitionName))}. Run \`kavka link verify\` if you have not`,
+      ]
+}
+
+function startWarnings(progress: ClusterProgress, partitions: readonly TopicPartition[]): string[] {
+  const later = partitions.flatMap((partition) => {
+    const count = progress.of(partition)?.deletedOffsets
+    return count === undefined ? [] : `${topicPartitionName(partition)} (${counted(count, 'offset')})`
+  })
+  return later.length === 0
+    ? []
+    : [
+        `The source has older records than the copy of ${listed(later)}. This is harmless if a former leader of the source had deleted them. Otherwise keep the source until you have saved them`,
       ]
 }
 

@@ -24,6 +24,7 @@ export async function storeLaterStart(led: LedPartition, sourceStartOffset: numb
   const { startOffset } = led.view.records
   const stored = led.record.failoverStartOffset
   const isLater = sourceStartOffset >= 0 && startOffset > sourceStartOffset
+  led.deletedOffsets = isLater ? startOffset - sourceStartOffset : 0
   const failoverStartOffset = isLater ? startOffset : Math.min(stored, startOffset)
   return failoverStartOffset === stored || led.update({ failoverStartOffset })
 }
