@@ -3,8 +3,8 @@ import { MemoryFileSystem } from '@kavka/testkit'
 import { Position } from '../tiering/tiered-cluster.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
 
-function reportFreeBytes(usableBytes: number) {
-  return jest.spyOn(MemoryFileSystem.prototype, 'space').mockReturnValue({ totalBytes: 2 ** 30, usableBytes })
+function reportFreeBytes(usableBytes: number, disk = MemoryFileSystem.prototype) {
+  return jest.spyOn(disk, 'space').mockReturnValue({ totalBytes: 2 ** 30, usableBytes })
 }
 
 afterEach(() => jest.restoreAllMocks())
@@ -22,6 +22,23 @@ test("a copy on a nearly full disk appends nothing, but reports its lag and foll
     expect(progress!.problem).toContain('is nearly full')
     full.mockRestore()
     await target.untilEqual(source, 'orders')
+  }))
+
+test("a copy waits while a follower's disk is nearly full", () =>
+  withTwoClusters({ target: { nodeCount: 2 } }, async (source, target) => {
+    await source.fill('orders', 1, { 'segment.bytes': `${2 ** 22}` })
+    await target.follow(source, 'orders', { replicationFactor: 2 })
+    const follower = target.cluster.nodeIds.find((id) => id !== target.leaderOf('orders'))!
+    const full = reportFreeBytes(100_000, target.cluster.machine(follower).disk)
+    await target.sleep(SYNC_MS)
+    await source.produce('orders', 2, { valueBytes: 600_000 })
+    await target.sleep(SYNC_MS)
+    await source.produce('orders', 1)
+    await target.sleep(SYNC_MS)
+    const problem = expect.stringContaining(`of broker ${follower} is nearly full`)
+    expect((await target.partitionStatus('orders'))!.progress).toMatchObject({ lagRecords: 1, problem })
+    full.mockRestore()
+    await target.untilCopied(source, 'orders')
   }))
 
 test('a reversal is refused until there is room to set the diverged records aside', () =>

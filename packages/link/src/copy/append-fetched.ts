@@ -84,7 +84,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
 async function awaitSpace(led: LedPartition, directory: string, sourceStartOffset: number): Promise<void> {
   const startOffset = Math.min(sourceStartOffset, led.view.highWatermark)
   if (startOffset > led.view.records.startOffset) await followStart(led, startOffset)
-  led.fail(`The copy waits, because log directory ${directory} of broker ${led.ports.nodeId} is nearly full`)
+  led.fail(`The copy waits, because log directory ${directory} is nearly full`)
 }
 
 /** The fetch of the last copied offset is still in range if the source has lost only that one. */

@@ -49,7 +49,7 @@ export class LedPartition {
   readonly lag = new LagTracker()
   route: Route | null = null
   problem: string | null = null
-  /** The log directory, while it is nearly full. Fetches then only follow the log start offset, which frees space. */
+  /** A replica's nearly full log directory. Fetches then only follow the log start offset, which frees space. */
   fullDirectory: string | null = null
   /** On the monotonic clock: when the last successful fetch was sent. */
   fetchedMs: number | null = null

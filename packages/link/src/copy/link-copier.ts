@@ -1,5 +1,4 @@
 /** Copies the partitions of one link that this broker leads. */
-import { dirname } from 'node:path'
 import { describeTopicSetting } from '@kavka/client'
 import type { LinkProgress, LinkRecord, Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
@@ -7,6 +6,7 @@ import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { Source } from '../source/source.ts'
 import { CopyRate } from './copy-rate.ts'
+import { FullDisks } from './full-disks.ts'
 import { LedPartition } from './led-partition.ts'
 import { stopsForLocalLoss } from './local-loss.ts'
 import { followStart, hasSkippedUploads } from './log-start.ts'
@@ -30,6 +30,7 @@ export class LinkCopier {
   readonly #ports: LinkPorts
   readonly #updates: PartitionUpdates
   readonly #rate: CopyRate
+  readonly #disks: FullDisks
   readonly #led = new Map<PartitionView, LedPartition>()
   #session: Session | null = null
 
@@ -37,6 +38,7 @@ export class LinkCopier {
     this.#ports = ports
     this.#updates = new PartitionUpdates(ports, linkId)
     this.#rate = new CopyRate(ports.scheduler)
+    this.#disks = new FullDisks(ports)
   }
 
   /** `views` are the link's read-only partitions that this broker leads. */
@@ -46,15 +48,13 @@ export class LinkCopier {
       if (!this.#led.has(view)) this.#led.set(view, new LedPartition(this.#ports, view, this.#updates))
     this.#rate.throttle = link.throttle
     if (this.#session !== null && (this.#session.version !== link.version || views.length === 0)) this.disconnect()
-    const isFull = new Map<string, boolean>()
+    this.#disks.beginTick(this.#rate.totalBytes)
     const unrouted: LedPartition[] = []
     for (const led of this.#led.values()) {
       if (hasSkippedUploads(led)) led.run(() => followStart(led, led.record.startOffset))
       else if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
       if (stopsForLocalLoss(led) || !led.isCopying) continue
-      const directory = dirname(led.view.log.directory)
-      if (!isFull.has(directory)) isFull.set(directory, this.#ports.isDiskFull(led.view))
-      led.fullDirectory = isFull.get(directory)! ? directory : null
+      led.fullDirectory = this.#disks.directoryOf(led)
       if (led.route === null && led.isIdle) unrouted.push(led)
     }
     if (this.#session !== null && this.#ports.scheduler.monotonicMs() >= this.#session.auditDueMs)
