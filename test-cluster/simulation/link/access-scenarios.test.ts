@@ -1,6 +1,7 @@
 /** Scripted scenarios of ACLs that the source revokes while the link cannot follow it. */
-import { createAcls, deleteAcls, deleteTopics, listAcls } from '@kavka/client'
+import { BrokerConnection, createAcls, deleteAcls, deleteTopics, listAcls } from '@kavka/client'
 import type { Acl } from '@kavka/client'
+import type { DescribeAclsResponse } from '@kavka/protocol'
 import { SECURED, SYNC_MS, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -227,3 +228,45 @@ test('a copy in the trash keeps its DENY until the link copies that name again',
     await target.untilCopied(source, 'orders')
     expect(await listAcls(target.kafka)).toEqual([])
   }))
+
+describe('a placeholder keeps a topic closed if the link has not created its only ACL', () => {
+  const OPEN = { properties: { ...SECURED.properties, 'allow.everyone.if.no.acl.found': 'true' } }
+  const ANN: Acl = { ...ALLOWANCE, patternType: 'PREFIXED' }
+  const BOB: Acl = { ...ANN, principal: 'User:bob' }
+  const PLACEHOLDER = { ...ANN, principal: 'User:kavka-link-placeholder', host: '0.0.0.0', operation: 'DESCRIBE' }
+
+  afterEach(() => jest.restoreAllMocks())
+
+  /** Kafka accepts any text as a host. */
+  function reportInvalidHosts(): void {
+    const { request } = BrokerConnection.prototype
+    jest.spyOn(BrokerConnection.prototype, 'request').mockImplementation(async function (
+      this: BrokerConnection,
+      ...args
+    ) {
+      const response = await request.apply(this, args)
+      if (args[0] !== 'DescribeAcls') return response
+      return JSON.parse(JSON.stringify(response).replaceAll('10.0.0.0/8', '10.0.0.0/x')) as DescribeAclsResponse
+    })
+  }
+
+  test.each<[string, Acl]>([
+    ['because the source locks a promoted topic', { ...DENIAL, principal: 'User:*' }],
+    ['because a DENY is rejected', { ...ANN, permission: 'DENY', host: '10.0.0.0/8' }],
+  ])('%s', (_, denial) =>
+    withTwoClusters({ source: OPEN, target: OPEN }, async (source, target) => {
+      for (const topic of ['orders', 'orders-eu']) await source.fill(topic, 1)
+      await createAcls(source.kafka, [ANN])
+      await target.follow(source, 'orders')
+      await target.link('promote', { topics: ['orders'] })
+      reportInvalidHosts()
+      await createAcls(source.kafka, [denial, BOB])
+      await deleteAcls(source.kafka, [ANN])
+      await target.sleep(SYNC_MS)
+      expect(await listAcls(target.kafka)).toEqual([PLACEHOLDER])
+      await deleteAcls(source.kafka, [denial])
+      await target.sleep(SYNC_MS)
+      expect(await listAcls(target.kafka)).toEqual([BOB])
+    }),
+  )
+})

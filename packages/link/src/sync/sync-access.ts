@@ -15,6 +15,7 @@ import type { Source } from '../source/source.ts'
 import { adoptionRule, independentTopics } from './access-scope.ts'
 import { ENTRIES_PER_REQUEST, Ledger } from './ledger.ts'
 import { lostTopics } from './lost-topics.ts'
+import { placeholdersFor, without } from './placeholder-acls.ts'
 import { coversTopic, coversTopicOrSubject, namesOneOf, PromotedAccess } from './promoted-access.ts'
 
 const EMPTIED =
@@ -50,9 +51,6 @@ export async function syncAcls(
   )
   const allowed = missing.filter(({ permission }) => permission === 'ALLOW')
   const withheld = promoted.withheld(allowed)
-  const deleted = obsolete.filter(isFollowed)
-  const kept = promoted.kept(deleted, allowEveryoneIfNoAclFound)
-  const revoked = deleted.filter((acl) => !kept.includes(acl))
   const create = async (acls: readonly Acl[]): Promise<void> => {
     const chunks = [...chunksOf(acls, ENTRIES_PER_REQUEST)]
     const results = await attemptEach(chunks, (chunk) => ledger.apply('create', chunk, createAclsRequest(chunk)), 1)
@@ -69,7 +67,14 @@ export async function syncAcls(
     await create(missing.filter(({ permission }) => permission === 'DENY'))
     await create(allowed.filter((acl) => !withheld.includes(acl)))
   })
-  if (obsolete.length > 0 && !isIntact) throw new ClientError(EMPTIED)
+  const placeholders = allowEveryoneIfNoAclFound ? placeholdersFor(created.ok ? withheld : missing) : []
+  await ledger.add(placeholders.filter((acl) => !ledger.has(acl)))
+  await create(without(placeholders, ours))
+  const unwanted = without(obsolete, placeholders)
+  if (unwanted.length > 0 && !isIntact) throw new ClientError(EMPTIED)
+  const deleted = unwanted.filter(isFollowed)
+  const kept = promoted.kept(deleted, allowEveryoneIfNoAclFound)
+  const revoked = deleted.filter((acl) => !kept.includes(acl))
   // Only this source decides who can use its topics.
   const own = new Set([...linked, ...joining])
   const isOwn = (acl: Acl): boolean => acl.permission === 'ALLOW' && namesOneOf(acl, own)
