@@ -139,3 +139,22 @@ describe('a second standby learns where its records have diverged', () => {
     }),
   )
 })
+
+test('a replica that has missed a rewind and the promotion does not serve the rewound records', () =>
+  withTwoClusters({ source: { nodeCount: 3 }, target: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, {}, [2, 3])
+    await source.hosts.stop(nodeId(3), 'clean')
+    await source.produce('orders', 2, { key: 'lost' })
+    await target.follow(source, 'orders')
+    await alterReassignments(target.kafka, [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
+    await target.sleep(SYNC_MS)
+    await target.hosts.stop(nodeId(3), 'clean')
+    await source.electUnclean('orders', 3)
+    await target.untilStopped('orders')
+    await target.link('resolve', { choice: 'rewind' })
+    await source.produce('orders', 2)
+    await target.link('promote')
+    await target.electUnclean('orders', 3)
+    await target.produce('orders', 1)
+    expect(await target.consume('orders')).toEqual([0, 3])
+  }))

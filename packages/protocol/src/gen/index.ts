@@ -640,6 +640,7 @@ export type {
   LinkedPartitionRecordSourceEpoch,
   LinkedPartitionRecordEarlierEnd,
   LinkedPartitionRecordReportedLoss,
+  LinkedPartitionRecordRewoundEnd,
   LinkedTopicRecord,
   NoOpRecord,
   PartitionChangeRecord,

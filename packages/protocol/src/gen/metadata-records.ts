@@ -1251,6 +1251,7 @@ export interface LinkedPartitionRecord {
   readonly tombstonesBrokerId: number
   readonly emptyStartOffset: number
   readonly emptyEndOffset: number
+  readonly rewoundEnds: readonly LinkedPartitionRecordRewoundEnd[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1268,6 +1269,12 @@ export interface LinkedPartitionRecordEarlierEnd {
 
 export interface LinkedPartitionRecordReportedLoss {
   readonly firstOffset: number
+  readonly endOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkedPartitionRecordRewoundEnd {
+  readonly epoch: number
   readonly endOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
@@ -1313,6 +1320,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         tombstonesBrokerId: -1,
         emptyStartOffset: -1,
         emptyEndOffset: -1,
+        rewoundEnds: [],
       }
     }
 
@@ -1350,6 +1358,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let tombstonesBrokerId: number = -1
       let emptyStartOffset: number = -1
       let emptyEndOffset: number = -1
+      let rewoundEnds: readonly LinkedPartitionRecordRewoundEnd[] = []
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1400,6 +1409,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 14:
             emptyEndOffset = r.int64()
             break
+          case 15:
+            rewoundEnds = readLinkedPartitionRecordRewoundEndList(r, v, r.compactArrayCount(13))
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1440,6 +1452,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           tombstonesBrokerId,
           emptyStartOffset,
           emptyEndOffset,
+          rewoundEnds,
           unknownTags,
         }
       }
@@ -1477,6 +1490,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         tombstonesBrokerId,
         emptyStartOffset,
         emptyEndOffset,
+        rewoundEnds,
       }
     }
 
@@ -1533,6 +1547,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const tombstonesBrokerId = x.tombstonesBrokerId ?? -1
       const emptyStartOffset = x.emptyStartOffset ?? -1
       const emptyEndOffset = x.emptyEndOffset ?? -1
+      const rewoundEnds = x.rewoundEnds ?? []
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1550,6 +1565,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (tombstonesBrokerId !== -1) tags++
       if (emptyStartOffset !== -1) tags++
       if (emptyEndOffset !== -1) tags++
+      if (rewoundEnds.length !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1644,6 +1660,13 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         w.int64(emptyEndOffset)
         w.endTag(start)
       }
+      next = w.unknownTags(unknown, next, 15)
+      if (rewoundEnds.length !== 0) {
+        const start = w.beginTag(15)
+        w.unsignedVarint(rewoundEnds.length + 1)
+        writeLinkedPartitionRecordRewoundEndList(w, rewoundEnds, v)
+        w.endTag(start)
+      }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
@@ -1729,6 +1752,34 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
 
     function writeLinkedPartitionRecordReportedLossList(w: Writer, list: readonly Encodable<LinkedPartitionRecordReportedLoss>[], v: number): void {
       for (const item of list) writeLinkedPartitionRecordReportedLoss(w, item, v)
+    }
+
+    function readLinkedPartitionRecordRewoundEnd(r: Reader, _v: number): LinkedPartitionRecordRewoundEnd {
+      const epoch: number = r.int32()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { epoch, endOffset, unknownTags }
+      }
+      return { epoch, endOffset }
+    }
+
+    function readLinkedPartitionRecordRewoundEndList(r: Reader, v: number, count: number): LinkedPartitionRecordRewoundEnd[] {
+      const list: LinkedPartitionRecordRewoundEnd[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkedPartitionRecordRewoundEnd(r, v))
+      return list
+    }
+
+    function writeLinkedPartitionRecordRewoundEnd(w: Writer, x: Encodable<LinkedPartitionRecordRewoundEnd>, _v: number): void {
+      const epoch = x.epoch ?? 0
+      w.int32(epoch)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkedPartitionRecordRewoundEndList(w: Writer, list: readonly Encodable<LinkedPartitionRecordRewoundEnd>[], v: number): void {
+      for (const item of list) writeLinkedPartitionRecordRewoundEnd(w, item, v)
     }
 
     return { read: readLinkedPartitionRecord, write: writeLinkedPartitionRecord, defaults: defaultLinkedPartitionRecord }

@@ -52,8 +52,10 @@ function isRewindDue(latestEpoch: number | null, origin: LinkOrigin): boolean {
 
 function rewind(log: PartitionLog, origin: LinkOrigin): void {
   const { isRewinding, cutOffset } = origin
-  // A replica that was down can have missed several rewinds, and the record has only the offset of the last.
-  const rewindOffset = Math.min(origin.rewindOffset, reversedEnd(origin, log.latestEpoch ?? Infinity))
+  // A replica that was down can have missed earlier rewinds and reversals.
+  const epoch = log.latestEpoch ?? Infinity
+  const rewoundEnd = origin.rewoundEnds.find((end) => epoch <= end.epoch)?.endOffset ?? Infinity
+  const rewindOffset = Math.min(origin.rewindOffset, reversedEnd(origin, epoch), rewoundEnd)
   // A cutover drops only uncommitted copies.
   const reason = cutOffset < 0 || rewindOffset < origin.rewindOffset ? 'link-rewind' : 'divergence'
   if (rewindOffset < log.logStartOffset) log.truncateFullyAndStartAt(rewindOffset as Offset, reason)

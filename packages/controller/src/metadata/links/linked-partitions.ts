@@ -21,6 +21,7 @@ import type { EmptyEnd, PartitionUpdate, ResolvedStops } from './link-change.ts'
 import { lowestRetentionMs } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
+export const EARLIER_ENDS_MAX = 32
 export const NOT_STOPPED = { stopReason: '', stopMessage: '', stopOffset: -1 } as const
 export const NO_SUCCESSORS = { successorEpoch: -1, successorEnd: -1 } as const
 
@@ -125,6 +126,10 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
     rewindEpoch: epoch,
     replacedEpoch: epoch,
     rewindOffset: offset,
+    rewoundEnds: [
+      ...record.rewoundEnds.filter(({ endOffset }) => endOffset < offset),
+      { epoch: epoch - 1, endOffset: offset },
+    ].slice(-EARLIER_ENDS_MAX),
     isRewinding: true,
     acceptedOffset: -1,
     reportedLosses: record.reportedLosses.filter(({ endOffset }) => endOffset <= offset),

@@ -14,7 +14,7 @@ import type { Update } from '../runner-updates.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import type { FollowedTopic, ReversedTopic } from './link-change.ts'
-import { changedInEpoch, NO_SUCCESSORS, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
+import { changedInEpoch, EARLIER_ENDS_MAX, NO_SUCCESSORS, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
 import { discardedRetention, raisedRetention } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
@@ -23,7 +23,6 @@ const EPOCH_GAP = 1_000_000
 /** Leaves room for the gap and for elections in a 32-bit integer. */
 const EPOCH_MAX = 2 ** 31 - 10 * EPOCH_GAP
 const EPOCH_TOO_HIGH = `The source has a leader epoch above ${EPOCH_MAX}`
-const EARLIER_ENDS_MAX = 32
 const CHANGED = 'The topic has changed meanwhile'
 
 export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, wanted: FollowedTopic): Update {
@@ -136,6 +135,7 @@ export function decideReversedTopic(
         formerEndOffset: offset,
         divergedEndOffset: offset + records,
         earlierEnds: earlierEndsOf(previous, offset),
+        rewoundEnds: previous.rewoundEnds,
         rewindEpoch: firstEpoch,
         replacedEpoch: firstEpoch,
         rewindOffset: offset,
@@ -186,6 +186,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     emptyStartOffset: -1,
     emptyEndOffset: -1,
     earlierEnds: [],
+    rewoundEnds: [],
     copyEpoch: -1,
     divergedEndOffset: -1,
     replacedEpoch: -1,
