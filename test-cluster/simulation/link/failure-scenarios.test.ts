@@ -217,3 +217,56 @@ test("a promotion names the source's records below the start of the copy", () =>
     const { warnings } = await target.link('promote')
     expect(warnings).toEqual([expect.stringContaining('older records than the copy of orders-0 (2 offsets)')])
   }))
+
+test("a rewind that keeps no record starts at the source's log start offset", () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', {})
+    const restore = await coldBackup(source)
+    await source.produce('orders', 5)
+    await target.follow(source, 'orders')
+    await target.commit('moved', 'orders', 5)
+    await target.link('pause')
+    await restore()
+    await source.produce('orders', 3, { key: 'new' })
+    await source.trim('orders', 1)
+    await target.link('resume')
+    await target.untilStopped('orders')
+    await target.link('pause')
+    await target.link('resolve', { choice: 'rewind' })
+    await target.restart('kill')
+    expect(target.cluster.node(nodeId(1))!.replicas!.partition({ topic: 'orders', partition: 0 })!.log).toMatchObject({
+      logStartOffset: 1,
+      logEndOffset: 1,
+    })
+    await target.link('resume')
+    await target.untilEqual(source, 'orders')
+    expect(await target.committed('moved', 'orders')).toBe(1)
+  }))
+
+test('a rewind is refused if the source has recreated the topic since the stop', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 1)
+    const restore = await coldBackup(source)
+    await source.produce('orders', 3)
+    await target.follow(source, 'orders')
+    await restore()
+    await target.untilStopped('orders')
+    await deleteTopics(source.kafka, ['orders'])
+    await source.fill('orders', 1)
+    await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow('recreated topic orders')
+  }))
+
+test('a local group continues after the records that a skip has left out', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders')
+    await target.commit('moved', 'orders', 1)
+    await target.link('pause')
+    await source.produce('orders', 5)
+    await source.trim('orders', 3)
+    await target.link('resume')
+    await target.untilStopped('orders')
+    await target.link('resolve', { choice: 'skip' })
+    await target.link('promote')
+    expect(await target.committed('moved', 'orders')).toBe(3)
+  }))

@@ -43,7 +43,10 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const rewinds = plan?.rewinds ?? []
   const lateReaders = choice === 'rewind' || choice === 'recopy' ? await watchReaders(command) : null
   if (choice === 'rewind') {
-    await refuseFullDisks(command, rewinds)
+    await refuseFullDisks(
+      command,
+      rewinds.map((one) => (one.restarts ? { ...one, offset: 0 } : one)),
+    )
     const term = request.validateOnly ? ZERO_UUID : (await command.runnerOf(link.linkId).portsInTerm()).term
     await rewindGroups(command, rewinds, term)
   }
@@ -58,12 +61,12 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
   const effects = choice === 'recopy' ? await erasureWarnings(command) : (plan?.warnings ?? [])
   await stored.store([...effects, ...uncheckedReaders(replaced)])
-  const offsets = new Map(rewinds.map((one) => [topicPartitionName(one), one.offset]))
+  const restarts = new Map(rewinds.filter((one) => one.restarts).map((one) => [topicPartitionName(one), one.offset]))
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
     const partitions = records.map(({ topic, partition, version }) => ({
       partition,
       version,
-      rewindOffset: offsets.get(topicPartitionName({ topic, partition })),
+      restartOffset: restarts.get(topicPartitionName({ topic, partition })),
     }))
     await changeLink(ports, link.linkId, {
       kind: 'resolve',

@@ -5,11 +5,12 @@
 import { leaderSource, listed, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { rewindFloorOf } from '@kavka/controller'
-import { recordsOf, topicPartitionName } from '@kavka/protocol'
+import { recordsOf, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { compareNewest } from '../source/shared-records.ts'
 import type { Source } from '../source/source.ts'
+import { isRecreated } from '../source/topic-identity.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
@@ -17,28 +18,37 @@ import type { Rewind } from './rewound-groups.ts'
 
 const ONE_BATCH = { isolation: 'read_uncommitted', bytesMax: 1 } as const
 
+interface PlannedRewind extends Rewind {
+  /** The log keeps no record, and starts at the offset. */
+  readonly restarts: boolean
+}
+
 export async function planRewinds(
   { ports, checkAwaited }: Command,
   source: Source,
   stopped: readonly NamedPartition[],
-): Promise<{ rewinds: Rewind[]; warnings: string[] }> {
-  await source.topics([...new Set(stopped.map(({ topic }) => topic))])
+): Promise<{ rewinds: PlannedRewind[]; warnings: string[] }> {
+  const topics = await source.topics([...new Set(stopped.map(({ topic }) => topic))])
+  for (const { topic, topicId } of stopped)
+    if (isRecreated(ports.image().links.topics.get(topicId)!, topics.get(topic)?.topicId ?? ZERO_UUID))
+      throw invalid(`The source has recreated topic ${topic} since the stop. Choose recopy`)
   const results = await attemptEach(stopped, async (record) => {
     checkAwaited()
     const offset = await sharedEnd(ports.local, source.client, record)
     const floor = rewindFloorOf(ports.image(), record.topicId, record.partition)
     return { offset, obstacle: await obstacleToRewind(source.client, record, offset, floor) }
   })
-  const rewinds = results.map(([{ topic, topicId, partition }, result]) => {
+  const rewinds = results.map(([{ topic, topicId, partition, stopOffset }, result]) => {
     const name = topicPartitionName({ topic, partition })
     if (!result.ok)
       throw invalid(
         `Failed to compare partition ${name} with the source: ${result.error.message}. Repeat the command, or choose recopy`,
       )
     if (result.value.obstacle !== null) throw invalid(`Partition ${name} ${result.value.obstacle}. Choose recopy`)
-    return { topic, topicId, partition, offset: result.value.offset, records: Infinity }
+    const { offset } = result.value
+    return { topic, topicId, partition, offset, records: Infinity, restarts: offset < stopOffset }
   })
-  const lowered = rewinds.filter(({ offset }, index) => offset < stopped[index]!.stopOffset)
+  const lowered = rewinds.filter(({ restarts }) => restarts)
   const warning = `The earlier records of these partitions differ from the source's or cannot be compared, so the copy and its groups go back to the source's log start offset: ${listed(lowered.map(topicPartitionName))}`
   return { rewinds, warnings: lowered.length === 0 ? [] : [warning] }
 }

@@ -80,8 +80,8 @@ export interface ResolvedStops {
   readonly partitions: readonly {
     readonly partition: number
     readonly version: number
-    /** Replaces the offset of the stop, if the earlier records differ too. */
-    readonly rewindOffset?: number | undefined
+    /** For a rewind that keeps no record: the source's log start offset. */
+    readonly restartOffset?: number | undefined
   }[]
   readonly nowMs: number
 }

@@ -54,14 +54,21 @@ export function emptyEndRecords({ links }: MetadataImage, ends: readonly EmptyEn
 export function decideResolve(context: DecisionContext, { topicId, choice, partitions, nowMs }: ResolvedStops): Update {
   const { image } = context
   const linked = image.links.topics.get(topicId)
-  const stopped = partitions.flatMap(({ partition, version, rewindOffset }) => {
+  const stopped = partitions.flatMap(({ partition, version, restartOffset }) => {
     const stored = linked?.partitions.get(partition)
-    const record = stored && { ...stored, stopOffset: rewindOffset ?? stored.stopOffset }
-    return record?.version === version && choicesOf(image, record).includes(choice) ? [record] : []
+    const record = stored && { ...stored, stopOffset: restartOffset ?? stored.stopOffset }
+    return record?.version === version && choicesOf(image, record).includes(choice)
+      ? [{ record, restarts: restartOffset !== undefined }]
+      : []
   })
   if (linked?.state !== 'linked' || stopped.length < partitions.length)
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, 'The topic has changed meanwhile. See `kavka link status`')
-  if (choice !== 'recopy') return updated(stopped.flatMap((record) => resolved(image, record, choice)))
+  if (choice !== 'recopy')
+    return updated(
+      stopped.flatMap(({ record, restarts }) =>
+        choice === 'rewind' ? rewound(image, record, restarts) : resolved(image, record, choice),
+      ),
+    )
   if (!context.settings.config.deleteTopicEnable)
     return rejected(
       ErrorCode.TOPIC_DELETION_DISABLED,
@@ -113,15 +120,24 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
   if (choice === 'retry') return [changed(record, NOT_STOPPED)]
   if (stopReason === 'gap') return [changed(record, { ...NOT_STOPPED, acceptsGaps: true })]
   if (stopReason === 'tombstones') return [changed(record, { ...NOT_STOPPED, acceptedOffset: offset })]
-  const epoch = image.topics.byId.get(record.topicId)!.partitions[record.partition]!.leaderEpoch + 1
-  if (choice === 'skip')
-    return changedInEpoch(
-      image,
-      record,
-      { ...NOT_STOPPED, ...NO_SUCCESSORS, startOffset: offset, sourceEpochs: [] },
-      epoch,
-    )
-  const rewound = {
+  return changedInEpoch(image, record, { ...NOT_STOPPED, ...startingAt(offset) }, nextEpochOf(image, record))
+}
+
+/** Lower committed offsets are raised, or `auto.offset.reset` would make their groups skip the later records too. */
+function startingAt(offset: number): PartitionUpdate['fields'] {
+  return { ...NO_SUCCESSORS, startOffset: offset, failoverStartOffset: offset, sourceEpochs: [] }
+}
+
+function nextEpochOf(image: MetadataImage, { topicId, partition }: LinkedPartitionRecord): number {
+  return image.topics.byId.get(topicId)!.partitions[partition]!.leaderEpoch + 1
+}
+
+function rewound(image: MetadataImage, record: LinkedPartitionRecord, restarts: boolean): MetadataRecord[] {
+  const epoch = nextEpochOf(image, record)
+  // The source's log start offset can be inside a batch of either cluster, and only an empty log can start there.
+  const isEmptied = restarts && rewindFloorOf(image, record.topicId, record.partition) === 0
+  const offset = isEmptied ? 0 : record.stopOffset
+  const fields = {
     ...NO_SUCCESSORS,
     rewindEpoch: epoch,
     replacedEpoch: epoch,
@@ -140,7 +156,12 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
     formerEndOffset: Math.min(record.formerEndOffset, offset),
     sourceEpochs: record.sourceEpochs.filter(({ startOffset }) => startOffset < offset),
   }
-  return changedInEpoch(image, record, { ...NOT_STOPPED, ...rewound }, epoch)
+  return changedInEpoch(
+    image,
+    record,
+    { ...NOT_STOPPED, ...fields, ...(isEmptied && startingAt(record.stopOffset)) },
+    epoch,
+  )
 }
 
 function changed(record: LinkedPartitionRecord, fields: PartitionUpdate['fields']): MetadataRecord {
