@@ -83,6 +83,10 @@ export async function syncAcls(
   if (!created.ok) throw created.error
   await remove(dropped.filter(({ permission }) => permission === 'DENY'))
   const outdated = kept.filter((acl) => linked.some((name) => !lost.has(name) && coversTopicOrSubject(acl, name)))
+  return aclProblems(withheld, outdated)
+}
+
+function aclProblems(withheld: readonly Acl[], outdated: readonly Acl[]): LinkProblem[] {
   return [
     ...problemOf(
       withheld,
@@ -92,7 +96,7 @@ export async function syncAcls(
     ...problemOf(
       outdated,
       (names) =>
-        `The source has deleted these ACLs, but they stay here because they protect a topic that is promoted, or that this link does not see in the source: ${names}. Give that topic the ACLs that it needs, and then delete these`,
+        `The source does not have these ACLs, but they stay here because they protect a topic that is promoted, or that this link does not see in the source: ${names}. Give that topic the ACLs that it needs, and then delete these`,
     ),
   ]
 }
