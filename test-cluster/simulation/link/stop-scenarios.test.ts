@@ -428,14 +428,17 @@ test('retry keeps the stop while the link is paused or the source is unreachable
     expect((await target.link('failover')).warnings.join()).toContain('has recreated the topic')
   }))
 
-test('truncated: a rewind that keeps a transaction without a marker stops again', () =>
-  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+describe('truncated: the source has lost an open transaction, and has deleted its offsets', () => {
+  async function rewind(source: LinkedCluster, target: LinkedCluster, isTiered: boolean): Promise<void> {
     await source.coordinateOnFirstNode('lost')
-    await source.fill('orders', 1, {}, [2, 3])
+    await source.fill('orders', 1, { 'segment.ms': '1000' }, [2, 3])
+    const configs = Object.entries({ 'remote.storage.enable': `${isTiered}`, 'local.retention.ms': '1' })
+    await target.follow(source, 'orders', { configs: configs.map(([name, value]) => ({ name, value })) })
+    if (isTiered) await target.untilRemote('orders')
     await source.hosts.stop(3 as NodeId, 'clean')
     await source.beginTransaction('orders', 'lost')
     await source.produce('orders', 4)
-    await target.follow(source, 'orders')
+    await target.untilCopied(source, 'orders')
     const reconnect = target.disconnect(source)
     await source.electUnclean('orders', 3)
     await source.produce('orders', 8)
@@ -443,9 +446,21 @@ test('truncated: a rewind that keeps a transaction without a marker stops again'
     reconnect()
     await target.untilStopped('orders')
     await target.link('resolve', { choice: 'rewind' })
-    const message = expect.stringContaining('lacks the transaction that starts at offset 1') as unknown
-    expect(await target.untilStopped('orders')).toMatchObject({ message, choices: ['recopy', 'retry'] })
-  }))
+  }
+
+  test('a rewind drops the transaction with the whole log', () =>
+    withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+      await rewind(source, target, false)
+      await target.untilEqual(source, 'orders')
+    }))
+
+  test('a rewind of a tiered copy keeps the transaction, and stops again', () =>
+    withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+      await rewind(source, target, true)
+      const message = expect.stringContaining('lacks the transaction that starts at offset 1') as unknown
+      expect(await target.untilStopped('orders')).toMatchObject({ message, choices: ['recopy', 'retry'] })
+    }))
+})
 
 test.each([
   ['0', [expect.stringContaining('erases the present copy permanently')]],

@@ -1,9 +1,10 @@
 /** Applies the operator's choice to the stopped partitions that offer it. */
-import { groupBy, listTrash, trashDisabledReason } from '@kavka/client'
+import { groupBy, listed, listTrash, trashDisabledReason } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { LINK_CHOICES, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
+import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
@@ -11,7 +12,7 @@ import type { Command } from './command.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { planRewinds } from './rewind-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
-import { refuseReaders, rewindGroups } from './rewound-groups.ts'
+import { activeReaders, localGroups, refuseReaders, rewindGroups } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 
 /** A link can be resolved many times, and the advice of an old command no longer applies. */
@@ -58,6 +59,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
   if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
   if (choice === 'recopy') await refuseReaders(command, recopied)
+  if (choice === 'skip') await refuseSkipWithReaders(command, stopped)
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
   const effects = choice === 'recopy' ? await erasureWarnings(command) : (plan?.warnings ?? [])
   await stored.store([...effects, ...uncheckedReaders(replaced)])
@@ -95,6 +97,19 @@ function stopsWith(command: Command, topics: readonly LinkedTopic[], choice: Lin
       const stop = stopOf(command.ports.image(), record)
       return stop?.choices.includes(choice) === true ? [{ ...record, stop }] : []
     })
+}
+
+/** The coordinators raise committed offsets to the new log start offset, but a running consumer keeps its position. */
+async function refuseSkipWithReaders(command: Command, stopped: readonly NamedPartition[]): Promise<void> {
+  const emptied = stopped
+    .filter(({ stopReason }) => stopReason === 'expired')
+    .map((one) => ({ ...one, offset: 0, records: Infinity }))
+  if (emptied.length === 0) return
+  const reading = await activeReaders(command.ports.local, await localGroups(command, emptied, false), emptied)
+  if (reading.length > 0)
+    throw invalid(
+      `Stop the consumers of these groups in this cluster first, because auto.offset.reset could make them skip the records after the expired ones: ${listed(reading)}`,
+    )
 }
 
 async function erasureWarnings({ ports }: Command): Promise<string[]> {

@@ -34,36 +34,48 @@ export async function planRewinds(
       throw invalid(`The source has recreated topic ${topic} since the stop. Choose recopy`)
   const results = await attemptEach(stopped, async (record) => {
     checkAwaited()
-    const offset = await sharedEnd(ports.local, source.client, record)
+    const sourceStart = await startOf(source.client, record)
+    const offset = await sharedEnd(ports.local, source.client, record, sourceStart)
     const floor = rewindFloorOf(ports.image(), record.topicId, record.partition)
-    return { offset, obstacle: await obstacleToRewind(source.client, record, offset, floor) }
+    return {
+      offset,
+      restarts: offset === sourceStart,
+      obstacle: await obstacleToRewind(source.client, record, offset, floor),
+    }
   })
-  const rewinds = results.map(([{ topic, topicId, partition, stopOffset }, result]) => {
+  const rewinds = results.map(([{ topic, topicId, partition }, result]) => {
     const name = topicPartitionName({ topic, partition })
     if (!result.ok)
       throw invalid(
         `Failed to compare partition ${name} with the source: ${result.error.message}. Repeat the command, or choose recopy`,
       )
     if (result.value.obstacle !== null) throw invalid(`Partition ${name} ${result.value.obstacle}. Choose recopy`)
-    const { offset } = result.value
-    return { topic, topicId, partition, offset, records: Infinity, restarts: offset < stopOffset }
+    const { offset, restarts } = result.value
+    return { topic, topicId, partition, offset, records: Infinity, restarts }
   })
-  const lowered = rewinds.filter(({ restarts }) => restarts)
+  const lowered = rewinds.filter(({ offset }, index) => offset < stopped[index]!.stopOffset)
   const warning = `The earlier records of these partitions differ from the source's or cannot be compared, so the copy and its groups go back to the source's log start offset: ${listed(lowered.map(topicPartitionName))}`
   return { rewinds, warnings: lowered.length === 0 ? [] : [warning] }
 }
 
-async function sharedEnd(local: KafkaClient, source: KafkaClient, record: NamedPartition): Promise<number> {
-  const startOf = async (client: KafkaClient) => (await offsetsAt(client, [record], OffsetTime.EARLIEST))[0]!
+async function startOf(client: KafkaClient, partition: NamedPartition): Promise<number> {
+  return (await offsetsAt(client, [partition], OffsetTime.EARLIEST))[0]!
+}
+
+async function sharedEnd(
+  local: KafkaClient,
+  source: KafkaClient,
+  record: NamedPartition,
+  sourceStart: number,
+): Promise<number> {
   const endOffset = record.stopOffset
-  const sourceStart = await startOf(source)
   if (endOffset <= sourceStart) return endOffset
   const batchAt = async (offset: number) => {
     const [batch] = (await readBatches(leaderSource(local, record), offset, ONE_BATCH)).batches
     const records = batch === undefined ? null : recordsOf(batch.bytes, 0)
     return records?.ok === true ? records.value : []
   }
-  const range = { startOffset: Math.max(sourceStart, await startOf(local)), endOffset }
+  const range = { startOffset: Math.max(sourceStart, await startOf(local, record)), endOffset }
   const verdict = await compareNewest(leaderSource(source, record), { batchAt, isCurrent: () => true }, range)
   return verdict === 'same' ? endOffset : sourceStart
 }

@@ -37,8 +37,7 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
     rewindOffset: position,
     tombstonesMs: timestamp,
     gapEndOffset,
-    failoverStartOffset:
-      led.topic.state === 'failed-over' ? startOffset : Math.min(record.failoverStartOffset, startOffset),
+    failoverStartOffset: led.topic.state === 'failed-over' || record.failoverStartOffset > 0 ? startOffset : 0,
   }
   if (markers.length === 0 && markersOffset === position)
     return void (await led.update({ ...cut, nextOffset: position }))

@@ -162,6 +162,7 @@ export async function expired(led: LedPartition, startOffset: number, endOffset:
   if (endOffset > position) led.lag.observe({ timeMs: led.ports.calendar.wallMs(), endOffset }, led.view.highWatermark)
   const message = `The source deleted offsets ${position} to ${startOffset - 1} before they were copied`
   const isUnstarted =
+    record.rewindEpoch < 0 &&
     position === record.startOffset &&
     record.sourceEpochs.length === 0 &&
     led.ports.calendar.wallMs() - record.tombstonesMs < PATIENCE_MS
