@@ -1,5 +1,5 @@
 /** Scripted scenarios of changes in the source that the standby must not follow. */
-import { alterConfigs, alterReassignments, commitOffsets, deleteTopics } from '@kavka/client'
+import { alterConfigs, alterReassignments, commitOffsets, deleteTopics, fetchCommitted } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType, nodeId } from '@kavka/protocol'
 import { filesIn } from '../operator/disk-copies.ts'
@@ -224,7 +224,8 @@ test("a rewind that keeps no record starts at the source's log start offset", ()
     const restore = await coldBackup(source)
     await source.produce('orders', 5)
     await target.follow(source, 'orders')
-    await target.commit('moved', 'orders', 5)
+    const { leaderEpoch } = target.hosts.image.topics.byName.get('orders')!.partitions[0]!
+    await commitOffsets(target.kafka, 'moved', [{ topic: 'orders', partition: 0, offset: 5, leaderEpoch }])
     await target.link('pause')
     await restore()
     await source.produce('orders', 3, { key: 'new' })
@@ -240,7 +241,7 @@ test("a rewind that keeps no record starts at the source's log start offset", ()
     })
     await target.link('resume')
     await target.untilEqual(source, 'orders')
-    expect(await target.committed('moved', 'orders')).toBe(1)
+    expect(await fetchCommitted(target.kafka, 'moved', null)).toMatchObject([{ offset: 1, leaderEpoch: -1 }])
   }))
 
 test('a rewind is refused if the source has recreated the topic since the stop', () =>
@@ -273,6 +274,8 @@ test('a local group continues after the records that a skip has left out', () =>
     expect(await target.committed('moved', 'orders')).toBe(3)
     await target.untilCopied(source, 'orders')
     await source.trim('orders', 4)
+    while ((await target.offsetAt('orders', Position.earliest)) < 4) await target.sleep(1)
+    expect(await target.committed('moved', 'orders')).toBe(4)
     await target.link('promote')
     expect(await target.committed('moved', 'orders')).toBe(4)
   }))
@@ -288,5 +291,31 @@ test('a rewound partition does not skip expired records as a new one does', () =
     await source.produce('orders', 3)
     await source.trim('orders', 1)
     await target.link('resolve', { choice: 'rewind' })
+    expect((await target.untilStopped('orders')).reason).toBe('expired')
+  }))
+
+test('a skip accepts only the expired records that its stop has named', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders')
+    await target.link('pause')
+    await source.produce('orders', 5)
+    await source.trim('orders', 2)
+    await target.link('resume')
+    await target.untilStopped('orders')
+    await source.trim('orders', 4)
+    await target.link('resolve', { choice: 'skip' })
+    expect((await target.untilStopped('orders')).message).toContain('offsets 2 to 3')
+  }))
+
+test('an old empty partition does not skip expired records as a new one does', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', { 'delete.retention.ms': '1000' })
+    await target.follow(source, 'orders')
+    await target.sleep(4 * SYNC_MS)
+    await target.link('pause')
+    await source.produce('orders', 3)
+    await source.trim('orders', 1)
+    await target.link('resume')
     expect((await target.untilStopped('orders')).reason).toBe('expired')
   }))

@@ -71,9 +71,9 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   // Kafka reads one segment at a time, so a response can end just before the suspected batch.
   const hasNothingMore = position >= data.highWatermark || (fetched.isExhaustive && records.length === 0)
   if (led.suspectsNextBatch && run.batches.length === 0 && !hasNothingMore) return
-  if (!(await storeLaterStart(led, data.logStartOffset))) return
-  led.succeed(sentMs)
   const startOffset = Math.min(data.logStartOffset, view.highWatermark)
+  if (!(await storeLaterStart(led, data.logStartOffset, startOffset))) return
+  led.succeed(sentMs)
   const { record } = led
   if (record.isRewinding && view.highWatermark > Math.max(record.rewindOffset, record.startOffset))
     await led.update({ isRewinding: false })
@@ -83,6 +83,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
 
 async function awaitSpace(led: LedPartition, directory: string, sourceStartOffset: number): Promise<void> {
   const startOffset = Math.min(sourceStartOffset, led.view.highWatermark)
+  if (!(await storeLaterStart(led, sourceStartOffset, startOffset))) return
   if (startOffset > led.view.records.startOffset) await followStart(led, startOffset)
   led.fail(`The copy waits, because log directory ${directory} is nearly full`)
 }
@@ -97,6 +98,8 @@ async function checkEnd(led: LedPartition, sourceEnd: number): Promise<void> {
 
 function isCheckpointDue(led: LedPartition): boolean {
   const { tombstonesMs, storedTombstonesMs, record, topic, position, deleteRetentionMs } = led
+  // The stored time gives the age of such a partition.
+  if (led.isUnstarted) return false
   // The stored time would make the next leader stop without a cause.
   const isOutdated =
     position < record.tombstonesOffset ||

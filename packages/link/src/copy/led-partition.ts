@@ -127,6 +127,12 @@ export class LedPartition {
     return this.position < this.record.successorEnd && this.position > this.view.log.logStartOffset
   }
 
+  /** True until the partition copies its first record, or the operator rewinds or skips it. */
+  get isUnstarted(): boolean {
+    const { rewindEpoch, failoverStartOffset, startOffset, sourceEpochs } = this.record
+    return rewindEpoch < 0 && failoverStartOffset === 0 && this.position === startOffset && sourceEpochs.length === 0
+  }
+
   get hasOpenTransaction(): boolean {
     return this.view.log.quietestTransactionMs !== null
   }

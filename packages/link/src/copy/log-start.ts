@@ -18,14 +18,18 @@ export async function followStart(led: LedPartition, startOffset: number): Promi
 /**
  * After a reversal, this log can start later than the source's. A committed offset in between is valid there, but would
  * be out of range here, and `auto.offset.reset` would skip the group's backlog. Returns true once the record has the
- * offset to which the coordinators raise it. Once set, also by a skip, that offset follows later deletions.
+ * offset to which the coordinators raise it. Once set, also by a skip, that offset follows later deletions. It is stored before them, because no further fetch may succeed.
  */
-export async function storeLaterStart(led: LedPartition, sourceStartOffset: number): Promise<boolean> {
+export async function storeLaterStart(
+  led: LedPartition,
+  sourceStartOffset: number,
+  nextStartOffset: number,
+): Promise<boolean> {
   const { startOffset } = led.view.records
   const stored = led.record.failoverStartOffset
   const isLater = sourceStartOffset >= 0 && startOffset > sourceStartOffset
   led.deletedOffsets = isLater ? startOffset - sourceStartOffset : 0
-  const failoverStartOffset = isLater || stored > 0 ? startOffset : 0
+  const failoverStartOffset = isLater || stored > 0 ? Math.max(startOffset, nextStartOffset) : 0
   return failoverStartOffset === stored || led.update({ failoverStartOffset })
 }
 

@@ -161,12 +161,8 @@ export async function expired(led: LedPartition, startOffset: number, endOffset:
   // The status and a failover count the missing records up to this end.
   if (endOffset > position) led.lag.observe({ timeMs: led.ports.calendar.wallMs(), endOffset }, led.view.highWatermark)
   const message = `The source deleted offsets ${position} to ${startOffset - 1} before they were copied`
-  const isUnstarted =
-    record.rewindEpoch < 0 &&
-    position === record.startOffset &&
-    record.sourceEpochs.length === 0 &&
-    led.ports.calendar.wallMs() - record.tombstonesMs < PATIENCE_MS
-  if (!isUnstarted && !topic.name.endsWith('-repartition')) return led.stop('expired', message, startOffset)
+  const isNew = led.isUnstarted && led.ports.calendar.wallMs() - record.tombstonesMs < PATIENCE_MS
+  if (!isNew && !topic.name.endsWith('-repartition')) return led.stop('expired', message, startOffset)
   led.ports.logger.info(
     { event: 'link-start-moved', partition: led.name, startOffset },
     `${message}, so linked partition ${led.name} starts at offset ${startOffset}`,

@@ -73,5 +73,7 @@ function capped(committed: Committed, record: LinkedPartitionRecord, nextOffset:
 function withoutLinkEpoch(committed: Committed, record: LinkedPartitionRecord): Committed {
   const { committedLeaderEpoch: epoch, committedOffset } = committed
   const isHidden = (epoch > record.formerEpoch && epoch < record.firstEpoch) || committedOffset < record.formerEndOffset
-  return isHidden ? { ...committed, committedLeaderEpoch: -1 } : committed
+  // After a rewind that has emptied the log, an older epoch ends below the log start offset.
+  const isAtStart = committedOffset > 0 && committedOffset === record.failoverStartOffset
+  return isHidden || isAtStart ? { ...committed, committedLeaderEpoch: -1 } : committed
 }
