@@ -18,7 +18,8 @@ export async function followStart(led: LedPartition, startOffset: number): Promi
 /**
  * After a reversal, this log can start later than the source's. A committed offset in between is valid there, but would
  * be out of range here, and `auto.offset.reset` would skip the group's backlog. Returns true once the record has the
- * offset to which the coordinators raise it. Once set, also by a skip, that offset follows later deletions. It is stored before them, because no further fetch may succeed.
+ * offset to which the coordinators raise it. Once set, also by a skip, that offset follows later deletions. It is
+ * stored before them, because no further fetch may succeed.
  */
 export async function storeLaterStart(
   led: LedPartition,
