@@ -402,10 +402,12 @@ describe('a source that fails around a recopy', () => {
 
   test('before the new topic exists, the status and the failover name the former copy', () =>
     withStop('expired', async (source, target) => {
-      await target.link('pause')
-      await target.link('resolve', { choice: 'recopy' })
+      const recopy = target.link('resolve', { choice: 'recopy' })
+      while (target.hosts.image.topics.byName.has('orders')) await target.sleep(0.5)
       target.disconnect(source)
-      expect((await target.linkStatus()).sync!.problems).toMatchObject([{ name: 'orders' }])
+      await recopy
+      await target.link('pause')
+      expect((await target.linkStatus()).sync!.problems).toContainEqual(expect.objectContaining({ name: 'orders' }))
       expect((await target.link('failover')).warnings.join()).toContain('Topic orders: It is not copied again yet')
     }))
 
@@ -421,7 +423,8 @@ describe('a source that fails around a recopy', () => {
 test('retry keeps the stop while the link is paused or the source is unreachable', () =>
   withStop('recreated', async (source, target) => {
     await target.link('pause')
-    await expect(target.link('resolve', { choice: 'retry' })).rejects.toThrow('is paused')
+    for (const choice of ['retry', 'recopy'])
+      await expect(target.link('resolve', { choice })).rejects.toThrow('is paused')
     await target.link('resume')
     target.disconnect(source)
     await expect(target.link('resolve', { choice: 'retry' })).rejects.toThrow()

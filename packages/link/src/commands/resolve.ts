@@ -37,8 +37,9 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     const text = `No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``
     throw invalid(withEarlier([text]).join('. '))
   }
-  if (choice === 'retry' && link.state === 'paused')
-    throw invalid(`Link ${link.name} is paused, so it cannot check the source. Run \`kavka link resume ${link.name}\``)
+  // After a recopy, a client or another link could take the topic's name until the link is resumed.
+  if ((choice === 'retry' || choice === 'recopy') && link.state === 'paused')
+    throw invalid(`Link ${link.name} is paused, so it cannot read the source. Run \`kavka link resume ${link.name}\``)
   const plan =
     choice === 'rewind' ? await withSource(ports, link, (source) => planRewinds(command, source, stopped)) : null
   const rewinds = plan?.rewinds ?? []
@@ -79,8 +80,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     })
     command.changed(`stop of topic ${records[0]!.topic} in cluster link ${link.name} resolved with ${choice}`)
   }
-  if (choice === 'recopy' && link.state === 'active' && !request.validateOnly)
-    await command.runnerOf(link.linkId).sync('topics')
+  if (choice === 'recopy' && !request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
   const warnings = (await lateReaders?.(replaced)) ?? []
   await stored.update(warnings)
   return {
