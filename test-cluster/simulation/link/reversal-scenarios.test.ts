@@ -290,3 +290,14 @@ test('a restored primary does not share the abort marker of its restore with the
     const restored = await original.restoredBeside(standby)
     expect((await restored.link('reverse', { from: standby })).skippedTopics).toEqual(['orders'])
   }))
+
+test('an offset from before two reversals is not reported as beyond its leader epoch', () =>
+  withLinkedOrders(3, async (original, standby) => {
+    await standby.link('failover')
+    await original.link('reverse', { from: standby })
+    await original.link('promote')
+    await commitOffsets(original.kafka, 'idle', [{ topic: 'orders', partition: 0, offset: 3, leaderEpoch: 0 }])
+    await standby.link('delete')
+    await standby.link('reverse', { from: original })
+    expect(await standby.link('promote')).toMatchObject({ obstacles: [], warnings: [] })
+  }))

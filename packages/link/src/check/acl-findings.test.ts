@@ -15,3 +15,8 @@ test.each(['alice', '*', 'CN=a,2.5.4.42=#0c03416461', String.raw`CN=app\#1,O=Acm
   'the principal %s is not reported',
   (name) => expect(aclFindings(aclsOf(name), true)).toEqual([]),
 )
+
+test('an invalid CIDR range is reported as rejected', () => {
+  const acls = [{ principal: 'User:ann', host: '10.0.0.0/33' } as Acl]
+  expect(aclFindings(acls, false)).toMatchObject([{ message: expect.stringMatching(/rejects .*10.0.0.0\/33/) }])
+})

@@ -1,7 +1,7 @@
 /** Finds the ACLs that can have another effect here than in the source. */
 import { listed } from '@kavka/client'
 import type { Acl } from '@kavka/client'
-import { isAddressRange } from '@kavka/kernel'
+import { isAddressRange, problemOfAddressRange } from '@kavka/kernel'
 import type { LinkFinding } from '@kavka/protocol'
 
 /** Eight groups in lower case, without leading zeros. */
@@ -12,7 +12,7 @@ const SUBJECT = /^User:[\w.]+=/
 const JAVA_ATTRIBUTE = /^(?:(?:CN|L|ST|O|OU|C|STREET|DC|UID)=[^=#]*|[\w.]+=#[\da-f]+)$/
 
 export function aclFindings(acls: readonly Acl[], hasLegacyNames: boolean): LinkFinding[] {
-  return [...hostFindings(acls), ...(hasLegacyNames ? principalFindings(acls) : [])]
+  return [...rangeFindings(acls), ...hostFindings(acls), ...(hasLegacyNames ? principalFindings(acls) : [])]
 }
 
 function principalFindings(acls: readonly Acl[]): LinkFinding[] {
@@ -26,9 +26,19 @@ function isSubjectInOtherSpelling(principal: string): boolean {
   return SUBJECT.test(principal) && !attributes.every((one) => JAVA_ATTRIBUTE.test(one))
 }
 
+function rangeFindings(acls: readonly Acl[]): LinkFinding[] {
+  const invalid = [...new Set(acls.map(({ host }) => host))].filter(isInvalidRange)
+  const message = `This cluster rejects the ACLs for these hosts, which are invalid CIDR ranges: ${listed(invalid)}. Correct or delete them in the source, because they prevent a promotion`
+  return invalid.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
+}
+
+function isInvalidRange(host: string): boolean {
+  return isAddressRange(host) && problemOfAddressRange(host) !== null
+}
+
 function hostFindings(acls: readonly Acl[]): LinkFinding[] {
   const ignored = acls
-    .filter(({ host }) => isIgnoredByKafka(host))
+    .filter(({ host }) => isIgnoredByKafka(host) && !isInvalidRange(host))
     .map(
       ({ permission, principal, host, resourceName }) => `${permission} ${principal} from ${host} on ${resourceName}`,
     )

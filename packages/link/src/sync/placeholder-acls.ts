@@ -5,7 +5,7 @@
 import type { Acl } from '@kavka/client'
 
 /** No client has this address. */
-const NOBODY = {
+const PLACEHOLDER_ACCESS = {
   principal: 'User:kavka-link-placeholder',
   host: '0.0.0.0',
   operation: 'DESCRIBE',
@@ -13,7 +13,7 @@ const NOBODY = {
 } as const
 
 export function placeholdersFor(uncopied: readonly Acl[]): Acl[] {
-  const placeholders = uncopied.map((acl) => ({ ...acl, ...NOBODY }))
+  const placeholders = uncopied.map((acl) => ({ ...acl, ...PLACEHOLDER_ACCESS }))
   return [...new Map(placeholders.map((acl) => [JSON.stringify(acl), acl])).values()]
 }
 

@@ -43,7 +43,13 @@ export class StoredFailures {
   except(current: readonly LinkProblem[]): LinkProblem[] {
     return this.#relevant(this.#link.state === 'ended' ? [] : this.#ledger.entries)
       .filter((stored) => !current.some((one) => one.subject === stored.subject && isSameFailure(one, stored)))
-      .map((one) => ({ ...one, message: `At the last contact with the source: ${one.message}` }))
+      .map((one) => {
+        const hasNewer = current.some(({ subject, name }) => subject === one.subject && name === one.name)
+        return {
+          ...one,
+          message: `${hasNewer ? 'Before its current problem' : 'At the last contact with the source'}: ${one.message}`,
+        }
+      })
   }
 
   /** `AbsentTopics` has the topics without a copy. */

@@ -136,7 +136,9 @@ function isTruncated(round: ConfirmedRound, committed: CommittedOffset): boolean
   const { progress, readMs } = round
   const record = recordOf(round, committed)
   if (record === undefined) return false
-  if (isBeyondItsEpoch(committed, record.sourceEpochs)) return true
+  // A reversal gives all shared records one epoch, which hides where the earlier ones ended.
+  const epochs = record.sourceEpochs.filter(({ startOffset }) => startOffset > 0 || record.formerEndOffset <= 0)
+  if (isBeyondItsEpoch(committed, epochs)) return true
   if (!progress.isConfirmedSince(committed, readMs)) return null
   return committed.offset > (progress.of(committed)!.sourceEndOffset ?? Infinity)
 }
