@@ -45,7 +45,7 @@ export function topicsOf({ links, topics }: MetadataImage, { linkId }: Pick<Link
     .toSorted((one, other) => (one.name < other.name ? -1 : 1))
 }
 
-/** The topics that `recopy` has moved to the trash. A name can occur several times. */
+/** The topics that `recopy` has deleted, while they are in the trash or not copied again. Names can repeat. */
 export function discardedTopicsOf({ links }: MetadataImage, { linkId }: Pick<LinkRecord, 'linkId'>): LinkedTopic[] {
   return [...links.topics.values()].filter((topic) => topic.linkId === linkId && topic.state === 'discarded')
 }

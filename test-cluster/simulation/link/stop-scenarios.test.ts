@@ -95,11 +95,12 @@ test.each(['truncated', 'recreated', 'expired', 'tombstones'] as const)(
     }),
 )
 
-test('deleted: recopy moves the topic to the trash', () =>
+test('deleted: recopy moves the topic to the trash, and frees its name', () =>
   withStop('deleted', async (_source, target) => {
     await target.link('resolve', { choice: 'recopy' })
     await target.until(() => !target.hosts.image.topics.byName.has('orders'))
     await target.until(() => target.filesWith(GONE).some((path) => path.includes('-trash/')))
+    await target.fill('orders', 1)
   }))
 
 test('truncated: verify finds the difference, and rewind sets it aside', () =>

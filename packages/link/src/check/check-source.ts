@@ -8,6 +8,7 @@ import { attempt, attemptEach } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, quotasOf, sourceUsersOf } from '../source/access-entries.ts'
 import { hasOfflineCoordinator, OFFLINE_COORDINATOR, unloadedCoordinators } from '../source/coordinators.ts'
+import { foreignSchemas } from '../source/foreign-schemas.ts'
 import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { HIDDEN_GROUPS, mayDescribeCluster, mayDescribeOffsetsTopic } from '../source/permissions.ts'
@@ -80,7 +81,11 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
         ...access.findings,
         ...(await mergedAccessFindings(ports, link, client, copied)),
         await diskFinding(ports.local, copied, isTiered),
-        schemaFinding(topics, ports.config()),
+        schemaFinding(
+          topics,
+          ports.config(),
+          foreignSchemas(ports, { ...link, sourceClusterId: client.cluster.clusterId ?? '' }),
+        ),
       ],
     }
   })

@@ -81,7 +81,12 @@ function* findingsOf(topic: CheckedTopic, brokers: number): Generator<LinkFindin
   }
 }
 
-export function schemaFinding(topics: readonly CheckedTopic[], config: BrokerConfig): LinkFinding {
+export function schemaFinding(
+  topics: readonly CheckedTopic[],
+  config: BrokerConfig,
+  conflict: string | null,
+): LinkFinding {
+  if (conflict !== null) return { level: 'warning', subject: 'schemas', message: conflict }
   const copied = (name: string): boolean =>
     topics.some((topic) => topic.name === name && (topic.obstacle === null || topic.existingCopy?.level === 'note'))
   const own = config.kavkaSchemaRegistryTopic

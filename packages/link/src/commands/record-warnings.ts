@@ -11,7 +11,8 @@ import type { Command } from './command.ts'
 
 export function formerCopies({ ports }: Command, link: LinkRecord, partitions: LinkCutover['partitions']): string[] {
   const behind = new Set(partitions.filter(({ missingRecords }) => missingRecords !== 0).map(({ topic }) => topic))
-  const names = new Set(discardedTopicsOf(ports.image(), link).flatMap(({ name }) => (behind.has(name) ? name : [])))
+  const trashed = discardedTopicsOf(ports.image(), link).filter(({ topicId }) => ports.image().trash.has(topicId))
+  const names = new Set(trashed.flatMap(({ name }) => (behind.has(name) ? name : [])))
   return names.size === 0
     ? []
     : [

@@ -37,7 +37,6 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     const text = `No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``
     throw invalid(withEarlier([text]).join('. '))
   }
-  // After a recopy, a client or another link could take the topic's name until the link is resumed.
   if ((choice === 'retry' || choice === 'recopy') && link.state === 'paused')
     throw invalid(`Link ${link.name} is paused, so it cannot read the source. Run \`kavka link resume ${link.name}\``)
   const plan =

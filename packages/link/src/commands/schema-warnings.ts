@@ -3,6 +3,7 @@ import type { LinkedTopic } from '@kavka/controller'
 import type { LinkProblem } from '@kavka/protocol'
 import { topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { foreignSchemas } from '../source/foreign-schemas.ts'
 import { linkOf } from './command.ts'
 import type { Command } from './command.ts'
 
@@ -23,6 +24,8 @@ export async function schemaWarnings(ports: LinkPorts, topics: readonly LinkedTo
 export function uncopiedSchemas(command: Command, problems: readonly LinkProblem[]): string[] {
   const { ports, request } = command
   const topic = ports.config().kavkaSchemaRegistryTopic
+  const foreign = foreignSchemas(ports, linkOf(command))
+  if (foreign !== null) return [foreign]
   if (request.topics.length === 0 || request.topics.includes(topic)) return []
   const copy = topicsOf(ports.image(), linkOf(command)).find(({ name, state }) => name === topic && state === 'linked')
   const causes = [

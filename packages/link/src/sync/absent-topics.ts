@@ -5,14 +5,15 @@ import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { Ledger } from './ledger.ts'
 
-const IN_TRASH = 'It is not copied again yet. `kavka topic restore` returns the former copy from the trash'
+const DISCARDED = 'It is not copied again yet'
+const IN_TRASH = `${DISCARDED}. \`kavka topic restore\` returns the former copy from the trash`
 const UNCOPIED = 'The source had this topic at the last contact, but the link has not copied it'
 
 export class AbsentTopics {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
   readonly #uncopied: Ledger<string>
-  /** The discarded topics that a round has copied again, or found missing in the source. */
+  /** The discarded topics that a round has copied again, or found missing in the source. See `awaitsRecopy`. */
   readonly #replaced: Ledger<Uuid>
 
   constructor(ports: LinkPorts, link: LinkRecord) {
@@ -35,13 +36,15 @@ export class AbsentTopics {
   /** `explained` are the problems of the last round, which name the causes. */
   problems(explained: readonly LinkProblem[]): LinkProblem[] {
     const image = this.#ports.image()
-    const trashed = discardedTopicsOf(image, this.#link)
-      .filter(({ topicId, name }) => !this.#replaced.has(topicId) && !image.topics.byName.has(name))
-      .map(({ name }) => name)
-    const named = new Set([...trashed, ...explained.map(({ name }) => name)])
+    const discarded = new Map(
+      discardedTopicsOf(image, this.#link)
+        .filter(({ topicId, name }) => !this.#replaced.has(topicId) && !image.topics.byName.has(name))
+        .map(({ topicId, name }) => [name, image.trash.has(topicId) ? IN_TRASH : DISCARDED]),
+    )
+    const named = new Set([...discarded.keys(), ...explained.map(({ name }) => name)])
     const uncopied = this.#withoutCopy(this.#uncopied.entries.filter((name) => !named.has(name)))
     return [
-      ...Array.from(new Set(trashed), (name) => ({ subject: 'topics', name, message: IN_TRASH }) as const),
+      ...Array.from(discarded, ([name, message]) => ({ subject: 'topics', name, message }) as const),
       ...uncopied.map((name) => ({ subject: 'topics', name, message: UNCOPIED }) as const),
     ]
   }

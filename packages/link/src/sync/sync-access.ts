@@ -37,7 +37,6 @@ export async function syncAcls(
   const linked = topicsOf(ports.image(), link).flatMap(({ name, state }) => (state === 'linked' ? name : []))
   const promoted = new PromotedAccess([...independentTopics(ports.image(), link, joining), ...lost], theirs, ours)
   const ledger = new Ledger<Acl>(ports, link, 'acl')
-  const foreign = topicsOfOtherSources(ports.image(), link)
   const { allowEveryoneIfNoAclFound } = ports.config()
   const isRestriction = ({ permission, resourceName }: Acl): boolean =>
     permission === 'DENY' || (allowEveryoneIfNoAclFound && !ours.some((acl) => coversTopic(acl, resourceName)))
@@ -45,11 +44,12 @@ export async function syncAcls(
   const isFollowed = (acl: Acl): boolean =>
     namesOneOf(acl, lost) ? isRestriction(acl) || ledger.has(acl) : promoted.isFollowed(acl)
   const { missing, obsolete } = await ledger.compare(
-    theirs.filter((acl) => isFollowed(acl) && !(acl.permission === 'ALLOW' && namesOneOf(acl, foreign))),
+    exceptForeignAccess(ports, link, theirs.filter(isFollowed)),
     ours,
     adoptionRule(ports.image(), link),
   )
-  const allowed = missing.filter(({ permission }) => permission === 'ALLOW')
+  // Another link can have created a topic while the ledger was written.
+  const allowed = exceptForeignAccess(ports, link, missing).filter(({ permission }) => permission === 'ALLOW')
   const withheld = promoted.withheld(allowed)
   const create = async (acls: readonly Acl[]): Promise<void> => {
     const chunks = [...chunksOf(acls, ENTRIES_PER_REQUEST)]
@@ -84,6 +84,11 @@ export async function syncAcls(
   await remove(dropped.filter(({ permission }) => permission === 'DENY'))
   const outdated = kept.filter((acl) => linked.some((name) => !lost.has(name) && coversTopicOrSubject(acl, name)))
   return aclProblems(withheld, outdated)
+}
+
+function exceptForeignAccess(ports: LinkPorts, link: LinkRecord, acls: readonly Acl[]): Acl[] {
+  const foreign = topicsOfOtherSources(ports.image(), link)
+  return acls.filter((acl) => acl.permission === 'DENY' || !namesOneOf(acl, foreign))
 }
 
 function aclProblems(withheld: readonly Acl[], outdated: readonly Acl[]): LinkProblem[] {
@@ -146,11 +151,16 @@ function quotaKeyOf({ entity, key }: QuotaValue): string {
 }
 
 /** Each line has the whole entry, so that an operator can restore it. */
-function logDeletions({ logger }: LinkPorts, { name }: LinkRecord, entries: readonly (Acl | QuotaValue)[]): void {
+export function logDeletions(
+  { logger }: LinkPorts,
+  { name }: LinkRecord,
+  entries: readonly (Acl | QuotaValue)[],
+  cause = 'its source has deleted it',
+): void {
   for (const entry of entries)
     logger.info(
       { link: name, entry },
-      `Cluster link ${name} deleted ${'principal' in entry ? 'ACL' : 'quota'} ${entryText(entry)}, because its source has deleted it`,
+      `Cluster link ${name} deleted ${'principal' in entry ? 'ACL' : 'quota'} ${entryText(entry)}, because ${cause}`,
     )
 }
 

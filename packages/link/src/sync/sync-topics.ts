@@ -1,6 +1,7 @@
 /** Creates the source's new topics and partitions, and follows their settings. */
-import { BrokerError, ClientError, listOffsets, OffsetTime } from '@kavka/client'
-import { isFollowedSetting, topicOverrides } from '@kavka/controller'
+import { BrokerError, ClientError, deleteAclsRequest, listOffsets, OffsetTime } from '@kavka/client'
+import type { Acl } from '@kavka/client'
+import { foreignAclsOf, isFollowedSetting, topicOverrides } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
@@ -12,6 +13,7 @@ import { readAgreed } from '../source/broker-agreement.ts'
 import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
+import { logDeletions } from './sync-access.ts'
 import { withheldCleanups } from './withheld-cleanups.ts'
 
 export async function syncTopics(
@@ -79,6 +81,8 @@ async function follow(ports: LinkPorts, link: LinkRecord, { client }: Source, to
     partitions.length > (linked?.partitions.size ?? 0) ? await listOffsets(client, queries, { isOnce: true }) : []
   // Compacted topics cannot be tiered.
   const own = link.configs.filter((one) => !(isCompacted && /^(remote|local)\./.test(one.name)))
+  const foreign = linked === null ? foreignAclsOf(ports.image().links, link, name) : []
+  const revoked = foreign.map(({ acl }) => acl as Acl)
   await changeLink(ports, link.linkId, {
     kind: 'topic',
     name,
@@ -91,6 +95,10 @@ async function follow(ports: LinkPorts, link: LinkRecord, { client }: Source, to
       sourceEpoch: Math.max(0, leaderEpoch),
       startOffset: Math.max(0, starts[index]?.value?.offset ?? 0),
     })),
+    ...(linked === null && {
+      foreignAcls: { entries: foreign.map(({ entry }) => entry), request: deleteAclsRequest(revoked) },
+    }),
     nowMs: Math.floor(ports.calendar.wallMs()),
   })
+  logDeletions(ports, link, revoked, 'only another source has it')
 }

@@ -49,6 +49,8 @@ export interface FollowedTopic {
   readonly replicationFactor: number
   readonly configs: Readonly<Record<string, string>>
   readonly partitions: readonly { readonly sourceEpoch: number; readonly startOffset: number }[]
+  /** For a new topic: the ledger entries that `foreignAclsOf` has returned, and the request that deletes their ACLs. */
+  readonly foreignAcls?: { readonly entries: readonly string[]; readonly request: DeleteAclsRequest }
   readonly nowMs: number
 }
 

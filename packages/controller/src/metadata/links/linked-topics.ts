@@ -13,8 +13,10 @@ import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
+import { foreignAclRemovals } from './foreign-acls.ts'
 import type { FollowedTopic, ReversedTopic } from './link-change.ts'
 import { changedInEpoch, EARLIER_ENDS_MAX, NO_SUCCESSORS, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
+import { checkNameIsNotReserved } from '../reserved-topic-names.ts'
 import { discardedRetention, raisedRetention } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
@@ -31,10 +33,14 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
   const linked = wanted.topicId === null ? null : image.links.topics.get(wanted.topicId)
   if (linked !== null && (linked?.state !== 'linked' || linked.linkId !== link.linkId))
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, CHANGED)
-  const nameError = linked === null ? checkTopicName(context, name) : null
+  const nameError =
+    linked === null ? (checkTopicName(context, name) ?? checkNameIsNotReserved(image.links, name, link.linkId)) : null
   if (nameError !== null) return rejected(nameError.errorCode, nameError.errorMessage)
   if (partitions.some(({ sourceEpoch }) => sourceEpoch > EPOCH_MAX))
     return rejected(ErrorCode.INVALID_REQUEST, EPOCH_TOO_HIGH)
+  const aclRemovals = foreignAclRemovals(context, link, wanted)
+  if (aclRemovals === null)
+    return rejected(ErrorCode.INVALID_UPDATE_VERSION, 'The ACLs of another link have changed meanwhile')
   const before = topicOverrides(image, name)
   const settings = withCappedLocalRetention([
     ...[...before].filter(([key]) => !isFollowedSetting(key)),
@@ -48,6 +54,7 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
   if (assignment?.ok === false) return rejected(assignment.error.errorCode, assignment.error.errorMessage)
   const topicId = linked?.topicId ?? newTopicId(context)
   const created = [
+    ...aclRemovals,
     { kind: 'topic', topicId, name } as const,
     linkedTopicRecord({ ...link, topicId, name, sourceTopicId, ...discardedRetention(image, link, wanted) }, 'linked'),
   ]
@@ -70,19 +77,24 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
         },
       ]
     }),
-    ...[...new Set([...before.keys(), ...after.value.keys()])]
-      .filter((key) => before.get(key) !== after.value.get(key))
-      .map(
-        (key) =>
-          ({
-            kind: 'config',
-            resourceType: ConfigResourceType.TOPIC,
-            resourceName: name,
-            name: key,
-            value: after.value.get(key) ?? null,
-          }) as const,
-      ),
+    ...changedSettings(name, before, after.value),
   ])
+}
+
+function changedSettings(
+  topic: string,
+  before: ReadonlyMap<string, string>,
+  after: ReadonlyMap<string, string>,
+): MetadataRecord[] {
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter((name) => before.get(name) !== after.get(name))
+    .map((name) => ({
+      kind: 'config',
+      resourceType: ConfigResourceType.TOPIC,
+      resourceName: topic,
+      name,
+      value: after.get(name) ?? null,
+    }))
 }
 
 /** The local retention is this cluster's own setting, and must not block a shorter retention of the source. */

@@ -16,6 +16,7 @@ import { decideCopiedAccess } from './copied-access.ts'
 import type { LinkChange } from './link-change.ts'
 import { decideResolve, emptyEndRecords, partitionUpdates } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
+import { awaitsRecopy } from '../reserved-topic-names.ts'
 import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
 import { absentSchemasGap, schemaIdGap } from '../configs/schema-id-gap.ts'
 
@@ -134,6 +135,7 @@ export function linkUpkeep(image: MetadataImage): MetadataRecord[] {
       ({ linkId, state, topicId }) =>
         (state === 'discarded' || !image.links.byId.has(linkId)) && !isLiveOrRestorable(image, topicId),
     )
+    .filter((topic) => !awaitsRecopy(image.links, topic))
     .slice(0, RECORDS_PER_PASS_MAX)
     .map((topic) => linkedTopicRecord(topic, 'removed'))
 }

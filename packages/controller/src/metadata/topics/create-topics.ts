@@ -26,6 +26,7 @@ import { apiError, decided, distinct, repeatedAmong, withoutRecords } from '../d
 import type { MetadataRecord } from '../records.ts'
 import { wholeClusterRestore } from '../restores-part.ts'
 import { checkTiering } from '../tiers/tier-settings.ts'
+import { checkNameIsNotReserved } from '../reserved-topic-names.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { PARTITIONS_PER_REQUEST_MAX } from './limits.ts'
 import type { Replicas } from '../partitions/replica-assignment.ts'
@@ -83,7 +84,10 @@ function createTopic(
   topic: CreateTopicsRequestCreatableTopic,
   taken: Map<string, string>,
 ): Result<CreatedTopic, ApiError> {
-  const nameError = checkTopicName(context, topic.name, taken) ?? checkNoRestoreIsDue(context)
+  const nameError =
+    checkTopicName(context, topic.name, taken) ??
+    checkNameIsNotReserved(context.image.links, topic.name) ??
+    checkNoRestoreIsDue(context)
   if (nameError !== null) return failure(nameError)
   const configs = topicConfigs(context, topic)
   if (!configs.ok) return configs

@@ -1,0 +1,14 @@
+/** A schema ID has a meaning only in the registry that has assigned it. */
+import type { LinkRecord } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
+import { scopeOf } from './link-scope.ts'
+
+/** Returns a warning if the link excludes the schemas topic, and the local one does not come from the link's source. */
+export function foreignSchemas(ports: LinkPorts, link: LinkRecord): string | null {
+  const { topics, links } = ports.image()
+  const name = ports.config().kavkaSchemaRegistryTopic
+  const topic = topics.byName.get(name)
+  if (topic === undefined || scopeOf(link).topic(name)) return null
+  if (links.topics.get(topic.id)?.sourceClusterId === link.sourceClusterId) return null
+  return `Topic ${name} of this cluster is not a copy from this source. If the source has its own schema registry, the schema IDs in the copied records can refer to other schemas here, so keep their applications on that registry`
+}

@@ -1,0 +1,101 @@
+/** Scripted scenarios of a cluster that has links from two sources. */
+import { createAcls, listAcls } from '@kavka/client'
+import type { Acl } from '@kavka/client'
+import { ApiKey, ErrorCode } from '@kavka/protocol'
+import type { CreateTopicsResponse } from '@kavka/protocol'
+import { joinNetworks, SECOND_CLUSTER } from './cluster-pair.ts'
+import { LinkedCluster, SECURED, SYNC_MS, withTwoClusters } from './linked-cluster.ts'
+
+type Scenario = (source: LinkedCluster, other: LinkedCluster, target: LinkedCluster) => Promise<void>
+
+const OTHER = { name: 'other' }
+const THIRD_CLUSTER = { generation: SECOND_CLUSTER.generation + 1, clientPort: SECOND_CLUSTER.clientPort + 1_000 }
+const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:ann', host: '*', operation: 'READ', permission: 'ALLOW' }
+
+function withTwoSources(scenario: Scenario, properties: Record<string, string> = {}): Promise<void> {
+  const options = { source: SECURED, target: { properties: { ...SECURED.properties, ...properties } } }
+  return withTwoClusters(options, async (source, target) => {
+    const other = new LinkedCluster({ ...SECURED, ...THIRD_CLUSTER, world: source.world })
+    joinNetworks(other.cluster, target.cluster)
+    await other.heal()
+    await scenario(source, other, target)
+  })
+}
+
+/** The link has deleted its copy of `orders`, and has lost the source before it could create the next one. */
+async function interruptRecopy(source: LinkedCluster, target: LinkedCluster): Promise<() => void> {
+  await source.fill('orders', 1)
+  await target.follow(source, 'orders')
+  await target.link('pause')
+  await source.produce('orders', 4)
+  await source.trim('orders', 3)
+  await target.link('resume')
+  await target.untilStopped('orders')
+  const recopy = target.link('resolve', { choice: 'recopy' })
+  while (target.hosts.image.topics.byName.has('orders')) await target.sleep(0.5)
+  const reconnect = target.disconnect(source)
+  await recopy
+  return reconnect
+}
+
+async function creationError(cluster: LinkedCluster): Promise<number> {
+  const body = { topics: [{ name: 'orders', numPartitions: 1, replicationFactor: 1 }], timeoutMs: 5_000 }
+  return (await cluster.ask<CreateTopicsResponse>(1, ApiKey.CreateTopics, 7, body))!.topics[0]!.errorCode
+}
+
+test('the ALLOW of a disconnected source does not open a later topic of another', () =>
+  withTwoSources(async (source, other, target) => {
+    const shared = { ...ALLOWANCE, principal: 'User:bob' }
+    const kept: Acl[] = [shared, { ...ALLOWANCE, resourceType: 'GROUP' }, { ...ALLOWANCE, permission: 'DENY' }]
+    await createAcls(other.kafka, [ALLOWANCE, ...kept])
+    await createAcls(source.kafka, [shared])
+    await target.link('create', { ...OTHER, from: other })
+    expect(await listAcls(target.kafka)).toContainEqual(ALLOWANCE)
+    const reconnect = target.disconnect(other)
+    await source.fill('orders', 1)
+    await target.link('create', { from: source })
+    expect(new Set(await listAcls(target.kafka))).toEqual(new Set(kept))
+    reconnect()
+    await target.sleep(2 * SYNC_MS)
+    expect(new Set(await listAcls(target.kafka))).toEqual(new Set(kept))
+  }))
+
+describe.each([
+  ['with', {}],
+  ['without', { 'kavka.topic.trash.retention.ms': '0' }],
+])('an interrupted recopy %s the trash', (_, properties) => {
+  test('keeps its name from clients and other links', () =>
+    withTwoSources(async (source, other, target) => {
+      const reconnect = await interruptRecopy(source, target)
+      await other.fill('orders', 1)
+      const { problems } = await target.link('create', { ...OTHER, from: other })
+      expect(problems).toMatchObject([{ message: expect.stringContaining('reserves the name orders') }])
+      expect(await creationError(target)).toBe(ErrorCode.LEADER_NOT_AVAILABLE)
+      reconnect()
+      await target.untilEqual(source, 'orders')
+    }, properties))
+
+  test('is reported by the failover, which frees the name', () =>
+    withTwoSources(async (source, _other, target) => {
+      await interruptRecopy(source, target)
+      const warnings = (await target.link('failover')).warnings.join()
+      expect(warnings).toContain('Topic orders: It is not copied again yet')
+      expect(warnings.includes('trash')).toBe(Object.keys(properties).length === 0)
+      expect(await creationError(target)).toBe(ErrorCode.NONE)
+    }, properties))
+})
+
+test('the check and the cutover warn if the schemas come from another source', () =>
+  withTwoSources(async (source, other, target) => {
+    await other.createTopic('_schemas', { 'cleanup.policy': 'compact' })
+    await target.link('create', { ...OTHER, from: other })
+    await source.fill('orders', 1)
+    const scope = { excludePattern: '_schemas' }
+    const warning = 'Topic _schemas of this cluster is not a copy from this source'
+    expect(JSON.stringify(await target.link('check', { ...scope, from: source }))).toContain(warning)
+    expect(JSON.stringify(await target.link('check', { ...scope, from: other }))).not.toContain(warning)
+    await target.follow(source, 'orders', scope)
+    for (const action of ['promote', 'failover'] as const)
+      expect((await target.link(action, { validateOnly: true })).warnings.join()).toContain(warning)
+  }))
