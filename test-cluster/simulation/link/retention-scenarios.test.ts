@@ -106,3 +106,19 @@ async function restoreFormerCopy(source: LinkedCluster, target: LinkedCluster): 
   await target.succeed('RestoreTopic', 0, { topicId, name: 'former' })
   await target.sleep(SYNC_MS)
 }
+
+test.each([
+  ['local', {}],
+  ['tiered', { 'remote.storage.enable': 'true', 'local.retention.ms': '1' }],
+])('%s records without timestamps do not expire with an older record', (_, settings) =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', { 'retention.ms': '-1' })
+    for (const timestamp of [1, -1]) await source.produce('orders', 1, { timestamp })
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    await target.configure('orders', { ...settings, 'retention.ms': '40000' })
+    await target.sleep(10_000)
+    expect(await target.consume('orders')).toEqual([0, 1])
+    await target.until(async () => (await target.offsetAt('orders', Position.earliest)) === 2)
+  }),
+)

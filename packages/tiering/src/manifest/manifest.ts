@@ -13,7 +13,7 @@ interface Summary {
   readonly sizeBytes: number
   /** The largest record timestamp, or -1. */
   readonly maxTimestampMs: number
-  /** The time from which `retention.ms` counts. It is the upload time if the records have no timestamps. */
+  /** The time from which `retention.ms` counts. It is the upload time if the last records have no timestamps. */
   readonly newestMs: number
   /** A chunk ends where the producer state is known, so that a local log can start there. */
   readonly hasCheckpoint: boolean

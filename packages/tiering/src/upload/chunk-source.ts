@@ -1,7 +1,7 @@
 /** Reads the next chunk to upload from the local log. The log verifies each batch that it returns. */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import { batchBaseOffset, batchSizeBytes, crc32c } from '@kavka/protocol'
+import { batchBaseOffset, batchMaxTimestamp, batchRecordCount, batchSizeBytes, crc32c } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import { BatchView } from '@kavka/storage'
 import type { PartitionLog } from '@kavka/storage'
@@ -90,7 +90,7 @@ export async function readRecords(
     endOffset,
     sizeBytes: sizeOf(blocks),
     maxTimestampMs,
-    newestMs: maxTimestampMs < 0 ? nowMs : maxTimestampMs,
+    newestMs: lastTimestampOf(parts) < 0 ? Math.max(maxTimestampMs, nowMs) : maxTimestampMs,
     hasCheckpoint: false,
     hasAborted: false,
     producersCrc32c: null,
@@ -123,6 +123,17 @@ async function readBatches(
   let length = 0
   while (length < batches.length && batchBaseOffset(batches, length) < end) length += batchSizeBytes(batches, length)
   return success(length === 0 ? null : batches.subarray(0, length))
+}
+
+/** The timestamp of the last batch that has records, or -1. */
+function lastTimestampOf(parts: readonly Buffer[]): number {
+  for (const batches of parts.toReversed()) {
+    let timestampMs: number | null = null
+    for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position))
+      if (batchRecordCount(batches, position) > 0) timestampMs = batchMaxTimestamp(batches, position)
+    if (timestampMs !== null) return timestampMs
+  }
+  return -1
 }
 
 function blockOf(batches: Buffer): Block {

@@ -34,8 +34,11 @@ export function deleteOldSegments(log: LogState): readonly string[] {
   }
   if (count === 0) return []
   const { reason } = plan
-  const expired = reason === 'time' ? segments.slice(0, Math.min(count, segments.length - 1)) : []
-  if (!expired.every((segment) => segment.verifyLargestTimestamp())) return deleteOldSegments(log)
+  const expired = reason === 'time' ? segments.slice(0, count) : []
+  const isVerified = expired.every(
+    (segment) => (segment === log.segments.active || segment.verifyLargestTimestamp()) && segment.verifyLastTimestamp(),
+  )
+  if (!isVerified) return deleteOldSegments(log)
   // A killed process may have deleted older segments only in the page cache. Sync those deletions first.
   if (log.writer.hasUnsyncedNames(log.directory)) log.ports.fs.syncDirectory(log.directory)
   if (count === segments.length) {

@@ -20,11 +20,11 @@ import {
   validIndexPrefixes,
 } from './segment-indexes.ts'
 import type { SegmentIndexes, SegmentTimestamp } from './segment-indexes.ts'
+import { contradicts, firstTimestampIn, lastTimestampIn } from './batch-timestamps.ts'
 import { SegmentFiles } from './segment-files.ts'
 import type { SegmentFileNames, SegmentState } from './segment-files.ts'
 import { TimeIndex } from '../index/time-index.ts'
 import type { AbortedTransactionEntry } from '../index/transaction-index.ts'
-import { walkBatches } from '../batches/walk-batches.ts'
 
 export interface SegmentPorts {
   readonly fs: FileSystem
@@ -62,6 +62,7 @@ export class Segment {
   #largestByEnds: SegmentTimestamp | null = null
   /** Largest timestamp of the first batch; undefined until looked up, null in an empty segment. */
   #firstTimestampMs: number | null | undefined
+  #endsWithoutTimestamp = false
   #bytesSinceIndexEntry = 0
   /** True if the in-memory time index ends with the extra entry that sealing adds. */
   #isSealed = true
@@ -139,11 +140,27 @@ export class Segment {
    */
   get lastActivityMs(): number {
     const { timestampMs } = this.largestTimestamp
-    return timestampMs >= 0 ? timestampMs : this.#ports.fs.modifiedMs(this.logPath)
+    if (timestampMs >= 0 && !this.#endsWithoutTimestamp) return timestampMs
+    return Math.max(timestampMs, this.#ports.fs.modifiedMs(this.logPath))
+  }
+
+  /**
+   * Records without timestamps can be much newer than the largest timestamp before them. Returns false if it finds such
+   * records at the end for the first time. `lastActivityMs` then includes the modification time.
+   */
+  verifyLastTimestamp(): boolean {
+    if (this.#endsWithoutTimestamp || this.#sizeBytes === 0) return true
+    const range = { start: this.indexes.offsets.positionFor(Number.MAX_SAFE_INTEGER), end: this.#sizeBytes }
+    this.#endsWithoutTimestamp = (lastTimestampIn(this.#ports.files.file(this.logPath), range) ?? 0) < 0
+    return !this.#endsWithoutTimestamp
   }
 
   get firstTimestampMs(): number | null {
-    if (this.#firstTimestampMs === undefined) this.#firstTimestampMs = this.#readFirstTimestamp()
+    if (this.#firstTimestampMs === undefined)
+      this.#firstTimestampMs =
+        this.#sizeBytes === 0
+          ? null
+          : firstTimestampIn(this.#ports.files.file(this.logPath), { start: 0, end: this.#sizeBytes })
     return this.#firstTimestampMs
   }
 
@@ -155,13 +172,8 @@ export class Segment {
     const { timestampMs, offset } = this.largestTimestamp
     if (offset < 0) return true
     const file = this.#ports.files.file(this.logPath)
-    let isSame = false
     const range = { start: this.indexes.offsets.positionFor(offset), end: this.#sizeBytes }
-    const end = walkBatches(file, range, (batch) => {
-      isSame = batch.maxTimestampMs === timestampMs
-      return batch.lastOffset < offset ? null : 'stop'
-    })
-    if (isSame || end.kind === 'bad') return true
+    if (!contradicts(file, range, { timestampMs, offset })) return true
     this.#indexes = this.#rebuildIndexes('its largest timestamp does not match the batch')
     this.#largest = null
     return this.largestTimestamp.timestampMs === timestampMs
@@ -429,15 +441,5 @@ export class Segment {
     updateFile(this.#ports.fs, this.path(suffix), content, heldBytes)
     written.push(this.path(suffix))
     return content.length
-  }
-
-  #readFirstTimestamp(): number | null {
-    let first: number | null = null
-    if (this.#sizeBytes === 0) return first
-    walkBatches(this.#ports.files.file(this.logPath), { start: 0, end: this.#sizeBytes }, (batch) => {
-      first = batch.maxTimestampMs
-      return 'stop'
-    })
-    return first
   }
 }
