@@ -1,7 +1,8 @@
 /** A source whose leader epochs the link cannot check. */
 import { BrokerConnection, cutoverChecklist } from '@kavka/client'
 import { batchBaseOffset, batchesIn, ErrorCode, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
-import type { FetchResponse, OffsetForLeaderEpochResponse } from '@kavka/protocol'
+import type { FetchResponse, NodeId, OffsetForLeaderEpochResponse } from '@kavka/protocol'
+import { TIERED } from '../tiering/tiered-cluster.ts'
 import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
@@ -79,3 +80,37 @@ test('a source with leader epochs needs no verification, also after a reversal',
     await source.untilCopied(target, 'orders')
     expect((await source.link('promote')).warnings).toEqual([])
   }))
+
+/** The link is paused. The source has replaced offset 1, has an equal record at offset 2, and has uploaded both. */
+function withUploadedElection(
+  scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>,
+): Promise<void> {
+  return withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    const timestamp = Math.floor(source.client.process.wallMs())
+    await source.fill('orders', 1, {}, [2, 3])
+    await source.hosts.stop(3 as NodeId, 'clean')
+    for (const key of ['old', 'last']) await source.produce('orders', 1, { key, timestamp })
+    await target.follow(source, 'orders')
+    await target.link('pause')
+    await source.electUnclean('orders', 3)
+    for (const key of ['new', 'last']) await source.produce('orders', 1, { key, timestamp })
+    await source.heal()
+    await source.configure('orders', TIERED)
+    await source.untilRemote('orders')
+    await scenario(source, target)
+  })
+}
+
+describe('an unclean election that only tiered storage still shows', () => {
+  test('stops the copy', () =>
+    withUploadedElection(async (_source, target) => {
+      await target.link('resume')
+      expect((await target.untilStopped('orders')).message).toContain('offset 2 has another leader epoch')
+    }))
+
+  test('prevents a reversal', () =>
+    withUploadedElection(async (original, standby) => {
+      await standby.link('failover')
+      expect(JSON.stringify(await original.link('reverse', { from: standby }))).toContain('diverges below offset 3')
+    }))
+})

@@ -1,8 +1,8 @@
 /** Finds the last offset that each partition of a local topic shares with its promoted or failed-over copy. */
 import { describeTopicSetting, offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { readOnlyReason, rewindFloorOf, topicFromBackup } from '@kavka/controller'
-import type { ReversedTopic, TopicImage } from '@kavka/controller'
+import { readOnlyReason, rewindFloorOf, tierOf, topicFromBackup } from '@kavka/controller'
+import type { MetadataImage, ReversedTopic, TopicImage } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkOrigin, TopicPartition, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
@@ -47,7 +47,9 @@ export async function planOf(
     const copied = origin.partitions[partition] ?? { firstEpoch: 0, cutOffset: 0, tombstonesMs: -1, sourceEpochs: [] }
     const target = { topic: name, topicId: id, partition }
     const offset = Math.min(ends[partition]!, await sharedEnd(ports, target, leaderEpoch, copied))
-    const obstacle = await obstacleToRewind(sourceClient, target, offset, rewindFloorOf(ports.image(), id, partition))
+    const obstacle = divergesInTier(ports.image(), target, offset, epochBefore(copied.sourceEpochs, offset))
+      ? `diverges below offset ${offset}, among records that were uploaded`
+      : await obstacleToRewind(sourceClient, target, offset, rewindFloorOf(ports.image(), id, partition))
     if (obstacle !== null) throw invalid(`Partition ${partition} ${obstacle}. ${COPY_AGAIN}`)
     planned.push({
       ...target,
@@ -83,6 +85,21 @@ export async function recounted({ local }: LinkPorts, plan: Plan): Promise<Plan>
 async function isCompactedOnlyHere({ topicConfig }: LinkPorts, source: KafkaClient, name: string): Promise<boolean> {
   if (!topicConfig(name).cleanupPolicy.includes('compact')) return false
   return (await describeTopicSetting(source, [name], 'cleanup.policy')).get(name)?.includes('compact') === false
+}
+
+/** OffsetForLeaderEpoch reports the end of the tier for each epoch that has ended inside it. */
+function divergesInTier(
+  image: MetadataImage,
+  { topicId, partition }: { readonly topicId: Uuid; readonly partition: number },
+  offset: number,
+  copiedEpoch: number,
+): boolean {
+  const tier = tierOf(image, topicId)?.partitions.get(partition)
+  if (tier?.endOffset !== offset || tier.startOffset === offset || tier.lastEpoch < 0) return false
+  // A restore and an earlier link have given the same records other epochs here.
+  const isRestored = copiedEpoch < (topicFromBackup(image, topicId)?.firstEpoch ?? 0)
+  const isShared = copiedEpoch + 1 === image.links.topics.get(topicId)?.partitions.get(partition)?.firstEpoch
+  return copiedEpoch >= 0 && !isRestored && !isShared && copiedEpoch !== tier.lastEpoch
 }
 
 /** This cluster may have lost and replaced records below the cut, in the same disaster that caused the failover. */

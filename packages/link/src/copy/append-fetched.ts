@@ -10,7 +10,7 @@ import { ANY_REPLICA } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { followStart, storeLaterStart } from './log-start.ts'
 import { mayHideTombstone, stopForTombstones } from './missed-tombstones.ts'
-import { findConflict, lastCopiedInSource, replacesRecords } from './shared-history.ts'
+import { findConflict, hasOtherEpoch, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, checkGap } from './source-gaps.ts'
 import { followReplica } from './source-replica.ts'
@@ -127,16 +127,27 @@ function orphanedTransaction(
     .find((offset) => offset < Math.min(logStartOffset, Math.max(record.formerEndOffset, record.rewindOffset)))
 }
 
-async function hasSameHistory(led: LedPartition, overlap: Buffer | null, { client, data }: Fetched): Promise<boolean> {
+async function hasSameHistory(
+  led: LedPartition,
+  overlap: Buffer | null,
+  { client, data, isKavka }: Fetched,
+): Promise<boolean> {
   if (overlap !== null && (await replacesRecords(led, overlap)) && led.isCopying)
     return stopTruncated(led, batchBaseOffset(overlap, 0)).then(() => false)
   const conflict = await findConflict(led, overlap, { client, startOffset: data.logStartOffset })
-  if (conflict !== null && led.isCopying)
+  if (!led.isCopying) return false
+  if (conflict !== null)
     await led.stop(
       'recreated',
       `The source has a different record at offset ${conflict}. It has recreated the topic or lost records`,
     )
-  return conflict === null && led.isCopying
+  else if (isKavka && overlap !== null && hasOtherEpoch(led, overlap))
+    await led.stop(
+      'recreated',
+      `The source's record at offset ${batchBaseOffset(overlap, 0)} has another leader epoch than the copied one. An unclean leader election can have replaced it and earlier records`,
+    )
+  else return true
+  return false
 }
 
 async function append(led: LedPartition, route: Route, run: FetchedRun, sourceEnd: number): Promise<boolean> {

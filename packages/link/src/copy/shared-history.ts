@@ -4,9 +4,17 @@
  */
 import { ClientError, leaderSource, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { batchLastOffset, batchMaxTimestamp, batchRecordCount, recordsOf } from '@kavka/protocol'
+import {
+  batchBaseOffset,
+  batchLastOffset,
+  batchLeaderEpoch,
+  batchMaxTimestamp,
+  batchRecordCount,
+  recordsOf,
+} from '@kavka/protocol'
 import type { LogRecord, Offset } from '@kavka/protocol'
 import { compareBatch, compareNewest } from '../source/shared-records.ts'
+import { epochBefore } from '../source/source-epochs.ts'
 import type { LedPartition } from './led-partition.ts'
 import { PATIENCE_MS } from './source-checks.ts'
 
@@ -61,6 +69,16 @@ export async function replacesRecords(led: LedPartition, overlap: Buffer): Promi
     return false
   const lastOffset = batchLastOffset(overlap, 0)
   return (await localBatch(led, lastOffset))?.some(({ offset }) => offset === lastOffset) === true
+}
+
+/**
+ * Kavka's OffsetForLeaderEpoch does not know where an epoch ended in tiered storage, but the batches there still have
+ * their epochs. The shared records of a reversal have an epoch that no batch has.
+ */
+export function hasOtherEpoch({ record }: LedPartition, overlap: Buffer): boolean {
+  const offset = batchBaseOffset(overlap, 0)
+  const copiedEpoch = epochBefore(record.sourceEpochs, offset + 1)
+  return offset >= record.formerEndOffset && copiedEpoch >= 0 && copiedEpoch !== batchLeaderEpoch(overlap, 0)
 }
 
 /** Returns null if the bucket fails. */
