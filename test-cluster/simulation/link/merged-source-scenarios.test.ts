@@ -1,5 +1,5 @@
 /** Scripted scenarios of a cluster that has links from two sources. */
-import { createAcls, listAcls } from '@kavka/client'
+import { createAcls, deleteAcls, listAcls } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { CreateTopicsResponse } from '@kavka/protocol'
@@ -98,4 +98,39 @@ test('the check and the cutover warn if the schemas come from another source', (
     await target.follow(source, 'orders', scope)
     for (const action of ['promote', 'failover'] as const)
       expect((await target.link(action, { validateOnly: true })).warnings.join()).toContain(warning)
+  }))
+
+test('the check names an ALLOW on the subject of a topic of another source', () =>
+  withTwoSources(async (source, other, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders')
+    await createAcls(other.kafka, [{ ...ALLOWANCE, resourceName: '/subjects/orders-value' }])
+    expect(JSON.stringify(await target.link('check', { from: other }))).toContain('other sources: orders')
+  }))
+
+test('a reversal leaves the ACLs of another source to that source', () =>
+  withTwoSources(
+    async (standby, other, original) => {
+      await original.fill('payments', 1)
+      await standby.follow(original, 'payments')
+      await standby.link('failover')
+      const prefixed = { ...ALLOWANCE, patternType: 'PREFIXED' }
+      await createAcls(other.kafka, [prefixed])
+      await other.fill('orders', 1)
+      await original.link('create', { ...OTHER, from: other })
+      expect((await original.link('reverse', { from: standby, topicPattern: 'payments' })).warnings).toEqual([])
+      expect(await listAcls(original.kafka)).toEqual([prefixed])
+      await deleteAcls(other.kafka, [prefixed])
+      await original.sleep(SYNC_MS)
+      expect(await listAcls(original.kafka)).toEqual([])
+    },
+    { 'allow.everyone.if.no.acl.found': 'true' },
+  ))
+
+test('a promotion warns if the source is itself a copy', () =>
+  withTwoSources(async (first, last, middle) => {
+    await first.fill('orders', 1)
+    await middle.follow(first, 'orders')
+    await last.follow(middle, 'orders')
+    expect((await last.link('promote')).warnings).toEqual([expect.stringContaining('its own link east-west: orders')])
   }))

@@ -7,7 +7,7 @@ import { topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
 import { adoptionRule } from '../sync/access-scope.ts'
-import { coversTopicOrSubject } from '../sync/promoted-access.ts'
+import { coversTopicOrSubject, namesOneOf } from '../sync/promoted-access.ts'
 
 export async function mergedAccessFindings(
   ports: LinkPorts,
@@ -26,13 +26,13 @@ export async function mergedAccessFindings(
   const read = await attempt(() => Promise.all([aclsOf(source), aclsOf(ports.local)]))
   const [theirs, ours] = read.ok ? read.value : []
   const added = allowancesOnlyIn(link.copiesAcls ? theirs : [], ours)
-  const patterns = added.filter(({ patternType, resourceName }) => patternType === 'PREFIXED' || resourceName === '*')
+  const patterns = added.filter((acl) => !namesOneOf(acl, others))
   return [
     ...findingOf(
       patterns,
       [...others],
       (names) =>
-        `Wildcard or prefixed ACLs of the source also give access to these topics of other sources: ${names}. To prevent that, use --no-acls`,
+        `Wildcard, prefixed or subject ACLs of the source also give access to the records or schemas of these topics of other sources: ${names}. To prevent that, use --no-acls`,
     ),
     ...findingOf(
       added,

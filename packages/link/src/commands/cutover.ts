@@ -30,6 +30,7 @@ import { schemaWarnings, uncopiedSchemas } from './schema-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 import type { Origin } from './stored-warnings.ts'
+import { upstreamWarnings } from './upstream-links.ts'
 
 interface Release {
   readonly state: 'promoted' | 'failed-over'
@@ -79,6 +80,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     leftoverOffsets(command, link, source.client, linked),
     accessWarnings(command.ports, link, linked),
     schemaWarnings(command.ports, linked),
+    upstreamWarnings(source.client, linked),
   ])
   const late = [
     ...stopsOf(command, linked),

@@ -95,9 +95,11 @@ async function staticUsersAmong(local: KafkaClient, names: readonly string[]): P
 
 /** The links with which a Kavka source copies, or has copied, this cluster. */
 export async function oppositeLinks({ clusterId }: LinkPorts, client: KafkaClient): Promise<LinkStatus[]> {
-  return ((await ifSupported(describeLinks(client))) ?? []).filter(
-    ({ sourceClusterId }) => sourceClusterId === clusterId,
-  )
+  return (await linksOf(client)).filter(({ sourceClusterId }) => sourceClusterId === clusterId)
+}
+
+export async function linksOf(client: KafkaClient): Promise<readonly LinkStatus[]> {
+  return (await ifSupported(describeLinks(client))) ?? []
 }
 
 async function ifSupported<Value>(call: Promise<Value>): Promise<Value | null> {

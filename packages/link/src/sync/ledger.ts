@@ -65,13 +65,15 @@ export class Ledger<Entry> {
     return { missing: theirs.filter(isMissing), obsolete: this.#except(theirs) }
   }
 
+  isOfOtherSource(entry: Entry): boolean {
+    return this.#sharers(entry).some(({ sourceClusterId }) => sourceClusterId !== this.#link.sourceClusterId)
+  }
+
   /** Leaves entries to the links of other sources that list them. Returns the rest, which this link must delete. */
   async releaseShared(obsolete: readonly Entry[]): Promise<Entry[]> {
-    const isShared = (entry: Entry): boolean =>
-      this.#sharers(entry).some(({ sourceClusterId }) => sourceClusterId !== this.#link.sourceClusterId)
-    await this.remove(obsolete.filter(isShared))
+    await this.remove(obsolete.filter((one) => this.isOfOtherSource(one)))
     // Two links can release an entry at the same time.
-    const own = obsolete.filter((one) => !isShared(one))
+    const own = obsolete.filter((one) => !this.isOfOtherSource(one))
     await this.add(own.filter((one) => !this.has(one)))
     return own
   }

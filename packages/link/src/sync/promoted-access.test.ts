@@ -15,6 +15,9 @@ test.each([
   ['DENY', 'shop.', false, false],
   ['ALLOW', 'hr.', false, false],
   ['ALLOW', 'hr.', true, true],
+  ['ALLOW', '/subjects/hr.', true, true],
+  ['ALLOW', '/subjects/hr.payroll-value', true, true],
+  ['ALLOW', '/subjects/hr.payroll-value', false, false],
   ['ALLOW', 'shop.', true, false],
 ] as const)('a deleted %s on %s (allow.everyone.if.no.acl.found=%s) stays: %s', (permission, name, isOpen, isKept) => {
   const deleted = [acl(permission, name)]

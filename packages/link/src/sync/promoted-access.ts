@@ -34,12 +34,7 @@ export class PromotedAccess {
     const remaining = [...this.#ours, ...this.#theirs.filter((acl) => this.isFollowed(acl))].filter(
       (acl) => !gone.has(JSON.stringify(acl)),
     )
-    const opened = allowsEveryoneWithoutAcl
-      ? topics.filter((topic) => !remaining.some((acl) => coversTopic(acl, topic)))
-      : []
-    const allowances = present.filter(
-      (acl) => acl.permission === 'ALLOW' && opened.some((one) => coversTopic(acl, one)),
-    )
+    const allowances = allowsEveryoneWithoutAcl ? lastAllowances(topics, present, remaining) : []
     const denials = present
       .filter(({ permission, resourceType }) => permission === 'DENY' && resourceType === 'TOPIC')
       .filter(
@@ -54,6 +49,20 @@ export class PromotedAccess {
   }
 }
 
+/** The `deleted` ALLOW entries without which one of the topics, or of their subjects, would have no ACL. */
+function lastAllowances(topics: readonly string[], deleted: readonly Acl[], remaining: readonly Acl[]): Acl[] {
+  const isOpened = (name: string): boolean => !remaining.some((acl) => coversTopic(acl, name))
+  // An ACL that stays for a topic closes its subjects too.
+  const opened = topics
+    .filter(isOpened)
+    .flatMap((topic) => (deleted.some((acl) => coversTopic(acl, topic)) ? topic : subjectsOf(topic).filter(isOpened)))
+  return deleted.filter((acl) => acl.permission === 'ALLOW' && opened.some((name) => coversTopic(acl, name)))
+}
+
+function subjectsOf(topic: string): string[] {
+  return [`/subjects/${topic}-key`, `/subjects/${topic}-value`]
+}
+
 export function namesOneOf({ resourceType, patternType, resourceName }: Acl, topics: ReadonlySet<string>): boolean {
   return resourceType === 'TOPIC' && patternType === 'LITERAL' && topics.has(resourceName)
 }
@@ -65,7 +74,7 @@ export function coversTopic({ resourceType, resourceName, patternType }: Acl, to
 
 /** The schema registry applies the ACLs of a topic together with those of its subjects. */
 export function coversTopicOrSubject(acl: Acl, topic: string): boolean {
-  return [topic, `/subjects/${topic}-key`, `/subjects/${topic}-value`].some((name) => coversTopic(acl, name))
+  return [topic, ...subjectsOf(topic)].some((name) => coversTopic(acl, name))
 }
 
 /** Whether `denial`, which names a topic or a narrower prefix, can deny a request that `allowance` allows. */

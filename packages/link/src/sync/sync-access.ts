@@ -192,7 +192,10 @@ export async function entriesDeletedInSource(
     const theirs = link[setting] ? await read(client) : null
     if (theirs === null) continue
     const kept = new Set(theirs.map((one) => JSON.stringify(one)))
-    const ours = [...((await read(ports.local)) ?? [])]
+    const ledger = new Ledger(ports, link, kind)
+    // If this link listed the entries of another source, that source could no longer delete them.
+    const readLocal = async () => [...((await read(ports.local)) ?? [])].filter((one) => !ledger.isOfOtherSource(one))
+    const ours = await readLocal()
     const wasCopied = former.some((one) => one[setting])
     const quotas = new Set(theirs.flatMap((one) => ('permission' in one ? [] : quotaKeyOf(one))))
     const compare = (entries: readonly (Acl | QuotaValue)[]): void => {
@@ -207,8 +210,7 @@ export async function entriesDeletedInSource(
     compare(ours)
     adoptions.push(async () => {
       // An ALLOW that was created here during the command would otherwise outlast the DENY that limits it.
-      const current = [...((await read(ports.local)) ?? [])]
-      const ledger = new Ledger(ports, link, kind)
+      const current = await readLocal()
       const earlier = new Set(ours.map((one) => JSON.stringify(one)))
       compare(current.filter((one) => earlier.has(JSON.stringify(one)) || !ledger.has(one)))
       // The source can delete a shared entry before the link's first round.

@@ -21,7 +21,7 @@ interface ForeignAcl {
 /** The literal ALLOW entries on topic `name` that only the links of other sources follow. */
 export function foreignAclsOf({ byId, entries }: Links, link: LinkRecord, name: string): ForeignAcl[] {
   const links = [...byId.values()]
-  const own = links.filter(({ sourceClusterId, isReversed }) => isReversed || sourceClusterId === link.sourceClusterId)
+  const own = links.filter(({ sourceClusterId }) => sourceClusterId === link.sourceClusterId)
   const quotedName = JSON.stringify(name)
   return links
     .filter((other) => !own.includes(other) && other.copiesAcls && other.state !== 'ended')
