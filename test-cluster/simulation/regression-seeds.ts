@@ -535,6 +535,7 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 10000019359, found: 'X5: the empty replica of a reassignment confirmed a log that had lost synced records' },
   { seed: 10000030307, found: 'X4: the model lacked the deletion of a promoted topic between two attempts' },
   { seed: 10000036211, found: "P13: recovery kept another log's batch at the end of an overwritten segment" },
+  { seed: 10000100203, found: 'X2: a link stopped after a leader change, because its last batch was empty' },
   {
     seed: 549,
     hasOperator: true,

@@ -36,10 +36,19 @@ export async function followReplica(led: LedPartition, route: Route): Promise<bo
 async function timeForAllReplicas(led: LedPartition): Promise<PartitionUpdate['fields']> {
   if (led.hasBeenComplete) return { tombstonesMs: Math.floor(led.lag.completeMs!), tombstonesBrokerId: ANY_REPLICA }
   const { tombstonesMs } = led
-  const [first] = (await localBatch(led, led.position - 1)) ?? []
-  const writtenMs = (first?.timestamp ?? 0) - CLOCK_SKEW_MS_MAX
+  const writtenMs = (await lateTimestampOf(led)) - CLOCK_SKEW_MS_MAX
   // A value above the default may have been set only after the new leader had removed tombstones.
   const mayBeRaised = led.view.log.config.deleteRetentionMs > DEFAULT_RETENTION_MS
   const isCredible = !mayBeRaised && writtenMs > 0 && writtenMs <= led.ports.calendar.wallMs()
   return { tombstonesMs: Math.min(tombstonesMs, isCredible ? writtenMs : 0), tombstonesBrokerId: SEVERAL_REPLICAS }
+}
+
+/** Compaction can have emptied the last batches, so the search goes back in growing steps. 0 if it finds no record. */
+async function lateTimestampOf(led: LedPartition): Promise<number> {
+  const { position, view } = led
+  for (let distance = 1; ; distance *= 2) {
+    const offset = Math.max(view.log.logStartOffset, position - distance)
+    const [first] = (await localBatch(led, offset)) ?? []
+    if (first !== undefined || offset <= view.log.logStartOffset || !led.isCopying) return first?.timestamp ?? 0
+  }
 }
