@@ -481,3 +481,10 @@ test.each([
     },
   ),
 )
+
+test('recopy refuses a topic that the link would not copy again', () =>
+  withStop('expired', async (_source, target) => {
+    await target.link('set', { topicPattern: 'payments' })
+    await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('do not select them: orders')
+    expect(await target.consume('orders')).toEqual([0, 1])
+  }))

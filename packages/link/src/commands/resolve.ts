@@ -5,6 +5,7 @@ import { LINK_CHOICES, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
+import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
@@ -58,6 +59,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     .map(({ topic, topicId, partition }) => ({ topic, topicId, partition, offset: 0, records: Infinity }))
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
   if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
+  if (choice === 'recopy') await refuseUnselected(command, stopped)
   if (choice === 'recopy') await refuseReaders(command, recopied)
   if (choice === 'skip') await refuseSkipWithReaders(command, stopped)
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
@@ -96,6 +98,20 @@ function stopsWith(command: Command, topics: readonly LinkedTopic[], choice: Lin
       const stop = stopOf(command.ports.image(), record)
       return stop?.choices.includes(choice) === true ? [{ ...record, stop }] : []
     })
+}
+
+/** A topic stays linked when the patterns change, but the link creates only the topics that they select. */
+async function refuseUnselected(command: Command, stopped: readonly NamedPartition[]): Promise<void> {
+  const link = linkOf(command)
+  const scope = scopeOf(link)
+  const unselected = [...new Set(stopped.map(({ topic }) => topic))].filter((name) => !scope.topic(name))
+  if (unselected.length === 0) return
+  const sources = await withSource(command.ports, link, (source) => source.topics('all'))
+  const names = unselected.filter((name) => sources.has(name))
+  if (names.length > 0)
+    throw invalid(
+      `Link ${link.name} would not copy these topics again, because its patterns do not select them: ${listed(names)}. Change the patterns with \`kavka link set ${link.name}\`. To abandon a copy, fail it over and delete it`,
+    )
 }
 
 /** The coordinators raise committed offsets to the new log start offset, but a running consumer keeps its position. */
