@@ -1,6 +1,6 @@
 /** Reads and changes the metadata of a link. */
 import { BrokerError, throwUnlessNone } from '@kavka/client'
-import { nodeRequest } from '@kavka/controller'
+import { currentTopicId, nodeRequest } from '@kavka/controller'
 import type { LinkChange, LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkedPartitionRecord, LinkRecord, UpdateLinkResponse, Uuid } from '@kavka/protocol'
@@ -50,11 +50,17 @@ export function discardedTopicsOf({ links }: MetadataImage, { linkId }: Pick<Lin
   return [...links.topics.values()].filter((topic) => topic.linkId === linkId && topic.state === 'discarded')
 }
 
-/** The names of the existing topics that links have copied from other clusters. A reversed link shares its history. */
-export function topicsOfOtherSources({ links, topics }: MetadataImage, link: LinkRecord): Set<string> {
-  const others = [...links.topics.values()].filter(
-    ({ topicId, sourceClusterId }) => sourceClusterId !== link.sourceClusterId && topics.byId.has(topicId),
-  )
+/**
+ * The names of the topics that links have copied from other clusters. A topic in the trash counts until another one
+ * takes its name, as those in `joining` are about to. A reversed link shares its history.
+ */
+export function topicsOfOtherSources(image: MetadataImage, link: LinkRecord, joining: readonly string[]): Set<string> {
+  const taken = new Set(joining)
+  const others = [...image.links.topics.values()].filter(({ topicId, name, sourceClusterId }) => {
+    if (sourceClusterId === link.sourceClusterId) return false
+    const [id, live] = [currentTopicId(image, topicId), image.topics.byName.get(name)]
+    return live === undefined ? image.trash.has(id) && !taken.has(name) : live.id === id
+  })
   return new Set(link.isReversed ? [] : others.map(({ name }) => name))
 }
 

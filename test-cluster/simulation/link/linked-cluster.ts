@@ -24,6 +24,7 @@ export const LINK_NAME = 'east-west'
 export const SYNC_MS = 11_000
 /** Users pass the properties of an application. Its client ID must not hide the link from the source. */
 const CLIENT_ID = { name: 'client.id', value: Buffer.from('application') }
+const THIRD_CLUSTER = { generation: SECOND_CLUSTER.generation + 1, clientPort: SECOND_CLUSTER.clientPort + 1_000 }
 export const SECURED = { properties: AUTHORIZER }
 /** ACLs apply to the link and to the scenario's client. */
 export const UNPRIVILEGED = {
@@ -40,6 +41,20 @@ export function withTwoClusters(
     joinNetworks(source.cluster, target.cluster)
     await target.heal()
     await scenario(source, target)
+  })
+}
+
+/** Starts three secured clusters, without a link. `properties` are those of the target, which reaches both others. */
+export function withTwoSources(
+  scenario: (source: LinkedCluster, other: LinkedCluster, target: LinkedCluster) => Promise<void>,
+  properties: Record<string, string> = {},
+): Promise<void> {
+  const options = { source: SECURED, target: { properties: { ...SECURED.properties, ...properties } } }
+  return withTwoClusters(options, async (source, target) => {
+    const other = new LinkedCluster({ ...SECURED, ...THIRD_CLUSTER, world: source.world })
+    joinNetworks(other.cluster, target.cluster)
+    await other.heal()
+    await scenario(source, other, target)
   })
 }
 

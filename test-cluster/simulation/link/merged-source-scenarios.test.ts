@@ -1,27 +1,14 @@
 /** Scripted scenarios of a cluster that has links from two sources. */
-import { createAcls, deleteAcls, listAcls } from '@kavka/client'
+import { createAcls, deleteAcls, listAcls, restoreTopic } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { CreateTopicsResponse } from '@kavka/protocol'
-import { joinNetworks, SECOND_CLUSTER } from './cluster-pair.ts'
-import { LinkedCluster, SECURED, SYNC_MS, withTwoClusters } from './linked-cluster.ts'
-
-type Scenario = (source: LinkedCluster, other: LinkedCluster, target: LinkedCluster) => Promise<void>
+import { SYNC_MS, withTwoSources } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
 
 const OTHER = { name: 'other' }
-const THIRD_CLUSTER = { generation: SECOND_CLUSTER.generation + 1, clientPort: SECOND_CLUSTER.clientPort + 1_000 }
 const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
 const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:ann', host: '*', operation: 'READ', permission: 'ALLOW' }
-
-function withTwoSources(scenario: Scenario, properties: Record<string, string> = {}): Promise<void> {
-  const options = { source: SECURED, target: { properties: { ...SECURED.properties, ...properties } } }
-  return withTwoClusters(options, async (source, target) => {
-    const other = new LinkedCluster({ ...SECURED, ...THIRD_CLUSTER, world: source.world })
-    joinNetworks(other.cluster, target.cluster)
-    await other.heal()
-    await scenario(source, other, target)
-  })
-}
 
 /** The link has deleted its copy of `orders`, and has lost the source before it could create the next one. */
 async function interruptRecopy(source: LinkedCluster, target: LinkedCluster): Promise<() => void> {
@@ -118,7 +105,9 @@ test('a reversal leaves the ACLs of another source to that source', () =>
       await createAcls(other.kafka, [prefixed])
       await other.fill('orders', 1)
       await original.link('create', { ...OTHER, from: other })
-      expect((await original.link('reverse', { from: standby, topicPattern: 'payments' })).warnings).toEqual([])
+      expect((await original.link('reverse', { from: standby, topicPattern: 'payments' })).warnings).toEqual([
+        expect.stringMatching(/keeps 1 ACL .* another link/),
+      ])
       expect(await listAcls(original.kafka)).toEqual([prefixed])
       await deleteAcls(other.kafka, [prefixed])
       await original.sleep(SYNC_MS)
@@ -133,4 +122,17 @@ test('a promotion warns if the source is itself a copy', () =>
     await middle.follow(first, 'orders')
     await last.follow(middle, 'orders')
     expect((await last.link('promote')).warnings).toEqual([expect.stringContaining('its own link east-west: orders')])
+  }))
+
+test('the ALLOW of another source does not open a former copy that is restored', () =>
+  withTwoSources(async (source, other, target) => {
+    await interruptRecopy(source, target)
+    await createAcls(other.kafka, [ALLOWANCE])
+    await target.link('create', { ...OTHER, from: other })
+    expect(await listAcls(target.kafka)).toEqual([])
+    const [topicId] = target.hosts.image.trash.keys()
+    await restoreTopic(target.kafka, { name: 'orders', topicId: topicId!, allowDataLoss: false, waitMs: 30_000 })
+    await target.sleep(SYNC_MS)
+    expect(await target.consume('orders')).toEqual([0])
+    expect(await listAcls(target.kafka)).toEqual([])
   }))

@@ -17,7 +17,11 @@ export async function mergedAccessFindings(
 ): Promise<LinkFinding[]> {
   const image = ports.image()
   const identified = { ...link, sourceClusterId: source.cluster.clusterId ?? '' }
-  const others = topicsOfOtherSources(image, identified)
+  const others = topicsOfOtherSources(
+    image,
+    identified,
+    copied.map(({ name }) => name),
+  )
   const isAdoptable = adoptionRule(image, identified)
   const own = [...image.topics.byName.values()]
     .filter(({ id, name }) => !name.startsWith('__') && !image.links.topics.has(id))

@@ -5,6 +5,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
+import type { NamedPartition } from '../link-metadata.ts'
 import type { Source } from '../source/source.ts'
 import { copiesOf } from '../source/topic-identity.ts'
 import type { Command } from './command.ts'
@@ -57,7 +58,7 @@ async function recordsAfterCut(
   reported: LinkCutover['partitions'],
 ): Promise<LinkCutover['partitions']> {
   const pendingCuts = new Map(reported.map((one) => [topicPartitionName(one), one.cutOffset]))
-  const records = (await formerCopies(command, link, source)).flatMap(partitionsOf).flatMap((record) => {
+  const records = (await formerCopies(command, link, source)).flatMap((record) => {
     const cutOffset = record.cutOffset < 0 ? pendingCuts.get(topicPartitionName(record)) : record.cutOffset
     return cutOffset == null ? [] : [{ ...record, cutOffset }]
   })
@@ -77,8 +78,11 @@ async function recordsAfterCut(
   })
 }
 
-/** The selected topics past their cutover, except those that the source has deleted or reversed since. */
-async function formerCopies({ ports, request }: Command, link: LinkRecord, source: Source): Promise<LinkedTopic[]> {
+/**
+ * The selected partitions past their cutover, except those that the source has deleted or copies back. If a topic has
+ * returned to the source, that later cutover counts.
+ */
+async function formerCopies({ ports, request }: Command, link: LinkRecord, source: Source): Promise<NamedPartition[]> {
   const names = new Set(request.topics)
   const isSelected = ({ linkId, state, name }: LinkedTopic): boolean =>
     linkId === link.linkId && state !== 'linked' && (names.size === 0 || names.has(name))
@@ -89,11 +93,14 @@ async function formerCopies({ ports, request }: Command, link: LinkRecord, sourc
     source.topics('all'),
     attempt(() => describeLinkOrigins(source.client)),
   ])
-  // Each link raises the epochs, so the higher one belongs to the later link.
-  const theirEpochs = new Map(
-    (origins.ok ? origins.value : []).map((one) => [one.sourceTopicId, one.partitions[0]!.firstEpoch]),
-  )
-  return [...copiesOf(ports.image(), link, sources).values()].filter(
-    (topic) => isSelected(topic) && (theirEpochs.get(topic.topicId) ?? -1) < topic.partitions.get(0)!.firstEpoch,
-  )
+  const theirs = new Map((origins.ok ? origins.value : []).map((one) => [one.sourceTopicId, one.partitions]))
+  return [...copiesOf(ports.image(), link, sources).values()]
+    .filter(isSelected)
+    .flatMap(partitionsOf)
+    .flatMap((record) => {
+      const reversal = theirs.get(record.topicId)?.[record.partition]
+      // Each link raises the epochs, so the higher one belongs to the later link.
+      if (reversal === undefined || reversal.firstEpoch < record.firstEpoch) return record
+      return reversal.cutOffset < 0 ? [] : { ...record, cutOffset: reversal.cutOffset, stopReason: '' }
+    })
 }

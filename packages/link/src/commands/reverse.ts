@@ -19,7 +19,7 @@ import type { Source } from '../source/source.ts'
 import { FormerOffsets } from '../sync/former-offsets.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
 import { ShareSettings } from '../sync/share-settings.ts'
-import { entriesDeletedInSource, syncAcls } from '../sync/sync-access.ts'
+import { syncAcls } from '../sync/sync-access.ts'
 import { UnusedGroups } from '../sync/unused-groups.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
@@ -27,7 +27,14 @@ import { reversalWarnings } from './group-warnings.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
-import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
+import { entriesDeletedInSource } from './reversal-access.ts'
+import {
+  laterStarts,
+  possibleRecopies,
+  refuseAbsentTopics,
+  refuseTopicsOfActiveLinks,
+  refuseWriters,
+} from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
@@ -42,7 +49,7 @@ export async function reverse(command: Command): Promise<LinkRewinds> {
 
 async function reverseTopics(command: Command, link: LinkRecord, source: Source): Promise<LinkRewinds> {
   const { ports, request } = command
-  const { done, earlier, planned } = await planTopics(command, link, source)
+  const { isFirst, done, earlier, planned } = await planTopics(command, link, source)
   const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
   const rewinds = plans.flatMap(({ partitions }) => partitions)
   const names = plans.map(({ name }) => name)
@@ -67,7 +74,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const found = (): string[] => [...entries.warnings(), ...warnings, ...abortWarnings(aborted)]
   if (!request.validateOnly) {
     // A share group without offsets in the reversed topics can read the topics that the link creates.
-    const others = local.filter(({ group, offsets }) => done.size === 0 && isShareGroup(group) && offsets.length === 0)
+    const others = local.filter(({ group, offsets }) => isFirst && isShareGroup(group) && offsets.length === 0)
     const idle = [...groups, ...(await sharedGroups(link, source, others))].filter(({ isActive }) => !isActive)
     const store = () => stored.store(names.length === 0 ? [] : [...uncheckedReaders(rewinds), ...found()])
     for (const step of [
@@ -104,7 +111,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   }
 }
 
-/** `done` and `earlier` describe the topics that the link already has. */
+/** `done` and `earlier` describe the topics that the link already copies. */
 async function planTopics(command: Command, link: LinkRecord, source: Source) {
   const { ports } = command
   await source.reachFresh()
@@ -112,12 +119,13 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
   const origins = await describeLinkOrigins(source.client)
   const scope = scopeOf(link)
   const image = ports.image()
-  const done = new Set(topicsOf(image, link).map(({ name }) => name))
+  const own = topicsOf(image, link)
+  const done = new Set(own.flatMap(({ name, state }) => (state === 'linked' ? name : [])))
   const selected = [...image.topics.byName.values()].filter(({ name }) => scope.topic(name) && !done.has(name))
   const byTopicId = new Map(
     origins.filter((origin) => isLatestCutover(image, origin)).map((origin) => [origin.sourceTopicId, origin]),
   )
-  if (done.size === 0 && !selected.some(({ id }) => byTopicId.has(id)))
+  if (own.length === 0 && !selected.some(({ id }) => byTopicId.has(id)))
     throw invalid(
       origins.some((one) => isCutOver(one) && selected.some(({ id }) => id === one.sourceTopicId))
         ? 'The source has only copies from before a later reversal of this cluster, so their shared records are unknown. Run this command on the cluster that was the source of the latest cutover, or save and delete the topics here and use `kavka link create`'
@@ -125,12 +133,21 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
     )
   if (findLink(command) === undefined)
     refuseAbsentTopics(selected.map(({ name }) => name).filter((name) => !sources.has(name)))
+  refuseTopicsOfActiveLinks(
+    image,
+    link,
+    selected.filter(({ id }) => byTopicId.has(id)),
+  )
   const planned = await attemptEach(selected, async (topic) => {
+    if (image.links.topics.get(topic.id)?.linkId === link.linkId)
+      throw invalid(
+        `Link ${link.name} has already made it writable. To reverse it again, exclude it with \`kavka link set ${link.name} --exclude-topics\`, and use a new link name`,
+      )
     if (sources.has(topic.name))
       return planOf(ports, source.client, topic, sources.get(topic.name)!, byTopicId.get(topic.id))
     throw invalid('The source does not have it, so it stays writable here')
   })
-  return { done, earlier: earlierRewinds(image, link), planned }
+  return { isFirst: own.length === 0, done, earlier: earlierRewinds(image, link), planned }
 }
 
 async function applyPlan(command: Command, link: LinkRecord, plan: Plan): Promise<Plan> {
@@ -144,6 +161,7 @@ async function applyPlan(command: Command, link: LinkRecord, plan: Plan): Promis
 /** The client repeats the command by itself if the runner fails, so an earlier attempt may not have been reported. */
 function earlierRewinds(image: MetadataImage, link: LinkRecord): LinkRewinds['partitions'] {
   return topicsOf(image, link)
+    .filter(({ state }) => state === 'linked')
     .flatMap(partitionsOf)
     .filter(({ divergedEndOffset }) => divergedEndOffset >= 0)
     .map(({ topic, partition, formerEndOffset: offset, divergedEndOffset }) => ({

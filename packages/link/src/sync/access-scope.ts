@@ -18,7 +18,11 @@ function linkedFromSource({ links }: MetadataImage, link: LinkRecord): LinkedTop
 export function independentTopics(image: MetadataImage, link: LinkRecord, joining: readonly string[]): string[] {
   const entries = [...image.links.topics.values()]
   const names = new Set(entries.filter(({ state }) => state !== 'discarded').map(({ name }) => name))
-  for (const { name, state } of entries) if (state === 'linked') names.delete(name)
+  for (const { name, state, sourceClusterId, partitions } of entries) {
+    // A reversal does not return a topic to the source from which it was once promoted.
+    const isReversedToOther = sourceClusterId !== link.sourceClusterId && partitions.get(0)!.formerEpoch >= 0
+    if (state === 'linked' && !isReversedToOther) names.delete(name)
+  }
   if (link.isReversed) {
     const own = new Set(linkedFromSource(image, link).map(({ name }) => name))
     const trashed = Array.from(image.trash.values(), ({ topic }) => topic.name)

@@ -114,8 +114,13 @@ export class Ledger<Entry> {
       (other) =>
         other.linkId !== this.#link.linkId &&
         (other.state !== 'ended' || !succeedsLink(this.#link, other)) &&
+        !(this.#link.isReversed && this.#hasStoppedCopying(other)) &&
         this.has(entry, other),
     )
+  }
+
+  #hasStoppedCopying({ copiesAcls, copiesQuotas }: LinkRecord): boolean {
+    return this.#prefix === 'acl ' ? !copiesAcls : this.#prefix === 'quota ' && !copiesQuotas
   }
 
   async #write(entries: readonly Entry[], isRemoved: boolean): Promise<void> {

@@ -2,13 +2,13 @@
  * Copies ACLs and quotas. The metadata lists the entries that a link has created, so it deletes only those when the
  * source does. An entry is listed before it is created, and stays listed until it is deleted.
  */
-import { alterQuotasRequest, ClientError, counted, createAclsRequest, deleteAclsRequest, listed } from '@kavka/client'
+import { alterQuotasRequest, ClientError, createAclsRequest, deleteAclsRequest, listed } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach, chunksOf } from '../attempts.ts'
 import { topicsOf, topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { aclsOf, NO_AUTHORIZER, oppositeLinks, quotasOf } from '../source/access-entries.ts'
+import { aclsOf, NO_AUTHORIZER, quotasOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
 import { readAgreed } from '../source/broker-agreement.ts'
 import type { Source } from '../source/source.ts'
@@ -44,12 +44,12 @@ export async function syncAcls(
   const isFollowed = (acl: Acl): boolean =>
     namesOneOf(acl, lost) ? isRestriction(acl) || ledger.has(acl) : promoted.isFollowed(acl)
   const { missing, obsolete } = await ledger.compare(
-    exceptForeignAccess(ports, link, theirs.filter(isFollowed)),
+    exceptForeignAccess(ports, link, joining, theirs.filter(isFollowed)),
     ours,
     adoptionRule(ports.image(), link),
   )
   // Another link can have created a topic while the ledger was written.
-  const allowed = exceptForeignAccess(ports, link, missing).filter(({ permission }) => permission === 'ALLOW')
+  const allowed = exceptForeignAccess(ports, link, joining, missing).filter(({ permission }) => permission === 'ALLOW')
   const withheld = promoted.withheld(allowed)
   const create = async (acls: readonly Acl[]): Promise<void> => {
     const chunks = [...chunksOf(acls, ENTRIES_PER_REQUEST)]
@@ -77,7 +77,7 @@ export async function syncAcls(
   const revoked = deleted.filter((acl) => !kept.includes(acl))
   // Only this source decides who can use its topics.
   const own = new Set([...linked, ...joining])
-  const isOwn = (acl: Acl): boolean => acl.permission === 'ALLOW' && namesOneOf(acl, own)
+  const isOwn = (acl: Acl): boolean => (acl.permission === 'ALLOW' || link.isReversed) && namesOneOf(acl, own)
   const dropped = [...revoked.filter(isOwn), ...(await ledger.releaseShared(revoked.filter((acl) => !isOwn(acl))))]
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
   if (!created.ok) throw created.error
@@ -86,8 +86,13 @@ export async function syncAcls(
   return aclProblems(withheld, outdated)
 }
 
-function exceptForeignAccess(ports: LinkPorts, link: LinkRecord, acls: readonly Acl[]): Acl[] {
-  const foreign = topicsOfOtherSources(ports.image(), link)
+function exceptForeignAccess(
+  ports: LinkPorts,
+  link: LinkRecord,
+  joining: readonly string[],
+  acls: readonly Acl[],
+): Acl[] {
+  const foreign = topicsOfOtherSources(ports.image(), link, joining)
   return acls.filter((acl) => acl.permission === 'DENY' || !namesOneOf(acl, foreign))
 }
 
@@ -146,7 +151,7 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   return []
 }
 
-function quotaKeyOf({ entity, key }: QuotaValue): string {
+export function quotaKeyOf({ entity, key }: QuotaValue): string {
   return JSON.stringify([entity, key])
 }
 
@@ -168,54 +173,4 @@ export function entryText(entry: Acl | QuotaValue): string {
   return 'principal' in entry
     ? `${entry.principal} ${entry.operation} ${entry.resourceName}`
     : `${entry.key} of ${entry.entity.map(({ name }) => name ?? 'default').join('/')}`
-}
-
-/**
- * For a reversal: the local entries that the source lacks. If the former link has copied them, they were deleted after
- * the cutover, and `adopt` has this link delete them too.
- */
-export async function entriesDeletedInSource(
-  ports: LinkPorts,
-  link: LinkRecord,
-  { client }: Source,
-  reversing: readonly string[],
-) {
-  const former = link.copiesAcls || link.copiesQuotas ? await oppositeLinks(ports, client) : []
-  const warnings = new Map<string, string>()
-  // The ACLs of these topics are listed too, so that they are deleted if the link replaces the topic.
-  const unreversed = new PromotedAccess(independentTopics(ports.image(), link, reversing), [], [])
-  const adoptions: (() => Promise<void>)[] = []
-  for (const [kind, setting, read] of [
-    ['acl', 'copiesAcls', aclsOf],
-    ['quota', 'copiesQuotas', quotasOf],
-  ] as const) {
-    const theirs = link[setting] ? await read(client) : null
-    if (theirs === null) continue
-    const kept = new Set(theirs.map((one) => JSON.stringify(one)))
-    const ledger = new Ledger(ports, link, kind)
-    // If this link listed the entries of another source, that source could no longer delete them.
-    const readLocal = async () => [...((await read(ports.local)) ?? [])].filter((one) => !ledger.isOfOtherSource(one))
-    const ours = await readLocal()
-    const wasCopied = former.some((one) => one[setting])
-    const quotas = new Set(theirs.flatMap((one) => ('permission' in one ? [] : quotaKeyOf(one))))
-    const compare = (entries: readonly (Acl | QuotaValue)[]): void => {
-      const extra = entries.filter((one) =>
-        'permission' in one
-          ? !kept.has(JSON.stringify(one)) && unreversed.isFollowed(one)
-          : !quotas.has(quotaKeyOf(one)),
-      )
-      const text = `The link ${wasCopied ? 'deletes' : 'keeps'} ${counted(extra.length, kind === 'acl' ? 'ACL' : kind)} that only this cluster has: ${listed(extra.map(entryText))}`
-      if (extra.length > 0) warnings.set(kind, text)
-    }
-    compare(ours)
-    adoptions.push(async () => {
-      // An ALLOW that was created here during the command would otherwise outlast the DENY that limits it.
-      const current = await readLocal()
-      const earlier = new Set(ours.map((one) => JSON.stringify(one)))
-      compare(current.filter((one) => earlier.has(JSON.stringify(one)) || !ledger.has(one)))
-      // The source can delete a shared entry before the link's first round.
-      await ledger.add(current.filter((one) => wasCopied || kept.has(JSON.stringify(one))))
-    })
-  }
-  return { warnings: () => [...warnings.values()], adopt: () => Promise.all(adoptions.map((adopt) => adopt())) }
 }

@@ -21,6 +21,8 @@ import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
 import { absentSchemasGap, schemaIdGap } from '../configs/schema-id-gap.ts'
 
 const LINKS_MAX = 32
+/** The other entries of a ledger are reports, which say nothing about another link. */
+const OWNED_ENTRY = /^(?:acl|quota|group[\w-]*) /
 const RECORDS_PER_PASS_MAX = 1_000
 
 export function decideUpdateLink(context: DecisionContext, request: UpdateLinkRequest): Update {
@@ -89,7 +91,7 @@ function decidePut(image: MetadataImage, link: LinkRecord): Update {
 
 /** The entries of a deleted link become local ones, which the link of another source must not delete. */
 function disowned({ links: { byId, entries } }: MetadataImage, deleted: LinkRecord): MetadataRecord[] {
-  const own = [...(entries.get(deleted.linkId)?.keys() ?? [])]
+  const own = [...(entries.get(deleted.linkId)?.keys() ?? [])].filter((entry) => OWNED_ENTRY.test(entry))
   return [...byId.values()]
     .filter((other) => !succeedsLink(other, deleted))
     .flatMap(({ linkId }) =>

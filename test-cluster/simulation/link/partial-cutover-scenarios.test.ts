@@ -1,0 +1,85 @@
+/** Scripted scenarios of reversals while a link that has promoted single topics is still active. */
+import { createAcls, deleteAcls, listAcls } from '@kavka/client'
+import type { Acl } from '@kavka/client'
+import { SYNC_MS, withLinkedOrders, withTwoSources } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+const MIGRATION = { name: 'migration' }
+const ONLY_ORDERS = { topics: ['orders'] }
+const NO_ACCESS = { copiesAcls: 0, copiesQuotas: 0 }
+const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:*', host: '*', operation: 'READ', permission: 'ALLOW' }
+const DENIAL: Acl = { ...ALLOWANCE, principal: 'User:eve', permission: 'DENY' }
+const PREFIXED: Acl = { ...ALLOWANCE, patternType: 'PREFIXED' }
+const ACLS = [ALLOWANCE, DENIAL, PREFIXED]
+
+/** The topic has moved from `old` to `primary`, and has then failed over to `standby`. */
+function withMigratedOrders(
+  scenario: (old: LinkedCluster, primary: LinkedCluster, standby: LinkedCluster) => Promise<void>,
+): Promise<void> {
+  return withTwoSources(async (old, standby, primary) => {
+    await old.fill('orders', 1)
+    await createAcls(old.kafka, ACLS)
+    await primary.link('create', { ...MIGRATION, from: old })
+    await primary.link('promote', { ...MIGRATION, ...ONLY_ORDERS })
+    await standby.follow(primary, 'orders')
+    await standby.link('failover')
+    await expect(primary.link('reverse', { from: standby })).rejects.toThrow('still selects them: orders')
+    await primary.link('set', { ...MIGRATION, excludePattern: 'orders' })
+    await scenario(old, primary, standby)
+  })
+}
+
+/** The topic has moved to `standby`, and has returned to `original`. Both links are active. */
+function withReturnedOrders(
+  scenario: (original: LinkedCluster, standby: LinkedCluster) => Promise<void>,
+): Promise<void> {
+  return withLinkedOrders(1, async (original, standby) => {
+    await standby.link('promote', ONLY_ORDERS)
+    await standby.produce('orders', 2)
+    await original.link('reverse', { ...NO_ACCESS, from: standby })
+    await original.link('promote', ONLY_ORDERS)
+    await scenario(original, standby)
+  })
+}
+
+test.each([
+  [1, [PREFIXED]],
+  [0, []],
+])('a reversal revokes the ACLs that the migration does not follow (copiesAcls %d)', (copiesAcls, kept) =>
+  withMigratedOrders(async (old, primary, standby) => {
+    await primary.link('set', { ...MIGRATION, copiesAcls })
+    primary.disconnect(old)
+    await deleteAcls(standby.kafka, ACLS)
+    const { warnings } = await primary.link('reverse', { from: standby })
+    expect(await listAcls(primary.kafka)).toEqual(kept)
+    expect(warnings.filter((text) => text.includes('keeps 1 ACL'))).toHaveLength(kept.length)
+  }),
+)
+
+test('the migration does not change the ACLs of a reversed topic', () =>
+  withMigratedOrders(async (old, primary, standby) => {
+    await primary.link('reverse', { ...NO_ACCESS, from: standby })
+    await deleteAcls(old.kafka, [DENIAL])
+    await createAcls(old.kafka, [{ ...DENIAL, operation: 'WRITE' }])
+    await primary.sleep(SYNC_MS)
+    expect(new Set(await listAcls(primary.kafka))).toEqual(new Set(ACLS))
+  }))
+
+test('a repeated reversal names a topic that it has promoted, and keeps its transactions', () =>
+  withReturnedOrders(async (original, standby) => {
+    const end = await original.beginTransaction('orders', 'open')
+    const result = await original.link('reverse', { ...NO_ACCESS, from: standby })
+    expect(result).toMatchObject({ partitions: [], skippedTopics: ['orders'] })
+    await end(true)
+    expect(await original.consume('orders')).toEqual([0, 1, 2, 3])
+  }))
+
+test('a promotion reports the records of a topic that has returned to the source', () =>
+  withReturnedOrders(async (original, standby) => {
+    await original.produce('orders', 4)
+    expect(await standby.link('promote')).toMatchObject({
+      warnings: [expect.stringContaining('not copied: orders-0 from offset 3')],
+      partitions: [{ missingRecords: 4 }],
+    })
+  }))
