@@ -171,6 +171,8 @@ export interface LinkOrigin {
     readonly firstEpoch: number
     /** -1 while the partition is being copied. */
     readonly cutOffset: number
+    /** The first offset after the abort markers of the cutover, or -1. */
+    readonly nextOffset?: number
     readonly tombstonesMs: number
     readonly sourceEpochs: readonly { readonly epoch: number; readonly startOffset: number }[]
   }[]

@@ -1,5 +1,5 @@
 /** Scripted scenarios of reversals while a link that has promoted single topics is still active. */
-import { createAcls, deleteAcls, listAcls } from '@kavka/client'
+import { createAcls, deleteAcls, deleteTopics, listAcls } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { SYNC_MS, withLinkedOrders, withTwoSources } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -24,8 +24,6 @@ function withMigratedOrders(
     await primary.link('promote', { ...MIGRATION, ...ONLY_ORDERS })
     await standby.follow(primary, 'orders')
     await standby.link('failover')
-    await expect(primary.link('reverse', { from: standby })).rejects.toThrow('still selects them: orders')
-    await primary.link('set', { ...MIGRATION, excludePattern: 'orders' })
     await scenario(old, primary, standby)
   })
 }
@@ -44,7 +42,7 @@ function withReturnedOrders(
 }
 
 test.each([
-  [1, [PREFIXED]],
+  [1, [DENIAL, PREFIXED]],
   [0, []],
 ])('a reversal revokes the ACLs that the migration does not follow (copiesAcls %d)', (copiesAcls, kept) =>
   withMigratedOrders(async (old, primary, standby) => {
@@ -52,19 +50,29 @@ test.each([
     primary.disconnect(old)
     await deleteAcls(standby.kafka, ACLS)
     const { warnings } = await primary.link('reverse', { from: standby })
-    expect(await listAcls(primary.kafka)).toEqual(kept)
-    expect(warnings.filter((text) => text.includes('keeps 1 ACL'))).toHaveLength(kept.length)
+    expect(new Set(await listAcls(primary.kafka))).toEqual(new Set(kept))
+    expect(warnings.filter((text) => text.includes('keeps 2 ACLs'))).toHaveLength(copiesAcls)
   }),
 )
 
-test('the migration does not change the ACLs of a reversed topic', () =>
+test.each([
+  ['reversed', false],
+  ['recopied', true],
+])('the migration does not change the ACLs of a %s topic', (_, isRecopied) =>
   withMigratedOrders(async (old, primary, standby) => {
     await primary.link('reverse', { ...NO_ACCESS, from: standby })
+    if (isRecopied) {
+      await deleteTopics(standby.kafka, ['orders'])
+      await standby.fill('orders', 2)
+      await primary.untilStopped('orders')
+      await primary.link('resolve', { choice: 'recopy' })
+    }
     await deleteAcls(old.kafka, [DENIAL])
     await createAcls(old.kafka, [{ ...DENIAL, operation: 'WRITE' }])
     await primary.sleep(SYNC_MS)
     expect(new Set(await listAcls(primary.kafka))).toEqual(new Set(ACLS))
-  }))
+  }),
+)
 
 test('a repeated reversal names a topic that it has promoted, and keeps its transactions', () =>
   withReturnedOrders(async (original, standby) => {
@@ -82,4 +90,36 @@ test('a promotion reports the records of a topic that has returned to the source
       warnings: [expect.stringContaining('not copied: orders-0 from offset 3')],
       partitions: [{ missingRecords: 4 }],
     })
+  }))
+
+test('the migration remembers its cutover after a round trip', () =>
+  withMigratedOrders(async (old, primary, standby) => {
+    await primary.link('reverse', { from: standby })
+    await primary.link('promote')
+    await primary.link('delete')
+    await deleteTopics(primary.kafka, ['orders'])
+    await primary.restart('kill')
+    await old.produce('orders', 2)
+    expect(await primary.link('promote', MIGRATION)).toMatchObject({
+      obstacles: [],
+      partitions: [{ topic: 'orders', missingRecords: 2 }],
+    })
+    expect(primary.hosts.image.topics.byName.has('orders')).toBe(false)
+  }))
+
+test('a promotion does not report the records that a later link has copied', () =>
+  withReturnedOrders(async (original, standby) => {
+    await original.produce('orders', 4)
+    await standby.link('reverse', { ...NO_ACCESS, name: 'again', from: original })
+    expect(await standby.link('promote')).toEqual({ obstacles: [], warnings: [], partitions: [] })
+  }))
+
+test("the abort marker of the source's failover is not a late record", () =>
+  withLinkedOrders(1, async (original, standby) => {
+    await standby.link('promote', ONLY_ORDERS)
+    await standby.beginTransaction('orders', 'open')
+    await original.link('reverse', { ...NO_ACCESS, from: standby })
+    await original.untilCopied(standby, 'orders')
+    await original.link('failover')
+    expect(await standby.link('promote')).toMatchObject({ warnings: [], partitions: [{ missingRecords: 0 }] })
   }))

@@ -123,7 +123,6 @@ test('a failover omits the warnings of a drill with another topic', () =>
     const drill = { name: 'drill', topicPattern: 'orders', copiesAcls: 0, copiesQuotas: 0 }
     await source.link('reverse', { ...drill, from: target })
     await source.link('failover', { name: 'drill' })
-    await target.link('set', { excludePattern: 'orders' })
     await target.link('reverse', { ...drill, from: source })
     expect((await target.link('failover', { topics: ['jobs'] })).warnings.join()).not.toContain('earlier attempt')
   }))

@@ -1,11 +1,12 @@
 /** A link only reads the source, so it cannot keep a producer from writing there after a cutover. */
-import { describeLinkOrigins, listed, offsetsAt, OffsetTime } from '@kavka/client'
+import { listed, offsetsAt, OffsetTime } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
+import { readReturns } from '../source/returned-topics.ts'
 import type { Source } from '../source/source.ts'
 import { copiesOf } from '../source/topic-identity.ts'
 import type { Command } from './command.ts'
@@ -88,19 +89,12 @@ async function formerCopies({ ports, request }: Command, link: LinkRecord, sourc
     linkId === link.linkId && state !== 'linked' && (names.size === 0 || names.has(name))
   if (![...ports.image().links.topics.values()].some(isSelected)) return []
   await source.reachFresh()
-  // Apache Kafka has no origins.
-  const [sources, origins] = await Promise.all([
-    source.topics('all'),
-    attempt(() => describeLinkOrigins(source.client)),
-  ])
-  const theirs = new Map((origins.ok ? origins.value : []).map((one) => [one.sourceTopicId, one.partitions]))
-  return [...copiesOf(ports.image(), link, sources).values()]
-    .filter(isSelected)
-    .flatMap(partitionsOf)
-    .flatMap((record) => {
-      const reversal = theirs.get(record.topicId)?.[record.partition]
-      // Each link raises the epochs, so the higher one belongs to the later link.
-      if (reversal === undefined || reversal.firstEpoch < record.firstEpoch) return record
-      return reversal.cutOffset < 0 ? [] : { ...record, cutOffset: reversal.cutOffset, stopReason: '' }
-    })
+  const [sources, returnOffsetOf] = await Promise.all([source.topics('all'), readReturns(ports, source)])
+  return [...copiesOf(ports.image(), link, sources).values()].filter(isSelected).flatMap((topic) =>
+    partitionsOf(topic).flatMap((record) => {
+      const cutOffset = returnOffsetOf(topic, record.partition)
+      if (cutOffset === null) return record
+      return cutOffset === Infinity ? [] : { ...record, cutOffset, stopReason: '' }
+    }),
+  )
 }

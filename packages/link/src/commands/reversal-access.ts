@@ -39,7 +39,7 @@ export async function entriesDeletedInSource(
     const ledger = new Ledger(ports, link, kind)
     // If this link listed the entries of another source, that source could no longer delete them.
     const isForeign = (one: Entry): boolean =>
-      ledger.isOfOtherSource(one) && !('permission' in one && namesOneOf(one, reversed))
+      ledger.isOfOtherSource(one) && !('permission' in one && one.permission === 'ALLOW' && namesOneOf(one, reversed))
     const ours = [...((await read(ports.local)) ?? [])]
     const wasCopied = former.some((one) => one[setting])
     const quotas = new Set(theirs.flatMap((one) => ('permission' in one ? [] : quotaKeyOf(one))))

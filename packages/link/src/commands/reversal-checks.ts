@@ -1,10 +1,8 @@
 /** Finds the differences between the clusters that a reversal cannot resolve by itself. */
 import { listed, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import type { MetadataImage, TopicImage } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkRecord, TopicPartition } from '@kavka/protocol'
-import { scopeOf } from '../source/link-scope.ts'
+import type { TopicPartition } from '@kavka/protocol'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 import type { Rewind } from './rewound-groups.ts'
@@ -15,26 +13,6 @@ export function refuseAbsentTopics(names: readonly string[]): void {
     throw invalid(
       `The source lacks these topics: ${listed(names)}. If they were deleted there, delete them here too. To keep them writable here, use --exclude-topics`,
     )
-}
-
-/** A topic belongs to one link. Its former link would forget the cutover, and take its source's topic for a new one. */
-export function refuseTopicsOfActiveLinks(
-  { links }: MetadataImage,
-  link: LinkRecord,
-  topics: readonly TopicImage[],
-): void {
-  for (const former of links.byId.values()) {
-    if (former.state === 'ended' || former.linkId === link.linkId) continue
-    const scope = scopeOf(former)
-    const selected = topics.filter(({ id, name }) => {
-      const copy = links.topics.get(id)
-      return copy?.linkId === former.linkId && copy.state !== 'linked' && scope.topic(name)
-    })
-    if (selected.length > 0)
-      throw invalid(
-        `Link ${former.name} has copied these topics and still selects them: ${listed(selected.map(({ name }) => name))}. First run \`kavka link delete ${former.name}\`, or exclude them with \`kavka link set ${former.name} --exclude-topics\`. After the reversal, that link cannot report their late records`,
-      )
-  }
 }
 
 /** The records that a running producer writes during the reversal would be set aside without being reported. */

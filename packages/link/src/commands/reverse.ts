@@ -16,6 +16,7 @@ import { groupsOf, isShareGroup } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
+import { copiesOf } from '../source/topic-identity.ts'
 import { FormerOffsets } from '../sync/former-offsets.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
 import { ShareSettings } from '../sync/share-settings.ts'
@@ -28,13 +29,7 @@ import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { entriesDeletedInSource } from './reversal-access.ts'
-import {
-  laterStarts,
-  possibleRecopies,
-  refuseAbsentTopics,
-  refuseTopicsOfActiveLinks,
-  refuseWriters,
-} from './reversal-checks.ts'
+import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
@@ -133,16 +128,10 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
     )
   if (findLink(command) === undefined)
     refuseAbsentTopics(selected.map(({ name }) => name).filter((name) => !sources.has(name)))
-  refuseTopicsOfActiveLinks(
-    image,
-    link,
-    selected.filter(({ id }) => byTopicId.has(id)),
-  )
+  const copies = copiesOf(image, link, sources)
   const planned = await attemptEach(selected, async (topic) => {
-    if (image.links.topics.get(topic.id)?.linkId === link.linkId)
-      throw invalid(
-        `Link ${link.name} has already made it writable. To reverse it again, exclude it with \`kavka link set ${link.name} --exclude-topics\`, and use a new link name`,
-      )
+    if (copies.has(topic.name))
+      throw invalid(`Link ${link.name} has already made it writable. To reverse it again, use a new link name`)
     if (sources.has(topic.name))
       return planOf(ports, source.client, topic, sources.get(topic.name)!, byTopicId.get(topic.id))
     throw invalid('The source does not have it, so it stays writable here')

@@ -2,6 +2,7 @@ import { offsetsAt, OffsetTime } from '@kavka/client'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from './link-scope.ts'
+import { readReturns } from './returned-topics.ts'
 import type { Source } from './source.ts'
 import { copiesOf } from './topic-identity.ts'
 
@@ -24,7 +25,11 @@ export async function uncopiedPartitions(
     )
   // A partition that the source adds after its topic's cutover matters only if it gets records.
   const late = absent.filter(({ topic }) => own.has(topic) && own.get(topic)!.state !== 'linked')
+  if (late.length === 0) return absent
+  const returnOffsetOf = await readReturns(ports, source)
   const ends = await offsetsAt(source.client, late, OffsetTime.LATEST, { isLogEnd: true })
-  const empty = new Set(late.filter((_, index) => ends[index] === 0))
+  const empty = new Set(
+    late.filter(({ topic, partition }, index) => ends[index]! <= (returnOffsetOf(own.get(topic)!, partition) ?? 0)),
+  )
   return absent.filter((one) => !empty.has(one))
 }

@@ -75,6 +75,7 @@ export function linkOrigins({ links, topics }: MetadataImage, visible: LinkScope
         firstEpoch,
         // An unclean election can lower the cut until the partition is writable.
         cutOffset: nextOffset < 0 ? -1 : cutOffset,
+        nextOffset,
         tombstonesMs,
         sourceEpochs,
       })),

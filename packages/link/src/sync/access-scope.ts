@@ -18,9 +18,10 @@ function linkedFromSource({ links }: MetadataImage, link: LinkRecord): LinkedTop
 export function independentTopics(image: MetadataImage, link: LinkRecord, joining: readonly string[]): string[] {
   const entries = [...image.links.topics.values()]
   const names = new Set(entries.filter(({ state }) => state !== 'discarded').map(({ name }) => name))
-  for (const { name, state, sourceClusterId, partitions } of entries) {
+  for (const { name, state, sourceClusterId, linkId } of entries) {
     // A reversal does not return a topic to the source from which it was once promoted.
-    const isReversedToOther = sourceClusterId !== link.sourceClusterId && partitions.get(0)!.formerEpoch >= 0
+    const isReversedToOther =
+      sourceClusterId !== link.sourceClusterId && image.links.byId.get(linkId)?.isReversed === true
     if (state === 'linked' && !isReversedToOther) names.delete(name)
   }
   if (link.isReversed) {

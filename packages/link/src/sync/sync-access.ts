@@ -77,7 +77,7 @@ export async function syncAcls(
   const revoked = deleted.filter((acl) => !kept.includes(acl))
   // Only this source decides who can use its topics.
   const own = new Set([...linked, ...joining])
-  const isOwn = (acl: Acl): boolean => (acl.permission === 'ALLOW' || link.isReversed) && namesOneOf(acl, own)
+  const isOwn = (acl: Acl): boolean => acl.permission === 'ALLOW' && namesOneOf(acl, own)
   const dropped = [...revoked.filter(isOwn), ...(await ledger.releaseShared(revoked.filter((acl) => !isOwn(acl))))]
   await remove(dropped.filter(({ permission }) => permission === 'ALLOW'))
   if (!created.ok) throw created.error

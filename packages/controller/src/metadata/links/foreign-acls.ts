@@ -19,12 +19,18 @@ interface ForeignAcl {
 }
 
 /** The literal ALLOW entries on topic `name` that only the links of other sources follow. */
-export function foreignAclsOf({ byId, entries }: Links, link: LinkRecord, name: string): ForeignAcl[] {
+export function foreignAclsOf({ byId, topics, entries }: Links, link: LinkRecord, name: string): ForeignAcl[] {
   const links = [...byId.values()]
   const own = links.filter(({ sourceClusterId }) => sourceClusterId === link.sourceClusterId)
   const quotedName = JSON.stringify(name)
+  // The ACLs of a promoted topic are local ones, also if a reversed link copies that topic back completely.
+  const hasPromoted = ({ sourceClusterId }: LinkRecord): boolean =>
+    [...topics.values()].some(
+      (one) => one.name === name && one.sourceClusterId === sourceClusterId && one.cutoverMs >= 0,
+    )
   return links
     .filter((other) => !own.includes(other) && other.copiesAcls && other.state !== 'ended')
+    .filter((other) => !link.isReversed || !hasPromoted(other))
     .flatMap(({ linkId }) =>
       [...(entries.get(linkId)?.keys() ?? [])]
         .filter((entry) => entry.startsWith(PREFIX) && entry.includes(quotedName))

@@ -135,6 +135,7 @@ export function decideReversedTopic(
   const raisedAtMs =
     formerRetentionMs < 0 ? -1 : partitions.reduce((latest, one) => Math.max(latest, one.tombstonesMs + 1), -1)
   return updated([
+    ...formerEntry(context, topicId),
     linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId, raisedAtMs, formerRetentionMs }, 'linked'),
     ...schemaIdGap(context, topic.name),
     ...partitions.flatMap((planned, partition) => {
@@ -160,6 +161,21 @@ export function decideReversedTopic(
       return changedInEpoch(image, { ...newRecord(topicId, partition), version: previous.version }, fields, firstEpoch)
     }),
   ])
+}
+
+/**
+ * A reversal replaces the topic's entry. The former link keeps its cutover under an unused topic ID, as it does for a
+ * deleted topic. It would otherwise take the topic in its source for a new one, and follow its ACLs again.
+ */
+function formerEntry(context: DecisionContext, reversedId: Uuid): MetadataRecord[] {
+  const { byId, topics } = context.image.links
+  const former = topics.get(reversedId)
+  if (former === undefined || !byId.has(former.linkId)) return []
+  const topicId = newTopicId(context)
+  return [
+    linkedTopicRecord({ ...former, topicId }, former.state, former.cutoverMs),
+    ...Array.from(former.partitions.values(), (record) => ({ ...record, kind: 'linked-partition', topicId }) as const),
+  ]
 }
 
 /** The log cannot show where an epoch ended once a reversal has copied it again. The new end covers higher ones. */
