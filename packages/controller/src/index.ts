@@ -171,7 +171,7 @@ export type { TopicFromBackup } from './metadata/restores-part.ts'
 export { isFollowedSetting } from './metadata/configs/linked-settings.ts'
 export { foreignAclsOf } from './metadata/links/foreign-acls.ts'
 export { isCurrentTerm, newTerm } from './metadata/links/runner-term.ts'
-export { copyEpochOf, isReadOnlyCopy, readOnlyReason, succeedsLink } from './metadata/links-part.ts'
+export { copyEpochOf, isReadOnlyCopy, readOnlyReason, succeedsLink, topicsCutFrom } from './metadata/links-part.ts'
 export type { LinkedTopic } from './metadata/links-part.ts'
 export type {
   AccessRequest,

@@ -41,19 +41,42 @@ function withReturnedOrders(
   })
 }
 
-test.each([
-  [1, [DENIAL, PREFIXED]],
-  [0, []],
-])('a reversal revokes the ACLs that the migration does not follow (copiesAcls %d)', (copiesAcls, kept) =>
-  withMigratedOrders(async (old, primary, standby) => {
-    await primary.link('set', { ...MIGRATION, copiesAcls })
-    primary.disconnect(old)
+test('a reversal revokes the ACLs of the migration, which must first stop copying them', () =>
+  withMigratedOrders(async (_old, primary, standby) => {
     await deleteAcls(standby.kafka, ACLS)
-    const { warnings } = await primary.link('reverse', { from: standby })
-    expect(new Set(await listAcls(primary.kafka))).toEqual(new Set(kept))
-    expect(warnings.filter((text) => text.includes('keeps 2 ACLs'))).toHaveLength(copiesAcls)
-  }),
-)
+    await expect(primary.link('reverse', { from: standby })).rejects.toThrow('kavka link set migration --no-acls')
+    await primary.link('set', { ...MIGRATION, copiesAcls: 0 })
+    await primary.link('reverse', { from: standby })
+    expect(await listAcls(primary.kafka)).toEqual([])
+  }))
+
+test('the migration does not change the ACLs of a topic that a new link copies from the standby', () =>
+  withMigratedOrders(async (old, primary, standby) => {
+    await deleteTopics(primary.kafka, ['orders'])
+    await primary.follow(standby, 'orders', NO_ACCESS)
+    await deleteAcls(old.kafka, [DENIAL])
+    await primary.sleep(SYNC_MS)
+    expect(new Set(await listAcls(primary.kafka))).toEqual(new Set(ACLS))
+  }))
+
+test('another link from the source does not restore the revoked ACL of an erased topic', () =>
+  withTwoSources(
+    async (old, _other, target) => {
+      await old.fill('orders', 1)
+      await createAcls(old.kafka, [ALLOWANCE])
+      await target.follow(old, 'orders')
+      await target.link('create', { ...MIGRATION, from: old, topicPattern: 'payments' })
+      await target.link('promote')
+      await target.link('delete')
+      await deleteAcls(target.kafka, [ALLOWANCE])
+      await deleteTopics(target.kafka, ['orders'])
+      await target.sleep(SYNC_MS)
+      expect(await listAcls(target.kafka)).toEqual([])
+      await target.link('delete', MIGRATION)
+      await target.until(() => target.hosts.image.links.topics.size === 0)
+    },
+    { 'kavka.topic.trash.retention.ms': '0' },
+  ))
 
 test.each([
   ['reversed', false],
@@ -94,7 +117,7 @@ test('a promotion reports the records of a topic that has returned to the source
 
 test('the migration remembers its cutover after a round trip', () =>
   withMigratedOrders(async (old, primary, standby) => {
-    await primary.link('reverse', { from: standby })
+    await primary.link('reverse', { ...NO_ACCESS, from: standby })
     await primary.link('promote')
     await primary.link('delete')
     await deleteTopics(primary.kafka, ['orders'])
@@ -112,6 +135,10 @@ test('a promotion does not report the records that a later link has copied', () 
     await original.produce('orders', 4)
     await standby.link('reverse', { ...NO_ACCESS, name: 'again', from: original })
     expect(await standby.link('promote')).toEqual({ obstacles: [], warnings: [], partitions: [] })
+    await standby.link('promote', { name: 'again' })
+    await standby.link('delete', { name: 'again' })
+    await original.produce('orders', 2)
+    expect((await standby.link('promote')).partitions).toMatchObject([{ missingRecords: 2 }])
   }))
 
 test("the abort marker of the source's failover is not a late record", () =>

@@ -11,7 +11,7 @@ import {
   describeShareGroupOffsets,
 } from '@kavka/client'
 import { buildBatch, ConfigResourceType } from '@kavka/protocol'
-import { SYNC_MS, withLinkedOrders } from './linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoSources } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
 
 const GROUP = { type: ConfigResourceType.GROUP, name: 'workers' }
@@ -222,3 +222,18 @@ async function joinAndLeave(cluster: LinkedCluster): Promise<void> {
     await cluster.sleep(3_000)
   }
 }
+
+test('a group that reads the copy from another source keeps a setting that the source deletes', () =>
+  withTwoSources(async (source, other, target) => {
+    await source.fill('orders', 2)
+    await other.fill('jobs', 1)
+    await seek(source, 0, 1)
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, 'read_committed']])
+    await target.follow(source, 'orders')
+    await target.link('create', { name: 'other', from: other, groupPattern: '' })
+    await target.sleep(SYNC_MS)
+    await alterShareGroupOffsets(target.kafka, GROUP.name, [{ topic: 'jobs', partition: 0, offset: 1 }])
+    await alterConfigs(source.kafka, GROUP, [[ISOLATION, null]])
+    await target.sleep(SYNC_MS)
+    expect(await isolationOf(target)).toBe('read_committed')
+  }))

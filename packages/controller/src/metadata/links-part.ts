@@ -95,6 +95,22 @@ export function succeedsLink(link: LinkRecord, ended: LinkRecord): boolean {
   return link.isReversed || link.sourceClusterId === ended.sourceClusterId
 }
 
+/** The names of the topics that have been promoted or failed over from this source. Their ACLs are local ones. */
+export function topicsCutFrom({ topics }: Links, sourceClusterId: string): Set<string> {
+  const own = [...topics.values()].filter((one) => one.sourceClusterId === sourceClusterId)
+  return new Set(own.flatMap(({ name, state }) => (state === 'promoted' || state === 'failed-over' ? name : [])))
+}
+
+/** Whether a link would copy the topic or its ACLs again without the entry of its cutover. */
+export function needsCutover({ byId }: Links, { linkId, sourceClusterId }: LinkedTopic): boolean {
+  return (
+    byId.has(linkId) ||
+    [...byId.values()].some(
+      (one) => one.sourceClusterId === sourceClusterId && one.state !== 'ended' && !one.isReversed,
+    )
+  )
+}
+
 /** True until every partition is writable. */
 export function isReadOnlyCopy({ state, partitions }: LinkedTopic): boolean {
   return (

@@ -28,7 +28,7 @@ import { reversalWarnings } from './group-warnings.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
-import { entriesDeletedInSource } from './reversal-access.ts'
+import { entriesDeletedInSource, refuseSecondAclSource } from './reversal-access.ts'
 import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
@@ -39,6 +39,7 @@ import { StoredWarnings } from './stored-warnings.ts'
 
 export async function reverse(command: Command): Promise<LinkRewinds> {
   const link = await prepareLink(command)
+  refuseSecondAclSource(command.ports, link)
   return withSource(command.ports, link, (source) => reverseTopics(command, link, source))
 }
 

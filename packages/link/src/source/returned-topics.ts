@@ -7,7 +7,7 @@ import type { Source } from './source.ts'
 
 /**
  * The offset from which the source's own producers have written since the return. It is Infinity while the source
- * copies the partition, or if a later link of this cluster has taken it over, and null if it has not returned.
+ * copies the partition, or while a later link of this cluster reports it, and null if it has not returned.
  */
 type ReturnOffset = (topic: LinkedTopic, partition: number) => number | null
 
@@ -15,7 +15,8 @@ export async function readReturns(ports: LinkPorts, { client }: Source): Promise
   // Apache Kafka has no origins.
   const origins = await attempt(() => describeLinkOrigins(client))
   const theirs = new Map((origins.ok ? origins.value : []).map((one) => [one.topicId, one]))
-  const ours = groupBy([...ports.image().links.topics.values()], ({ sourceTopicId }) => sourceTopicId)
+  const { links } = ports.image()
+  const ours = groupBy([...links.topics.values()], ({ sourceTopicId }) => sourceTopicId)
   return (topic, partition) => {
     const origin = theirs.get(topic.sourceTopicId)
     if (origin?.sourceClusterId !== ports.clusterId) return null
@@ -23,7 +24,9 @@ export async function readReturns(ports: LinkPorts, { client }: Source): Promise
     const isLater = ({ partitions }: LinkedTopic): boolean =>
       partitions.get(0)!.firstEpoch > origin.partitions[0]!.firstEpoch
     if (isLater(topic)) return null
-    if (ours.get(topic.sourceTopicId)?.some(isLater) === true) return Infinity
+    const later = ours.get(topic.sourceTopicId)?.find(isLater)
+    if (later !== undefined)
+      return links.byId.has(later.linkId) ? Infinity : (later.partitions.get(partition)?.cutOffset ?? 0)
     const { cutOffset = 0, nextOffset = cutOffset } = origin.partitions[partition] ?? {}
     return cutOffset < 0 ? Infinity : nextOffset
   }

@@ -1,5 +1,6 @@
 /** Finds the local topics whose access a link's source governs, and those that keep their own ACLs. Pure. */
 import type { Acl } from '@kavka/client'
+import { topicsCutFrom } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
 import { coversTopic } from './promoted-access.ts'
@@ -18,11 +19,11 @@ function linkedFromSource({ links }: MetadataImage, link: LinkRecord): LinkedTop
 export function independentTopics(image: MetadataImage, link: LinkRecord, joining: readonly string[]): string[] {
   const entries = [...image.links.topics.values()]
   const names = new Set(entries.filter(({ state }) => state !== 'discarded').map(({ name }) => name))
+  const cut = topicsCutFrom(image.links, link.sourceClusterId)
   for (const { name, state, sourceClusterId, linkId } of entries) {
-    // A reversal does not return a topic to the source from which it was once promoted.
-    const isReversedToOther =
-      sourceClusterId !== link.sourceClusterId && image.links.byId.get(linkId)?.isReversed === true
-    if (state === 'linked' && !isReversedToOther) names.delete(name)
+    // A topic that had its own ACLs keeps them when the link of another source copies it.
+    const wasLocal = cut.has(name) || image.links.byId.get(linkId)?.isReversed === true
+    if (state === 'linked' && (sourceClusterId === link.sourceClusterId || !wasLocal)) names.delete(name)
   }
   if (link.isReversed) {
     const own = new Set(linkedFromSource(image, link).map(({ name }) => name))

@@ -101,7 +101,7 @@ export class ShareSettings {
     for (const id of new Set([...listed, ...(await configuredGroups(client))])) {
       const own = this.#ownOf(id)
       if (!this.#isSelected(id) || this.#known.has(id) || own.size === 0) continue
-      if (await this.#readsWritable(id, reversed)) continue
+      if (await this.#readsOtherTopic(id, reversed)) continue
       settings.push(...Array.from(own, ([name, value]): Setting => [id, name, value]))
       for (const [name, value] of (await overridesOf(client, id)) ?? [])
         if (own.has(name) && own.get(name) !== value) replaced.push(`${id} (${name}=${own.get(name)})`)
@@ -119,7 +119,7 @@ export class ShareSettings {
     const differing = theirs.filter(([name, value]) => (own.get(name) ?? null) !== value)
     const following = differing.filter(([name]) => isFollowed && own.get(name) === before.get(name))
     const existing = following.filter(([name]) => own.has(name))
-    const needed = existing.length > 0 && (await this.#readsWritable(groupId)) ? existing : []
+    const needed = existing.length > 0 && (await this.#readsOtherTopic(groupId)) ? existing : []
     const due = following.filter((one) => !needed.includes(one))
     const replacing = due.filter(([name]) => own.has(name))
     const withheld = replacing.length === 0 || (await this.#hasSameHistory()) ? [] : replacing
@@ -142,14 +142,16 @@ export class ShareSettings {
     )
   }
 
-  /** The source does not decide how a group reads a writable topic. The topics in `reversed` become read-only. */
-  async #readsWritable(groupId: string, reversed: ReadonlySet<string> = new Set()): Promise<boolean> {
+  /** The source decides only how groups read its read-only copies, which the topics in `reversed` become. */
+  async #readsOtherTopic(groupId: string, reversed: ReadonlySet<string> = new Set()): Promise<boolean> {
     const { local, image } = this.#ports
     const group = (await (this.#localGroups ??= groupsOf(local))).find((one) => one.groupId === groupId)
     const offsets = group === undefined ? [] : await offsetsOf(local, group, false)
     return offsets.some(({ topic }) => {
       const id = image().topics.byName.get(topic)?.id
-      return id !== undefined && !reversed.has(topic) && readOnlyReason(image().links, id) === null
+      if (id === undefined || reversed.has(topic)) return false
+      const { links } = image()
+      return readOnlyReason(links, id) === null || links.topics.get(id)!.sourceClusterId !== this.#link.sourceClusterId
     })
   }
 

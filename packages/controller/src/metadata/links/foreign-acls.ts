@@ -5,6 +5,7 @@
 import type { LinkRecord, Uuid } from '@kavka/protocol'
 import { decideDeleteAcls } from '../acls/delete-acls.ts'
 import type { DecisionContext } from '../decision.ts'
+import { topicsCutFrom } from '../links-part.ts'
 import type { Links } from '../links-part.ts'
 import type { MetadataRecord } from '../records.ts'
 import type { FollowedTopic } from './link-change.ts'
@@ -19,18 +20,13 @@ interface ForeignAcl {
 }
 
 /** The literal ALLOW entries on topic `name` that only the links of other sources follow. */
-export function foreignAclsOf({ byId, topics, entries }: Links, link: LinkRecord, name: string): ForeignAcl[] {
+export function foreignAclsOf(all: Links, link: LinkRecord, name: string): ForeignAcl[] {
+  const { byId, entries } = all
   const links = [...byId.values()]
   const own = links.filter(({ sourceClusterId }) => sourceClusterId === link.sourceClusterId)
   const quotedName = JSON.stringify(name)
-  // The ACLs of a promoted topic are local ones, also if a reversed link copies that topic back completely.
-  const hasPromoted = ({ sourceClusterId }: LinkRecord): boolean =>
-    [...topics.values()].some(
-      (one) => one.name === name && one.sourceClusterId === sourceClusterId && one.cutoverMs >= 0,
-    )
   return links
     .filter((other) => !own.includes(other) && other.copiesAcls && other.state !== 'ended')
-    .filter((other) => !link.isReversed || !hasPromoted(other))
     .flatMap(({ linkId }) =>
       [...(entries.get(linkId)?.keys() ?? [])]
         .filter((entry) => entry.startsWith(PREFIX) && entry.includes(quotedName))
@@ -41,6 +37,7 @@ export function foreignAclsOf({ byId, topics, entries }: Links, link: LinkRecord
         permission === 'ALLOW' && resourceType === 'TOPIC' && patternType === 'LITERAL' && resourceName === name,
     )
     .filter(({ entry }) => !own.some(({ linkId, state }) => state !== 'ended' && entries.get(linkId)?.has(entry)))
+    .filter(({ linkId }) => !topicsCutFrom(all, byId.get(linkId)!.sourceClusterId).has(name))
 }
 
 /** Returns null if a ledger has changed since the runner built its request. */

@@ -5,7 +5,7 @@ import { isFollowedSetting } from '../configs/linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
-import { copyEpochOf, linkedTopicRecord, readOnlyReason } from '../links-part.ts'
+import { copyEpochOf, linkedTopicRecord, needsCutover, readOnlyReason } from '../links-part.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { newPartition, placed } from '../partitions/replica-assignment.ts'
 import type { MetadataRecord } from '../records.ts'
@@ -168,9 +168,9 @@ export function decideReversedTopic(
  * deleted topic. It would otherwise take the topic in its source for a new one, and follow its ACLs again.
  */
 function formerEntry(context: DecisionContext, reversedId: Uuid): MetadataRecord[] {
-  const { byId, topics } = context.image.links
-  const former = topics.get(reversedId)
-  if (former === undefined || !byId.has(former.linkId)) return []
+  const { links } = context.image
+  const former = links.topics.get(reversedId)
+  if (former === undefined || !needsCutover(links, former)) return []
   const topicId = newTopicId(context)
   return [
     linkedTopicRecord({ ...former, topicId }, former.state, former.cutoverMs),

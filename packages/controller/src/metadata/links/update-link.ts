@@ -6,7 +6,7 @@ import { deleteRetentionMsOf } from '../configs/linked-settings.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
-import { isReadOnlyCopy, linkedTopicRecord, succeedsLink } from '../links-part.ts'
+import { isReadOnlyCopy, linkedTopicRecord, needsCutover, succeedsLink } from '../links-part.ts'
 import { PRODUCER_ID_GAP, producerIdBaseOf, producerIdsFrom } from '../producer-ids/allocate-producer-ids.ts'
 import type { MetadataRecord } from '../records.ts'
 import { rejected, runnerOf, updated } from '../runner-updates.ts'
@@ -133,11 +133,8 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
 
 export function linkUpkeep(image: MetadataImage): MetadataRecord[] {
   return [...image.links.topics.values()]
-    .filter(
-      ({ linkId, state, topicId }) =>
-        (state === 'discarded' || !image.links.byId.has(linkId)) && !isLiveOrRestorable(image, topicId),
-    )
-    .filter((topic) => !awaitsRecopy(image.links, topic))
+    .filter(({ topicId }) => !isLiveOrRestorable(image, topicId))
+    .filter((topic) => !(topic.state === 'discarded' ? awaitsRecopy : needsCutover)(image.links, topic))
     .slice(0, RECORDS_PER_PASS_MAX)
     .map((topic) => linkedTopicRecord(topic, 'removed'))
 }
