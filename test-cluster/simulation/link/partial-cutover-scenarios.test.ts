@@ -150,3 +150,14 @@ test("the abort marker of the source's failover is not a late record", () =>
     await original.link('failover')
     expect(await standby.link('promote')).toMatchObject({ warnings: [], partitions: [{ missingRecords: 0 }] })
   }))
+
+test('a promotion does not report the records of a topic that a new link has copied completely', () =>
+  withLinkedOrders(1, async (source, target) => {
+    await target.link('failover', ONLY_ORDERS)
+    await deleteTopics(target.kafka, ['orders'])
+    await source.produce('orders', 2)
+    await target.link('create', { name: 'again', from: source })
+    await target.link('promote', { name: 'again' })
+    await target.link('delete', { name: 'again' })
+    expect(await target.link('promote')).toEqual({ obstacles: [], warnings: [], partitions: [] })
+  }))

@@ -237,3 +237,14 @@ test('a group that reads the copy from another source keeps a setting that the s
     await target.sleep(SYNC_MS)
     expect(await isolationOf(target)).toBe('read_committed')
   }))
+
+test('a promotion names a group that has run here and keeps offsets that the source has deleted', () =>
+  withLinkedOrders(2, async (source, target) => {
+    const member = { groupId: GROUP.name, memberId: 'member', subscribedTopicNames: ['absent'] }
+    await target.succeed('FindCoordinator', 3, { key: GROUP.name, keyType: 0 })
+    for (const memberEpoch of [0, -1]) await target.succeed('ShareGroupHeartbeat', 1, { ...member, memberEpoch })
+    await seek(source, 0, 1)
+    await target.sleep(SYNC_MS)
+    await deleteGroup(source.kafka, GROUP.name)
+    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('keep their offsets: workers')])
+  }))

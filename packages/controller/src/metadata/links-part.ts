@@ -105,9 +105,7 @@ export function topicsCutFrom({ topics }: Links, sourceClusterId: string): Set<s
 export function needsCutover({ byId }: Links, { linkId, sourceClusterId }: LinkedTopic): boolean {
   return (
     byId.has(linkId) ||
-    [...byId.values()].some(
-      (one) => one.sourceClusterId === sourceClusterId && one.state !== 'ended' && !one.isReversed,
-    )
+    [...byId.values()].some((one) => one.sourceClusterId === sourceClusterId && one.state !== 'ended')
   )
 }
 

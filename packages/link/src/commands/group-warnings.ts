@@ -62,7 +62,7 @@ export function groupDifferences(
 ): string[] {
   const settings = (topics.length === 0 ? [] : differentSettings).map(
     ({ groupId, names }) =>
-      `Share group ${groupId} has other values for ${listed(names)} here than in the source. Check them before you start the group. The link replaces no value that was set here, and none of a group that has moved or has offsets in a writable topic`,
+      `Share group ${groupId} has other values for ${listed(names)} here than in the source. Check them before you start the group. The link replaces no value that was set here, and none of a group that has moved or has offsets in a topic that is writable or from another source`,
   )
   return [
     ...(mayHideGroups ? [HIDDEN_GROUPS] : []),

@@ -7,8 +7,9 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
-import { offsetsOf } from '../source/group-offsets.ts'
+import { isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import { UnusedGroups } from '../sync/unused-groups.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
 import type { LocalGroup } from './rewound-groups.ts'
@@ -33,11 +34,18 @@ export async function leftoverOffsets(
       warnings: [`The committed offsets were not compared with the source. ${groups.error.message}`],
       failures: [],
     }
+  const unused = new UnusedGroups(command.ports, link)
+  const { groups: synced } = command.runnerOf(link.linkId).groups
+  const reported = new Set(synced.flatMap(({ groupId, state }) => (state === 'review' ? groupId : [])))
   const inherited = groups.value.map(({ group, isActive, offsets }) => ({
     group,
-    offsets: offsets.filter(({ committed: { leaderEpoch }, partition }) =>
-      link.isReversed && !isActive ? leaderEpoch <= copyEpochOf(partition) : leaderEpoch === copyEpochOf(partition),
-    ),
+    offsets: offsets.filter(({ committed, partition }) => {
+      if (link.isReversed && !isActive) return committed.leaderEpoch <= copyEpochOf(partition)
+      // The offsets of a share group have no leader epoch.
+      if (isShareGroup(group))
+        return !isActive && !reported.has(group.groupId) && unused.claimed(group, [committed]).length > 0
+      return committed.leaderEpoch === copyEpochOf(partition)
+    }),
   }))
   const { warnings, failures } = await offsetsOnlyHere(link, source, inherited)
   return { warnings: [...warnings, ...excludedGroups(link, groups.value)], failures }

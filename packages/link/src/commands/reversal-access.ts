@@ -25,7 +25,7 @@ export function refuseSecondAclSource(ports: LinkPorts, link: LinkRecord): void 
     const names = [...topicsCutFrom(links, other.sourceClusterId)].filter((name) => scope.topic(name))
     if (names.length > 0 && new Ledger(ports, other, 'acl').entries.length > 0)
       throw invalid(
-        `Link ${other.name} still copies the ACLs of the former source of these topics: ${listed(names)}. The new source could not revoke those ACLs. End that link, run \`kavka link set ${other.name} --no-acls\`, or use --no-acls for the reversal`,
+        `Link ${other.name} still copies the ACLs of the former source of these topics: ${listed(names)}. The new source could not revoke those ACLs. End that link, run \`kavka link set ${other.name} --no-acls\`, or use --no-acls for the reversal. You must then maintain the ACLs for the topics of that link yourself, including new topics`,
       )
   }
 }

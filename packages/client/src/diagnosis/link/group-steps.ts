@@ -86,7 +86,7 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
   }
   const different = differentSettings.filter(({ groupId }) => !moved.has(groupId))
   if (different.length > 0) {
-    const text = `Review the settings of ${groupsText(different)}. The source has other values for ${namesText(different.flatMap(({ names }) => names))}. The link keeps the values that were set here, and those of a group with offsets in a writable topic.`
+    const text = `Review the settings of ${groupsText(different)}. The source has other values for ${namesText(different.flatMap(({ names }) => names))}. The link keeps the values that were set here, and those of a group with offsets in a topic that is writable or from another source.`
     steps.push({ id: 'group-settings', ...unknown(text) })
   }
   return steps
