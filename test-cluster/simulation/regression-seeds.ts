@@ -547,4 +547,11 @@ export const regressionSeeds: readonly RegressionSeed[] = [
     hasOperator: true,
     found: 'L1: the followers of a fully trimmed partition never joined the ISR after a restore with data loss',
   },
+  {
+    seed: 900162,
+    hasOperator: true,
+    hasTiering: true,
+    hasBackup: true,
+    found: 'B2: the model expected a restore to copy a chunk of deleted records',
+  },
 ]

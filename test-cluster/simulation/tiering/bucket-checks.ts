@@ -123,11 +123,11 @@ export class BucketChecks {
     const now = { ...(isSameManifest ? before : readManifest(world.bucket, state, (name) => prefix + name)), state }
     this.#committed.set(prefix, now)
     world.note(`tier ${state.tierId}/${state.partition}: ${state.startOffset} to ${state.endOffset}`)
-    if (!isSameManifest) this.#judgeManifest(now)
+    if (!isSameManifest) this.#judgeManifest(now, origin?.partitions[state.partition]?.tier?.startOffset ?? 0)
     if (origin === null) this.listener?.changed(this.image, tier, now, before)
   }
 
-  #judgeManifest({ state, keys, chunks }: CommittedTier): void {
+  #judgeManifest({ state, keys, chunks }: CommittedTier, restoredStartOffset: number): void {
     const world = this.#world
     const present = this.#keysOf(this.#prefixOf(state))
     const own = this.#prefixOf(state) + attemptNameOf(state)
@@ -136,7 +136,11 @@ export class BucketChecks {
     this.#keysAtCommit.set(own, new Set(rivals))
     if (rivals.length > 0) world.probes.hit('manifest version contested')
     if (keys.size > 0 && [...keys].some((key) => key.includes('.page'))) world.probes.hit('manifest has pages')
-    const missing = [...keys].find((key) => !present.has(key))
+    // A restore does not copy the chunks that were deleted before its point, although the manifest can still list them.
+    const deleted = chunks
+      .filter(({ endOffset }) => endOffset <= restoredStartOffset)
+      .map(({ key }) => key.replace(/log$/, ''))
+    const missing = [...keys].find((key) => !present.has(key) && !deleted.some((name) => key.startsWith(name)))
     world.judge('B2 CommittedObjectExists', missing === undefined, { missing })
     const overlapping = chunks.find(({ startOffset }, index) => startOffset < (chunks[index - 1]?.endOffset ?? 0))
     const isInside = (chunks.at(-1)?.endOffset ?? 0) <= state.endOffset
