@@ -1,5 +1,5 @@
 /** Scripted scenarios of reversals while a link that has promoted single topics is still active. */
-import { createAcls, deleteAcls, deleteTopics, listAcls } from '@kavka/client'
+import { createAcls, deleteAcls, deleteTopics, listAcls, restoreTopic } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { SYNC_MS, withLinkedOrders, withTwoSources } from './linked-cluster.ts'
 import type { LinkedCluster } from './linked-cluster.ts'
@@ -151,13 +151,36 @@ test("the abort marker of the source's failover is not a late record", () =>
     expect(await standby.link('promote')).toMatchObject({ warnings: [], partitions: [{ missingRecords: 0 }] })
   }))
 
-test('a promotion does not report the records of a topic that a new link has copied completely', () =>
+test('a promotion counts late records from the cutover of the live copy', () =>
   withLinkedOrders(1, async (source, target) => {
     await target.link('failover', ONLY_ORDERS)
     await deleteTopics(target.kafka, ['orders'])
     await source.produce('orders', 2)
     await target.link('create', { name: 'again', from: source })
     await target.link('promote', { name: 'again' })
-    await target.link('delete', { name: 'again' })
     expect(await target.link('promote')).toEqual({ obstacles: [], warnings: [], partitions: [] })
+    await source.produce('orders', 1)
+    expect((await target.link('promote')).partitions).toMatchObject([{ missingRecords: 1 }])
+    const [topicId] = target.hosts.image.trash.keys()
+    await deleteTopics(target.kafka, ['orders'])
+    await restoreTopic(target.kafka, { name: 'orders', topicId: topicId!, allowDataLoss: false, waitMs: 30_000 })
+    expect((await target.link('promote')).partitions).toMatchObject([{ missingRecords: 3 }])
+  }))
+
+test('after a round trip, a standby revokes the ACL of a topic that it has discarded', () =>
+  withTwoSources(async (primary, _other, standby) => {
+    for (const topic of ['orders', 'payments']) await primary.fill(topic, 1)
+    await createAcls(primary.kafka, [ALLOWANCE])
+    await standby.follow(primary, 'orders')
+    await standby.link('promote')
+    await primary.link('reverse', { from: standby })
+    await primary.link('promote')
+    await standby.link('delete')
+    await standby.link('reverse', { from: primary })
+    await deleteTopics(primary.kafka, ['orders'])
+    await standby.untilStopped('orders')
+    await standby.link('resolve', { choice: 'recopy' })
+    await deleteAcls(primary.kafka, [ALLOWANCE])
+    await standby.sleep(SYNC_MS)
+    expect(await listAcls(standby.kafka)).toEqual([])
   }))

@@ -35,15 +35,15 @@ export async function leftoverOffsets(
       failures: [],
     }
   const unused = new UnusedGroups(command.ports, link)
-  const { groups: synced } = command.runnerOf(link.linkId).groups
-  const reported = new Set(synced.flatMap(({ groupId, state }) => (state === 'review' ? groupId : [])))
+  const idleShares = groups.value.filter(({ group, isActive }) => isShareGroup(group) && !isActive)
+  const checks = await attemptEach(idleShares, ({ group }) => unused.check(group))
+  const moved = new Set(checks.flatMap(([{ group }, isUnused]) => (isUnused.ok && isUnused.value ? [] : group.groupId)))
   const inherited = groups.value.map(({ group, isActive, offsets }) => ({
     group,
     offsets: offsets.filter(({ committed, partition }) => {
       if (link.isReversed && !isActive) return committed.leaderEpoch <= copyEpochOf(partition)
-      // The offsets of a share group have no leader epoch.
-      if (isShareGroup(group))
-        return !isActive && !reported.has(group.groupId) && unused.claimed(group, [committed]).length > 0
+      // The offsets of a share group have no leader epoch. The rounds delete them until the group has run here.
+      if (isShareGroup(group)) return moved.has(group.groupId) && unused.claimed(group, [committed]).length > 0
       return committed.leaderEpoch === copyEpochOf(partition)
     }),
   }))

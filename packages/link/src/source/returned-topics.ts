@@ -1,13 +1,14 @@
 /** After a cutover, a later link in either direction can copy more of the topic. Those records are not late writes. */
 import { describeLinkOrigins, groupBy } from '@kavka/client'
-import type { LinkedTopic } from '@kavka/controller'
+import { currentTopicId, isReadOnlyCopy } from '@kavka/controller'
+import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import type { Source } from './source.ts'
 
 /**
- * The offset from which no link has copied the source's records. It is Infinity while the source copies the partition
- * or a later link of this cluster reports it, and null if the topic's own cutover is the last one.
+ * The offset from which no link has copied the source's records. It is Infinity while either cluster copies the
+ * partition, and null if the topic's own cutover is the last one.
  */
 type ReturnOffset = (topic: LinkedTopic, partition: number) => number | null
 
@@ -15,24 +16,24 @@ export async function readReturns(ports: LinkPorts, { client }: Source): Promise
   // Apache Kafka has no origins.
   const origins = await attempt(() => describeLinkOrigins(client))
   const theirs = new Map((origins.ok ? origins.value : []).map((one) => [one.topicId, one]))
-  const { links } = ports.image()
+  const image = ports.image()
   const copies = groupBy(
-    [...links.topics.values()].filter(({ state }) => state !== 'discarded'),
+    [...image.links.topics.values()].filter(({ state }) => state !== 'discarded'),
     sourceKeyOf,
   )
   return (topic, partition) => {
     const newest = (copies.get(sourceKeyOf(topic)) ?? []).reduce(
-      (one, other) => (endMsOf(other) > endMsOf(one) ? other : one),
+      (one, other) => (rankOf(image, other) > rankOf(image, one) ? other : one),
       topic,
     )
-    if (newest !== topic && links.byId.has(newest.linkId)) return Infinity
+    if (newest !== topic && isReadOnlyCopy(newest)) return Infinity
     const origin = theirs.get(topic.sourceTopicId)
     // Each link raises the epochs, so the higher one belongs to the later link.
     if (
       origin?.sourceClusterId !== ports.clusterId ||
       origin.partitions[0]!.firstEpoch < newest.partitions.get(0)!.firstEpoch
     )
-      return newest === topic ? null : (newest.partitions.get(partition)?.cutOffset ?? 0)
+      return newest === topic ? null : cutOf(newest, partition)
     const { cutOffset = 0, nextOffset = cutOffset } = origin.partitions[partition] ?? {}
     return cutOffset < 0 ? Infinity : nextOffset
   }
@@ -42,6 +43,13 @@ function sourceKeyOf({ sourceClusterId, sourceTopicId, name }: LinkedTopic): str
   return `${sourceClusterId} ${sourceTopicId} ${name}`
 }
 
-function endMsOf({ state, cutoverMs }: LinkedTopic): number {
-  return state === 'linked' ? Infinity : cutoverMs
+/** The live copy counts, even if it is an older one from the trash. */
+function rankOf(image: MetadataImage, { topicId, cutoverMs }: LinkedTopic): number {
+  return image.topics.byId.has(currentTopicId(image, topicId)) ? Infinity : cutoverMs
+}
+
+/** The cut of a copy that had stopped does not show which records it has. */
+function cutOf({ partitions }: LinkedTopic, partition: number): number | null {
+  const { cutOffset = 0, stopReason = '' } = partitions.get(partition) ?? {}
+  return stopReason === '' ? cutOffset : null
 }

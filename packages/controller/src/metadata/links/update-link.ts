@@ -132,9 +132,18 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
 }
 
 export function linkUpkeep(image: MetadataImage): MetadataRecord[] {
-  return [...image.links.topics.values()]
-    .filter(({ topicId }) => !isLiveOrRestorable(image, topicId))
-    .filter((topic) => !(topic.state === 'discarded' ? awaitsRecopy : needsCutover)(image.links, topic))
+  const { links } = image
+  const topics = [...links.topics.values()]
+  const erased = topics.filter(({ topicId }) => !isLiveOrRestorable(image, topicId))
+  if (erased.length === 0) return []
+  const linked = new Map(topics.filter(({ state }) => state === 'linked').map((one) => [one.name, one.sourceClusterId]))
+  return erased
+    .filter((topic) => {
+      if (topic.state === 'discarded') return !awaitsRecopy(links, topic)
+      // A new copy returns the topic's ACLs to its source, also for the time after that copy is discarded.
+      const isSuperseded = !links.byId.has(topic.linkId) && linked.get(topic.name) === topic.sourceClusterId
+      return isSuperseded || !needsCutover(links, topic)
+    })
     .slice(0, RECORDS_PER_PASS_MAX)
     .map((topic) => linkedTopicRecord(topic, 'removed'))
 }
