@@ -207,15 +207,18 @@ test('the failover of an expired partition counts the records that it lacks', ()
     expect((await target.link('failover')).partitions).toMatchObject([{ missingRecords: 5 }])
   }))
 
-test("a promotion names the source's records below the start of the copy", () =>
+test("a cutover names the source's records below the start of the copy, also after a restart without the source", () =>
   withTwoClusters({}, async (source, target) => {
     await source.fill('orders', 3)
     const restore = await coldBackup(source)
     await source.trim('orders', 2)
     await target.follow(source, 'orders')
     await restore()
-    const { warnings } = await target.link('promote')
-    expect(warnings).toEqual([expect.stringContaining('older records than the copy of orders-0 (2 offsets)')])
+    const warning: unknown = expect.stringContaining('older records than the copy of orders-0 (2 offsets)')
+    expect((await target.link('promote', { validateOnly: true })).warnings).toEqual([warning])
+    target.disconnect(source)
+    await target.restart('kill')
+    expect((await target.link('failover')).warnings).toContainEqual(warning)
   }))
 
 test("a rewind that keeps no record starts at the source's log start offset", () =>

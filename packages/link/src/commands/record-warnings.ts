@@ -45,7 +45,7 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
 }
 
 export function copyWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
-  return [...epochWarnings(partitions), ...sizeWarnings(progress, partitions), ...startWarnings(progress, partitions)]
+  return [...epochWarnings(partitions), ...sizeWarnings(progress, partitions), ...startWarnings(partitions)]
 }
 
 export function emptyEndsOf(progress: ClusterProgress, partitions: readonly NamedPartition[]): EmptyEnd[] {
@@ -82,11 +82,10 @@ function epochWarnings(partitions: readonly NamedPartition[]): string[] {
       ]
 }
 
-function startWarnings(progress: ClusterProgress, partitions: readonly TopicPartition[]): string[] {
-  const later = partitions.flatMap((partition) => {
-    const count = progress.of(partition)?.deletedOffsets
-    return count === undefined ? [] : `${topicPartitionName(partition)} (${counted(count, 'offset')})`
-  })
+function startWarnings(partitions: readonly NamedPartition[]): string[] {
+  const later = partitions.flatMap((one) =>
+    one.deletedOffsets === 0 ? [] : `${topicPartitionName(one)} (${counted(one.deletedOffsets, 'offset')})`,
+  )
   return later.length === 0
     ? []
     : [

@@ -59,8 +59,6 @@ export class LedPartition {
   emptyMs = -1
   /** When the log last had no open transaction. The source's leader still had the records of all later ones then. */
   transactionFreeMs = -1
-  /** The number of offsets below this log's start that the source had in its last response. */
-  deletedOffsets = 0
   /** The source broker of the last response. */
   sourceBrokerId = -1
   /** On the monotonic clock: when this leader last stored the end of the successors. */
@@ -284,7 +282,7 @@ export class LedPartition {
       problem: this.problem,
       ...(corruption === null ? {} : { corruption }),
       ...(this.#isOverSizeLimit && { isOverSizeLimit: true }),
-      ...(this.deletedOffsets > 0 && { deletedOffsets: this.deletedOffsets }),
+      ...(this.record.deletedOffsets > 0 && { deletedOffsets: this.record.deletedOffsets }),
       ...(emptyOffsets > 0 && { emptyEndOffsets: emptyOffsets }),
       ...(this.record.lacksEpochCheck && { lacksEpochCheck: true }),
     }

@@ -29,9 +29,10 @@ export async function storeLaterStart(
   const { startOffset } = led.view.records
   const stored = led.record.failoverStartOffset
   const isLater = sourceStartOffset >= 0 && startOffset > sourceStartOffset
-  led.deletedOffsets = isLater ? startOffset - sourceStartOffset : 0
+  const deletedOffsets = isLater ? startOffset - sourceStartOffset : 0
   const failoverStartOffset = isLater || stored > 0 ? Math.max(startOffset, nextStartOffset) : 0
-  return failoverStartOffset === stored || led.update({ failoverStartOffset })
+  const isStored = failoverStartOffset === stored && deletedOffsets === led.record.deletedOffsets
+  return isStored || led.update({ failoverStartOffset, deletedOffsets })
 }
 
 /** A skip empties only the local log. The tier must follow even if no fetch succeeds before the failover. */

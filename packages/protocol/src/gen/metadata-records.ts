@@ -1252,6 +1252,7 @@ export interface LinkedPartitionRecord {
   readonly emptyStartOffset: number
   readonly emptyEndOffset: number
   readonly rewoundEnds: readonly LinkedPartitionRecordRewoundEnd[]
+  readonly deletedOffsets: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1321,6 +1322,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         emptyStartOffset: -1,
         emptyEndOffset: -1,
         rewoundEnds: [],
+        deletedOffsets: 0,
       }
     }
 
@@ -1359,6 +1361,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let emptyStartOffset: number = -1
       let emptyEndOffset: number = -1
       let rewoundEnds: readonly LinkedPartitionRecordRewoundEnd[] = []
+      let deletedOffsets: number = 0
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1412,6 +1415,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 15:
             rewoundEnds = readLinkedPartitionRecordRewoundEndList(r, v, r.compactArrayCount(13))
             break
+          case 16:
+            deletedOffsets = r.int64()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1453,6 +1459,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           emptyStartOffset,
           emptyEndOffset,
           rewoundEnds,
+          deletedOffsets,
           unknownTags,
         }
       }
@@ -1491,6 +1498,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         emptyStartOffset,
         emptyEndOffset,
         rewoundEnds,
+        deletedOffsets,
       }
     }
 
@@ -1548,6 +1556,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const emptyStartOffset = x.emptyStartOffset ?? -1
       const emptyEndOffset = x.emptyEndOffset ?? -1
       const rewoundEnds = x.rewoundEnds ?? []
+      const deletedOffsets = x.deletedOffsets ?? 0
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1566,6 +1575,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (emptyStartOffset !== -1) tags++
       if (emptyEndOffset !== -1) tags++
       if (rewoundEnds.length !== 0) tags++
+      if (deletedOffsets !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1665,6 +1675,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         const start = w.beginTag(15)
         w.unsignedVarint(rewoundEnds.length + 1)
         writeLinkedPartitionRecordRewoundEndList(w, rewoundEnds, v)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 16)
+      if (deletedOffsets !== 0) {
+        const start = w.beginTag(16)
+        w.int64(deletedOffsets)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

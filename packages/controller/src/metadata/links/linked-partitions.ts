@@ -125,7 +125,7 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
 
 /** Lower committed offsets are raised, or `auto.offset.reset` would make their groups skip the later records too. */
 function startingAt(offset: number): PartitionUpdate['fields'] {
-  return { ...NO_SUCCESSORS, startOffset: offset, failoverStartOffset: offset, sourceEpochs: [] }
+  return { ...NO_SUCCESSORS, startOffset: offset, failoverStartOffset: offset, deletedOffsets: 0, sourceEpochs: [] }
 }
 
 function nextEpochOf(image: MetadataImage, { topicId, partition }: LinkedPartitionRecord): number {

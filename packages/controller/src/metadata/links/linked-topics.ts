@@ -207,6 +207,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     acceptedOffset: -1,
     acceptsGaps: false,
     lacksEpochCheck: false,
+    deletedOffsets: 0,
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,
