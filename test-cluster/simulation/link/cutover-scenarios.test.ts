@@ -31,6 +31,16 @@ describe('promotion', () => {
       expect((await target.link('promote')).partitions).toMatchObject([{ isWritable: true }, { isWritable: true }])
     }))
 
+  test('its warnings name every affected partition', () =>
+    withLinkedOrders(1, async (source, target) => {
+      const topics = range(0, 7).map((index) => `jobs${index}`)
+      for (const topic of topics) await source.fill(topic, 1)
+      await target.link('promote')
+      for (const topic of topics) await source.produce(topic, 1)
+      const { warnings } = await target.link('promote')
+      for (const topic of topics) expect(warnings.join()).toContain(`${topic}-0 from offset 1`)
+    }))
+
   test('it starts again if the link is changed during the checks', () =>
     withLinkedOrders(1, async (_source, target) => {
       const promotion = target.link('promote', { quietMs: 3_000 })

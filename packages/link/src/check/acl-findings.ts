@@ -1,5 +1,4 @@
 /** Finds the ACLs that can have another effect here than in the source. */
-import { listed } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { isAddressRange, problemOfAddressRange } from '@kavka/kernel'
 import type { LinkFinding } from '@kavka/protocol'
@@ -17,7 +16,7 @@ export function aclFindings(acls: readonly Acl[], hasLegacyNames: boolean): Link
 
 function principalFindings(acls: readonly Acl[]): LinkFinding[] {
   const others = [...new Set(acls.map(({ principal }) => principal))].filter(isSubjectInOtherSpelling)
-  const message = `These principals of ACLs are certificate subjects in another spelling than Java's, which Kafka does not match: ${listed(others)}. Kavka also matches OpenSSL's spelling. For the same access as in Kafka, set kavka.ssl.legacy.principal.names=false`
+  const message = `These principals of ACLs are certificate subjects in another spelling than Java's, which Kafka does not match: ${others.join(', ')}. Kavka also matches OpenSSL's spelling. For the same access as in Kafka, set kavka.ssl.legacy.principal.names=false`
   return others.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
 }
 
@@ -28,7 +27,7 @@ function isSubjectInOtherSpelling(principal: string): boolean {
 
 function rangeFindings(acls: readonly Acl[]): LinkFinding[] {
   const invalid = [...new Set(acls.map(({ host }) => host))].filter(isInvalidRange)
-  const message = `This cluster rejects the ACLs for these hosts, which are invalid CIDR ranges: ${listed(invalid)}. Correct or delete them in the source, because they prevent a promotion`
+  const message = `This cluster rejects the ACLs for these hosts, which are invalid CIDR ranges: ${invalid.join(', ')}. Correct or delete them in the source, because they prevent a promotion`
   return invalid.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
 }
 
@@ -42,7 +41,7 @@ function hostFindings(acls: readonly Acl[]): LinkFinding[] {
     .map(
       ({ permission, principal, host, resourceName }) => `${permission} ${principal} from ${host} on ${resourceName}`,
     )
-  const message = `These ACLs have a CIDR range or an IPv6 address in another form than Java's, which Kavka applies and Kafka 4.3 and earlier ignore: ${listed(ignored)}. If the source ignores them, check the access that they give or deny`
+  const message = `These ACLs have a CIDR range or an IPv6 address in another form than Java's, which Kavka applies and Kafka 4.3 and earlier ignore: ${ignored.join(', ')}. If the source ignores them, check the access that they give or deny`
   return ignored.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
 }
 

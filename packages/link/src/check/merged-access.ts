@@ -1,5 +1,4 @@
 /** Finds the ACLs of a source that would open the topics of another source or of this cluster, and the reverse. */
-import { listed } from '@kavka/client'
 import type { Acl, KafkaClient } from '@kavka/client'
 import type { LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
@@ -72,5 +71,5 @@ function findingOf(
   messageOf: (names: string) => string,
 ): LinkFinding[] {
   const opened = topics.filter((name) => acls.some((acl) => coversTopicOrSubject(acl, name)))
-  return opened.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message: messageOf(listed(opened)) }]
+  return opened.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message: messageOf(opened.join(', ')) }]
 }

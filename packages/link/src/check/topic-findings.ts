@@ -1,5 +1,5 @@
 /** What this cluster would treat differently in the source's topics. Pure. */
-import { groupBy, listed } from '@kavka/client'
+import { groupBy } from '@kavka/client'
 import type { BrokerConfig } from '@kavka/kernel'
 import type { LinkFinding } from '@kavka/protocol'
 import { hasSizeLimit } from '../source/topic-settings.ts'
@@ -24,7 +24,7 @@ export function topicFindings(topics: readonly CheckedTopic[], brokers: number):
     groupBy(all, ({ finding }) => finding.message),
     ([message, same]) => ({
       ...same[0]!.finding,
-      message: `${same.length === 1 ? 'Topic' : 'Topics'} ${listed(same.map(({ name }) => name))}: ${message}`,
+      message: `${same.length === 1 ? 'Topic' : 'Topics'} ${same.map(({ name }) => name).join(', ')}: ${message}`,
     }),
   )
 }

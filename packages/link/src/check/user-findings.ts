@@ -1,5 +1,4 @@
 /** Says which SCRAM users of the source this cluster needs. Pure. */
-import { listed } from '@kavka/client'
 import type { LinkFinding } from '@kavka/protocol'
 import type { SourceUsers } from '../source/access-entries.ts'
 
@@ -16,12 +15,12 @@ export function* userFindings(users: SourceUsers | null): Generator<LinkFinding>
   if (missing.length > 0)
     yield finding(
       'warning',
-      `SCRAM passwords cannot be read. Create these users with \`kavka user create --mechanism\`: ${listed(described)}`,
+      `SCRAM passwords cannot be read. Create these users with \`kavka user create --mechanism\`: ${described.join(', ')}`,
     )
   if (inSettings.length > 0)
     yield finding(
       'warning',
-      `This cluster already defines these users in sasl.jaas.config: ${listed(inSettings)}. Do not create them. Their clients need this cluster's password`,
+      `This cluster already defines these users in sasl.jaas.config: ${inSettings.join(', ')}. Do not create them. Their clients need this cluster's password`,
     )
   if (own !== null)
     yield finding(

@@ -1,5 +1,4 @@
 /** Names the access that a cutover gives beyond the source's ACLs. */
-import { listed } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
@@ -26,6 +25,6 @@ export async function accessWarnings(
   return local.length === 0
     ? []
     : [
-        `These ACLs give access to the topics, but have not followed the source, because this link has not copied them: ${listed(local.map(entryText))}. Check them with \`kavka acl list\``,
+        `These ACLs give access to the topics, but have not followed the source, because this link has not copied them: ${local.map(entryText).join(', ')}. Check them with \`kavka acl list\``,
       ]
 }

@@ -32,7 +32,7 @@ export function failoverWarnings(groups: readonly SyncedGroup[], topics: readonl
   return affected.length === 0
     ? []
     : [
-        `The last offsets of these groups were not completely copied, so their copies can be lower or higher. Check them before you start the groups: ${listed(affected.map(({ groupId }) => groupId))}`,
+        `The last offsets of these groups were not completely copied, so their copies can be lower or higher. Check them before you start the groups: ${affected.map(({ groupId }) => groupId).join(', ')}`,
       ]
 }
 
@@ -51,7 +51,7 @@ export function reversalWarnings(groups: readonly FormerGroup[]): string[] {
   return active.length === 0
     ? []
     : [
-        `These groups have members in this cluster, possibly from before a crash, so they may keep their own offsets and settings: ${listed(active)}. If they run in the source now, compare them in both clusters before you return`,
+        `These groups have members in this cluster, possibly from before a crash, so they may keep their own offsets and settings: ${active.join(', ')}. If they run in the source now, compare them in both clusters before you return`,
       ]
 }
 
@@ -62,7 +62,7 @@ export function groupDifferences(
 ): string[] {
   const settings = (topics.length === 0 ? [] : differentSettings).map(
     ({ groupId, names }) =>
-      `Share group ${groupId} has other values for ${listed(names)} here than in the source. Check them before you start the group. The link replaces no value that was set here, and none of a group that has moved or has offsets in a topic that is writable or from another source`,
+      `Share group ${groupId} has other values for ${names.join(', ')} here than in the source. Check them before you start the group. The link replaces no value that was set here, and none of a group that has moved or has offsets in a topic that is writable or from another source`,
   )
   return [
     ...(mayHideGroups ? [HIDDEN_GROUPS] : []),
@@ -87,12 +87,12 @@ function movedGroupWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
     const skipped = skippedTopics.filter((name) => names.has(name))
     if (skipped.length > 0)
       warnings.push(
-        `Group ${groupId} has moved, so it keeps higher offsets in ${listed(skipped)} than in the source. If they were reset or deleted there, set them with \`kavka group seek\`, or the group skips records`,
+        `Group ${groupId} has moved, so it keeps higher offsets in ${skipped.join(', ')} than in the source. If they were reset or deleted there, set them with \`kavka group seek\`, or the group skips records`,
       )
     const withheld = withheldTopics.filter((name) => names.has(name))
     if (withheld.length > 0)
       warnings.push(
-        `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${listed(withheld)} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
+        `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${withheld.join(', ')} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
       )
   }
   return warnings

@@ -1,5 +1,5 @@
 /** A group that runs between the last check and a rewind can read the replaced records, and then skip the new ones. */
-import { describeShareGroup, listed } from '@kavka/client'
+import { describeShareGroup } from '@kavka/client'
 import type { CommittedOffset, KafkaClient } from '@kavka/client'
 import { copyEpochOf } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
@@ -40,7 +40,7 @@ export function uncheckedReaders(rewinds: readonly Rewind[]): string[] {
 }
 
 function remedyFor(replaced: readonly Rewind[]): string {
-  const places = listed(replaced.map((one) => `offset ${one.offset} of ${topicPartitionName(one)}`))
+  const places = replaced.map((one) => `offset ${one.offset} of ${topicPartitionName(one)}`).join(', ')
   return `Stop their consumers, and move their higher offsets back to ${places}`
 }
 

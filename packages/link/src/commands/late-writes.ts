@@ -1,5 +1,5 @@
 /** A link only reads the source, so it cannot keep a producer from writing there after a cutover. */
-import { listed, offsetsAt, OffsetTime } from '@kavka/client'
+import { offsetsAt, OffsetTime } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord } from '@kavka/protocol'
@@ -29,11 +29,11 @@ export async function withLateWrites(
     found.push(`Failed to check the source for late writes: ${result.error.message}. Repeat the command to check again`)
   if (late.length > 0)
     found.push(
-      `The source has records that were not copied: ${listed(late.map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`))}. Stop their producer, and send them again`,
+      `The source has records that were not copied: ${late.map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`).join(', ')}. Stop their producer, and send them again`,
     )
   if (replaced.length > 0)
     found.push(
-      `The source has recreated or truncated these partitions, so any of their records there may be missing here: ${listed(replaced.map(topicPartitionName))}`,
+      `The source has recreated or truncated these partitions, so any of their records there may be missing here: ${replaced.map(topicPartitionName).join(', ')}`,
     )
   return {
     obstacles,

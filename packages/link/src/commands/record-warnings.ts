@@ -1,5 +1,5 @@
 /** Names the partitions that may lack records after a cutover. */
-import { counted, listed } from '@kavka/client'
+import { counted } from '@kavka/client'
 import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord, TopicPartition } from '@kavka/protocol'
@@ -16,7 +16,7 @@ export function formerCopies({ ports }: Command, link: LinkRecord, partitions: L
   return names.size === 0
     ? []
     : [
-        `The trash has former copies of these topics, which may have records that are missing now: ${listed([...names])}`,
+        `The trash has former copies of these topics, which may have records that are missing now: ${[...names].join(', ')}`,
       ]
 }
 
@@ -31,7 +31,7 @@ export function unfinishedRecopies(topics: readonly LinkedTopic[], partitions: L
   return gaps.length === 0
     ? []
     : [
-        `The link has set these records aside and has not copied them again: ${listed(gaps)}. Transactions that ended among them are aborted. New records get higher offsets`,
+        `The link has set these records aside and has not copied them again: ${gaps.join(', ')}. Transactions that ended among them are aborted. New records get higher offsets`,
       ]
 }
 
@@ -69,7 +69,7 @@ export function emptyEndWarnings(ends: readonly EmptyEnd[]): string[] {
   return affected.length === 0
     ? []
     : [
-        `The source's leader returns no records at the end of ${listed(affected)}, so this cluster has none there. Compaction in an old Kafka release can cause this. So can a corrupt batch, whose records an unreachable replica of the source may still have`,
+        `The source's leader returns no records at the end of ${affected.join(', ')}, so this cluster has none there. Compaction in an old Kafka release can cause this. So can a corrupt batch, whose records an unreachable replica of the source may still have`,
       ]
 }
 
@@ -78,7 +78,7 @@ function epochWarnings(partitions: readonly NamedPartition[]): string[] {
   return unchecked.length === 0
     ? []
     : [
-        `The link could not check the source's leader epochs of these partitions, so it can have missed an unclean leader election: ${listed(unchecked.map(topicPartitionName))}. Run \`kavka link verify\` if you have not`,
+        `The link could not check the source's leader epochs of these partitions, so it can have missed an unclean leader election: ${unchecked.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` if you have not`,
       ]
 }
 
@@ -89,7 +89,7 @@ function startWarnings(partitions: readonly NamedPartition[]): string[] {
   return later.length === 0
     ? []
     : [
-        `The source has older records than the copy of ${listed(later)}. This is harmless if a former leader of the source had deleted them. Otherwise keep the source until you have saved them`,
+        `The source has older records than the copy of ${later.join(', ')}. This is harmless if a former leader of the source had deleted them. Otherwise keep the source until you have saved them`,
       ]
 }
 
@@ -98,6 +98,6 @@ function sizeWarnings(progress: ClusterProgress, partitions: readonly TopicParti
   return large.length === 0
     ? []
     : [
-        `These partitions may be larger than their retention.bytes: ${listed(large.map(topicPartitionName))}. After the cutover, retention can delete records that the source keeps, because segments and converted records have other sizes here. Raise the limit now if you need their oldest records`,
+        `These partitions may be larger than their retention.bytes: ${large.map(topicPartitionName).join(', ')}. After the cutover, retention can delete records that the source keeps, because segments and converted records have other sizes here. Raise the limit now if you need their oldest records`,
       ]
 }

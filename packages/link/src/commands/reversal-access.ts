@@ -73,7 +73,7 @@ export async function entriesDeletedInSource(
         if (some.length > 0)
           warnings.set(
             key,
-            `The link ${verb} ${counted(some.length, kind === 'acl' ? 'ACL' : kind)} that ${reason}: ${listed(some.map(entryText))}`,
+            `The link ${verb} ${counted(some.length, kind === 'acl' ? 'ACL' : kind)} that ${reason}: ${some.map(entryText).join(', ')}`,
           )
     }
     compare(ours)

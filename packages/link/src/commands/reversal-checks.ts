@@ -40,7 +40,7 @@ export async function laterStarts(
   return later.length === 0
     ? []
     : [
-        `This cluster has deleted old records of ${listed(later.map(topicPartitionName))} that the source still has. They are copied back only if you delete the topic here before the reversal, which also deletes its diverged records`,
+        `This cluster has deleted old records of ${later.map(topicPartitionName).join(', ')} that the source still has. They are copied back only if you delete the topic here before the reversal, which also deletes its diverged records`,
       ]
 }
 
@@ -53,6 +53,6 @@ export function possibleRecopies({ ports }: Command, rewinds: readonly Rewind[])
   return compacted.length === 0
     ? []
     : [
-        `The link may set these compacted partitions aside completely and copy them again: ${listed(compacted.map(topicPartitionName))}. Keep their consumers stopped until \`kavka link status\` shows no lag`,
+        `The link may set these compacted partitions aside completely and copy them again: ${compacted.map(topicPartitionName).join(', ')}. Keep their consumers stopped until \`kavka link status\` shows no lag`,
       ]
 }

@@ -3,7 +3,6 @@ import {
   ClientError,
   describeLinkOrigins,
   describeTransaction,
-  listed,
   listTransactions,
   terminateTransaction,
 } from '@kavka/client'
@@ -60,7 +59,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const settings =
     link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
   if (settings !== null && settings.replaced.length > 0)
-    warnings.push(`The source's values replace these settings of idle share groups: ${listed(settings.replaced)}`)
+    warnings.push(`The source's values replace these settings of idle share groups: ${settings.replaced.join(', ')}`)
   const aborted = await abortTransactions(command, names)
   const lateReaders = await watchReaders(command)
   const former = await rewindGroups(command, rewinds, ZERO_UUID)
@@ -169,7 +168,7 @@ function reported({ topic, partition, offset, records }: Omit<Rewind, 'topicId'>
 function abortWarnings(transactionalIds: readonly string[]): string[] {
   return transactionalIds.length === 0
     ? []
-    : [`The reversal aborts the open transactions of ${listed([...new Set(transactionalIds)])} in this cluster`]
+    : [`The reversal aborts the open transactions of ${[...new Set(transactionalIds)].join(', ')} in this cluster`]
 }
 
 /** After a return, the other cluster still describes the first cutover. Each link raises the epochs. */

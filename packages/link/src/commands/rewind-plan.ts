@@ -2,7 +2,7 @@
  * Finds the offsets of a rewind. A recreated topic or a restored source can reuse leader epochs, so it looks truncated
  * at its end although its earlier records differ too. The rewind can remove the last evidence of that.
  */
-import { leaderSource, listed, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
+import { leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { rewindFloorOf } from '@kavka/controller'
 import { recordsOf, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
@@ -54,7 +54,7 @@ export async function planRewinds(
     return { topic, topicId, partition, offset, records: Infinity, restarts }
   })
   const lowered = rewinds.filter(({ offset }, index) => offset < stopped[index]!.stopOffset)
-  const warning = `The earlier records of these partitions differ from the source's or cannot be compared, so the copy and its groups go back to the source's log start offset: ${listed(lowered.map(topicPartitionName))}`
+  const warning = `The earlier records of these partitions differ from the source's or cannot be compared, so the copy and its groups go back to the source's log start offset: ${lowered.map(topicPartitionName).join(', ')}`
   return { rewinds, warnings: lowered.length === 0 ? [] : [warning] }
 }
 

@@ -1,5 +1,4 @@
 /** A source that is itself a copy has no writers, although the cluster behind it can. */
-import { listed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { attempt } from '../attempts.ts'
@@ -13,6 +12,6 @@ export async function upstreamWarnings(source: KafkaClient, promoted: readonly L
     const copies = link.topics.flatMap(({ name, state }) => (state === 'linked' && names.has(name) ? name : []))
     return copies.length === 0
       ? []
-      : `The source copies these topics with its own link ${link.name}: ${listed(copies)}. The promotion does not check that link's lag or the producers behind it`
+      : `The source copies these topics with its own link ${link.name}: ${copies.join(', ')}. The promotion does not check that link's lag or the producers behind it`
   })
 }
