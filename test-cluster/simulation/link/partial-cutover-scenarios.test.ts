@@ -50,6 +50,20 @@ test('a reversal revokes the ACLs of the migration, which must first stop copyin
     expect(await listAcls(primary.kafka)).toEqual([])
   }))
 
+test('only the migration or the reversal can copy ACLs, whichever begins first', () =>
+  withMigratedOrders(async (old, primary, standby) => {
+    await primary.link('reverse', { ...NO_ACCESS, from: standby })
+    await expect(primary.link('set', { copiesAcls: 1 })).rejects.toThrow('kavka link set migration --no-acls')
+    await primary.link('set', { ...MIGRATION, copiesAcls: 0 })
+    await primary.link('set', { copiesAcls: 1 })
+    await primary.sleep(SYNC_MS)
+    const refusal = 'former topics of this source: orders'
+    await expect(primary.link('set', { ...MIGRATION, copiesAcls: 1 })).rejects.toThrow(refusal)
+    await expect(primary.link('create', { name: 'again', from: old })).rejects.toThrow(refusal)
+    await primary.link('promote')
+    await primary.link('set', { ...MIGRATION, copiesAcls: 1 })
+  }))
+
 test('the migration does not change the ACLs of a topic that a new link copies from the standby', () =>
   withMigratedOrders(async (old, primary, standby) => {
     await deleteTopics(primary.kafka, ['orders'])

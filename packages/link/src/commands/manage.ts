@@ -7,12 +7,14 @@ import { changeLink, topicsOf } from '../link-metadata.ts'
 import { aclsOf, NO_AUTHORIZER, oppositeLinks } from '../source/access-entries.ts'
 import { isClusterDenial } from '../source/permissions.ts'
 import { propertiesOf, withSource } from '../source/source.ts'
+import { refuseSecondAclSource } from './acl-sources.ts'
 import { findLink, invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { changedOptions, newLink, withSettings } from './link-settings.ts'
 
 export async function createLink(command: Command): Promise<LinkResults['create']> {
   const link = await prepareLink(command)
+  refuseSecondAclSource(command.ports, link)
   await storeNewLink(command, link)
   const runner = command.runnerOf(link.linkId)
   const problems = [await runner.sync('topics'), ...(await Promise.all([runner.sync('acls'), runner.sync('quotas')]))]
@@ -50,6 +52,7 @@ export async function storeNewLink(command: Command, link: LinkRecord): Promise<
 export async function setLink(command: Command): Promise<object> {
   const link = withSettings(linkOf(command), command.request)
   const { properties, copiesAcls, copiesQuotas } = command.request
+  if (!linkOf(command).copiesAcls) refuseSecondAclSource(command.ports, link)
   return put(
     command,
     properties !== null || copiesAcls > 0 || copiesQuotas > 0 ? await tested(command, link) : link,

@@ -1,34 +1,17 @@
 /** Passes this cluster's ACLs and quotas to a reversed link. */
-import { counted, listed } from '@kavka/client'
+import { counted } from '@kavka/client'
 import type { Acl } from '@kavka/client'
-import { topicsCutFrom } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, oppositeLinks, quotasOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
-import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { independentTopics } from '../sync/access-scope.ts'
 import { Ledger } from '../sync/ledger.ts'
 import { namesOneOf, PromotedAccess } from '../sync/promoted-access.ts'
 import { entryText, quotaKeyOf } from '../sync/sync-access.ts'
-import { invalid } from './command.ts'
 
 type Entry = Acl | QuotaValue
-
-/** The standby has copied the ACLs of a migration. While both links list one, neither source can revoke it. */
-export function refuseSecondAclSource(ports: LinkPorts, link: LinkRecord): void {
-  const { links } = ports.image()
-  const scope = scopeOf(link)
-  for (const other of link.copiesAcls ? links.byId.values() : []) {
-    if (other.state === 'ended' || !other.copiesAcls || other.sourceClusterId === link.sourceClusterId) continue
-    const names = [...topicsCutFrom(links, other.sourceClusterId)].filter((name) => scope.topic(name))
-    if (names.length > 0 && new Ledger(ports, other, 'acl').entries.length > 0)
-      throw invalid(
-        `Link ${other.name} still copies the ACLs of the former source of these topics: ${listed(names)}. The new source could not revoke those ACLs. End that link, run \`kavka link set ${other.name} --no-acls\`, or use --no-acls for the reversal. You must then maintain the ACLs for the topics of that link yourself, including new topics`,
-      )
-  }
-}
 
 /**
  * Finds the local entries that the source lacks. If the former link has copied them, they were deleted after
