@@ -18,6 +18,9 @@ export type Ask = <Name extends ApiName>(
  * with AuthenticationError on failure.
  */
 export async function logIn(method: LoginMethod, address: BrokerAddress, ask: Ask): Promise<number> {
+  const exchange = method.begin()
+  // The token endpoint can fail. After the handshake, that would leave the broker waiting for SaslAuthenticate.
+  let message = await exchange.first()
   const { errorCode, mechanisms } = await ask('SaslHandshake', { mechanism: method.mechanism })
   if (errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM) {
     throw new AuthenticationError(
@@ -31,8 +34,6 @@ export async function logIn(method: LoginMethod, address: BrokerAddress, ask: As
       'this listener does not use SASL: set security.protocol to PLAINTEXT or SSL',
       new BrokerError(errorCode),
     )
-  const exchange = method.begin()
-  let message = await exchange.first()
   for (;;) {
     const response = await ask('SaslAuthenticate', { authBytes: message })
     if (response.errorCode !== ErrorCode.NONE) {
