@@ -15,6 +15,7 @@ import { HIDDEN_GROUPS, mayDescribeCluster, mayDescribeOffsetsTopic } from '../s
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
+import { isUnsupported, SHARE_GROUPS_DISABLED } from '../sync/local-offsets.ts'
 import { diskFinding, partitionSizes } from './disk-usage.ts'
 import { existingCopyFinding } from './existing-copy.ts'
 import { mergedAccessFindings } from './merged-access.ts'
@@ -42,7 +43,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
         )
     const [{ topics, reads }, groups, access] = await Promise.all([
       checkTopics(ports, link, source),
-      checkGroups(link, client),
+      checkGroups(ports, link, client),
       checkAccess(ports, link, client),
     ])
     const copied = topics.filter(({ obstacle }) => obstacle === null)
@@ -135,7 +136,7 @@ async function checkTopics(
   return { topics, reads: reads.map(([, read]) => read) }
 }
 
-async function checkGroups(link: LinkRecord, client: KafkaClient) {
+async function checkGroups(ports: LinkPorts, link: LinkRecord, client: KafkaClient) {
   if (link.groupPattern === '') return { count: 0, permissions: [], findings: [] }
   const scope = scopeOf(link)
   const all = await attempt(() => groupsOf(client))
@@ -148,6 +149,9 @@ async function checkGroups(link: LinkRecord, client: KafkaClient) {
     ...(isPartial || seesCoordinators === false ? [HIDDEN_GROUPS] : []),
     ...((await hasOfflineCoordinator(client)) ? [OFFLINE_COORDINATOR] : []),
     ...(await unloadedCoordinators(client)),
+    ...(reads.some(([group]) => isUnsupported(ports, group))
+      ? [`Some groups cannot be copied: ${SHARE_GROUPS_DISABLED}`]
+      : []),
   ]
   const failed = reads.filter(([, { ok }]) => !ok)
   return {

@@ -2,8 +2,9 @@
  * The offsets of an empty local group, as they were read. A change takes effect only while they are still current,
  * because a consumer can commit at any time, and a request can be delayed or retried.
  */
-import { BrokerError, describeShareGroup, groupBy } from '@kavka/client'
+import { BrokerError, ClientError, describeShareGroup, groupBy } from '@kavka/client'
 import type { CommittedOffset, KafkaClient, ListedGroup } from '@kavka/client'
+import { SHARE_VERSION } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { assert } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
@@ -17,6 +18,12 @@ type Topics = ReadonlyMap<string, Pick<LinkedTopic, 'topicId'>>
 const RETRY_MS = 100
 /** One commit is one batch of the offsets topic. */
 const OFFSETS_PER_COMMIT = 200
+
+export const SHARE_GROUPS_DISABLED = `share groups are disabled in this cluster. Upgrade its feature ${SHARE_VERSION} to 1, or exclude them with --groups`
+
+export function isUnsupported({ image }: LinkPorts, group: ListedGroup): boolean {
+  return isShareGroup(group) && (image().features.get(SHARE_VERSION) ?? 0) === 0
+}
 
 export class LocalOffsets {
   readonly offsets: GroupPositions['offsets']
@@ -36,6 +43,7 @@ export class LocalOffsets {
 
   /** Returns null for a share group with members, whose offsets can change within one assignment epoch. */
   static async read(ports: LinkPorts, group: ListedGroup): Promise<LocalOffsets | null> {
+    if (isUnsupported(ports, group)) throw new ClientError(SHARE_GROUPS_DISABLED)
     const epoch = isShareGroup(group) ? await idleEpochOf(ports.local, group.groupId) : -1
     return epoch === null
       ? null
