@@ -71,7 +71,9 @@ test('a promotion refuses until it can read a copied group that no broker lists'
     await source.commit('shop', 'orders', 1)
     await source.hosts.stop(COORDINATOR, 'clean')
     await target.link('resume')
-    expect((await target.link('promote')).obstacles).toEqual([expect.stringContaining('offsets of group shop')])
+    expect((await target.link('promote')).obstacles).toEqual([
+      expect.stringContaining('Group shop: Failed to read the offsets'),
+    ])
     await source.heal()
     expect((await target.link('promote')).obstacles).toEqual([])
     expect(await target.committed('shop', 'orders')).toBe(1)

@@ -16,6 +16,8 @@ import { emptyEndsOf, pendingRepairs } from './record-warnings.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
 
+const ROUND_BACKOFF_MS = 100
+
 interface PromotionCheck {
   readonly obstacles: readonly string[]
   readonly emptyEnds?: readonly EmptyEnd[]
@@ -60,13 +62,7 @@ export async function checkPromotion(
       emptyEnds = emptyEndsOf(progress, partitions)
       return incomplete(progress, ends, sinceMs)
     },
-    async () => {
-      const problems = await runner.syncForCommand('groups', names)
-      const behind = runner.groups.groups.filter((group) => group.behind.some((name) => names.has(name)))
-      return problems.length > 0
-        ? problems.map(textOf)
-        : behind.map(({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`)
-    },
+    () => copyLastOffsets(command, runner, names),
     () => uncopied(command, link, source),
     () => writersSince(client, ends),
   ]
@@ -77,6 +73,25 @@ export async function checkPromotion(
     if (obstacles.length > 0) return { obstacles }
   }
   return { obstacles: [], emptyEnds }
+}
+
+/** A round can end before a throttled link has sent the fetch that confirms its offsets. */
+async function copyLastOffsets(
+  { ports, request }: Command,
+  runner: LinkRunner,
+  topics: ReadonlySet<string>,
+): Promise<string[]> {
+  const deadlineMs = ports.scheduler.monotonicMs() + request.timeoutMs
+  for (;;) {
+    const problems = await runner.syncForCommand('groups', topics)
+    if (problems.length > 0) return problems.map(textOf)
+    const behind = runner.groups.groups.filter((group) => group.behind.some((name) => topics.has(name)))
+    if (behind.length === 0 || ports.scheduler.monotonicMs() >= deadlineMs)
+      return behind.map(
+        ({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`,
+      )
+    await ports.local.pause(ROUND_BACKOFF_MS)
+  }
 }
 
 async function uncopied({ ports, request }: Command, link: LinkRecord, source: Source): Promise<string[]> {

@@ -22,6 +22,9 @@ export interface Omission extends Pick<SyncedGroup, 'groupId' | 'omittedTopics'>
   readonly hasMembers: boolean
 }
 
+/** The topics in which a group still has copied offsets that the source lacks. */
+export type PendingDeletion = Pick<SyncedGroup, 'groupId' | 'topics'>
+
 interface Findings {
   /** Absent if the round has not compared the offsets. */
   readonly comparison: Comparison | undefined
@@ -73,10 +76,11 @@ export function groupStatus(
   }
 }
 
-/** Also lists the groups that have no other linked topic. `read` are all groups of the source. */
-export function withOmissions(
+/** Adds the offsets that only this cluster has, also of groups without others. `read` are all groups of the source. */
+export function withLocalOffsets(
   statuses: readonly SyncedGroup[],
   omissions: readonly Omission[],
+  deletions: readonly PendingDeletion[],
   read: readonly SourceGroup[],
 ): SyncedGroup[] {
   const active = new Set(read.filter(({ hasSourceMembers }) => hasSourceMembers).map(({ groupId }) => groupId))
@@ -87,6 +91,14 @@ export function withOmissions(
     const state = hasMembers ? 'moved' : isCopied ? 'review' : status.state
     const topics = [...new Set([...status.topics, ...omittedTopics])].toSorted()
     byId.set(groupId, { ...status, state, topics, omittedTopics })
+  }
+  for (const { groupId, topics } of deletions) {
+    const status = byId.get(groupId) ?? statusWithoutOffsets(groupId, active.has(groupId))
+    const pending = topics.filter((name) => !status.omittedTopics.includes(name))
+    if (pending.length === 0) continue
+    const withPending = (names: readonly string[]): string[] => [...new Set([...names, ...pending])].toSorted()
+    const state = status.state === 'moved' ? 'moved' : 'behind'
+    byId.set(groupId, { ...status, state, topics: withPending(status.topics), behind: withPending(status.behind) })
   }
   return [...byId.values()]
 }

@@ -8,6 +8,8 @@ import type { Source } from '../source/source.ts'
 import { groupProblems } from './group-status.ts'
 import type { SourceGroup } from './group-status.ts'
 
+export const UNREAD_OFFSETS = 'Failed to read the offsets in the source'
+
 /** The `previous` groups are read even if no broker lists them. */
 export async function readSourceGroups(
   link: LinkRecord,
@@ -37,6 +39,6 @@ export async function readSourceGroups(
       return { ...group, hasSourceMembers, ...(mustBeStable ? await positionsOf(client, group, true) : positions) }
     },
   )
-  problems.push(...groupProblems(results, 'Failed to read the offsets in the source'))
+  problems.push(...groupProblems(results, UNREAD_OFFSETS))
   return { groups: results.flatMap(([, result]) => (result.ok ? [result.value] : [])), problems }
 }

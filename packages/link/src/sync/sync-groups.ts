@@ -15,7 +15,7 @@ import { DeletionHistory } from './deletion-history.ts'
 import { FormerOffsets } from './former-offsets.ts'
 import { recordOf } from './group-round.ts'
 import type { ConfirmedRound } from './group-round.ts'
-import { groupProblems, groupStatus, withOmissions } from './group-status.ts'
+import { groupProblems, groupStatus, withLocalOffsets } from './group-status.ts'
 import type { Comparison, SourceGroup, SyncedGroup } from './group-status.ts'
 import { isBeyondItsEpoch } from './offset-rule.ts'
 import { findOmissions } from './omitted-topics.ts'
@@ -29,6 +29,7 @@ export class GroupSync {
   readMs: number | null = null
   readonly #ports: LinkPorts
   readonly #confirmed = new ConfirmedOffsets()
+  readonly #confirmedDeletions = new ConfirmedOffsets()
   #previous = new Map<string, SourceGroup>()
 
   constructor(ports: LinkPorts) {
@@ -42,7 +43,9 @@ export class GroupSync {
     const { groups, problems } = await readSourceGroups(link, source, this.#previous.values(), promoting)
     const localGroups = await this.#localGroups(link)
     const begun = { ports, link, source, topics, localGroups, unused: new UnusedGroups(ports, link) }
-    const [deleted, omitted] = await Promise.all([findDeletions(begun, groups), findOmissions(begun)])
+    const [found, omitted] = await Promise.all([findDeletions(begun, groups), findOmissions(begun)])
+    const unread = new Set(problems.map(({ name }) => name))
+    problems.push(...found.problems.filter(({ name }) => !unread.has(name)))
     const readMs = ports.scheduler.monotonicMs()
     // The settings of a share group decide where it starts, so they matter before it has an offset.
     const relevant = groups.filter(
@@ -50,7 +53,7 @@ export class GroupSync {
         [...group.offsets, ...group.unset].some(({ topic }) => topics.get(topic)?.state === 'linked') ||
         (isShareGroup(group) && group.offsets.length === 0),
     )
-    const partitions = [...relevant, ...deleted]
+    const partitions = [...relevant, ...found.deletions]
       .flatMap(({ offsets }) => offsets)
       .filter((one) => recordOf(begun, one)?.stopReason === '')
     const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
@@ -66,7 +69,7 @@ export class GroupSync {
       former: new FormerOffsets(ports, link),
       confirmed: this.#confirmed,
       previous: this.#previous,
-      deleting: new Set(deleted.map(({ groupId }) => groupId)),
+      deleting: new Set(found.deletions.map(({ groupId }) => groupId)),
     }
     const copies = new Map<SourceGroup, Comparison>()
     const results = await attemptEach(relevant, async (group) => {
@@ -74,7 +77,8 @@ export class GroupSync {
       copies.set(group, copied)
       if (isShareGroup(group)) await settings.copyListed(group.groupId, copied.isMoved)
     })
-    problems.push(...(await applyDeletions(round, deleted)))
+    const deleted = await applyDeletions(round, found.deletions, this.#confirmedDeletions)
+    problems.push(...deleted.problems)
     await new DeletionHistory(ports, link).prune(groups)
     const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
     if (link.groupPattern !== '')
@@ -100,7 +104,7 @@ export class GroupSync {
       }
       return groupStatus(group, findings, statuses.get(groupId))
     })
-    this.groups = withOmissions(compared, omitted.omissions, groups)
+    this.groups = withLocalOffsets(compared, omitted.omissions, deleted.pending, groups)
     this.readMs = readMs
     return problems
   }

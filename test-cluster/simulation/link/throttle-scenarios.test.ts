@@ -1,0 +1,53 @@
+/** Scripted scenarios of a link whose throttle allows fewer fetches than it has rounds. */
+import { alterShareGroupOffsets, deleteGroup, describeShareGroupOffsets } from '@kavka/client'
+import { SYNC_MS, withLinkedOrders } from './linked-cluster.ts'
+import type { LinkedCluster } from './linked-cluster.ts'
+
+const ONLY_ORDERS = { topics: ['orders'] }
+const FETCH_INTERVAL_MS = 25_000
+const VALUE_BYTES = 100_000
+
+/** The source deletes both groups of `orders` just after a fetch. Another topic uses up the throttle. */
+function withDeletedGroups(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>): Promise<void> {
+  return withLinkedOrders(2, async (source, target) => {
+    await source.commit('readers', 'orders', 2)
+    await alterShareGroupOffsets(source.kafka, 'workers', [{ topic: 'orders', partition: 0, offset: 2 }])
+    await source.createTopic('history', { 'segment.bytes': '10000000' })
+    await target.link('set', { throttle: (1_000 * VALUE_BYTES) / FETCH_INTERVAL_MS })
+    await target.sleep(SYNC_MS)
+    await source.produce('history', 10, { valueBytes: VALUE_BYTES })
+    for (const groupId of ['readers', 'workers']) await deleteGroup(source.kafka, groupId)
+    await scenario(source, target)
+  })
+}
+
+async function expectNoOffsets(target: LinkedCluster): Promise<void> {
+  expect(await target.committed('readers', 'orders')).toBe(-1)
+  expect(await describeShareGroupOffsets(target.kafka, 'workers')).toEqual([])
+}
+
+test('a deletion of offsets is copied after the next fetch, and the groups are behind until then', () =>
+  withDeletedGroups(async (_source, target) => {
+    await target.sleep(SYNC_MS)
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'behind' }, { state: 'behind' }])
+    await target.sleep(FETCH_INTERVAL_MS)
+    await expectNoOffsets(target)
+    expect((await target.linkStatus()).sync?.groups).toEqual([])
+  }))
+
+test('a failover names the groups whose deletion is not copied', () =>
+  withDeletedGroups(async (source, target) => {
+    await target.sleep(SYNC_MS)
+    target.disconnect(source)
+    await target.sleep(FETCH_INTERVAL_MS)
+    const { warnings } = await target.link('failover', ONLY_ORDERS)
+    expect(warnings).toContainEqual(expect.stringMatching(/not completely copied.*: readers, workers$/))
+  }))
+
+test('a promotion waits for the fetch that confirms the last offsets and deletions', () =>
+  withDeletedGroups(async (source, target) => {
+    await source.commit('audit', 'orders', 1)
+    expect((await target.link('promote', { ...ONLY_ORDERS, timeoutMs: 30_000 })).obstacles).toEqual([])
+    await expectNoOffsets(target)
+    expect(await target.committed('audit', 'orders')).toBe(1)
+  }))
