@@ -149,6 +149,7 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
   const runner = command.runnerOf(link.linkId)
   const { groupsAgeMs, problems } = runner.report
   const { topics: selected } = command.request
+  const isCutOff = groupsAgeMs === null || problems.some(({ subject }) => subject === 'source')
   const isRelevant = ({ subject, name }: LinkProblem): boolean =>
     subject === 'topics'
       ? name === null || selected.length === 0 || selected.includes(name)
@@ -159,6 +160,9 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
     ...(runner.hasIncompleteAcls
       ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']
+      : []),
+    ...(link.copiesAcls && isCutOff && command.ports.image().acls.byId.size > 0
+      ? ['The link is not reading the ACLs of its source, so access that was revoked there meanwhile remains here']
       : []),
     ...groupDifferences(runner.report, topics),
     ...failoverWarnings(runner.groups.groups, topics),
