@@ -151,3 +151,15 @@ test.each(['promote', 'failover'] as const)('%s continues if the active controll
     expect((await command).partitions).toMatchObject([{ isWritable: true }])
   }),
 )
+
+test('a reversal changes nothing if the cluster cannot have another link', () =>
+  withLinkedOrders(1, async (original, standby) => {
+    await standby.link('failover')
+    await original.produce('orders', 1)
+    await original.commit('group', 'orders', 2)
+    for (let index = 0; index < 32; index++)
+      await original.link('create', { name: `idle${index}`, from: standby, topicPattern: 'none', groupPattern: '' })
+    for (const validateOnly of [true, false])
+      await expect(original.link('reverse', { from: standby, validateOnly })).rejects.toThrow(/^A cluster .* 32 links/)
+    expect(await original.committed('group', 'orders')).toBe(2)
+  }))

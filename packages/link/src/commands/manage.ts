@@ -1,5 +1,6 @@
 /** Creates, changes and deletes links. */
 import { BrokerError } from '@kavka/client'
+import { checkNewLink } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
@@ -26,7 +27,12 @@ export async function createLink(command: Command): Promise<LinkResults['create'
 export async function prepareLink(command: Command): Promise<LinkRecord> {
   const wanted = newLink(command.request)
   const known = findLink(command)
-  if (known === undefined) return tested(command, wanted)
+  if (known === undefined) {
+    // A reversal moves groups back before the controller checks the link.
+    const error = checkNewLink(command.ports.image())
+    if (error !== null) throw new BrokerError(error.errorCode, error.errorMessage)
+    return tested(command, wanted)
+  }
   if (known.linkId === wanted.linkId) return known
   const isSameScope = known.topicPattern === wanted.topicPattern && known.excludePattern === wanted.excludePattern
   if (wanted.isReversed && isSameScope && known.isReversed && known.state !== 'ended') {

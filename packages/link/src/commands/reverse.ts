@@ -1,5 +1,7 @@
 /** Makes local topics follow their own promoted or failed-over copies. */
 import {
+  BrokerError,
+  ClientClosedError,
   ClientError,
   describeLinkOrigins,
   describeTransaction,
@@ -37,14 +39,27 @@ import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 
+type Checked = Awaited<ReturnType<typeof checkReversal>>
+
+const EARLY_CHANGES = 'The command may already have aborted open transactions and moved groups back'
+
 export async function reverse(command: Command): Promise<LinkRewinds> {
   const link = await prepareLink(command)
   refuseSecondAclSource(command.ports, link)
-  return withSource(command.ports, link, (source) => reverseTopics(command, link, source))
+  return withSource(command.ports, link, async (source) => {
+    const checked = await checkReversal(command, link, source)
+    const result = await attempt(() => reverseTopics(command, link, source, checked))
+    if (result.ok) return result.value
+    const { error } = result
+    if (command.request.validateOnly || error instanceof ClientClosedError) throw error
+    const message = `${EARLY_CHANGES}, so keep the clients stopped until it has succeeded. ${error.message}`
+    throw error instanceof BrokerError ? new BrokerError(error.code, message) : invalid(message)
+  })
 }
 
-async function reverseTopics(command: Command, link: LinkRecord, source: Source): Promise<LinkRewinds> {
-  const { ports, request } = command
+/** Changes nothing, so every foreseeable refusal belongs here. */
+async function checkReversal(command: Command, link: LinkRecord, source: Source) {
+  const { ports } = command
   const { isFirst, done, earlier, planned } = await planTopics(command, link, source)
   const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
   const rewinds = plans.flatMap(({ partitions }) => partitions)
@@ -53,7 +68,6 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
   const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...possibleRecopies(command, rewinds)]
   await refuseFullDisks(command, rewinds)
   await refuseWriters(command, rewinds)
-  // A refusal must come before the first change.
   const local = await refuseReaders(command, rewinds, false)
   const leftovers = await offsetsOnlyHere(link, source.client, local)
   warnings.push(...leftovers.failures, ...leftovers.warnings)
@@ -61,6 +75,17 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
   if (settings !== null && settings.replaced.length > 0)
     warnings.push(`The source's values replace these settings of idle share groups: ${settings.replaced.join(', ')}`)
+  return { isFirst, done, earlier, planned, plans, rewinds, names, entries, warnings, local, settings }
+}
+
+async function reverseTopics(
+  command: Command,
+  link: LinkRecord,
+  source: Source,
+  checked: Checked,
+): Promise<LinkRewinds> {
+  const { ports, request } = command
+  const { isFirst, done, earlier, planned, plans, rewinds, names, entries, warnings, local, settings } = checked
   const aborted = await abortTransactions(command, names)
   const lateReaders = await watchReaders(command)
   const former = await rewindGroups(command, rewinds, ZERO_UUID)
@@ -102,6 +127,7 @@ async function reverseTopics(command: Command, link: LinkRecord, source: Source)
     skippedTopics: skipped.map(({ name }) => name),
     warnings: [
       ...skipped.map(({ name, error }) => `Topic ${name} is not reversed. ${error.message}`),
+      ...(reversed.length < plans.length ? [`${EARLY_CHANGES} in topics that are not reversed`] : []),
       ...stored.withEarlier(final, ({ action }) => action === 'reverse'),
     ],
   }

@@ -1,7 +1,8 @@
 /** Decides UpdateLink, and removes the entries that nothing needs any more. */
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, UpdateLinkRequest } from '@kavka/protocol'
-import type { DecisionContext } from '../decision.ts'
+import { apiError } from '../decision.ts'
+import type { ApiError, DecisionContext } from '../decision.ts'
 import { deleteRetentionMsOf } from '../configs/linked-settings.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
@@ -68,17 +69,22 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
   }
 }
 
+/** Returns null if the cluster can have another link. */
+export function checkNewLink(image: MetadataImage): ApiError | null {
+  return image.links.byId.size >= LINKS_MAX
+    ? apiError(ErrorCode.POLICY_VIOLATION, `A cluster can have at most ${LINKS_MAX} links`)
+    : checkAllNodesCanRead(image, 'links')
+}
+
 function decidePut(image: MetadataImage, link: LinkRecord): Update {
   const { linkId, name, version, state } = link
   const { byId, topics } = image.links
-  const unreadable = checkAllNodesCanRead(image, 'links')
-  if (unreadable !== null) return rejected(unreadable.errorCode, unreadable.errorMessage)
+  const error = byId.has(linkId) ? null : checkNewLink(image)
+  if (error !== null) return rejected(error.errorCode, error.errorMessage)
   if (version !== (byId.get(linkId)?.version ?? -1) + 1)
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, `Link ${name} has changed meanwhile. Repeat the command`)
   if ([...byId.values()].some((other) => other.name === name && other.linkId !== linkId))
     return rejected(ErrorCode.DUPLICATE_RESOURCE, `Link ${name} already exists`)
-  if (version === 0 && byId.size >= LINKS_MAX)
-    return rejected(ErrorCode.POLICY_VIOLATION, `A cluster can have at most ${LINKS_MAX} links`)
   if (state === 'removed' && [...topics.values()].some((topic) => topic.linkId === linkId && isReadOnlyCopy(topic)))
     return rejected(
       ErrorCode.POLICY_VIOLATION,
