@@ -34,8 +34,7 @@ export async function prepareLink(command: Command): Promise<LinkRecord> {
     return tested(command, wanted)
   }
   if (known.linkId === wanted.linkId) return known
-  const isSameScope = known.topicPattern === wanted.topicPattern && known.excludePattern === wanted.excludePattern
-  if (wanted.isReversed && isSameScope && known.isReversed && known.state !== 'ended') {
+  if (wanted.isReversed && isSameScope(known, wanted) && known.isReversed && known.state !== 'ended') {
     const changed = changedOptions(known, command.request)
     if (changed.length === 0) return known
     throw invalid(
@@ -56,9 +55,10 @@ export async function storeNewLink(command: Command, link: LinkRecord): Promise<
 }
 
 export async function setLink(command: Command): Promise<object> {
-  const link = withSettings(linkOf(command), command.request)
+  const before = linkOf(command)
+  const link = withSettings(before, command.request)
   const { properties, copiesAcls, copiesQuotas } = command.request
-  if (!linkOf(command).copiesAcls) refuseSecondAclSource(command.ports, link)
+  if (!before.copiesAcls || !isSameScope(before, link)) refuseSecondAclSource(command.ports, link)
   return put(
     command,
     properties !== null || copiesAcls > 0 || copiesQuotas > 0 ? await tested(command, link) : link,
@@ -92,6 +92,10 @@ async function put({ ports, changed }: Command, link: LinkRecord, verb: string):
   await changeLink(ports, link.linkId, { kind: 'put', link: { ...link, version: link.version + 1 } })
   changed(`cluster link ${link.name} ${verb}`)
   return {}
+}
+
+function isSameScope(one: LinkRecord, other: LinkRecord): boolean {
+  return one.topicPattern === other.topicPattern && one.excludePattern === other.excludePattern
 }
 
 function tested({ ports }: Command, link: LinkRecord): Promise<LinkRecord> {
