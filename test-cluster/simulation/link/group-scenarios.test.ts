@@ -111,7 +111,7 @@ test('a failover names the differences of groups after their partition has gone 
       'beyond has committed',
     ])
       expect(warnings).toContain(text)
-    expect(warnings).toMatch(/not completely copied.*: beyond, reset/)
+    expect(warnings).toMatch(/not completely copied.*: ahead, beyond, reset, withheld/)
   }))
 
 test('a group that keeps an offset which the source has deleted needs a review', () =>

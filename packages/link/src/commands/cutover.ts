@@ -9,15 +9,15 @@ import type { Source } from '../source/source.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { DeletionHistory } from '../sync/deletion-history.ts'
-import { accessWarnings } from './access-warnings.ts'
+import { accessWarnings, staleAclWarnings } from './access-warnings.ts'
 import { linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { deletionWarnings, failoverWarnings, groupDifferences, promotionWarnings } from './group-warnings.ts'
 import { GroupsAhead } from './groups-ahead.ts'
 import type { EndOf } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
-import { excludedGroups, leftoverOffsets } from './leftover-offsets.ts'
-import { checkPromotion, currentPartitions, stopsOf, textOf } from './promotion-checks.ts'
+import { excludedGroups, leftoverOffsets, unmatchedOffsets } from './leftover-offsets.ts'
+import { checkPromotion, copyMetadata, currentPartitions, stopsOf, textOf } from './promotion-checks.ts'
 import {
   copyWarnings,
   emptyEndsOf,
@@ -52,25 +52,15 @@ export function promote(command: Command): Promise<LinkCutover> {
 
 async function promoteTopics(command: Command, link: LinkRecord, source: Source): Promise<LinkCutover> {
   const runner = command.runnerOf(link.linkId)
-  const problems =
-    link.state === 'ended'
-      ? []
-      : await Promise.all([
-          runner.syncForCommand('topics'),
-          runner.syncForCommand('acls'),
-          runner.syncForCommand('quotas'),
-        ])
-  const unsynced = problems
-    .flat()
-    .filter(({ name }) => name === null || command.request.topics.length === 0 || command.request.topics.includes(name))
-  if (unsynced.length > 0) return refused(unsynced.map(textOf))
+  const metadata = await copyMetadata(command, runner)
+  if (metadata.obstacles.length > 0) return refused(metadata.obstacles)
   const topics = cutoverTopics(command, link)
   const linked = topics.filter(({ state }) => state === 'linked')
   const { obstacles, emptyEnds = [] } = await checkPromotion(command, runner, source, linked)
   const stored = new StoredWarnings(command, link)
   if (obstacles.length > 0) return { ...refused(obstacles), warnings: stored.withEarlier([], isCutoverOf(topics)) }
   const warnings = [
-    ...uncopiedSchemas(command, problems.flat()),
+    ...uncopiedSchemas(command, metadata.problems),
     ...promotionWarnings(runner.groups.groups, linked),
     ...groupDifferences(runner.report, linked),
     ...deletionWarnings(new DeletionHistory(command.ports, link), linked),
@@ -110,6 +100,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const isRepeat = topics.length > 0 && linked.length === 0
   const found = isRepeat ? [] : syncWarnings(command, link, topics)
   const groups = await GroupsAhead.read(command, linked)
+  found.push(...(await unmatchedOffsets(command, link, groups.all)))
   const before = await clusterProgress(ports, link.linkId)
   found.push(
     ...excludedGroups(link, groups.all),
@@ -149,7 +140,6 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
   const runner = command.runnerOf(link.linkId)
   const { groupsAgeMs, problems } = runner.report
   const { topics: selected } = command.request
-  const isCutOff = groupsAgeMs === null || problems.some(({ subject }) => subject === 'source')
   const isRelevant = ({ subject, name }: LinkProblem): boolean =>
     subject === 'topics'
       ? name === null || selected.length === 0 || selected.includes(name)
@@ -158,12 +148,7 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown, because the link has not read the groups since its last pause, change or restart. It cannot name the groups whose offsets or settings differ from those in the source, so check them'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
-    ...(runner.hasIncompleteAcls
-      ? ['The last copy of the ACLs was incomplete, so revoked access may remain. Check `kavka acl list`']
-      : []),
-    ...(link.copiesAcls && isCutOff && command.ports.image().acls.byId.size > 0
-      ? ['The link is not reading the ACLs of its source, so access that was revoked there meanwhile remains here']
-      : []),
+    ...staleAclWarnings(command.ports, runner),
     ...groupDifferences(runner.report, topics),
     ...failoverWarnings(runner.groups.groups, topics),
     ...deletionWarnings(new DeletionHistory(command.ports, link), topics),

@@ -28,7 +28,7 @@ export function promotionWarnings(groups: readonly SyncedGroup[], promoted: read
 
 export function failoverWarnings(groups: readonly SyncedGroup[], topics: readonly LinkedTopic[]): string[] {
   const names = new Set(topics.map(({ name }) => name))
-  const affected = groups.filter(({ state, behind }) => state === 'behind' && behind.some((name) => names.has(name)))
+  const affected = groups.filter(({ behind }) => behind.some((name) => names.has(name)))
   return affected.length === 0
     ? []
     : [

@@ -34,11 +34,42 @@ export async function leftoverOffsets(
       warnings: [`The committed offsets were not compared with the source. ${groups.error.message}`],
       failures: [],
     }
+  const inherited = await inheritedOffsets(command, link, groups.value)
+  const { warnings, failures } = await offsetsOnlyHere(link, source, inherited)
+  return { warnings: [...warnings, ...excludedGroups(link, groups.value)], failures }
+}
+
+/** The same for a failover, which knows the source's groups only from the runner's last round. */
+export async function unmatchedOffsets(
+  command: Command,
+  link: LinkRecord,
+  groups: readonly LocalGroup[],
+): Promise<string[]> {
+  const { groups: synced, readMs } = command.runnerOf(link.linkId).groups
+  if (readMs === null) return []
+  const scope = scopeOf(link)
+  const known = new Map(
+    synced.map(({ groupId, topics, aheadTopics }) => [groupId, new Set([...topics, ...aheadTopics])]),
+  )
+  const unmatched = groups.flatMap((one) => {
+    const offsets = one.offsets.filter(({ committed }) => known.get(one.group.groupId)?.has(committed.topic) !== true)
+    return scope.group(one.group.groupId) && offsets.length > 0 ? { ...one, offsets } : []
+  })
+  const inherited = (await inheritedOffsets(command, link, unmatched)).filter(({ offsets }) => offsets.length > 0)
+  return inherited.length === 0
+    ? []
+    : [
+        `These groups keep offsets that the link did not find when it last read the source: ${inherited.map(({ group }) => group.groupId).join(', ')}. If they were deleted there, delete them here too`,
+      ]
+}
+
+/** Omits the groups' own commits. */
+async function inheritedOffsets(command: Command, link: LinkRecord, groups: readonly LocalGroup[]) {
   const unused = new UnusedGroups(command.ports, link)
-  const idleShares = groups.value.filter(({ group, isActive }) => isShareGroup(group) && !isActive)
+  const idleShares = groups.filter(({ group, isActive }) => isShareGroup(group) && !isActive)
   const checks = await attemptEach(idleShares, ({ group }) => unused.check(group))
   const moved = new Set(checks.flatMap(([{ group }, isUnused]) => (isUnused.ok && isUnused.value ? [] : group.groupId)))
-  const inherited = groups.value.map(({ group, isActive, offsets }) => ({
+  return groups.map(({ group, isActive, offsets }) => ({
     group,
     offsets: offsets.filter(({ committed, partition }) => {
       if (link.isReversed && !isActive) return committed.leaderEpoch <= copyEpochOf(partition)
@@ -47,8 +78,6 @@ export async function leftoverOffsets(
       return committed.leaderEpoch === copyEpochOf(partition)
     }),
   }))
-  const { warnings, failures } = await offsetsOnlyHere(link, source, inherited)
-  return { warnings: [...warnings, ...excludedGroups(link, groups.value)], failures }
 }
 
 /** Names the groups that keep copied offsets although `--groups` has been changed to exclude them. */

@@ -62,7 +62,7 @@ export async function checkPromotion(
       emptyEnds = emptyEndsOf(progress, partitions)
       return incomplete(progress, ends, sinceMs)
     },
-    () => copyLastOffsets(command, runner, names),
+    () => copyLastChanges(command, runner, names),
     () => uncopied(command, link, source),
     () => writersSince(client, ends),
   ]
@@ -75,16 +75,29 @@ export async function checkPromotion(
   return { obstacles: [], emptyEnds }
 }
 
-/** A round can end before a throttled link has sent the fetch that confirms its offsets. */
-async function copyLastOffsets(
-  { ports, request }: Command,
-  runner: LinkRunner,
-  topics: ReadonlySet<string>,
-): Promise<string[]> {
+/** Copies the topics with their settings, the ACLs and the quotas. `obstacles` concern the selected topics. */
+export async function copyMetadata({ request }: Command, runner: LinkRunner) {
+  const subjects = runner.link.state === 'ended' ? [] : (['topics', 'acls', 'quotas'] as const)
+  const problems = (await Promise.all(subjects.map((subject) => runner.syncForCommand(subject)))).flat()
+  const selected = problems.filter(
+    ({ name }) => name === null || request.topics.length === 0 || request.topics.includes(name),
+  )
+  return { problems, obstacles: selected.map(textOf) }
+}
+
+/**
+ * The source can have changed while the command waited. A round can also end before a throttled link has sent the
+ * fetch that confirms its offsets.
+ */
+async function copyLastChanges(command: Command, runner: LinkRunner, topics: ReadonlySet<string>): Promise<string[]> {
+  const { ports, request } = command
   const deadlineMs = ports.scheduler.monotonicMs() + request.timeoutMs
   for (;;) {
-    const problems = await runner.syncForCommand('groups', topics)
-    if (problems.length > 0) return problems.map(textOf)
+    const [problems, { obstacles }] = await Promise.all([
+      runner.syncForCommand('groups', topics),
+      copyMetadata(command, runner),
+    ])
+    if (problems.length + obstacles.length > 0) return [...problems.map(textOf), ...obstacles]
     const behind = runner.groups.groups.filter((group) => group.behind.some((name) => topics.has(name)))
     if (behind.length === 0 || ports.scheduler.monotonicMs() >= deadlineMs)
       return behind.map(

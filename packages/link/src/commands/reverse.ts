@@ -13,7 +13,7 @@ import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
-import { groupsOf, isShareGroup } from '../source/group-offsets.ts'
+import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
@@ -94,8 +94,8 @@ async function reverseTopics(
   const stored = new StoredWarnings(command, link)
   const found = (): string[] => [...entries.warnings(), ...warnings, ...abortWarnings(aborted)]
   if (!request.validateOnly) {
-    // A share group without offsets in the reversed topics can read the topics that the link creates.
-    const others = local.filter(({ group, offsets }) => isFirst && isShareGroup(group) && offsets.length === 0)
+    // A group without offsets in the reversed topics can read the topics that the link creates.
+    const others = local.filter(({ offsets }) => isFirst && offsets.length === 0)
     const idle = [...groups, ...(await sharedGroups(link, source, others))].filter(({ isActive }) => !isActive)
     const store = () => stored.store(names.length === 0 ? [] : [...uncheckedReaders(rewinds), ...found()])
     for (const step of [
