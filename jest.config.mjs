@@ -6,7 +6,7 @@ export default {
   runtime: '<rootDir>/scripts/test-world/runtime.cjs',
   testSequencer: '<rootDir>/scripts/slowest-tests-first.cjs',
   testMatch: ['<rootDir>/packages/*/src/**/*.test.ts', '<rootDir>/test-cluster/**/*.test.ts'],
-  // Nobody waits for those that take long but `.ci/run`, by `npm run test:long`.
+  // `npm run test:long` runs the long tests.
   testPathIgnorePatterns: ['/node_modules/', '/dist/', '\\.long\\.test\\.ts$'],
   modulePathIgnorePatterns: ['<rootDir>/.cache/', '/dist/'],
   // commander and jose come as modules, which Jest's own loader does not take.

@@ -2,9 +2,9 @@
 import { createAcls, createPartitions, deleteTopics } from '@kavka/client'
 import { ApiKey, batchDeleteHorizonMs, buildBatch, ErrorCode } from '@kavka/protocol'
 import { runEmbedded } from '@kavka/kavka/embedded-commands'
-import { Position, range, TIERED } from '../tiering/tiered-cluster.ts'
-import { LINK_NAME, SECURED, SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { Position, range, TIERED } from '../../tiering/tiered-cluster.ts'
+import { LINK_NAME, SECURED, SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const BACKED_UP = { properties: { 'kavka.backup.enable': 'true' } }
 

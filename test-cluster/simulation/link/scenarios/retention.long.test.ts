@@ -2,9 +2,9 @@
 import { alterConfigs, deleteTopics } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType, nodeId } from '@kavka/protocol'
-import { Position } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { Position } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const EXPIRING = { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '1000' }
 

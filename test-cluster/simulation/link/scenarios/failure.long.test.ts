@@ -2,10 +2,10 @@
 import { alterConfigs, alterReassignments, commitOffsets, deleteTopics, fetchCommitted } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType, nodeId } from '@kavka/protocol'
-import { filesIn } from '../operator/disk-copies.ts'
-import { Position, TIERED } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { filesIn } from '../../operator/disk-copies.ts'
+import { Position, TIERED } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 async function warningsAfterLoss(source: LinkedCluster, target: LinkedCluster): Promise<string> {
   await target.sleep(SYNC_MS)

@@ -11,9 +11,9 @@ import {
 } from '@kavka/client'
 import { buildBatch, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkStopReason, NodeId } from '@kavka/protocol'
-import { Position } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { Position } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 type Scenario = (source: LinkedCluster, target: LinkedCluster) => Promise<void>
 

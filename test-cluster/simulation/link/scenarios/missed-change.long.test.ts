@@ -2,9 +2,9 @@
 import { alterReassignments, commitOffsets, fetchCommitted } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
-import { Position } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { Position } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 /** `next` becomes the primary and writes two records, and `primary` follows it. */
 async function swap(primary: LinkedCluster, next: LinkedCluster): Promise<void> {

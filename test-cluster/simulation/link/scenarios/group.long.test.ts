@@ -10,8 +10,8 @@ import {
 } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { SYNC_MS, UNPRIVILEGED, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SYNC_MS, UNPRIVILEGED, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 function commitInFirstEpoch({ kafka }: LinkedCluster, offset: number): Promise<void> {
   return commitOffsets(kafka, 'shop', [{ topic: 'orders', partition: 0, offset, leaderEpoch: 0 }])

@@ -1,8 +1,8 @@
 /** A source lists the groups of its other coordinators without an error. */
 import { alterReassignments, BrokerConnection, createAcls } from '@kavka/client'
 import { ErrorCode, GROUP_METADATA_TOPIC, nodeId } from '@kavka/protocol'
-import { SYNC_MS, UNPRIVILEGED, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SYNC_MS, UNPRIVILEGED, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const COORDINATOR = nodeId(3)
 

@@ -1,8 +1,8 @@
 /** Scripted scenarios of reversals while a link that has promoted single topics is still active. */
 import { createAcls, deleteAcls, deleteTopics, listAcls, restoreTopic } from '@kavka/client'
 import type { Acl } from '@kavka/client'
-import { SYNC_MS, withLinkedOrders, withTwoSources } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoSources } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const MIGRATION = { name: 'migration' }
 const ONLY_ORDERS = { topics: ['orders'] }

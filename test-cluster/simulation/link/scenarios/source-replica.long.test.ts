@@ -1,7 +1,7 @@
 /** The source's leader changes, and the new leader has a gap that may hide a tombstone for a copied record. */
 import { nodeId } from '@kavka/protocol'
-import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const DAY_MS = 86_400_000
 const COMPACTED = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01', 'min.insync.replicas': '1' }

@@ -2,9 +2,9 @@
 import { commitOffsets, createPartitions, fetchCommitted } from '@kavka/client'
 import { ApiKey, ErrorCode, uuidFromBytes } from '@kavka/protocol'
 import type { FetchResponse, OffsetForLeaderEpochResponse } from '@kavka/protocol'
-import { offsetsIn, range } from '../tiering/tiered-cluster.ts'
-import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters, withUnreplicatedOrders } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { offsetsIn, range } from '../../tiering/tiered-cluster.ts'
+import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters, withUnreplicatedOrders } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 async function expectRefusal(target: LinkedCluster, obstacle: RegExp): Promise<void> {
   expect((await target.link('promote', { timeoutMs: 5_000 })).obstacles.join()).toMatch(obstacle)

@@ -3,8 +3,8 @@ import { createAcls, deleteAcls, listAcls, restoreTopic } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { CreateTopicsResponse } from '@kavka/protocol'
-import { SYNC_MS, withTwoSources } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SYNC_MS, withTwoSources } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const OTHER = { name: 'other' }
 const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const

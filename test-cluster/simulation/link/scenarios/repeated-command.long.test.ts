@@ -1,8 +1,8 @@
 /** Commands that the operator repeats, or that the client repeats because the runner has failed. */
 import { alterShareGroupOffsets, deleteTopics, describeShareGroupOffsets } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const REPLICATED = { 'offsets.topic.replication.factor': '3', 'share.coordinator.state.topic.replication.factor': '3' }
 const THREE = { nodeCount: 3, voterCount: 3, properties: REPLICATED }

@@ -2,9 +2,9 @@
 import { BrokerConnection, cutoverChecklist } from '@kavka/client'
 import { batchBaseOffset, batchesIn, ErrorCode, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { FetchResponse, NodeId, OffsetForLeaderEpochResponse } from '@kavka/protocol'
-import { TIERED } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { TIERED } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 afterEach(() => jest.restoreAllMocks())
 

@@ -2,9 +2,9 @@
 import { alterReassignments } from '@kavka/client'
 import { batchesIn, ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
-import { filesIn } from '../operator/disk-copies.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { filesIn } from '../../operator/disk-copies.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const LOSS = 'lost offsets 0 to 0 to corruption'
 

@@ -2,8 +2,8 @@
 import { commitOffsets, deleteGroup, fetchCommitted } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
-import { range, TIERED } from '../tiering/tiered-cluster.ts'
-import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters, withUnreplicatedOrders } from './linked-cluster.ts'
+import { range, TIERED } from '../../tiering/tiered-cluster.ts'
+import { LINK_NAME, SYNC_MS, withLinkedOrders, withTwoClusters, withUnreplicatedOrders } from '../linked-cluster.ts'
 
 describe('reversal', () => {
   test('every replica sets its diverged records aside, and a promotion leads back', () =>

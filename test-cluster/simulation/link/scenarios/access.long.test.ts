@@ -2,8 +2,8 @@
 import { BrokerConnection, createAcls, deleteAcls, deleteTopics, listAcls } from '@kavka/client'
 import type { Acl } from '@kavka/client'
 import type { DescribeAclsResponse } from '@kavka/protocol'
-import { SECURED, SYNC_MS, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SECURED, SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
 const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:ann', host: '*', operation: 'READ', permission: 'ALLOW' }

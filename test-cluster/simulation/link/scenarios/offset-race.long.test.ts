@@ -3,8 +3,8 @@ import { commitOffsets, deleteGroup, describeShareGroupOffsets, fetchCommitted }
 import type { MetadataImage } from '@kavka/controller'
 import { ErrorCode, nodeId, ZERO_UUID } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const CONFLICT = { code: ErrorCode.INVALID_UPDATE_VERSION }
 const GROUPS = Array.from({ length: 60 }, (_, index) => `job-${10 + index}`)

@@ -1,7 +1,7 @@
 /** Scripted scenarios in which the disks report little free space. */
 import { MemoryFileSystem } from '@kavka/testkit'
-import { Position } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import { Position } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 
 function reportFreeBytes(usableBytes: number, disk = MemoryFileSystem.prototype) {
   return jest.spyOn(disk, 'space').mockReturnValue({ totalBytes: 2 ** 30, usableBytes })

@@ -1,6 +1,6 @@
 /** Scripted scenarios of producers that keep their ID when they move from the source of a link. */
 import { ErrorCode } from '@kavka/protocol'
-import { withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
+import { withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 
 const REDIRECTED = { producerId: 0, producerEpoch: 0, baseSequence: 0 }
 

@@ -1,9 +1,9 @@
 /** Scripted scenarios of differences between the clusters that a cutover or a reversal must repair or report. */
 import { deleteGroup, deleteTopics } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { Position } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { Position } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 /** The link has copied the log start offset 3, but the group's copied offset is still 1. */
 function withOutdatedOffset(scenario: (target: LinkedCluster) => Promise<void>): Promise<void> {

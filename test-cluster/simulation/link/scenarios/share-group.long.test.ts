@@ -11,8 +11,8 @@ import {
   describeShareGroupOffsets,
 } from '@kavka/client'
 import { buildBatch, ConfigResourceType } from '@kavka/protocol'
-import { SYNC_MS, withLinkedOrders, withTwoSources } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoSources } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const GROUP = { type: ConfigResourceType.GROUP, name: 'workers' }
 const ISOLATION = 'share.isolation.level'

@@ -12,9 +12,9 @@ import type { Acl, KafkaClient } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType, GROUP_METADATA_TOPIC } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
-import { blockRoutes } from './cluster-pair.ts'
-import { SECURED, SYNC_MS, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { blockRoutes } from '../cluster-pair.ts'
+import { SECURED, SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
 const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:ann', host: '*', operation: 'READ', permission: 'ALLOW' }

@@ -2,10 +2,10 @@
 import { alterReassignments } from '@kavka/client'
 import { ErrorCode, nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
-import { recordsIn } from '../backup/backed-up-cluster.ts'
-import { offsetsIn } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { recordsIn } from '../../backup/backed-up-cluster.ts'
+import { offsetsIn } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 /** Both clusters had the offsets 0 to 2. A reversal has emptied the original's log, and the standby is unreachable. */
 function withEmptiedLog(

@@ -1,9 +1,9 @@
 /** An unclean election loses the marker of a transaction whose record is in the bucket. */
 import { alterReassignments, deleteTopics } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { Position, TIERED } from '../tiering/tiered-cluster.ts'
-import { SYNC_MS, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { Position, TIERED } from '../../tiering/tiered-cluster.ts'
+import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 /** The marker stays in the active segment. */
 const UPLOADED = { ...TIERED, 'local.retention.ms': '-2' }

@@ -2,9 +2,9 @@
 import { BrokerConnection, KafkaClient } from '@kavka/client'
 import { batchBaseOffset, batchesIn } from '@kavka/protocol'
 import type { FetchResponse, NodeId } from '@kavka/protocol'
-import { Position } from '../tiering/tiered-cluster.ts'
-import { withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { Position } from '../../tiering/tiered-cluster.ts'
+import { withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 afterEach(() => jest.restoreAllMocks())
 

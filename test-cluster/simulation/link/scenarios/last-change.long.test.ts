@@ -3,8 +3,8 @@ import { alterConfigs, createAcls, deleteAcls, deleteGroup, deleteTopics, listAc
 import type { Acl } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
-import { SECURED, SYNC_MS, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SECURED, SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
 const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:bob', host: '*', operation: 'READ', permission: 'ALLOW' }

@@ -1,7 +1,7 @@
 /** Scripted scenarios of a link whose throttle allows fewer fetches than it has rounds. */
 import { alterShareGroupOffsets, deleteGroup, describeShareGroupOffsets } from '@kavka/client'
-import { SYNC_MS, withLinkedOrders } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { SYNC_MS, withLinkedOrders } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const ONLY_ORDERS = { topics: ['orders'] }
 const FETCH_INTERVAL_MS = 25_000

@@ -2,7 +2,7 @@
 import { alterConfigs, describeLinkOrigins } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
-import { withTwoClusters } from './linked-cluster.ts'
+import { withTwoClusters } from '../linked-cluster.ts'
 
 const LONG_MAX = '9223372036854775807'
 const RETENTION = 'delete.retention.ms'

@@ -7,8 +7,8 @@ import {
   describeShareGroupOffsets,
 } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { LINK_NAME, withLinkedOrders, withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import { LINK_NAME, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 afterEach(() => jest.restoreAllMocks())
 

@@ -1,10 +1,10 @@
 /** The schema registries of all brokers follow a topic whose committed records are replaced. */
 import { ok } from 'node:assert/strict'
 import { nodeId } from '@kavka/protocol'
-import type { BackedUpCluster } from '../backup/backed-up-cluster.ts'
-import { blockRoutes } from './cluster-pair.ts'
-import { withTwoClusters } from './linked-cluster.ts'
-import type { LinkedCluster } from './linked-cluster.ts'
+import type { BackedUpCluster } from '../../backup/backed-up-cluster.ts'
+import { blockRoutes } from '../cluster-pair.ts'
+import { withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
 
 const TOPIC = '_schemas'
 const SETTINGS = { 'cleanup.policy': 'compact', 'min.insync.replicas': '1' }
