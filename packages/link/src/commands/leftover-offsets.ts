@@ -9,6 +9,7 @@ import { attempt, attemptEach } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import { isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import { FormerOffsets } from '../sync/former-offsets.ts'
 import { UnusedGroups } from '../sync/unused-groups.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
@@ -66,6 +67,7 @@ export async function unmatchedOffsets(
 /** Omits the groups' own commits. */
 async function inheritedOffsets(command: Command, link: LinkRecord, groups: readonly LocalGroup[]) {
   const unused = new UnusedGroups(command.ports, link)
+  const former = new FormerOffsets(command.ports, link)
   const idleShares = groups.filter(({ group, isActive }) => isShareGroup(group) && !isActive)
   const checks = await attemptEach(idleShares, ({ group }) => unused.check(group))
   const moved = new Set(checks.flatMap(([{ group }, isUnused]) => (isUnused.ok && isUnused.value ? [] : group.groupId)))
@@ -75,7 +77,9 @@ async function inheritedOffsets(command: Command, link: LinkRecord, groups: read
       if (link.isReversed && !isActive) return committed.leaderEpoch <= copyEpochOf(partition)
       // The offsets of a share group have no leader epoch. The rounds delete them until the group has run here.
       if (isShareGroup(group)) return moved.has(group.groupId) && unused.claimed(group, [committed]).length > 0
-      return committed.leaderEpoch === copyEpochOf(partition)
+      return (
+        committed.leaderEpoch === copyEpochOf(partition) || former.isReplaceable(group.groupId, partition, committed)
+      )
     }),
   }))
 }

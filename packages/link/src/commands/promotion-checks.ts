@@ -8,7 +8,7 @@ import type { NamedPartition } from '../link-metadata.ts'
 import { unloadedCoordinators } from '../source/coordinators.ts'
 import type { Source } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
-import { awaitProgress } from '../status/cluster-progress.ts'
+import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import type { LinkRunner } from '../sync/link-runner.ts'
 import type { Command } from './command.ts'
@@ -62,7 +62,7 @@ export async function checkPromotion(
       emptyEnds = emptyEndsOf(progress, partitions)
       return incomplete(progress, ends, sinceMs)
     },
-    () => copyLastChanges(command, runner, names),
+    () => copyLastChanges(command, runner, ends),
     () => uncopied(command, link, source),
     () => writersSince(client, ends),
   ]
@@ -86,23 +86,27 @@ export async function copyMetadata({ request }: Command, runner: LinkRunner) {
 }
 
 /**
- * The source can have changed while the command waited. A round can also end before a throttled link has sent the
- * fetch that confirms its offsets.
+ * The source can have changed while the command waited. Only a new fetch shows deleted records or a recreated topic,
+ * and confirms the offsets. A throttled link can need several rounds to send it.
  */
-async function copyLastChanges(command: Command, runner: LinkRunner, topics: ReadonlySet<string>): Promise<string[]> {
+async function copyLastChanges(command: Command, runner: LinkRunner, ends: SourceEnds): Promise<string[]> {
   const { ports, request } = command
-  const deadlineMs = ports.scheduler.monotonicMs() + request.timeoutMs
+  const topics = new Set(ends.partitions.map(({ topic }) => topic))
+  const sinceMs = ports.scheduler.monotonicMs()
+  const wait = { linkId: runner.link.linkId, timeoutMs: CONFIRMATION_MS }
   for (;;) {
-    const [problems, { obstacles }] = await Promise.all([
+    const [problems, { obstacles }, progress] = await Promise.all([
       runner.syncForCommand('groups', topics),
       copyMetadata(command, runner),
+      awaitProgress(ports, wait, (now) => incomplete(now, ends, sinceMs).length === 0),
     ])
     if (problems.length + obstacles.length > 0) return [...problems.map(textOf), ...obstacles]
     const behind = runner.groups.groups.filter((group) => group.behind.some((name) => topics.has(name)))
-    if (behind.length === 0 || ports.scheduler.monotonicMs() >= deadlineMs)
-      return behind.map(
-        ({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`,
-      )
+    const pending = [
+      ...incomplete(progress, ends, sinceMs),
+      ...behind.map(({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`),
+    ]
+    if (pending.length === 0 || ports.scheduler.monotonicMs() >= sinceMs + request.timeoutMs) return pending
     await ports.local.pause(ROUND_BACKOFF_MS)
   }
 }

@@ -71,3 +71,13 @@ test('a reversed link deletes the offsets of a former group in a topic that it h
     await original.sleep(SYNC_MS)
     expect(await original.committed('shop', 'jobs')).toBe(-1)
   }))
+
+test('a promotion names a deleted group that has had members since before the reversal', () =>
+  withLinkedOrders(2, async (original, standby) => {
+    await original.commit('shop', 'orders', 2)
+    await standby.link('promote')
+    await original.heartbeat('shop', 0)
+    await original.link('reverse', { from: standby })
+    await deleteGroup(standby.kafka, 'shop')
+    expect((await original.link('promote')).warnings.join()).toContain('keep their offsets: shop')
+  }))

@@ -1,5 +1,6 @@
 /** Scripted scenarios of a link whose throttle allows fewer fetches than it has rounds. */
 import { alterShareGroupOffsets, deleteGroup, describeShareGroupOffsets } from '@kavka/client'
+import { Position } from '../../tiering/tiered-cluster.ts'
 import { SYNC_MS, withLinkedOrders } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
@@ -50,4 +51,14 @@ test('a promotion waits for the fetch that confirms the last offsets and deletio
     expect((await target.link('promote', { ...ONLY_ORDERS, timeoutMs: 30_000 })).obstacles).toEqual([])
     await expectNoOffsets(target)
     expect(await target.committed('audit', 'orders')).toBe(1)
+  }))
+
+test('a promotion follows a deletion of records after the last fetch of its quiet period', () =>
+  withDeletedGroups(async (source, target) => {
+    await target.sleep(FETCH_INTERVAL_MS + SYNC_MS)
+    const promotion = target.link('promote', { ...ONLY_ORDERS, quietMs: FETCH_INTERVAL_MS, timeoutMs: 30_000 })
+    await source.sleep(FETCH_INTERVAL_MS - 1_000)
+    await source.trim('orders', 1)
+    expect((await promotion).obstacles).toEqual([])
+    expect(await target.offsetAt('orders', Position.earliest)).toBe(1)
   }))
