@@ -53,6 +53,6 @@ export function possibleRecopies({ ports }: Command, rewinds: readonly Rewind[])
   return compacted.length === 0
     ? []
     : [
-        `The link may set these compacted partitions aside completely and copy them again: ${compacted.map(topicPartitionName).join(', ')}. Keep their consumers stopped until \`kavka link status\` shows no lag`,
+        `The link may set these compacted partitions aside completely and copy them again: ${compacted.map(topicPartitionName).join(', ')}. Keep their consumers stopped until \`kavka link status\` shows no lag. The records that compaction had replaced by diverged ones then return at their old offsets, so move the local groups that need every key to the start`,
       ]
 }

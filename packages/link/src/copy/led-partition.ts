@@ -120,9 +120,10 @@ export class LedPartition {
     return Math.min(view.log.logStartOffset, Math.max(view.records.startOffset, record.startOffset))
   }
 
-  /** True while the log has gaps whose replacing records may not have arrived. */
+  /** True while the log has gaps whose replacing records may not have arrived, or is below a rewind. */
   get awaitsSuccessors(): boolean {
-    return this.position < this.record.successorEnd && this.position > this.view.log.logStartOffset
+    const { position, record } = this
+    return position < record.successorEnd && (position > this.view.log.logStartOffset || position < record.rewindOffset)
   }
 
   /** True until the partition copies its first record, or the operator rewinds or skips it. */

@@ -103,12 +103,16 @@ export async function checkEpoch(
 /** A rewind empties such a log, even if it keeps the position. */
 async function checkSuccessors(led: LedPartition, route: Route, endOffset: number): Promise<void> {
   const { position, record } = led
+  const relevance =
+    endOffset < record.rewindOffset
+      ? 'which local groups may have read before the last rewind or reversal'
+      : 'which may have replaced records that compaction had removed before the copy'
   if (endOffset < 0 || endOffset >= record.successorEnd) route.check = 'overlap'
   else
     await led.stop(
       'truncated',
-      `The source no longer has the records at offsets ${endOffset} to ${record.successorEnd - 1}, which may have replaced records that compaction had removed before the copy. An unclean leader election or a reversal can cause this`,
-      position,
+      `The source no longer has the records at offsets ${endOffset} to ${record.successorEnd - 1}, ${relevance}. An unclean leader election or a reversal can cause this`,
+      Math.min(position, endOffset),
     )
 }
 

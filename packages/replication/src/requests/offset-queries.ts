@@ -65,7 +65,10 @@ export function offsetForLeaderEpoch(directory: PartitionDirectory, query: Leade
       : partition.foreignEpochEnd(query.leaderEpoch)
   if (sourceEnd !== null) return { errorCode: ErrorCode.NONE, leaderEpoch: query.leaderEpoch, endOffset: sourceEnd }
   const end = query.leaderEpoch < 0 ? null : partition.log.endOffsetForEpoch(query.leaderEpoch as LeaderEpoch)
-  return { errorCode: ErrorCode.NONE, leaderEpoch: end?.epoch ?? -1, endOffset: end?.endOffset ?? -1 }
+  if (end === null) return { errorCode: ErrorCode.NONE, leaderEpoch: -1, endOffset: -1 }
+  // A copied log can start inside its first batch. A consumer that went back to that batch would be out of range.
+  const endOffset = query.isLink === true ? end.endOffset : Math.max(end.endOffset, partition.log.logStartOffset)
+  return { errorCode: ErrorCode.NONE, leaderEpoch: end.epoch, endOffset }
 }
 
 function latest(partition: Partition, isolation: OffsetQuery['isolation']): OffsetAnswer {

@@ -1,5 +1,5 @@
 /** Scripted scenarios of a link that copies a compacted partition again. */
-import { alterReassignments } from '@kavka/client'
+import { alterReassignments, commitOffsets, fetchCommitted } from '@kavka/client'
 import { ErrorCode, nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { recordsIn } from '../../backup/backed-up-cluster.ts'
@@ -221,9 +221,13 @@ describe('a replica that has copied a compacted log', () => {
       await original.hosts.stop(nodeId(3), 'clean')
       await replaceFirstRecord(original)
       await standby.follow(original, 'orders', { replicationFactor: 1 })
+      const leaderEpoch = recordOf(standby).firstEpoch
+      await commitOffsets(standby.kafka, 'local', [{ topic: 'orders', partition: 0, offset: 8, leaderEpoch }])
       await original.electUnclean('orders', 3)
       expect(await standby.untilStopped('orders')).toMatchObject({ reason: 'truncated' })
       await standby.link('resolve', { choice: 'rewind' })
+      // The emptied log no longer has the committed epoch, so a client would read it from its start.
+      expect(await fetchCommitted(standby.kafka, 'local', null)).toMatchObject([{ offset: 2, leaderEpoch: -1 }])
       await standby.untilCopied(original, 'orders')
       expect(await standby.consume('orders')).toEqual([0, 1])
     }))
@@ -258,7 +262,7 @@ describe('a replica that has copied a compacted log', () => {
       expect(standby.filesWith('second').filter((path) => path.includes('-aside/'))).toEqual([])
     }))
 
-  test('stops again if its source has lost more records before the rewind', () =>
+  test.each([0, 3])('stops again if its source has lost more records before the rewind, and has %d new ones', (count) =>
     withTwoClusters({ source: { ...source, nodeCount: 4 } }, async (original, standby) => {
       await createOrders(original, [2, 3, 4])
       await original.hosts.stop(nodeId(4), 'clean')
@@ -269,11 +273,17 @@ describe('a replica that has copied a compacted log', () => {
       await original.electUnclean('orders', 3)
       await standby.untilStopped('orders')
       await original.electUnclean('orders', 4)
+      await standby.commit('local', 'orders', 9)
+      await standby.link('pause')
       await standby.link('resolve', { choice: 'rewind' })
-      expect((await standby.untilStopped('orders')).message).toContain('The source ends at offset 2')
+      await original.produce('orders', count, { key: 'new' })
+      await standby.link('resume')
+      expect((await standby.untilStopped('orders')).message).toContain('offsets 2 to 2, which local groups')
       await standby.link('resolve', { choice: 'rewind' })
+      expect(await standby.committed('local', 'orders')).toBe(0)
       await standby.untilEqual(original, 'orders')
       await standby.sleep(SYNC_MS)
       expect(await standby.partitionStatus('orders')).toMatchObject({ progress: { problem: null } })
-    }))
+    }),
+  )
 })

@@ -75,5 +75,7 @@ function withoutLinkEpoch(committed: Committed, record: LinkedPartitionRecord): 
   const isHidden = (epoch > record.formerEpoch && epoch < record.firstEpoch) || committedOffset < record.formerEndOffset
   // After a rewind that has emptied the log, an older epoch ends below the log start offset.
   const isAtStart = committedOffset > 0 && committedOffset === record.failoverStartOffset
-  return isHidden || isAtStart ? { ...committed, committedLeaderEpoch: -1 } : committed
+  // Such a rewind also gives a new epoch to the records that it has kept, which would look like their truncation.
+  const isKept = committedOffset <= (record.rewoundEnds.find((end) => epoch <= end.epoch)?.endOffset ?? -1)
+  return isHidden || isAtStart || isKept ? { ...committed, committedLeaderEpoch: -1 } : committed
 }

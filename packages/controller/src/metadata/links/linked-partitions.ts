@@ -132,13 +132,19 @@ function nextEpochOf(image: MetadataImage, { topicId, partition }: LinkedPartiti
   return image.topics.byId.get(topicId)!.partitions[partition]!.leaderEpoch + 1
 }
 
+/** Groups stay at the offset of a rewind even if it empties the log, so the source must keep the records below it. */
+export function keptOffsets(sourceEpoch: number, offset: number): PartitionUpdate['fields'] {
+  return sourceEpoch < 0 ? NO_SUCCESSORS : { successorEpoch: sourceEpoch, successorEnd: offset }
+}
+
 function rewound(image: MetadataImage, record: LinkedPartitionRecord, restarts: boolean): MetadataRecord[] {
   const epoch = nextEpochOf(image, record)
   // The source's log start offset can be inside a batch of either cluster, and only an empty log can start there.
   const isEmptied = restarts && rewindFloorOf(image, record.topicId, record.partition) === 0
   const offset = isEmptied ? 0 : record.stopOffset
+  const sourceEpochs = record.sourceEpochs.filter(({ startOffset }) => startOffset < offset)
   const fields = {
-    ...NO_SUCCESSORS,
+    ...keptOffsets(sourceEpochs.at(-1)?.epoch ?? -1, offset),
     rewindEpoch: epoch,
     replacedEpoch: epoch,
     rewindOffset: offset,
@@ -154,7 +160,7 @@ function rewound(image: MetadataImage, record: LinkedPartitionRecord, restarts: 
     startOffset: Math.min(record.startOffset, offset),
     failoverStartOffset: Math.min(record.failoverStartOffset, offset),
     formerEndOffset: Math.min(record.formerEndOffset, offset),
-    sourceEpochs: record.sourceEpochs.filter(({ startOffset }) => startOffset < offset),
+    sourceEpochs,
   }
   return changedInEpoch(
     image,

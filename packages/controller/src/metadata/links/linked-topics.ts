@@ -15,7 +15,14 @@ import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import { foreignAclRemovals } from './foreign-acls.ts'
 import type { FollowedTopic, ReversedTopic } from './link-change.ts'
-import { changedInEpoch, EARLIER_ENDS_MAX, NO_SUCCESSORS, NOT_STOPPED, rewindFloorOf } from './linked-partitions.ts'
+import {
+  changedInEpoch,
+  EARLIER_ENDS_MAX,
+  keptOffsets,
+  NO_SUCCESSORS,
+  NOT_STOPPED,
+  rewindFloorOf,
+} from './linked-partitions.ts'
 import { checkNameIsNotReserved } from '../reserved-topic-names.ts'
 import { discardedRetention, raisedRetention } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
@@ -154,6 +161,7 @@ export function decideReversedTopic(
         rewindOffset: offset,
         failoverStartOffset: Math.min(previous.failoverStartOffset, offset),
         isRewinding: true,
+        ...keptOffsets(sharedEpoch, offset),
         sourceEpochs: offset > 0 ? [{ epoch: sharedEpoch, startOffset: 0 }] : [],
         tombstonesMs,
         tombstonesOffset,
