@@ -14,6 +14,7 @@ import { findConflict, hasOtherEpoch, lastCopiedInSource, replacesRecords } from
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, checkGap } from './source-gaps.ts'
 import { followReplica } from './source-replica.ts'
+import { successorsOf } from './successors.ts'
 
 const NO_RECORDS = Buffer.alloc(0)
 const CHECKPOINT_MS_MIN = 5_000
@@ -50,7 +51,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (led.fullDirectory !== null) return awaitSpace(led, led.fullDirectory, data.logStartOffset)
   const firstOffset = run.batches.length > 0 ? batchBaseOffset(run.batches, 0) : position
   if (firstOffset > position && !mayHaveGaps) return checkGap(led, route, fetched.client, firstOffset)
-  if (run.batches.length > 0 && !(await append(led, route, run, data.highWatermark))) return
+  if (run.batches.length > 0 && !(await append(led, route, run, fetched))) return
   if (!led.isCopying) return
   if (isInformative) route.check = 'passed'
   if (!(await noteEmptiness(led, route, fetched, records.length === 0))) return
@@ -150,13 +151,15 @@ async function hasSameHistory(
   return false
 }
 
-async function append(led: LedPartition, route: Route, run: FetchedRun, sourceEnd: number): Promise<boolean> {
+async function append(led: LedPartition, route: Route, run: FetchedRun, fetched: Fetched): Promise<boolean> {
   const { view, position, ports } = led
   const baseOffset = batchBaseOffset(run.batches, 0)
   if (baseOffset < position && position > led.startOffset) return stopTruncated(led, baseOffset).then(() => false)
   if (!(await followReplica(led, route)) || !led.isCopying) return false
-  if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, sourceEnd).then(() => false)
-  const successors = run.gapEnd >= 0 && view.log.cleaner.isCompacted ? successorsOf(led, route, sourceEnd) : null
+  if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, fetched.data.highWatermark).then(() => false)
+  const successors =
+    run.gapEnd >= 0 && view.log.cleaner.isCompacted ? await successorsOf(led, route, run, fetched) : null
+  if (!led.isCopying) return false
   if (run.epochs !== led.record.sourceEpochs || successors !== null) {
     if (!(await led.update({ sourceEpochs: run.epochs, ...led.tombstonesUpdate, ...successors }))) return false
     if (successors !== null) led.successorsMs = ports.scheduler.monotonicMs()
@@ -168,14 +171,6 @@ async function append(led: LedPartition, route: Route, run: FetchedRun, sourceEn
   else if (outcome.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) led.fail(outcome.message)
   else await unreadable(led, outcome.message)
   return outcome.kind === 'appended'
-}
-
-/** Returns null if the stored end is recent enough. A record must first leave the active segment to replace others. */
-function successorsOf(led: LedPartition, { leaderEpoch }: Route, sourceEnd: number) {
-  const { record, ports, position, successorsMs } = led
-  const isRecent = position < record.successorEnd && ports.scheduler.monotonicMs() - successorsMs < CHECKPOINT_MS_MIN
-  const isDue = leaderEpoch >= 0 && sourceEnd > record.successorEnd && !isRecent
-  return isDue ? { successorEpoch: leaderEpoch, successorEnd: sourceEnd } : null
 }
 
 function unreadable(led: LedPartition, problem: string): Promise<void> {

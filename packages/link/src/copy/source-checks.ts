@@ -92,8 +92,8 @@ export async function checkEpoch(
   // A source can reserve the request for principals with ClusterAction.
   const isUnknown = end === undefined || end.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   if (!isUnknown && end.errorCode !== ErrorCode.NONE) return checkError(led, route, end.errorCode)
-  if (route.check === 'successors') return checkSuccessors(led, route, isUnknown ? -1 : end.endOffset)
   const lacksEnd = isUnknown || end.endOffset < 0
+  if (route.check === 'successors') return checkSuccessors(led, route, lacksEnd ? null : end)
   route.hasEpochEnd = !lacksEnd
   const common = lacksEnd ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
   if (common < led.position) return stopShorter(led, route, source, common)
@@ -101,19 +101,23 @@ export async function checkEpoch(
 }
 
 /** A rewind empties such a log, even if it keeps the position. */
-async function checkSuccessors(led: LedPartition, route: Route, endOffset: number): Promise<void> {
+async function checkSuccessors(led: LedPartition, route: Route, end: EpochEnd | null): Promise<void> {
   const { position, record } = led
+  // A leader without that epoch can have a longer log, but with other records.
+  if (end === null || (end.leaderEpoch >= record.successorEpoch && end.endOffset >= record.successorEnd)) {
+    route.check = 'overlap'
+    return
+  }
+  const offset = Math.min(position, end.endOffset)
   const relevance =
-    endOffset < record.rewindOffset
-      ? 'which local groups may have read before the last rewind or reversal'
-      : 'which may have replaced records that compaction had removed before the copy'
-  if (endOffset < 0 || endOffset >= record.successorEnd) route.check = 'overlap'
-  else
-    await led.stop(
-      'truncated',
-      `The source no longer has the records at offsets ${endOffset} to ${record.successorEnd - 1}, ${relevance}. An unclean leader election or a reversal can cause this`,
-      Math.min(position, endOffset),
-    )
+    position < record.rewindOffset
+      ? `Local groups may have read them before the last rewind or reversal, so a rewind moves them back to offset ${offset}`
+      : 'They may have replaced records that compaction had removed before the copy'
+  await led.stop(
+    'truncated',
+    `The source has lost records below offset ${record.successorEnd}, which an unclean leader election or a reversal can cause. ${relevance}`,
+    offset,
+  )
 }
 
 /**

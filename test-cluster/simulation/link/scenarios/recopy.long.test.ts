@@ -238,14 +238,48 @@ describe('a replica that has copied a compacted log', () => {
       await original.produce('orders', 1, { key: 'third' })
       await original.hosts.stop(nodeId(3), 'clean')
       await replaceFirstRecord(original)
-      await standby.link('create', { from: original, replicationFactor: 1, throttle: 1 })
-      await standby.until(async () => ((await standby.partitionStatus('orders'))?.progress?.endOffset ?? 0) > 0)
+      await copyGap(original, standby)
       await original.electUnclean('orders', 3)
       await standby.link('set', { throttle: 0 })
       expect((await standby.untilStopped('orders')).message).toContain('may have replaced records')
       await standby.link('resolve', { choice: 'rewind' })
       await standby.untilEqual(original, 'orders')
       expect(await standby.consume('orders')).toEqual([0, 1, 2])
+    }))
+
+  /** The throttle lets the link copy only the first segment, which has the gap. */
+  async function copyGap(original: LinkedCluster, standby: LinkedCluster): Promise<void> {
+    await standby.link('create', { from: original, replicationFactor: 1, throttle: 1 })
+    await standby.until(async () => ((await standby.partitionStatus('orders'))?.progress?.endOffset ?? 0) > 0)
+  }
+
+  test('gets the keys back if the new leader of its source has a longer log from an older epoch', () =>
+    withTwoClusters({ source }, async (original, standby) => {
+      await createOrders(original, [2, 3])
+      await original.produce('orders', 1, { key: 'third' })
+      await original.hosts.stop(nodeId(3), 'clean')
+      await original.produce('orders', 10, { key: 'tail' })
+      await original.electUnclean('orders', 3)
+      await replaceFirstRecord(original)
+      await copyGap(original, standby)
+      await original.electUnclean('orders', 2)
+      await standby.link('set', { throttle: 0 })
+      expect((await standby.untilStopped('orders')).message).toContain('may have replaced records')
+      await standby.link('resolve', { choice: 'rewind' })
+      await standby.untilEqual(original, 'orders')
+      expect(await standby.consume('orders')).toContain(0)
+    }))
+
+  test('continues after an election in its source that ends an epoch without records', () =>
+    withTwoClusters({ source }, async (original, standby) => {
+      await createOrders(original, [2])
+      await original.produce('orders', 1, { key: 'third' })
+      await replaceFirstRecord(original)
+      await moveTo(original, 3)
+      await copyGap(original, standby)
+      await moveTo(original, 2)
+      await standby.link('set', { throttle: 0 })
+      await standby.untilEqual(original, 'orders')
     }))
 
   test('keeps its log if it has been an idle follower since the promotion', () =>
@@ -278,7 +312,7 @@ describe('a replica that has copied a compacted log', () => {
       await standby.link('resolve', { choice: 'rewind' })
       await original.produce('orders', count, { key: 'new' })
       await standby.link('resume')
-      expect((await standby.untilStopped('orders')).message).toContain('offsets 2 to 2, which local groups')
+      expect((await standby.untilStopped('orders')).message).toContain('Local groups may have read them')
       await standby.link('resolve', { choice: 'rewind' })
       expect(await standby.committed('local', 'orders')).toBe(0)
       await standby.untilEqual(original, 'orders')

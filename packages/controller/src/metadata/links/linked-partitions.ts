@@ -120,7 +120,8 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
   if (choice === 'retry') return [changed(record, NOT_STOPPED)]
   if (stopReason === 'gap') return [changed(record, { ...NOT_STOPPED, acceptsGaps: true })]
   if (stopReason === 'tombstones') return [changed(record, { ...NOT_STOPPED, acceptedOffset: offset })]
-  return changedInEpoch(image, record, { ...NOT_STOPPED, ...startingAt(offset) }, nextEpochOf(image, record))
+  const kept = offset < record.rewindOffset && keptOffsets(record.successorEpoch, record.successorEnd)
+  return changedInEpoch(image, record, { ...NOT_STOPPED, ...startingAt(offset), ...kept }, nextEpochOf(image, record))
 }
 
 /** Lower committed offsets are raised, or `auto.offset.reset` would make their groups skip the later records too. */
