@@ -11,7 +11,6 @@ import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
-import { possibleRecopies } from './reversal-checks.ts'
 import { planRewinds } from './rewind-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
 import { activeReaders, localGroups, refuseReaders, rewindGroups } from './rewound-groups.ts'
@@ -64,16 +63,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'recopy') await refuseReaders(command, recopied)
   if (choice === 'skip') await refuseSkipWithReaders(command, stopped)
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
-  const effects =
-    choice === 'recopy'
-      ? await erasureWarnings(command)
-      : [
-          ...(plan?.warnings ?? []),
-          ...possibleRecopies(
-            command,
-            rewinds.filter(({ restarts }) => !restarts),
-          ),
-        ]
+  const effects = choice === 'recopy' ? await erasureWarnings(command) : (plan?.warnings ?? [])
   await stored.store([...effects, ...uncheckedReaders(replaced)])
   const restarts = new Map(rewinds.filter((one) => one.restarts).map((one) => [topicPartitionName(one), one.offset]))
   for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {

@@ -13,6 +13,7 @@ import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
+import { possibleRecopies } from './reversal-checks.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
 import type { Rewind } from './rewound-groups.ts'
 
@@ -24,10 +25,11 @@ interface PlannedRewind extends Rewind {
 }
 
 export async function planRewinds(
-  { ports, checkAwaited }: Command,
+  command: Command,
   source: Source,
   stopped: readonly NamedPartition[],
 ): Promise<{ rewinds: PlannedRewind[]; warnings: string[] }> {
+  const { ports, checkAwaited } = command
   const topics = await source.topics([...new Set(stopped.map(({ topic }) => topic))])
   for (const { topic, topicId } of stopped)
     if (isRecreated(ports.image().links.topics.get(topicId)!, topics.get(topic)?.topicId ?? ZERO_UUID))
@@ -54,8 +56,9 @@ export async function planRewinds(
     return { topic, topicId, partition, offset, records: Infinity, restarts }
   })
   const lowered = rewinds.filter(({ offset }, index) => offset < stopped[index]!.stopOffset)
-  const warning = `The earlier records of these partitions differ from the source's or cannot be compared, so the copy and its groups go back to the source's log start offset: ${lowered.map(topicPartitionName).join(', ')}`
-  return { rewinds, warnings: lowered.length === 0 ? [] : [warning] }
+  const warning = `The earlier records of these partitions differ from the source's, cannot be compared or have gaps, so the copy and its groups go back to the source's log start offset: ${lowered.map(topicPartitionName).join(', ')}`
+  const partial = rewinds.filter(({ restarts }) => !restarts)
+  return { rewinds, warnings: [...(lowered.length === 0 ? [] : [warning]), ...possibleRecopies(command, partial)] }
 }
 
 async function startOf(client: KafkaClient, partition: NamedPartition): Promise<number> {
@@ -70,6 +73,7 @@ async function sharedEnd(
 ): Promise<number> {
   const endOffset = record.stopOffset
   if (endOffset <= sourceStart) return endOffset
+  if (record.hasUntrackedGaps && record.successorEnd > endOffset) return sourceStart
   const batchAt = async (offset: number) => {
     const [batch] = (await readBatches(leaderSource(local, record), offset, ONE_BATCH)).batches
     const records = batch === undefined ? null : recordsOf(batch.bytes, 0)

@@ -157,12 +157,10 @@ async function append(led: LedPartition, route: Route, run: FetchedRun, fetched:
   if (baseOffset < position && position > led.startOffset) return stopTruncated(led, baseOffset).then(() => false)
   if (!(await followReplica(led, route)) || !led.isCopying) return false
   if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, fetched.data.highWatermark).then(() => false)
-  const successors =
-    run.gapEnd >= 0 && view.log.cleaner.isCompacted ? await successorsOf(led, route, run, fetched) : null
+  const successors = run.gapEnd >= 0 ? await successorsOf(led, route, run, fetched) : null
   if (!led.isCopying) return false
   if (run.epochs !== led.record.sourceEpochs || successors !== null) {
     if (!(await led.update({ sourceEpochs: run.epochs, ...led.tombstonesUpdate, ...successors }))) return false
-    if (successors !== null) led.successorsMs = ports.scheduler.monotonicMs()
   }
   if (!led.isCopying || led.position !== position) return false
   const outcome = view.appendCopied(stamped(run.batches, position, led.leaderEpoch, view.log.cleaner.isCompacted))

@@ -61,8 +61,6 @@ export class LedPartition {
   transactionFreeMs = -1
   /** The source broker of the last response. */
   sourceBrokerId = -1
-  /** On the monotonic clock: when this leader last stored the end of the successors. */
-  successorsMs = -Infinity
   /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
   sourceRetention = { valueMs: Infinity, localMs: -1 }
   /** On the monotonic clock: since when the bucket has failed to return the records for a comparison. */

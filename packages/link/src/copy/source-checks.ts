@@ -115,7 +115,7 @@ async function checkSuccessors(led: LedPartition, route: Route, end: EpochEnd | 
       : 'They may have replaced records that compaction had removed before the copy'
   await led.stop(
     'truncated',
-    `The source has lost records below offset ${record.successorEnd}, which an unclean leader election or a reversal can cause. ${relevance}`,
+    `The source may have lost records below offset ${record.successorEnd}, which an unclean leader election or a reversal can cause. ${relevance}`,
     offset,
   )
 }

@@ -8,17 +8,16 @@ import type { EpochEnd } from '../source/source-epochs.ts'
 import type { Fetched, FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 
-const RECENT_MS = 5_000
 const REQUESTS_MAX = 32
 
-/** Returns null if the stored end is recent enough. A record must first leave the active segment to replace others. */
+/** Returns the fields to store before the run is appended, or null if the record has them. */
 export async function successorsOf(led: LedPartition, route: Route, run: FetchedRun, fetched: Fetched) {
-  const { record, ports, position, successorsMs } = led
+  const { record, view } = led
   const successorEnd = fetched.data.highWatermark
-  const isRecent = position < record.successorEnd && ports.scheduler.monotonicMs() - successorsMs < RECENT_MS
-  if (route.leaderEpoch < 0 || successorEnd <= record.successorEnd || isRecent) return null
+  const untracked = record.hasUntrackedGaps || view.log.cleaner.isCompacted ? null : { hasUntrackedGaps: true }
+  if (route.leaderEpoch < 0 || successorEnd <= record.successorEnd) return untracked
   const knownEpoch = Math.max(run.epochs.at(-1)?.epoch ?? 0, record.successorEpoch, 0)
-  return { successorEpoch: await lastRecordEpoch(led, route, fetched, knownEpoch), successorEnd }
+  return { ...untracked, successorEpoch: await lastRecordEpoch(led, route, fetched, knownEpoch), successorEnd }
 }
 
 /** The leader's own epoch may have no record, and a follower that wins a clean election then does not know it. */

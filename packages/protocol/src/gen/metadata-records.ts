@@ -1253,6 +1253,7 @@ export interface LinkedPartitionRecord {
   readonly emptyEndOffset: number
   readonly rewoundEnds: readonly LinkedPartitionRecordRewoundEnd[]
   readonly deletedOffsets: number
+  readonly hasUntrackedGaps: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1323,6 +1324,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         emptyEndOffset: -1,
         rewoundEnds: [],
         deletedOffsets: 0,
+        hasUntrackedGaps: false,
       }
     }
 
@@ -1362,6 +1364,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let emptyEndOffset: number = -1
       let rewoundEnds: readonly LinkedPartitionRecordRewoundEnd[] = []
       let deletedOffsets: number = 0
+      let hasUntrackedGaps: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1418,6 +1421,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 16:
             deletedOffsets = r.int64()
             break
+          case 17:
+            hasUntrackedGaps = r.bool()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1460,6 +1466,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           emptyEndOffset,
           rewoundEnds,
           deletedOffsets,
+          hasUntrackedGaps,
           unknownTags,
         }
       }
@@ -1499,6 +1506,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         emptyEndOffset,
         rewoundEnds,
         deletedOffsets,
+        hasUntrackedGaps,
       }
     }
 
@@ -1557,6 +1565,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const emptyEndOffset = x.emptyEndOffset ?? -1
       const rewoundEnds = x.rewoundEnds ?? []
       const deletedOffsets = x.deletedOffsets ?? 0
+      const hasUntrackedGaps = x.hasUntrackedGaps ?? false
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1576,6 +1585,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (emptyEndOffset !== -1) tags++
       if (rewoundEnds.length !== 0) tags++
       if (deletedOffsets !== 0) tags++
+      if (hasUntrackedGaps) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1681,6 +1691,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (deletedOffsets !== 0) {
         const start = w.beginTag(16)
         w.int64(deletedOffsets)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 17)
+      if (hasUntrackedGaps) {
+        const start = w.beginTag(17)
+        w.bool(hasUntrackedGaps)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

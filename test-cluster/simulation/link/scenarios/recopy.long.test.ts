@@ -270,6 +270,24 @@ describe('a replica that has copied a compacted log', () => {
       expect(await standby.consume('orders')).toContain(0)
     }))
 
+  test.each([0, 1])('gets the keys back although its topic has no compaction (throttle %d)', (throttle) =>
+    withTwoClusters({ source }, async (original, standby) => {
+      await createOrders(original, [2, 3])
+      await original.produce('orders', 1, { key: 'third' })
+      await original.hosts.stop(nodeId(3), 'clean')
+      await replaceFirstRecord(original)
+      await original.configure('orders', { 'cleanup.policy': 'delete' })
+      await standby.link('create', { from: original, replicationFactor: 1, throttle })
+      await standby.sleep(SYNC_MS)
+      await original.electUnclean('orders', 3)
+      await standby.link('set', { throttle: 0 })
+      await standby.untilStopped('orders')
+      await standby.link('resolve', { choice: 'rewind' })
+      await standby.untilCopied(original, 'orders')
+      expect(await standby.consume('orders')).toEqual([0, 1, 2])
+    }),
+  )
+
   test('continues after an election in its source that ends an epoch without records', () =>
     withTwoClusters({ source }, async (original, standby) => {
       await createOrders(original, [2])

@@ -216,6 +216,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     acceptsGaps: false,
     lacksEpochCheck: false,
     deletedOffsets: 0,
+    hasUntrackedGaps: false,
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,
