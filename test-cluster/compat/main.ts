@@ -36,6 +36,8 @@ import { warmupsSuite } from './streams/warmups-suite.ts'
 import { toolsSuite } from './tools/suite.ts'
 import { longTransactionsSuite, transactionsSuite } from './transactions/suite.ts'
 
+const EXIT_WAIT_MS = 15_000
+
 const suites: readonly CompatSuite[] = [
   recordedResponsesSuite,
   javaSuite,
@@ -113,7 +115,13 @@ try {
   await cluster?.dispose()
 }
 console.log(`${passed} passed, ${failed} failed`)
-process.exitCode = failed === 0 && ((await apart) ?? 0) === 0 ? 0 : 1
+const isApartPassing = apart === null || (await apart) === 0
+process.exitCode = failed === 0 && isApartPassing ? 0 : 1
+// A third-party client can keep reconnecting after its check, so this process would never exit.
+setTimeout(() => {
+  console.error(`The checks have ended, but these resources are open: ${process.getActiveResourcesInfo().join(', ')}`)
+  process.exit()
+}, EXIT_WAIT_MS).unref()
 
 function endOf(program: readonly string[], ...more: readonly string[]): Promise<number | null> {
   const child = spawn(process.execPath, [...program, ...more], { stdio: 'inherit' })

@@ -1,10 +1,11 @@
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Kafka, logLevel } from 'kafkajs'
 import { eventually } from '../../process/eventually.ts'
+import { kavkaCommand } from '../../process/node-process.ts'
 import { ProcessCluster } from '../../process/process-cluster.ts'
 import { runKavka } from '../../process/run-kavka.ts'
 import { secureCluster } from '../../process/secure-cluster.ts'
@@ -82,7 +83,7 @@ async function watchCluster(): Promise<void> {
       replicationFactor: 3,
       configs: { 'remote.storage.enable': 'true' },
     })
-    const consumer = await consume(cluster.bootstrap)
+    const consumer = startConsumer(cluster.bootstrap)
     try {
       await withPrometheus(directory, configFor(cluster, directory), async (prometheus) => {
         await everyQueryAnswers(prometheus, load)
@@ -96,7 +97,7 @@ async function watchCluster(): Promise<void> {
         await fires(prometheus, [])
       })
     } finally {
-      await consumer.disconnect()
+      consumer.kill('SIGKILL')
       await load.stop()
       load.close()
     }
@@ -125,14 +126,10 @@ function configFor(cluster: ProcessCluster, directory: string): string {
     .replace(/targets: \[.*\]/, `targets: [${targets.join(', ')}]`)
 }
 
-async function consume(bootstrap: string): Promise<{ disconnect(): Promise<void> }> {
-  const consumer = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING }).consumer({
-    groupId: 'shop',
-  })
-  await consumer.connect()
-  await consumer.subscribe({ topic: 'payments' })
-  await consumer.run({ autoCommitInterval: 500, eachMessage: () => Promise.resolve() })
-  return consumer
+/** A process can always be stopped. A kafkajs consumer ignores `disconnect` while it rejoins after an outage. */
+function startConsumer(bootstrap: string): ChildProcess {
+  const line = `consume payments --group shop --property auto.commit.interval.ms=500 --brokers ${bootstrap}`
+  return spawn(process.execPath, [kavkaCommand, ...line.split(' ')], { stdio: ['ignore', 'ignore', 'inherit'] })
 }
 
 async function checkDeclared(cluster: ProcessCluster, metrics: readonly string[]): Promise<void> {
