@@ -2,13 +2,14 @@
 import { groupBy } from '@kavka/client'
 import { isReadOnlyCopy, runnerOf } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkOrigin, LinkProgress, LinkRecord, LinkStatus, Uuid } from '@kavka/protocol'
 import { LinkCommands } from './commands/link-commands.ts'
 import { LinkCopier } from './copy/link-copier.ts'
 import type { LinkPorts } from './link-ports.ts'
 import type { LinkScope } from './source/link-scope.ts'
 import { clusterProgress } from './status/cluster-progress.ts'
+import { compactionGaps } from './status/compaction-gaps.ts'
 import { linkOrigins, linkStatus } from './status/link-status.ts'
 import { LinkRunner } from './sync/link-runner.ts'
 
@@ -42,7 +43,8 @@ export class Links {
   /** This broker's part of a link's status. */
   progress(linkId: Uuid): LinkProgress {
     const copied = this.#copiers.get(linkId)?.progress() ?? { partitions: [], bytesPerSecond: 0, copiedBytes: 0 }
-    return { ...copied, sync: this.#runners.get(linkId)?.report ?? null }
+    const gaps = linkId === ZERO_UUID && { compactionGaps: compactionGaps(this.#ports) }
+    return { ...copied, ...gaps, sync: this.#runners.get(linkId)?.report ?? null }
   }
 
   async status(link: LinkRecord, visible: LinkScope): Promise<LinkStatus> {

@@ -131,6 +131,8 @@ export interface LinkProgress {
   readonly bytesPerSecond: number
   /** Since this broker started. */
   readonly copiedBytes: number
+  /** Only for the zero link ID: this broker's replicas whose gaps a rewind cannot infer from the cleanup policy. */
+  readonly compactionGaps?: readonly (TopicPartition & { readonly endOffset: number })[]
   /** Null except on the runner. */
   readonly sync: LinkSync | null
 }

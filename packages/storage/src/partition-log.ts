@@ -146,6 +146,8 @@ export interface PartitionLog {
 /** The cleaner interface that replication uses to ensure that no replica misses a tombstone or a transaction marker. */
 export interface LogCompaction {
   readonly isCompacted: boolean
+  /** Compaction may have removed records below this offset, here or before the copy. It outlasts the cleanup policy. */
+  readonly gapsEndOffset: number
   /** This replica is compacted below this offset; null when that is unknown. */
   readonly cleanedEndOffset: number | null
   /**
@@ -163,8 +165,8 @@ export interface LogCompaction {
    * tombstones and markers.
    */
   allowRemovalBelow(offset: number): void
-  /** Tells the cleaner that this replica has the successors of all records that were removed before it copied them. */
-  caughtUp(): void
+  /** Tells the cleaner that this replica has all committed records. `cutoverOffset` is the end of a link's copy. */
+  caughtUp(cutoverOffset?: number): void
   /** True if the log has copied compacted batches before this leader epoch, and has not caught up since. */
   awaitsSuccessorsBefore(leaderEpoch: number): boolean
   /** Called after each completed compaction. One listener. */

@@ -43,16 +43,3 @@ export async function laterStarts(
         `This cluster has deleted old records of ${later.map(topicPartitionName).join(', ')} that the source still has. They are copied back only if you delete the topic here before the reversal, which also deletes its diverged records`,
       ]
 }
-
-/** Only each replica knows whether compaction has replaced shared records by diverged ones. */
-export function possibleRecopies({ ports }: Command, rewinds: readonly Rewind[]): string[] {
-  const compacted = rewinds.filter(
-    ({ topic, offset, records }) =>
-      offset > 0 && records > 0 && ports.topicConfig(topic).cleanupPolicy.includes('compact'),
-  )
-  return compacted.length === 0
-    ? []
-    : [
-        `The link may set these compacted partitions aside completely and copy them again: ${compacted.map(topicPartitionName).join(', ')}. Keep their consumers stopped until \`kavka link status\` shows no lag. The records that compaction had replaced by diverged ones then return at their old offsets, so move the local groups that need every key to the start`,
-      ]
-}

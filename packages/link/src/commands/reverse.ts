@@ -26,12 +26,13 @@ import { UnusedGroups } from '../sync/unused-groups.ts'
 import { refuseSecondAclSource } from './acl-sources.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
+import { compactionWarnings } from './compaction-warnings.ts'
 import { reversalWarnings } from './group-warnings.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { entriesDeletedInSource } from './reversal-access.ts'
-import { laterStarts, possibleRecopies, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
+import { laterStarts, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
@@ -65,7 +66,10 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   const rewinds = plans.flatMap(({ partitions }) => partitions)
   const names = plans.map(({ name }) => name)
   const entries = await entriesDeletedInSource(ports, link, source, names)
-  const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...possibleRecopies(command, rewinds)]
+  const warnings = [
+    ...(await laterStarts(ports.local, source.client, rewinds)),
+    ...(await compactionWarnings(command, rewinds)),
+  ]
   await refuseFullDisks(command, rewinds)
   await refuseWriters(command, rewinds)
   const local = await refuseReaders(command, rewinds, false)

@@ -13,7 +13,7 @@ import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
-import { possibleRecopies } from './reversal-checks.ts'
+import { compactionWarnings } from './compaction-warnings.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
 import type { Rewind } from './rewound-groups.ts'
 
@@ -58,7 +58,10 @@ export async function planRewinds(
   const lowered = rewinds.filter(({ offset }, index) => offset < stopped[index]!.stopOffset)
   const warning = `The earlier records of these partitions differ from the source's, cannot be compared or have gaps, so the copy and its groups go back to the source's log start offset: ${lowered.map(topicPartitionName).join(', ')}`
   const partial = rewinds.filter(({ restarts }) => !restarts)
-  return { rewinds, warnings: [...(lowered.length === 0 ? [] : [warning]), ...possibleRecopies(command, partial)] }
+  return {
+    rewinds,
+    warnings: [...(lowered.length === 0 ? [] : [warning]), ...(await compactionWarnings(command, partial))],
+  }
 }
 
 async function startOf(client: KafkaClient, partition: NamedPartition): Promise<number> {

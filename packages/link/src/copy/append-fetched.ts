@@ -10,7 +10,7 @@ import { ANY_REPLICA } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { followStart, storeLaterStart } from './log-start.ts'
 import { mayHideTombstone, stopForTombstones } from './missed-tombstones.ts'
-import { findConflict, hasOtherEpoch, lastCopiedInSource, replacesRecords } from './shared-history.ts'
+import { findConflict, hasOtherEpoch, hidesEpochEnd, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, checkGap } from './source-gaps.ts'
 import { followReplica } from './source-replica.ts'
@@ -28,7 +28,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (!inspected.ok) return unreadable(led, inspected.error)
   const run = inspected.value
   const isUnchecked = route.check === 'overlap' && position > Math.max(led.startOffset, data.logStartOffset)
-  if (isUnchecked && !route.hasEpochEnd && !led.record.lacksEpochCheck)
+  if (isUnchecked && (!route.hasEpochEnd || hidesEpochEnd(led, run)) && !led.record.lacksEpochCheck)
     return void (await led.update({ lacksEpochCheck: true }))
   // Other partitions can fill the response. This one then has nothing to compare, and confirms nothing.
   const isInformative =
@@ -42,7 +42,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   // Kavka lets readers pass deleted offsets that had no records, but a copy needs the abort markers among them.
   if (data.logStartOffset > position && (run.batches.length === 0 || batchBaseOffset(run.batches, 0) > position))
     return expired(led, data.logStartOffset, data.highWatermark)
-  if (position === view.log.logStartOffset) led.emptyMs = sentWallMs
+  if (position === led.startOffset) led.emptyMs = sentWallMs
   if (led.sourceBrokerId !== route.brokerId) led.transactionFreeMs = -1
   led.sourceBrokerId = route.brokerId
   if (!led.hasOpenTransaction) led.transactionFreeMs = sentWallMs
@@ -155,15 +155,18 @@ async function append(led: LedPartition, route: Route, run: FetchedRun, fetched:
   const { view, position, ports } = led
   const baseOffset = batchBaseOffset(run.batches, 0)
   if (baseOffset < position && position > led.startOffset) return stopTruncated(led, baseOffset).then(() => false)
+  led.hasSeenCompaction ||= run.showsCompaction
   if (!(await followReplica(led, route)) || !led.isCopying) return false
   if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, fetched.data.highWatermark).then(() => false)
+  // The policy can change during the next requests.
+  const { isCompacted } = view.log.cleaner
   const successors = run.gapEnd >= 0 ? await successorsOf(led, route, run, fetched) : null
   if (!led.isCopying) return false
   if (run.epochs !== led.record.sourceEpochs || successors !== null) {
     if (!(await led.update({ sourceEpochs: run.epochs, ...led.tombstonesUpdate, ...successors }))) return false
   }
-  if (!led.isCopying || led.position !== position) return false
-  const outcome = view.appendCopied(stamped(run.batches, position, led.leaderEpoch, view.log.cleaner.isCompacted))
+  if (!led.isCopying || led.position !== position || view.log.cleaner.isCompacted !== isCompacted) return false
+  const outcome = view.appendCopied(stamped(run.batches, position, led.leaderEpoch, isCompacted))
   if (outcome.kind === 'appended')
     led.lastAppend = { offset: position, timeMs: ports.scheduler.monotonicMs(), timestampMs: run.lastTimestampMs }
   else if (outcome.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) led.fail(outcome.message)

@@ -46,6 +46,8 @@ export interface FetchedRun {
   readonly epochs: SourceEpochs
   /** The offsets from the position up to here include some that have no record. -1 if all have one. */
   readonly gapEnd: number
+  /** False if all those offsets are in the empty batches with which Kavka fills lost offsets. */
+  readonly showsCompaction: boolean
   readonly lastTimestampMs: number
 }
 
@@ -63,7 +65,7 @@ export function inspectFetched(
   const converted = withCurrentFormat(fetched)
   if (!converted.ok) return converted
   const records = converted.value
-  const run = { overlap: null as Buffer | null, epochs: known, gapEnd: -1, lastTimestampMs: -1 }
+  const run = { overlap: null as Buffer | null, epochs: known, gapEnd: -1, showsCompaction: false, lastTimestampMs: -1 }
   let [start, end, nextOffset] = [0, 0, position]
   for (const step of batchesIn(records)) {
     if (step.kind === 'truncated') break
@@ -85,13 +87,20 @@ export function inspectFetched(
       start = end
       continue
     }
-    if (baseOffset > nextOffset) run.gapEnd = baseOffset
+    const recordCount = batchRecordCount(records, at)
+    const [followsGap, lacksRecords] = [baseOffset > nextOffset, recordCount <= lastOffset - baseOffset]
     nextOffset = lastOffset + 1
-    if (batchRecordCount(records, at) < nextOffset - baseOffset) run.gapEnd = nextOffset
+    if (followsGap || lacksRecords) run.gapEnd = lacksRecords ? nextOffset : baseOffset
+    run.showsCompaction ||= followsGap || (lacksRecords && !isFiller(records, at))
     run.epochs = withEpoch(run.epochs, batchLeaderEpoch(records, at), baseOffset)
     run.lastTimestampMs = batchMaxTimestamp(records, at)
   }
   return success({ ...run, batches: records.subarray(start, end) })
+}
+
+/** Kavka fills lost offsets with an empty batch that has no timestamp. */
+export function isFiller(batches: Buffer, at: number): boolean {
+  return batchRecordCount(batches, at) === 0 && batchMaxTimestamp(batches, at) < 0
 }
 
 /**

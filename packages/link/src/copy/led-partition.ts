@@ -59,6 +59,8 @@ export class LedPartition {
   emptyMs = -1
   /** When the log last had no open transaction. The source's leader still had the records of all later ones then. */
   transactionFreeMs = -1
+  /** The source has returned a gap that only compaction explains, whatever the cleanup policy is now. */
+  hasSeenCompaction = false
   /** The source broker of the last response. */
   sourceBrokerId = -1
   /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
@@ -121,7 +123,7 @@ export class LedPartition {
   /** True while the log has gaps whose replacing records may not have arrived, or is below a rewind. */
   get awaitsSuccessors(): boolean {
     const { position, record } = this
-    return position < record.successorEnd && (position > this.view.log.logStartOffset || position < record.rewindOffset)
+    return position < record.successorEnd && (position > this.startOffset || position < record.rewindOffset)
   }
 
   /** True until the partition copies its first record, or the operator rewinds or skips it. */
@@ -165,8 +167,8 @@ export class LedPartition {
   /** The next leader would get this time. The record's own time can be later, if another clock has set it. */
   get storedTombstonesMs(): number {
     const { record, position, view } = this
-    const isShorter = position < record.tombstonesOffset && view.log.cleaner.isCompacted
-    return isShorter ? -1 : record.tombstonesMs
+    const mayBeCompacted = view.log.cleaner.isCompacted || this.hasSeenCompaction
+    return position < record.tombstonesOffset && mayBeCompacted ? -1 : record.tombstonesMs
   }
 
   /** The fields that pass this leader's knowledge on, if it is newer than the stored one. */

@@ -3,7 +3,7 @@ import { SEVERAL_REPLICAS } from './led-partition.ts'
 import type { LedPartition } from './led-partition.ts'
 
 export function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
-  if (gapEnd < 0 || led.position <= led.view.log.logStartOffset) return false
+  if (gapEnd < 0 || led.position <= led.startOffset) return false
   const isExpired = (timeMs: number): boolean => led.ports.calendar.wallMs() - timeMs >= led.deleteRetentionMs
   // `skip` accepts missing tombstones, but no missing marker. The producer's next one would decide its transaction.
   const mayHideMarker = led.hasOpenTransaction && isExpired(led.transactionFreeMs)

@@ -4,17 +4,12 @@
  */
 import { ClientError, leaderSource, readBatches } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import {
-  batchBaseOffset,
-  batchLastOffset,
-  batchLeaderEpoch,
-  batchMaxTimestamp,
-  batchRecordCount,
-  recordsOf,
-} from '@kavka/protocol'
+import { batchBaseOffset, batchLastOffset, batchLeaderEpoch, recordsOf } from '@kavka/protocol'
 import type { LogRecord, Offset } from '@kavka/protocol'
 import { compareBatch, compareNewest } from '../source/shared-records.ts'
 import { epochBefore } from '../source/source-epochs.ts'
+import { isFiller } from './fetched-run.ts'
+import type { FetchedRun } from './fetched-run.ts'
 import type { LedPartition } from './led-partition.ts'
 import { PATIENCE_MS } from './source-checks.ts'
 
@@ -60,13 +55,9 @@ function retryOrSkip(led: LedPartition, startedMs: number): void {
   )
 }
 
-/**
- * Kavka fills lost offsets with an empty batch that has no timestamp. Its leader epochs do not show that loss once
- * those offsets are only in tiered storage.
- */
+/** Kavka's leader epochs do not show a loss once the filled offsets are only in tiered storage. */
 export async function replacesRecords(led: LedPartition, overlap: Buffer): Promise<boolean> {
-  if (led.view.log.cleaner.isCompacted || batchRecordCount(overlap, 0) > 0 || batchMaxTimestamp(overlap, 0) >= 0)
-    return false
+  if (led.view.log.cleaner.isCompacted || !isFiller(overlap, 0)) return false
   const lastOffset = batchLastOffset(overlap, 0)
   return (await localBatch(led, lastOffset))?.some(({ offset }) => offset === lastOffset) === true
 }
@@ -79,6 +70,15 @@ export function hasOtherEpoch({ record }: LedPartition, overlap: Buffer): boolea
   const offset = batchBaseOffset(overlap, 0)
   const copiedEpoch = epochBefore(record.sourceEpochs, offset + 1)
   return offset >= record.formerEndOffset && copiedEpoch >= 0 && copiedEpoch !== batchLeaderEpoch(overlap, 0)
+}
+
+/**
+ * A replica that has copied a compacted log starts each leader epoch at its first remaining batch. If one gap has both
+ * the last copied offset and the start of a later epoch, the source can therefore report too late an end.
+ */
+export function hidesEpochEnd({ record, position }: LedPartition, { overlap, batches }: FetchedRun): boolean {
+  if (overlap !== null || batches.length === 0 || batchBaseOffset(batches, 0) < position) return false
+  return batchLeaderEpoch(batches, 0) > epochBefore(record.sourceEpochs, position)
 }
 
 /** Returns null if the bucket fails. */

@@ -1,4 +1,5 @@
 /** Collects the progress of a link from all brokers. */
+import { groupBy } from '@kavka/client'
 import { Signal } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkPartitionProgress, LinkProgress, LinkSync, TopicPartition, Uuid } from '@kavka/protocol'
@@ -9,6 +10,8 @@ export interface ClusterProgress {
   of(partition: TopicPartition): LinkPartitionProgress | null
   /** Whether the source has served a fetch of the partition that was sent after this monotonic time. */
   isConfirmedSince(partition: TopicPartition, timeMs: number): boolean
+  /** The highest end of `compactionGaps` among the running replicas, or 0. */
+  gapsEndOf(partition: TopicPartition): number
   readonly bytesPerSecond: number
   readonly sync: LinkSync | null
 }
@@ -39,8 +42,14 @@ export async function clusterProgress(ports: LinkPorts, linkId: Uuid): Promise<C
   const byName = new Map(current.map((one) => [topicPartitionName(one), one]))
   const of = (partition: TopicPartition): LinkPartitionProgress | null =>
     byName.get(topicPartitionName(partition)) ?? null
+  const gaps = groupBy(
+    reports.flatMap(({ compactionGaps = [] }) => compactionGaps),
+    topicPartitionName,
+  )
   return {
     of,
+    gapsEndOf: (partition) =>
+      Math.max(0, ...(gaps.get(topicPartitionName(partition)) ?? []).map((one) => one.endOffset)),
     isConfirmedSince: (partition, timeMs) =>
       of(partition)?.problem === null && askedMs - (of(partition)!.lastFetchAgeMs ?? Infinity) >= timeMs,
     bytesPerSecond: reports.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, 0),

@@ -63,7 +63,8 @@ function rewind(log: PartitionLog, origin: LinkOrigin): void {
   // After a crash during the truncation, the checkpoints still show the removed records.
   if (isRewinding && cutOffset < 0 && log.logEndOffset === rewindOffset) log.repair?.forgetMissingTail()
   // A replica that has compacted further may have emptied its log, so the ISR must confirm all records again.
-  if (isRewinding && cutOffset < 0 && log.cleaner.isCompacted) log.updateHighWatermark(log.logStartOffset)
+  const mayHaveGaps = log.cleaner.isCompacted || log.cleaner.gapsEndOffset > log.logStartOffset
+  if (isRewinding && cutOffset < 0 && mayHaveGaps) log.updateHighWatermark(log.logStartOffset)
 }
 
 /** Reversals have replaced the records of this local leader epoch from the returned offset on. */

@@ -279,7 +279,7 @@ export class Partition extends PartitionStatus implements PartitionView {
       logger: this.#dependencies.logger,
       tombstones: this.#tombstones,
       records: this.records,
-      isLinked: this.readOnlyReason !== null,
+      linkOrigin: this.linkOrigin,
     })
     if (this.log.highWatermark !== before) this.waiters.wakeFetches()
     return outcome
@@ -370,7 +370,7 @@ export class Partition extends PartitionStatus implements PartitionView {
     this.setRole({ kind: 'leader', state })
     // A reversed link gives the offsets of pending writes to the records of its source.
     if (this.readOnlyReason !== null) this.#failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-    else log.cleaner.caughtUp()
+    else log.cleaner.caughtUp(this.linkOrigin?.nextOffset)
     this.#tombstones.reset()
     this.reviewTombstones()
     this.#take(state.checkIsr(this.#nowMs()))

@@ -42,7 +42,7 @@ function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Find
   const unchecked = linked.filter(({ progress }) => progress?.lacksEpochCheck === true).length
   return unchecked > 0
     ? unknown(
-        `The link copies ${counted(unchecked, 'partition')} without the source's leader epochs, so it can miss an unclean leader election. Verify the copy.`,
+        `The link could not check the source's leader epochs of ${counted(unchecked, 'partition')}, so it can have missed an unclean leader election. Verify the copy.`,
         `kavka link verify ${link.name}`,
       )
     : done(`The link is copying ${counted(linked.length, 'partition')}.`)

@@ -82,8 +82,7 @@ export class LogAppender {
       this.#truncation.startAt(first.baseOffset, log.logStartOffset, 'out-of-range')
       if (log.unavailable() !== null) return refusedByDisk(log)
     }
-    if (log.config.cleanupPolicy.includes('compact') && lacksRecords(batches, log.logEndOffset))
-      log.guarded(() => log.compaction.noteRemovedRecords(leaderEpochMax))
+    if (showsCompaction(batches, log)) log.guarded(() => log.compaction.noteRemovedRecords(leaderEpochMax))
     for (const batch of batches)
       if (isLossBatch(batch.buffer, batch.position))
         log.guarded(() => log.lostOffsets.add(batch.baseOffset, batch.lastOffset + 1))
@@ -224,7 +223,15 @@ function isBehind(first: BatchView, second: BatchView): boolean {
   return first.buffer === second.buffer && first.position + first.sizeBytes === second.position
 }
 
-function lacksRecords(batches: readonly BatchView[], startOffset: number): boolean {
-  const recordCount = batches.reduce((sum, batch) => sum + batch.recordCount, 0)
-  return recordCount < (batches.at(-1)?.lastOffset ?? -1) + 1 - startOffset
+/**
+ * Gaps outlast the cleanup policy. Without compaction, an empty batch without a producer stands for lost or skipped
+ * offsets instead. A tiered log cannot be emptied to get its records back.
+ */
+function showsCompaction(batches: readonly BatchView[], { config, logEndOffset }: LogState): boolean {
+  const isCompacted = config.cleanupPolicy.includes('compact')
+  if (!isCompacted && config.remoteStorageEnable === true) return false
+  let explained = 0
+  for (const { recordCount, producerId, lastOffsetDelta } of batches)
+    explained += !isCompacted && recordCount === 0 && producerId < 0 ? lastOffsetDelta + 1 : recordCount
+  return explained < (batches.at(-1)?.lastOffset ?? -1) + 1 - logEndOffset
 }

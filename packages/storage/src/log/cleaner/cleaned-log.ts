@@ -87,8 +87,12 @@ export class CleanedLog implements LogCompaction {
     return this.#log.compaction.inheritedEndOffset
   }
 
-  caughtUp(): void {
-    this.#log.compaction.caughtUp(this.#log.logEndOffset)
+  get gapsEndOffset(): number {
+    return Math.max(this.replacedEndOffset, this.inheritedEndOffset)
+  }
+
+  caughtUp(cutoverOffset?: number): void {
+    this.#log.compaction.caughtUp(this.#log.logEndOffset, cutoverOffset)
   }
 
   awaitsSuccessorsBefore(leaderEpoch: number): boolean {

@@ -70,10 +70,13 @@ export class CompactionProgress {
     this.#record()
   }
 
-  /** The log has every record that was committed when it copied its batches. */
-  caughtUp(logEndOffset: number): void {
+  /**
+   * The log has every record of its leader, or leads. An unclean election at its end can have removed the successors,
+   * so the next offset counts too, unless a link has copied the log up to that end.
+   */
+  caughtUp(logEndOffset: number, cutoverOffset: number | undefined): void {
     if (this.#inheritedEndOffset < UNKNOWN_END) return
-    this.#inheritedEndOffset = logEndOffset
+    this.#inheritedEndOffset = logEndOffset === cutoverOffset ? logEndOffset : logEndOffset + 1
     this.#isEndUnsaved = true
   }
 
