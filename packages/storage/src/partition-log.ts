@@ -165,8 +165,10 @@ export interface LogCompaction {
    * tombstones and markers.
    */
   allowRemovalBelow(offset: number): void
-  /** Tells the cleaner that this replica has all committed records. `cutoverOffset` is the end of a link's copy. */
-  caughtUp(cutoverOffset?: number): void
+  /** Tells the cleaner that this replica has the successors of all records that were removed before it copied them. */
+  caughtUp(): void
+  /** Tells the cleaner that this replica will never get the successors that it still lacks. */
+  electedUnclean(): void
   /** True if the log has copied compacted batches before this leader epoch, and has not caught up since. */
   awaitsSuccessorsBefore(leaderEpoch: number): boolean
   /** Called after each completed compaction. One listener. */

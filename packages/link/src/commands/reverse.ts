@@ -26,7 +26,7 @@ import { UnusedGroups } from '../sync/unused-groups.ts'
 import { refuseSecondAclSource } from './acl-sources.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
-import { compactionWarnings } from './compaction-warnings.ts'
+import { compactionEffects } from './compaction-effects.ts'
 import { reversalWarnings } from './group-warnings.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
@@ -63,13 +63,13 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   const { ports } = command
   const { isFirst, done, earlier, planned } = await planTopics(command, link, source)
   const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
-  const rewinds = plans.flatMap(({ partitions }) => partitions)
+  const { rewinds, warnings: ofCompaction } = await compactionEffects(
+    command,
+    plans.flatMap(({ partitions }) => partitions),
+  )
   const names = plans.map(({ name }) => name)
   const entries = await entriesDeletedInSource(ports, link, source, names)
-  const warnings = [
-    ...(await laterStarts(ports.local, source.client, rewinds)),
-    ...(await compactionWarnings(command, rewinds)),
-  ]
+  const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...ofCompaction]
   await refuseFullDisks(command, rewinds)
   await refuseWriters(command, rewinds)
   const local = await refuseReaders(command, rewinds, false)

@@ -13,14 +13,13 @@ import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
-import { compactionWarnings } from './compaction-warnings.ts'
+import { compactionEffects } from './compaction-effects.ts'
 import { obstacleToRewind } from './rewind-floor.ts'
 import type { Rewind } from './rewound-groups.ts'
 
 const ONE_BATCH = { isolation: 'read_uncommitted', bytesMax: 1 } as const
 
 interface PlannedRewind extends Rewind {
-  /** The log keeps no record, and starts at the offset. */
   readonly restarts: boolean
 }
 
@@ -57,11 +56,8 @@ export async function planRewinds(
   })
   const lowered = rewinds.filter(({ offset }, index) => offset < stopped[index]!.stopOffset)
   const warning = `The earlier records of these partitions differ from the source's, cannot be compared or have gaps, so the copy and its groups go back to the source's log start offset: ${lowered.map(topicPartitionName).join(', ')}`
-  const partial = rewinds.filter(({ restarts }) => !restarts)
-  return {
-    rewinds,
-    warnings: [...(lowered.length === 0 ? [] : [warning]), ...(await compactionWarnings(command, partial))],
-  }
+  const effects = await compactionEffects(command, rewinds)
+  return { ...effects, warnings: [...(lowered.length === 0 ? [] : [warning]), ...effects.warnings] }
 }
 
 async function startOf(client: KafkaClient, partition: NamedPartition): Promise<number> {

@@ -9,6 +9,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
+import { removesRecords } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
 
 /** A broker that does not respond must not block the command. */
@@ -17,7 +18,7 @@ const READ = { isolation: 'read_uncommitted', bytesMax: 1 << 20 } as const
 
 /** The copies are made one at a time, and each truncation returns the space. */
 export async function refuseFullDisks({ ports }: Command, rewinds: readonly Rewind[]): Promise<void> {
-  const diverged = new Map(rewinds.filter(({ records }) => records > 0).map((one) => [topicPartitionName(one), one]))
+  const diverged = new Map(rewinds.filter(removesRecords).map((one) => [topicPartitionName(one), one]))
   if (diverged.size === 0) return
   const brokers = [...ports.image().brokers.values()].filter(({ fenced }) => !fenced)
   const results = await attemptEach(brokers, ({ id }) =>
@@ -46,15 +47,15 @@ export async function refuseFullDisks({ ports }: Command, rewinds: readonly Rewi
 /** Reads the diverged batches, because their size can be far from the log's average. Infinity if it is unknown. */
 async function divergedBytes(
   local: KafkaClient,
-  { topic, partition, offset }: Rewind,
-  { segmentBytes, cleanupPolicy }: TopicConfig,
+  { topic, partition, offset, mayEmptyLog = false }: Rewind,
+  { segmentBytes }: TopicConfig,
 ): Promise<number> {
   const offsetAt = async (time: number) =>
     (await listOffsets(local, [{ topic, partition, time }], { ...LOOKUP, isLogEnd: true }))[0]!.value?.offset
   const [startOffset, endOffset] = await Promise.all([offsetAt(OffsetTime.EARLIEST), offsetAt(OffsetTime.LATEST)])
   if (startOffset === undefined || endOffset === undefined) return Infinity
   // A compacted log can be emptied too. That only renames files, unless the log starts within a segment.
-  const mayBeEmptied = offset <= startOffset || cleanupPolicy.includes('compact')
+  const mayBeEmptied = offset <= startOffset || mayEmptyLog
   const firstOffset = mayBeEmptied && startOffset > 0 ? startOffset : offset
   if (firstOffset === 0) return 0
   let sizeBytes = 0

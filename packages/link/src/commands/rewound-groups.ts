@@ -22,6 +22,16 @@ export interface Rewind extends TopicPartition {
   readonly records: number
   /** In a reversal, all offsets get this epoch. It is below the later ones, so a promotion recognizes them. */
   readonly leaderEpoch?: number
+  /** The log keeps no record, and starts at the offset. */
+  readonly restarts?: boolean
+  /** A replica may also set the records below the offset aside, and copy them again. */
+  readonly mayEmptyLog?: boolean
+  /** In a reversal: this cluster has lost records that the source had copied from it. */
+  readonly hasLostRecords?: boolean
+}
+
+export function removesRecords({ records, mayEmptyLog = false }: Rewind): boolean {
+  return records > 0 || mayEmptyLog
 }
 
 export type LocalGroup = Awaited<ReturnType<typeof localGroups<NamedPartition>>>[number]
@@ -60,10 +70,10 @@ export async function activeReaders(
   groups: Awaited<ReturnType<typeof localGroups<Rewind>>>,
   rewinds: readonly Rewind[],
 ): Promise<string[]> {
-  const replaced = new Set(rewinds.filter(({ records }) => records > 0).map(({ topic }) => topic))
+  const replaced = new Set(rewinds.filter(removesRecords).map(({ topic }) => topic))
   const active = groups.filter(({ isActive }) => isActive && replaced.size > 0)
   const results = await attemptEach(active, async ({ group, offsets }) => {
-    if (offsets.some(({ partition }) => partition.records > 0)) return true
+    if (offsets.some(({ partition }) => removesRecords(partition))) return true
     // Kafka Streams restores its state without subscribing.
     if ([...replaced].some((topic) => topic.startsWith(`${group.groupId}-`) && topic.endsWith('-changelog')))
       return true

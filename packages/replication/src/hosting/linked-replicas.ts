@@ -33,6 +33,5 @@ export function followLink(partition: Partition, image: MetadataImage): void {
 
 /** The ISR of a writable partition has all committed records. An idle follower gets no frame that would show it. */
 function noteIfComplete(partition: Partition): void {
-  if (partition.readOnlyReason === null && partition.hasLog && partition.isInIsr)
-    partition.log.cleaner.caughtUp(partition.linkOrigin?.nextOffset)
+  if (partition.readOnlyReason === null && partition.hasLog && partition.isInIsr) partition.log.cleaner.caughtUp()
 }

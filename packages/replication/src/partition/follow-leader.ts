@@ -7,7 +7,6 @@ import type { FollowerState } from '../core/follower-state.ts'
 import type { LeaderPartitionFrame } from '../ports.ts'
 import type { PartitionTier } from '../tier-port.ts'
 import type { TombstoneGuard } from './tombstone-guard.ts'
-import type { LinkOrigin } from './link-origin.ts'
 
 /**
  * `advanced`: the frame was applied. `restarted`: resend the position immediately. `back-off`: resend it after a
@@ -19,8 +18,8 @@ interface FollowerParts {
   readonly logger: Logger
   readonly tombstones: TombstoneGuard
   readonly records: { readonly tier: PartitionTier | null }
-  /** While the leader copies from another cluster, its log can lack the successor of a removed record. */
-  readonly linkOrigin: LinkOrigin | null
+  /** The leader copies from another cluster, so its log can still lack the successor of a removed record. */
+  readonly isLinked: boolean
 }
 
 /** Applies one partition of a leader frame to the follower's log, as decided by `FollowerState`. */
@@ -118,14 +117,13 @@ function observe(
   frame: LeaderPartitionFrame,
   state: FollowerState,
   log: PartitionLog,
-  { records, linkOrigin }: FollowerParts,
+  { records, isLinked }: FollowerParts,
 ): void {
   const highWatermark = state.highWatermarkAfter(frame, log)
   if (highWatermark !== null) log.updateHighWatermark(highWatermark)
   const logStart = state.logStartAfter(frame, log)
   if (logStart !== null && records.tier?.mayDeleteLocallyBefore(logStart) !== false) log.advanceLogStartOffset(logStart)
-  const isLinked = linkOrigin?.readOnlyReason != null
-  if (!isLinked && log.logEndOffset >= frame.logEndOffset) log.cleaner.caughtUp(linkOrigin?.nextOffset)
+  if (!isLinked && log.logEndOffset >= frame.logEndOffset) log.cleaner.caughtUp()
   if (frame.cleanedByAllOffset !== undefined) log.cleaner.allowRemovalBelow(frame.cleanedByAllOffset)
 }
 

@@ -279,7 +279,7 @@ export class Partition extends PartitionStatus implements PartitionView {
       logger: this.#dependencies.logger,
       tombstones: this.#tombstones,
       records: this.records,
-      linkOrigin: this.linkOrigin,
+      isLinked: this.readOnlyReason !== null,
     })
     if (this.log.highWatermark !== before) this.waiters.wakeFetches()
     return outcome
@@ -370,7 +370,8 @@ export class Partition extends PartitionStatus implements PartitionView {
     this.setRole({ kind: 'leader', state })
     // A reversed link gives the offsets of pending writes to the records of its source.
     if (this.readOnlyReason !== null) this.#failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER)
-    else log.cleaner.caughtUp(this.linkOrigin?.nextOffset)
+    else if (registration.leaderRecovery === 'recovering') log.cleaner.electedUnclean()
+    else log.cleaner.caughtUp()
     this.#tombstones.reset()
     this.reviewTombstones()
     this.#take(state.checkIsr(this.#nowMs()))

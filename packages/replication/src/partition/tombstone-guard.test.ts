@@ -128,6 +128,18 @@ test('a reassignment releases them, and the old log of a replica that is assigne
   expect(logOf(brokers[2]!).lastStableOffset).toBe(logOf(brokers[0]!).logEndOffset)
 })
 
+test('a replica that is assigned again is also re-replicated after compaction is turned off', async () => {
+  const { brokers, controller, compact, publishToLive, bringBack } = await withReplicaDown()
+  controller.assign(0, [ONE, TWO])
+  publishToLive()
+  await compact()
+  for (const log of brokers.map(logOf)) log.reconfigure({ ...log.config, cleanupPolicy: ['delete'] })
+  controller.assign(0, [ONE, TWO, THREE])
+  await bringBack()
+  expect(logOf(brokers[0]!).cleaner.isCompacted).toBe(false)
+  expect(await contentOf(brokers[2]!)).toEqual(REMOVED)
+})
+
 test('the offset that all replicas have compacted survives a crash', async () => {
   const { brokers, scheduler, compact, bringBack, reopenLogs } = await withReplicaDown()
   await bringBack()

@@ -237,8 +237,10 @@ export class ServedPosition implements FollowerPositionListener, PartitionKey {
   }
 }
 
-function cleanedByAllOf({ cleaner }: PartitionLog, highWatermark: number): number | undefined {
-  return cleaner.isCompacted ? Math.min(cleaner.cleanedByAllOffset, highWatermark) : undefined
+/** Removed tombstones stay removed after compaction is turned off. */
+function cleanedByAllOf({ cleaner, logStartOffset }: PartitionLog, highWatermark: number): number | undefined {
+  const mayLackTombstones = cleaner.isCompacted || cleaner.cleanedByAllOffset > logStartOffset
+  return mayLackTombstones ? Math.min(cleaner.cleanedByAllOffset, highWatermark) : undefined
 }
 
 function refused(errorCode: number): PositionStatus {

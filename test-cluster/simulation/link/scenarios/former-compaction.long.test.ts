@@ -1,6 +1,7 @@
 /** Scripted scenarios of gaps that the present cleanup policy or the local log does not show. */
 import { alterReassignments } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
+import { Position } from '../../tiering/tiered-cluster.ts'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
@@ -12,11 +13,12 @@ async function createOrders(cluster: LinkedCluster, settings: Record<string, str
   for (const key of ['account', 'second', 'third']) await cluster.produce('orders', 1, { key })
 }
 
-/** Removes the offsets 0 and 3 in favor of later records. */
+/** Removes the first record and the first new one in favor of later records. */
 async function compactOnce(cluster: LinkedCluster): Promise<void> {
+  const offset = await cluster.offsetAt('orders', Position.latest)
   await cluster.produce('orders', 6, { key: 'account' })
   await cluster.configure('orders', { 'cleanup.policy': 'compact' })
-  await cluster.until(async () => !(await cluster.consume('orders')).includes(3))
+  await cluster.until(async () => !(await cluster.consume('orders')).includes(offset))
   await cluster.configure('orders', { 'cleanup.policy': 'delete' })
 }
 
@@ -31,17 +33,40 @@ test('a reversal names a partition that only this cluster has compacted for a wh
     expect(await warnings()).toContain('can lack records that the source keeps: orders-0')
   }))
 
-test('a reversal copies a log again that has caught up at the shared end, where an election can have cut it', () =>
+test('a planned reversal keeps the log of a replica that was rebuilt after the last record', () =>
   withTwoClusters({ source }, async (original, standby) => {
     await createOrders(original)
     await compactOnce(original)
     await alterReassignments(original.kafka, [{ topic: 'orders', partition: 0, replicas: [1] }])
     await original.until(() => original.leaderOf('orders') === 1)
     await standby.follow(original, 'orders')
+    await standby.link('promote')
+    await original.link('reverse', { from: standby })
+    await original.untilEqual(standby, 'orders')
+    expect(original.filesWith('second').filter((path) => path.includes('-aside/'))).toEqual([])
+  }))
+
+test('a reversal returns the keys of a replica that was elected while it caught up', () =>
+  withTwoClusters({ source }, async (original, standby) => {
+    const { hosts, cluster } = original
+    await original.createTopic('orders', { 'min.cleanable.dirty.ratio': '0' }, [2, 3])
+    await hosts.stop(nodeId(3), 'clean')
+    for (const key of ['account', ...'bcdefghijklmnopqrstuvwxyz'])
+      await original.produce('orders', 1, { key, valueBytes: 2_000 })
+    await standby.follow(original, 'orders', { replicationFactor: 1 })
     await standby.link('failover')
+    await compactOnce(original)
+    for (const one of [original, standby]) await one.configure('orders', { 'cleanup.policy': 'compact' })
+    await original.configure('orders', { 'leader.replication.throttled.replicas': '*' })
+    await original.configure(null, { 'leader.replication.throttled.rate': '1000' })
+    hosts.start(nodeId(3))
+    const copiedEnd = () =>
+      cluster.node(nodeId(3))?.replicas?.partition({ topic: 'orders', partition: 0 })?.log.logEndOffset ?? 0
+    await original.until(() => copiedEnd() > 1)
+    await original.electUnclean('orders', 3)
+    expect(copiedEnd()).toBeLessThan(26)
     expect((await original.link('reverse', { from: standby })).warnings.join()).toContain('copy them again: orders-0')
     await original.untilEqual(standby, 'orders')
-    expect(original.filesWith('second').filter((path) => path.includes('-aside/'))).not.toEqual([])
   }))
 
 test('a copy without compaction stops if an unclean election takes it back to a gap', () =>

@@ -45,14 +45,9 @@ test.each<[string, (cluster: LinkedCluster) => Promise<void>]>([
   withTwoClusters({ source: { nodeCount: 3 } }, async (original, standby) => {
     await original.fill('orders', 6, {}, [1, 2])
     await standby.follow(original, 'orders')
-    await standby.link('pause')
+    await standby.link('failover')
     await original.loseFirstRecord('orders')
     await event(original)
-    await standby.link('resume')
-    // Without a later shared record, a replica that has copied gaps would copy the whole log again.
-    await original.produce('orders', 1)
-    await standby.untilCopied(original, 'orders')
-    await standby.link('failover')
     await original.link('reverse', { from: standby })
     expect((await original.link('promote')).obstacles.join()).toContain(LOSS)
     await original.link('resolve', { choice: 'recopy' })

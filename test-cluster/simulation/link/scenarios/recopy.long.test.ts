@@ -188,11 +188,12 @@ describe('a replica that has copied a compacted log', () => {
       expect(await original.consume('orders')).toEqual([0, 1])
     }))
 
-  test('keeps its log if it had caught up before the last shared record', () =>
+  test('keeps its log if it had caught up before the records diverged', () =>
     withTwoClusters({ source }, async (original, standby) => {
       await createOrders(original, [2])
       await replaceFirstRecord(original)
       await moveTo(original, 3)
+      // The crash in `moveTo` precedes the checkpoint, so the replica cannot know that its end was the true one.
       await original.produce('orders', 1, { key: 'shared' })
       await standby.follow(original, 'orders')
       await standby.link('failover')

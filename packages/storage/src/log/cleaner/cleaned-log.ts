@@ -91,8 +91,12 @@ export class CleanedLog implements LogCompaction {
     return Math.max(this.replacedEndOffset, this.inheritedEndOffset)
   }
 
-  caughtUp(cutoverOffset?: number): void {
-    this.#log.compaction.caughtUp(this.#log.logEndOffset, cutoverOffset)
+  caughtUp(): void {
+    this.#log.compaction.caughtUp(this.#log.logEndOffset)
+  }
+
+  electedUnclean(): void {
+    this.#log.guarded(() => this.#log.compaction.electedUnclean(this.#log.logEndOffset))
   }
 
   awaitsSuccessorsBefore(leaderEpoch: number): boolean {

@@ -70,14 +70,18 @@ export class CompactionProgress {
     this.#record()
   }
 
-  /**
-   * The log has every record of its leader, or leads. An unclean election at its end can have removed the successors,
-   * so the next offset counts too, unless a link has copied the log up to that end.
-   */
-  caughtUp(logEndOffset: number, cutoverOffset: number | undefined): void {
+  /** The log has every record that was committed when it copied its batches. */
+  caughtUp(logEndOffset: number): void {
     if (this.#inheritedEndOffset < UNKNOWN_END) return
-    this.#inheritedEndOffset = logEndOffset === cutoverOffset ? logEndOffset : logEndOffset + 1
+    this.#inheritedEndOffset = logEndOffset
     this.#isEndUnsaved = true
+  }
+
+  /** If the log was still copying, its successors were beyond its end. A truncation to that end must empty it too. */
+  electedUnclean(logEndOffset: number): void {
+    if (this.#inheritedEndOffset < UNKNOWN_END) return
+    this.#inheritedEndOffset = logEndOffset + 1
+    this.#record()
   }
 
   /** True if the log got gaps before this leader epoch, and has not caught up since. A crash cannot make it true. */
