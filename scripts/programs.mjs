@@ -31,6 +31,11 @@ export const programs = {
   scenario: [
     ['kill', 'scenarios/kill-brokers-main.ts', 'kills random nodes under load and reports each write outage'],
     ['link-from-kafka', 'scenarios/link-from-kafka/main.ts', 'migrates from Apache Kafka 4.3 and 2.1 and returns'],
+    [
+      'link-sequences',
+      'simulation/link/sequences/main.ts',
+      'simulates random sequences of events in a linked partition',
+    ],
     ['quorum', 'quorum/main.ts', 'adds, removes and replaces controllers'],
     ['secure', 'scenarios/secure-while-running-main.ts', 'enables TLS and SASL and rotates credentials under load'],
     ['silent', 'silent-host/main.ts', 'disconnects hosts and checks failover times and false alarms (needs root)'],

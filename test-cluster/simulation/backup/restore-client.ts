@@ -91,7 +91,9 @@ export class RestoreClient {
       records.push(...consumedRecords(batches, fetched.abortedTransactions, offset))
       offset = (batches.at(-1)?.last ?? offset - 1) + 1
       const { logStartOffset, lastStableOffset, highWatermark } = fetched
-      if (offset >= lastStableOffset) return { records, logStartOffset, lastStableOffset, highWatermark }
+      // A gap from compaction can end at an open transaction.
+      const isBlocked = batches.length === 0 && lastStableOffset < highWatermark
+      if (offset >= lastStableOffset || isBlocked) return { records, logStartOffset, lastStableOffset, highWatermark }
     }
   }
 

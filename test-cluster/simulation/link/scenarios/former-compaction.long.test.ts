@@ -1,7 +1,7 @@
 /** Scripted scenarios of gaps that the present cleanup policy or the local log does not show. */
 import { alterReassignments } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
-import { Position } from '../../tiering/tiered-cluster.ts'
+import { Position, range } from '../../tiering/tiered-cluster.ts'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
@@ -51,7 +51,7 @@ test('a reversal returns the keys of a replica that was elected while it caught 
     const { hosts, cluster } = original
     await original.createTopic('orders', { 'min.cleanable.dirty.ratio': '0' }, [2, 3])
     await hosts.stop(nodeId(3), 'clean')
-    for (const key of ['account', ...'bcdefghijklmnopqrstuvwxyz'])
+    for (const key of ['account', ...range(1, 26).map(String)])
       await original.produce('orders', 1, { key, valueBytes: 2_000 })
     await standby.follow(original, 'orders', { replicationFactor: 1 })
     await standby.link('failover')
