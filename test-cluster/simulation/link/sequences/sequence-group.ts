@@ -26,13 +26,14 @@ export class SequenceGroup {
     this.#excusedEnd = this.#highestOffset
   }
 
-  async read(pair: ReplicaPair, wasCompacted: boolean): Promise<void> {
+  /** A copy that is behind does not show which values are the latest. */
+  async read(pair: ReplicaPair, wasCompacted: boolean, isBehind = false): Promise<void> {
     const { kafka, restorer } = pair.cluster
     const position = await this.#position(pair)
     const { records, logStartOffset, lastStableOffset } = await restorer.read(PARTITION, pair.startOffset)
     // After an unclean election, the link copies the records below the position again.
     if (lastStableOffset < position) return
-    const skipped = (wasCompacted ? liveRecords(records) : records)
+    const skipped = (wasCompacted ? liveRecords(isBehind ? [] : records) : records)
       .filter(({ offset }) => offset < position && offset >= this.#excusedEnd)
       .map(textOf)
       .filter((text) => !this.#processed.has(text))

@@ -110,7 +110,11 @@ class SequenceRun {
         return side.tier()
       case 'read':
         if (side === primary) await this.#group.read(side, this.#wasCompacted)
-        return side.group.read(side, this.#wasCompacted)
+        return side.group.read(
+          side,
+          this.#wasCompacted,
+          side !== writable && side.view!.highWatermark < primary.view!.highWatermark,
+        )
       case 'stop-follower':
         return side.place().then(() => side.stopFollower())
       case 'start-follower':
@@ -214,7 +218,12 @@ class SequenceRun {
     if (stop == null) return false
     this.#trace?.(`    ${stop.choices[0]}: ${stop.message}`)
     await this.#connect()
-    this.#note((await repeated(cluster, () => cluster.link('resolve', { choice: stop.choices[0]! }))).warnings)
+    const resolve = () =>
+      cluster.link('resolve', { choice: stop.choices[0]! }).catch((error: Error) => {
+        if (error.message.endsWith('Choose recopy')) return cluster.link('resolve', { choice: 'recopy' })
+        throw error
+      })
+    this.#note((await repeated(cluster, resolve)).warnings)
     await cluster.until(() => this.#standby.exists)
     return true
   }
