@@ -165,6 +165,10 @@ export interface LogCompaction {
    * tombstones and markers.
    */
   allowRemovalBelow(offset: number): void
+  /** While a follower catches up, the successors of its copied gaps are below this offset. It is 0 after a restart. */
+  readonly awaitedEndOffset: number
+  /** Tells the cleaner the leader's high watermark, after each append. */
+  noteCommitted(highWatermark: number): void
   /** Tells the cleaner that this replica has the successors of all records that were removed before it copied them. */
   caughtUp(): void
   /** Tells the cleaner that this replica will never get the successors that it still lacks. */

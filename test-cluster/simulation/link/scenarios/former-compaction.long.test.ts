@@ -22,6 +22,15 @@ async function compactOnce(cluster: LinkedCluster): Promise<void> {
   await cluster.configure('orders', { 'cleanup.policy': 'delete' })
 }
 
+/** Starts node 3. A throttle keeps its replica far from the end of the log. */
+async function copyFirstGap(original: LinkedCluster): Promise<void> {
+  await original.configure('orders', { 'cleanup.policy': 'compact', 'leader.replication.throttled.replicas': '*' })
+  await original.configure(null, { 'leader.replication.throttled.rate': '1000' })
+  original.hosts.start(nodeId(3))
+  const replica = () => original.cluster.node(nodeId(3))?.replicas?.partition({ topic: 'orders', partition: 0 })
+  await original.until(() => (replica()?.log.logEndOffset ?? 0) > 1)
+}
+
 test('a reversal names a partition that only this cluster has compacted for a while', () =>
   withTwoClusters({ source }, async (original, standby) => {
     await createOrders(original)
@@ -48,7 +57,7 @@ test('a planned reversal keeps the log of a replica that was rebuilt after the l
 
 test('a reversal returns the keys of a replica that was elected while it caught up', () =>
   withTwoClusters({ source }, async (original, standby) => {
-    const { hosts, cluster } = original
+    const { hosts } = original
     await original.createTopic('orders', { 'min.cleanable.dirty.ratio': '0' }, [2, 3])
     await hosts.stop(nodeId(3), 'clean')
     for (const key of ['account', ...range(1, 26).map(String)])
@@ -56,17 +65,29 @@ test('a reversal returns the keys of a replica that was elected while it caught 
     await standby.follow(original, 'orders', { replicationFactor: 1 })
     await standby.link('failover')
     await compactOnce(original)
-    for (const one of [original, standby]) await one.configure('orders', { 'cleanup.policy': 'compact' })
-    await original.configure('orders', { 'leader.replication.throttled.replicas': '*' })
-    await original.configure(null, { 'leader.replication.throttled.rate': '1000' })
-    hosts.start(nodeId(3))
-    const copiedEnd = () =>
-      cluster.node(nodeId(3))?.replicas?.partition({ topic: 'orders', partition: 0 })?.log.logEndOffset ?? 0
-    await original.until(() => copiedEnd() > 1)
+    await standby.configure('orders', { 'cleanup.policy': 'compact' })
+    await copyFirstGap(original)
     await original.electUnclean('orders', 3)
-    expect(copiedEnd()).toBeLessThan(26)
+    expect(await original.offsetAt('orders', Position.latest)).toBeLessThan(26)
     expect((await original.link('reverse', { from: standby })).warnings.join()).toContain('copy them again: orders-0')
     await original.untilEqual(standby, 'orders')
+  }))
+
+test('a follower that catches up during an unclean election gets the keys of the new leader', () =>
+  withTwoClusters({ source: { ...source, nodeCount: 4 } }, async (original) => {
+    const { hosts } = original
+    await original.createTopic('orders', { 'min.cleanable.dirty.ratio': '0' }, [2, 3, 4])
+    await hosts.stop(nodeId(3), 'clean')
+    for (const key of ['account', ...range(1, 26).map(String)])
+      await original.produce('orders', 1, { key, valueBytes: 2_000 })
+    await hosts.stop(nodeId(4), 'clean')
+    await compactOnce(original)
+    await copyFirstGap(original)
+    await original.electUnclean('orders', 4)
+    await original.configure('orders', { 'leader.replication.throttled.replicas': '' })
+    await original.until(() => hosts.image.topics.byName.get('orders')!.partitions[0]!.isr.length === 2)
+    await original.failOver('orders')
+    expect(await original.consume('orders')).toEqual(range(0, 26))
   }))
 
 test('a copy without compaction stops if an unclean election takes it back to a gap', () =>

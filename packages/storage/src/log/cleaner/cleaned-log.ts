@@ -91,6 +91,14 @@ export class CleanedLog implements LogCompaction {
     return Math.max(this.replacedEndOffset, this.inheritedEndOffset)
   }
 
+  get awaitedEndOffset(): number {
+    return this.#log.compaction.awaitedEndOffset
+  }
+
+  noteCommitted(highWatermark: number): void {
+    this.#log.compaction.noteCommitted(highWatermark)
+  }
+
   caughtUp(): void {
     this.#log.compaction.caughtUp(this.#log.logEndOffset)
   }

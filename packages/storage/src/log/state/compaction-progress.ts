@@ -13,6 +13,7 @@ export class CompactionProgress {
   #cleanedByAllOffset: number
   #removableEndOffset = 0
   #isEndUnsaved = false
+  #awaitedEndOffset = 0
 
   constructor(checkpoints: LogCheckpoints, logEndOffset: number, record: () => void) {
     const { cleanedEndOffset, replacedEndOffset, cleanedByAllOffset } = checkpoints
@@ -67,13 +68,24 @@ export class CompactionProgress {
   noteRemovedRecords(leaderEpoch: number): void {
     if (this.#inheritedEndOffset >= UNKNOWN_END) return
     this.#inheritedEndOffset = UNKNOWN_END + leaderEpoch
+    this.#awaitedEndOffset = 0
     this.#record()
   }
 
-  /** The log has every record that was committed when it copied its batches. */
+  /** See `LogCompaction`. */
+  get awaitedEndOffset(): number {
+    return this.#inheritedEndOffset >= UNKNOWN_END ? this.#awaitedEndOffset : 0
+  }
+
+  noteCommitted(highWatermark: number): void {
+    if (this.#inheritedEndOffset >= UNKNOWN_END)
+      this.#awaitedEndOffset = Math.max(this.#awaitedEndOffset, highWatermark)
+  }
+
+  /** The log has every committed record. Only an unclean election leaves it below the awaited end. */
   caughtUp(logEndOffset: number): void {
     if (this.#inheritedEndOffset < UNKNOWN_END) return
-    this.#inheritedEndOffset = logEndOffset
+    this.#inheritedEndOffset = Math.max(logEndOffset, this.#awaitedEndOffset)
     this.#isEndUnsaved = true
   }
 
