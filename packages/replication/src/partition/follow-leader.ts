@@ -29,17 +29,19 @@ export function applyLeaderFrame(
   log: PartitionLog,
   parts: FollowerParts,
 ): FollowOutcome {
-  const { logger } = parts
+  const { logger, tombstones } = parts
   const action = state.decide(frame, log)
-  const resetReason = action.kind === 'append' || action.kind === 'observe' ? reasonToReset(frame, log, parts) : null
-  if (resetReason !== null) {
+  if ((action.kind === 'append' || action.kind === 'observe') && tombstones.mustReplicateAgain(frame, log)) {
     const details = {
       event: 'log-re-replicated',
       partition: topicPartitionName(log.topicPartition),
       logEndOffset: log.logEndOffset,
       cleanedByAllOffset: frame.cleanedByAllOffset,
     }
-    logger.warn(details, `Re-replicating a compacted log: ${resetReason}`)
+    logger.warn(
+      details,
+      'Re-replicating a compacted log: the leader may have removed tombstones or transaction markers that this replica lacks',
+    )
     log.truncateFullyAndStartAt(frame.logStartOffset as Offset, 'compacted-log-reset')
     return 'restarted'
   }
@@ -111,26 +113,18 @@ function truncate(endOffset: Offset, state: FollowerState, log: PartitionLog, lo
   return log.logEndOffset === logEndOffset && log.latestEpoch === latestEpoch ? 'back-off' : 'restarted'
 }
 
-/** Both reasons need a log that ends below the high watermark, so neither empties a member of the ISR. */
-function reasonToReset(frame: LeaderPartitionFrame, log: PartitionLog, { tombstones }: FollowerParts): string | null {
-  if (tombstones.mustReplicateAgain(frame, log))
-    return 'the leader may have removed tombstones or transaction markers that this replica lacks'
-  return frame.logEndOffset < log.cleaner.awaitedEndOffset && log.logEndOffset < frame.highWatermark
-    ? 'an unclean leader election has lost records that may have replaced those in the gaps of this replica'
-    : null
-}
-
 function observe(
   frame: LeaderPartitionFrame,
   state: FollowerState,
   log: PartitionLog,
-  { records, isLinked }: FollowerParts,
+  { records, isLinked, tombstones }: FollowerParts,
 ): void {
   const highWatermark = state.highWatermarkAfter(frame, log)
   if (highWatermark !== null) log.updateHighWatermark(highWatermark)
   const logStart = state.logStartAfter(frame, log)
   if (logStart !== null && records.tier?.mayDeleteLocallyBefore(logStart) !== false) log.advanceLogStartOffset(logStart)
-  if (!isLinked) log.cleaner.noteCommitted(frame.highWatermark)
+  log.cleaner.noteCommitted(frame.highWatermark)
+  if (!isLinked) tombstones.reportLostSuccessors(frame, log)
   if (!isLinked && log.logEndOffset >= frame.logEndOffset) log.cleaner.caughtUp()
   if (frame.cleanedByAllOffset !== undefined) log.cleaner.allowRemovalBelow(frame.cleanedByAllOffset)
 }

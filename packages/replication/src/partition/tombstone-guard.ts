@@ -21,6 +21,7 @@ export class TombstoneGuard {
   #loggedBlockers = ''
   /** On a follower: the leader epoch whose first response has been checked. */
   #checkedEpoch = -1
+  #warnedEpoch = -1
 
   constructor(options: { readonly localId: NodeId; readonly partition: string }, logger: Logger) {
     this.#localId = options.localId
@@ -70,6 +71,17 @@ export class TombstoneGuard {
     // a transaction. In that case, its previous leader kept the transaction marker, but another replica may have
     // removed the marker.
     return log.cleaner.cleanedByAllOffset < cleanedByAllOffset || (isNewLeader && log.quietestTransactionMs !== null)
+  }
+
+  /** On a follower. It keeps its log, because a corrupt leader may need those batches for its repair. */
+  reportLostSuccessors({ logEndOffset, leaderEpoch }: LeaderPartitionFrame, log: PartitionLog): void {
+    if (logEndOffset >= log.cleaner.awaitedEndOffset || this.#warnedEpoch === leaderEpoch) return
+    this.#warnedEpoch = leaderEpoch
+    this.#logger.warn(
+      { event: 'replica-may-lack-keys', partition: this.#partition },
+      `This replica of ${this.#partition} can lack keys that its leader has, because it was copying a compacted log ` +
+        'during an unclean leader election. Remove the replica with a reassignment, and add it again',
+    )
   }
 
   #cleanedBy(follower: NodeId): number {

@@ -73,13 +73,16 @@ test('a reversal returns the keys of a replica that was elected while it caught 
     await original.untilEqual(standby, 'orders')
   }))
 
-test('a follower that catches up during an unclean election gets the keys of the new leader', () =>
-  withTwoClusters({ source: { ...source, nodeCount: 4 } }, async (original) => {
+test('a reversal returns the keys of a follower that caught up during an unclean election', () =>
+  withTwoClusters({ source: { ...source, nodeCount: 4 } }, async (original, standby) => {
     const { hosts } = original
     await original.createTopic('orders', { 'min.cleanable.dirty.ratio': '0' }, [2, 3, 4])
     await hosts.stop(nodeId(3), 'clean')
     for (const key of ['account', ...range(1, 26).map(String)])
       await original.produce('orders', 1, { key, valueBytes: 2_000 })
+    await standby.follow(original, 'orders', { replicationFactor: 1 })
+    await standby.link('failover')
+    await standby.configure('orders', { 'cleanup.policy': 'compact' })
     await hosts.stop(nodeId(4), 'clean')
     await compactOnce(original)
     await copyFirstGap(original)
@@ -87,6 +90,8 @@ test('a follower that catches up during an unclean election gets the keys of the
     await original.configure('orders', { 'leader.replication.throttled.replicas': '' })
     await original.until(() => hosts.image.topics.byName.get('orders')!.partitions[0]!.isr.length === 2)
     await original.failOver('orders')
+    expect((await original.link('reverse', { from: standby })).warnings.join()).toContain('copy them again: orders-0')
+    await original.untilCopied(standby, 'orders')
     expect(await original.consume('orders')).toEqual(range(0, 26))
   }))
 
