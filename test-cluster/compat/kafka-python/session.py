@@ -40,10 +40,20 @@ check(len(set(offsets)) == 300, "offsets repeat")
 producer.close()
 
 
-def consume(count, group):
+def subscribe(group):
     consumer = KafkaConsumer(
         name, bootstrap_servers=bootstrap, group_id=group, enable_auto_commit=False, auto_offset_reset="earliest",
     )
+    # Without metadata, the first assignment is empty and the consumer joins again. kafka-python 3.0 drops the result
+    # of that second join if `poll` times out before it.
+    limit = time.time() + 20
+    while not consumer.partitions_for_topic(name):
+        check(time.time() < limit, "the topic has no partitions")
+    return consumer
+
+
+def consume(count, group):
+    consumer = subscribe(group)
     values = []
     limit = time.time() + 60
     while len(values) < count:
@@ -61,7 +71,7 @@ values, committed = consume(300, name + "-group")
 check(sorted(values) == sorted(b"v%d" % i for i in range(300)), "values differ")
 check(committed == 300, "committed %d" % committed)
 
-consumer = KafkaConsumer(name, bootstrap_servers=bootstrap, group_id=name + "-group", enable_auto_commit=False, auto_offset_reset="earliest")
+consumer = subscribe(name + "-group")
 deadline = time.time() + 30
 while not consumer.assignment():
     check(time.time() < deadline, "nothing assigned")
