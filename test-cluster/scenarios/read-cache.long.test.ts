@@ -15,11 +15,13 @@ const OFFSETS = Array.from({ length: BATCHES }, (_, offset) => offset)
 
 let cluster: ProcessCluster
 let client: ClusterClient
+let shared: { readonly batches: readonly Buffer[]; readonly earlierHitBytes: number }
 
 beforeAll(async () => {
   const properties = { 'kavka.tail.cache.bytes': '0', 'kavka.read.cache.bytes': '10000000' }
   cluster = await ProcessCluster.start({ nodes: 1, properties })
   client = new ClusterClient(cluster.bootstrap)
+  shared = { ...(await filledTopic('shared')), earlierHitBytes: await hitBytes() }
 }, 60_000)
 
 afterAll(async () => {
@@ -81,14 +83,14 @@ function offsetsOf(responses: readonly Buffer[], batches: readonly Buffer[]): nu
 }
 
 test('slow consumers receive the stored bytes while others turn the cache over or vanish', async () => {
-  const { batches } = await filledTopic('shared')
+  const { batches, earlierHitBytes } = shared
   const twice = OFFSETS.flatMap((offset) => [offset, offset])
   const slow = await Promise.all([1, 2, 3].map(() => stalledFetches('shared', twice)))
   const vanishing = await stalledFetches('shared', twice)
   vanishing.socket.destroy()
   expect(offsetsOf(await fetched('shared', twice), batches)).toEqual(twice)
   for (const { rest } of slow) expect(offsetsOf(await rest(), batches)).toEqual(twice)
-  expect(await hitBytes()).toBeGreaterThan(BATCHES * VALUE_BYTES)
+  expect(await hitBytes()).toBeGreaterThan(earlierHitBytes + BATCHES * VALUE_BYTES)
 })
 
 test('a topic that is created again serves none of the old records', async () => {
