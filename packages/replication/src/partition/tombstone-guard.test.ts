@@ -1,10 +1,13 @@
 /** Compaction of a replicated log on real storage while replicas are down or reassigned. */
+import { silentLogger } from '@kavka/kernel'
 import { batchesIn, batchIsControl, buildBatch, buildEndTransactionMarker, nodeId, recordsOf } from '@kavka/protocol'
 import { logManagerDefaults } from '@kavka/storage'
 import type { AppendOrigin, PartitionLog } from '@kavka/storage'
+import type { LeaderPartitionFrame } from '../ports.ts'
 import { TOPIC } from '../testing/simulation/model-controller.ts'
 import { storageCluster } from '../testing/storage-cluster.ts'
 import type { SimulatedBroker } from '../testing/simulation/simulated-broker.ts'
+import { TombstoneGuard } from './tombstone-guard.ts'
 
 const orders = { topic: TOPIC, partition: 0 }
 const PRODUCER = { producerId: 7, producerEpoch: 0 }
@@ -148,4 +151,17 @@ test('the offset that all replicas have compacted survives a crash', async () =>
   const { cleanedByAllOffset } = logOf(brokers[1]!).cleaner
   expect(cleanedByAllOffset).toBeGreaterThan(4)
   expect((await reopenLogs(TWO)).get(orders)!.cleaner.cleanedByAllOffset).toBe(cleanedByAllOffset)
+})
+
+test('a follower warns once per leader epoch if the leader lacks the successors of its gaps', () => {
+  const warnings: unknown[] = []
+  const logger = { ...silentLogger, warn: (details: unknown) => void warnings.push(details) }
+  const guard = new TombstoneGuard({ localId: TWO, partition: 'orders-0' }, logger)
+  const log = { cleaner: { awaitedEndOffset: 10 } } as PartitionLog
+  const warningsAfter = (leaderEpoch: number, logEndOffset: number): number => {
+    guard.reportLostSuccessors({ leaderEpoch, logEndOffset } as LeaderPartitionFrame, log)
+    return warnings.length
+  }
+  expect([warningsAfter(1, 10), warningsAfter(2, 9), warningsAfter(2, 9), warningsAfter(3, 9)]).toEqual([0, 1, 1, 2])
+  expect(warnings[0]).toEqual({ event: 'replica-may-lack-keys', partition: 'orders-0' })
 })
