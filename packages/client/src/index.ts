@@ -119,7 +119,13 @@ export type { Position, ResolvedPosition } from './admin/positions.ts'
 export { AbortedTransactions, readFetched } from './consumer/fetched-records.ts'
 export type { FetchedBatch, FetchedRecords } from './consumer/fetched-records.ts'
 export { ACL_OPERATIONS, ACL_SUPPORTED_OPERATIONS } from './admin/acl-names.ts'
-export { abortedTransactionsAt, leaderSource, readBatches, readRecords } from './consumer/partition-reader.ts'
+export {
+  abortedTransactionsAt,
+  followerSource,
+  leaderSource,
+  readBatches,
+  readRecords,
+} from './consumer/partition-reader.ts'
 export type { PartitionSource } from './consumer/partition-reader.ts'
 export type { AclOperation, AclResourceType } from './admin/acl-names.ts'
 export { createAcls, createAclsRequest, deleteAcls, deleteAclsRequest, listAcls } from './admin/acls.ts'

@@ -5,7 +5,7 @@
  */
 import { exponentialBackoffMs } from '@kavka/kernel'
 import { batchBaseOffset, ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { FetchResponsePartitionData, TopicPartition } from '@kavka/protocol'
+import type { FetchResponse, FetchResponsePartitionData, TopicPartition } from '@kavka/protocol'
 import { offsetsAt, OffsetTime } from '../admin/list-offsets.ts'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { BrokerError } from '../errors.ts'
@@ -22,6 +22,10 @@ type FetchedData = Pick<
   FetchResponsePartitionData,
   'records' | 'abortedTransactions' | 'highWatermark' | 'lastStableOffset'
 >
+
+interface Timeout {
+  readonly timeoutMs?: number
+}
 
 interface Gap {
   /** The read has skipped offsets that are in range but have no batch. */
@@ -91,7 +95,7 @@ async function read<Decoded extends { readonly nextOffset: number }>(
       return { ...decode({ records: null, abortedTransactions: null }), nextOffset: data.restartOffset }
     const decoded = decode(data)
     if (decoded.nextOffset > offset) return decoded
-    const endOffset = options.isolation === 'read_committed' ? data.lastStableOffset : data.highWatermark
+    const endOffset = visibleEnd(data, options.isolation)
     if (offset >= endOffset) return { ...decoded, nextOffset: offset }
     if (pausedMs >= GAP_CHECK_MS && endOffset < data.highWatermark && (await isGap(source, offset, endOffset)))
       return { ...decoded, nextOffset: endOffset, isGap: true }
@@ -100,6 +104,10 @@ async function read<Decoded extends { readonly nextOffset: number }>(
     pausedMs += delayMs
     await source.pause(delayMs)
   }
+}
+
+function visibleEnd(data: FetchedData, isolation: ReadOptions['isolation']): number {
+  return isolation === 'read_committed' ? data.lastStableOffset : data.highWatermark
 }
 
 /** A cluster link can copy a compacted transaction before its marker. A gap can then end at the last stable offset. */
@@ -125,10 +133,25 @@ function throttledError(): BrokerError {
 }
 
 /** Reads from whichever broker leads the partition, with the permissions and quotas of `kafka`. */
-export function leaderSource(
+export function leaderSource(kafka: KafkaClient, partition: TopicPartition, timeout: Timeout = {}): PartitionSource {
+  return replicaSource(kafka, partition, null, timeout)
+}
+
+/** Only for offsets that the leader serves. A fetch waits until the follower knows that they are committed. */
+export function followerSource(
+  kafka: KafkaClient,
+  partition: TopicPartition,
+  followerId: number,
+  timeout: Timeout = {},
+): PartitionSource {
+  return replicaSource(kafka, partition, followerId, timeout)
+}
+
+function replicaSource(
   kafka: KafkaClient,
   { topic, partition }: TopicPartition,
-  timeout: { readonly timeoutMs?: number } = {},
+  followerId: number | null,
+  timeout: Timeout,
 ): PartitionSource {
   const target = { topic, partition }
   return {
@@ -142,17 +165,22 @@ export function leaderSource(
         isolationLevel: isolation === 'read_committed' ? 1 : 0,
         topics: [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: bytesMax }] }],
       }
-      const { responses } = await kafka.toLeader(target, 'Fetch', request, {
+      const options = {
         ...timeout,
         versionMax: FETCH_VERSION_MAX,
-        errorOf: (response) => {
+        errorOf: (response: FetchResponse): number => {
           const data = response.responses[0]?.partitions[0]
           // A throttled fetch has no partitions, and the client retries it.
           if (data === undefined && response.errorCode === ErrorCode.NONE) throw throttledError()
           if (data === undefined) return response.errorCode
+          if (followerId !== null && data.errorCode === ErrorCode.NONE && fetchOffset >= visibleEnd(data, isolation))
+            return ErrorCode.OFFSET_NOT_AVAILABLE
           return data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE ? ErrorCode.NONE : data.errorCode
         },
-      })
+      }
+      const { responses } = await (followerId === null
+        ? kafka.toLeader(target, 'Fetch', request, options)
+        : kafka.toBroker(followerId, 'Fetch', request, options))
       const data = responses[0]!.partitions[0]!
       if (data.errorCode === ErrorCode.NONE) return data
       return { restartOffset: (await offsetsAt(kafka, [target], OffsetTime.EARLIEST, timeout))[0]! }

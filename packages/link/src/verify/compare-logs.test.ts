@@ -4,7 +4,7 @@ import { LogComparison } from './compare-logs.ts'
 import type { ComparedLog } from './compare-logs.ts'
 
 /** Spaces separate batches, and commas records. `3a1` has offset 3, key a and value 1. `!` marks an aborted batch. */
-function logOf(text: string): ComparedLog {
+function logOf(name: string, text: string): ComparedLog {
   const batches = text.split(' ').map((batch) => {
     const records = [...batch.matchAll(/(\d)([a-z])(\d?)/g)].map(([, offset, key, value]) => ({
       offset: Number(offset),
@@ -26,8 +26,11 @@ function logOf(text: string): ComparedLog {
       isAborted: batch.endsWith('!'),
     }
   })
+  const endOffset = batches.at(-1)!.lastOffset + 1
   return {
-    endOffset: batches.at(-1)!.lastOffset + 1,
+    name,
+    endOffset,
+    readEndOffset: () => Promise.resolve(endOffset),
     read: (offset) => {
       const batch = batches.find(({ lastOffset }) => lastOffset >= offset)!
       return Promise.resolve({ batches: [batch], nextOffset: batch.lastOffset + 1 })
@@ -36,7 +39,7 @@ function logOf(text: string): ComparedLog {
 }
 
 function compare(source: string, local: string, isCompacted: boolean, startOffset = 0): Promise<string | null> {
-  const [theirs, ours] = [logOf(source), logOf(local)]
+  const [theirs, ours] = [logOf('the source', source), logOf('this cluster', local)]
   return new LogComparison(theirs, ours, {
     startOffset,
     endOffset: Math.min(theirs.endOffset, ours.endOffset),
@@ -82,4 +85,10 @@ test.each([
   ['a missing latest value', '0a1 1a2 2b1', '0a1 2b1', /Only the source .* offset 1/],
 ])('compaction does not explain %s', async (_, source, local, difference) => {
   expect(await compare(source, local, true)).toMatch(difference)
+})
+
+test('compaction explains a value that is replaced during the comparison', async () => {
+  const source = { ...logOf('the source', '1b1 2a2'), endOffset: 2 }
+  const range = { startOffset: 0, endOffset: 2, isCompacted: true }
+  expect(await new LogComparison(source, logOf('this cluster', '0a1 1b1'), range).run()).toBeNull()
 })

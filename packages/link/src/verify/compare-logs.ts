@@ -12,8 +12,11 @@ import type { BatchReader } from './log-cursor.ts'
 import { ENTRY_BYTES, UnmatchedTombstones } from './unmatched-tombstones.ts'
 
 export interface ComparedLog {
+  readonly name: string
   readonly read: BatchReader
+  /** At the start of the comparison. */
   readonly endOffset: number
+  readonly readEndOffset: () => Promise<number>
 }
 
 export interface ComparedRange {
@@ -22,7 +25,6 @@ export interface ComparedRange {
   readonly isCompacted: boolean
 }
 
-const SIDES = ['the source', 'this cluster'] as const
 type Side = 0 | 1
 
 const KEY_BYTES_MAX = 64 << 20
@@ -105,7 +107,7 @@ export class LogComparison {
         this.#explain(ours)
       } else {
         const side = theirs === undefined ? 1 : 0
-        if (!this.#range.isCompacted) return onlyIn(side, offset)
+        if (!this.#range.isCompacted) return this.#onlyIn(side, offset)
         this.#noteUnmatched((theirs ?? ours)!, side)
       }
     } while (source.records.length > 0 && local.records.length > 0)
@@ -142,16 +144,16 @@ export class LogComparison {
     for (const [side, tombstones] of this.#tombstones.entries()) {
       const offset = await tombstones.findMissed()
       if (offset !== undefined)
-        return `Only ${SIDES[side]} has the tombstone at offset ${offset}, and ${SIDES[1 - side]} still has a value for its key`
+        return `Only ${this.#logs[side]!.name} has the tombstone at offset ${offset}, and ${this.#logs[1 - side]!.name} still has a value for its key`
     }
     return null
   }
 
-  /** The record that has replaced a key on one side can be beyond the compared range. */
+  /** The record that has replaced a key on one side can be beyond the compared range, or newer than the command. */
   async #firstUnexplained(): Promise<string | null> {
     for (const side of [0, 1] as const) {
       const cursor = this.#cursors[side]
-      cursor.endOffset = this.#logs[side].endOffset
+      if (this.#unmatched.size > 0) cursor.endOffset = await this.#logs[side].readEndOffset()
       while (this.#unmatched.size > 0) {
         for (const record of cursor.records.splice(0)) this.#explain(record, side === 0 ? 1 : 0)
         if ((await cursor.peek()) === null) break
@@ -159,10 +161,10 @@ export class LogComparison {
       }
     }
     const [first] = this.#unmatched.values()
-    return first === undefined ? null : `${onlyIn(first.side, first.offset)}, and no later record has its key`
+    return first === undefined ? null : `${this.#onlyIn(first.side, first.offset)}, and no later record has its key`
   }
-}
 
-function onlyIn(side: Side, offset: number): string {
-  return `Only ${SIDES[side]} has a committed record at offset ${offset}`
+  #onlyIn(side: Side, offset: number): string {
+    return `Only ${this.#logs[side].name} has a committed record at offset ${offset}`
+  }
 }

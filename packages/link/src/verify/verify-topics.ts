@@ -1,22 +1,24 @@
 /** `kavka link verify`: the runner reads both sides as a `read_committed` consumer. */
-import { ClientError, leaderSource, offsetsAt, OffsetTime, readBatches } from '@kavka/client'
+import { offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
+import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
-import { attempt, attemptEach } from '../attempts.ts'
+import { attemptEach } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { withSource } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
+import { clusterProgress } from '../status/cluster-progress.ts'
 import { LogComparison } from './compare-logs.ts'
+import { openLog, readFrom } from './compared-log.ts'
+import { verifyFollowers } from './verify-followers.ts'
 
 type Verdict = Omit<LinkVerification['partitions'][number], keyof TopicPartition>
-type Side = 'the source' | 'the copy'
 
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
-const READ = { isolation: 'read_committed', bytesMax: 1 << 20 } as const
 
 export function verifyTopics(
   ports: LinkPorts,
@@ -27,9 +29,11 @@ export function verifyTopics(
   return withSource(ports, link, async (source) => {
     await source.reachFresh()
     const uncopied = await uncopiedPartitions(ports, link, source, names)
+    const progress = await clusterProgress(ports, ZERO_UUID)
     const results = await attemptEach(
       topics.flatMap(partitionsOf),
-      (record) => verifyPartition(ports, source.client, record, checkAwaited),
+      (record) =>
+        verifyPartition(ports, source.client, record, { checkAwaited, wasCompacted: progress.gapsEndOf(record) > 0 }),
       PARTITIONS_AT_ONCE,
     )
     const compared = results.map(([{ topic, partition }, result]) => ({
@@ -49,18 +53,22 @@ async function verifyPartition(
   ports: LinkPorts,
   client: KafkaClient,
   record: NamedPartition,
-  checkAwaited: () => void,
+  { checkAwaited, wasCompacted }: { readonly checkAwaited: () => void; readonly wasCompacted: boolean },
 ): Promise<Verdict> {
   // In this order, the source cannot end before the copy unless it has lost records.
   const [highWatermark = 0] = await readFrom('the copy', () => offsetsAt(ports.local, [record], OffsetTime.LATEST))
-  const local = await logOf('the copy', ports.local, record, checkAwaited)
-  const source = await logOf('the source', client, record, checkAwaited)
+  const local = await openLog('the copy', ports.local, record, checkAwaited)
+  const source = await openLog('the source', client, record, checkAwaited)
   const isLinked = record.cutOffset < 0
   const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, record.cutOffset)
   const endOffset = Math.min(copiedEnd, source.endOffset)
   const startOffset = Math.min(endOffset, Math.max(local.startOffset, source.startOffset))
   const isCompacted = ports.topicConfig(record.topic).cleanupPolicy.includes('compact')
-  const comparison = new LogComparison(source, local, { startOffset, endOffset, isCompacted })
+  const comparison = new LogComparison(
+    source,
+    { ...local, name: 'this cluster' },
+    { startOffset, endOffset, isCompacted },
+  )
   const ahead =
     source.endOffset > copiedEnd ? `Only the source has offsets ${copiedEnd} to ${source.endOffset - 1}` : null
   const behind =
@@ -79,7 +87,12 @@ async function verifyPartition(
   const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
   // Records that a running copy has yet to fetch are lag, and not a difference.
   const difference =
-    (await comparison.run()) ?? behind ?? hanging ?? trimmed ?? (isLinked ? record.stopMessage || null : ahead)
+    (await comparison.run()) ??
+    behind ??
+    hanging ??
+    trimmed ??
+    (isLinked ? record.stopMessage || null : ahead) ??
+    (isCompacted || wasCompacted ? await verifyFollowers(ports, record, endOffset, checkAwaited) : null)
   return {
     verdict: difference === null ? 'equal' : 'different',
     startOffset,
@@ -87,25 +100,4 @@ async function verifyPartition(
     records: comparison.records,
     message: difference ?? deleted ?? ahead,
   }
-}
-
-async function logOf(side: Side, client: KafkaClient, partition: TopicPartition, checkAwaited: () => void) {
-  checkAwaited()
-  const [[startOffset = 0], [endOffset = 0]] = await readFrom(side, () =>
-    Promise.all([
-      offsetsAt(client, [partition], OffsetTime.EARLIEST),
-      offsetsAt(client, [partition], OffsetTime.LATEST, { isolationLevel: 'read_committed' }),
-    ]),
-  )
-  const read = (offset: number) => {
-    checkAwaited()
-    return readFrom(side, () => readBatches(leaderSource(client, partition), offset, READ))
-  }
-  return { startOffset, endOffset, read }
-}
-
-async function readFrom<Value>(side: Side, read: () => Promise<Value>): Promise<Value> {
-  const result = await attempt(read)
-  if (result.ok) return result.value
-  throw new ClientError(`Failed to read ${side}: ${result.error.message}`)
 }

@@ -95,6 +95,46 @@ test('a reversal returns the keys of a follower that caught up during an unclean
     expect(await original.consume('orders')).toEqual(range(0, 26))
   }))
 
+test('verify names a follower that lacks a key of its leader, until it is replaced', () =>
+  withTwoClusters({ source, target: { ...source, nodeCount: 4 } }, async (original, standby) => {
+    const { hosts } = standby
+    const untilIsr = (size: number) =>
+      standby.until(() => hosts.image.topics.byName.get('orders')!.partitions[0]!.isr.length === size)
+    const assign = async (...replicas: number[]): Promise<void> => {
+      await alterReassignments(standby.kafka, [{ topic: 'orders', partition: 0, replicas }])
+      await standby.sleep(SYNC_MS)
+      await untilIsr(replicas.length)
+    }
+    const verdict = async () => (await standby.link('verify')).partitions[0]!
+    await original.createTopic('orders', { 'min.cleanable.dirty.ratio': '0' }, [2, 3])
+    await standby.follow(original, 'orders', { replicationFactor: 1 })
+    await assign(2)
+    await assign(2, 3, 4)
+    await standby.configure('orders', { 'min.insync.replicas': '1' })
+    await hosts.stop(nodeId(3), 'clean')
+    for (const key of ['account', ...range(1, 26).map(String)])
+      await original.produce('orders', 1, { key, valueBytes: 2_000 })
+    await standby.untilCopied(original, 'orders')
+    await standby.link('failover')
+    await hosts.stop(nodeId(4), 'clean')
+    await compactOnce(standby)
+    await copyFirstGap(standby)
+    await standby.electUnclean('orders', 4)
+    await standby.configure('orders', { 'leader.replication.throttled.replicas': '' })
+    await untilIsr(2)
+    for (const policy of ['compact', 'delete']) {
+      await standby.configure('orders', { 'cleanup.policy': policy })
+      expect(await verdict()).toMatchObject({
+        verdict: 'different',
+        message: expect.stringMatching(/broker 3 differs .* Only the leader has a committed record at offset 0/),
+      })
+    }
+    await standby.configure('orders', { 'cleanup.policy': 'compact' })
+    await assign(4)
+    await assign(4, 3)
+    expect(await verdict()).toMatchObject({ verdict: 'equal' })
+  }))
+
 test('a copy without compaction stops if an unclean election takes it back to a gap', () =>
   withTwoClusters({ source, target: { nodeCount: 3 } }, async (original, standby) => {
     await createOrders(original, { 'delete.retention.ms': '40000' })

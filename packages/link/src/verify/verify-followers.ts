@@ -1,0 +1,39 @@
+/**
+ * Each replica compacts its own log, and copies the gaps of its leader. After an unclean election, an in-sync follower
+ * can therefore have other keys than its leader, which only the next leader change would show.
+ */
+import { followerSource } from '@kavka/client'
+import { modeOf } from '@kavka/controller'
+import type { NodeId } from '@kavka/protocol'
+import type { NamedPartition } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { LogComparison } from './compare-logs.ts'
+import { openLog } from './compared-log.ts'
+
+const FETCH_TIMEOUT = { timeoutMs: 15_000 }
+
+/** Returns the first difference between the local leader and its followers below `endOffset`, or null. */
+export async function verifyFollowers(
+  ports: LinkPorts,
+  record: NamedPartition,
+  endOffset: number,
+  checkAwaited: () => void,
+): Promise<string | null> {
+  const { local } = ports
+  for (const id of readableFollowers(ports, record)) {
+    const leader = await openLog('the leader', local, record, checkAwaited)
+    const replica = followerSource(local, record, id, FETCH_TIMEOUT)
+    const follower = await openLog(`the follower on broker ${id}`, local, record, checkAwaited, replica)
+    const range = { startOffset: follower.startOffset, endOffset, isCompacted: true }
+    const difference = await new LogComparison(leader, follower, range).run()
+    if (difference !== null)
+      return `The replica on broker ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again`
+  }
+  return null
+}
+
+/** A broker in maintenance serves no reads as a follower. */
+function readableFollowers({ image }: LinkPorts, { topicId, partition }: NamedPartition): NodeId[] {
+  const { isr = [], leader } = image().topics.byId.get(topicId)?.partitions[partition] ?? {}
+  return isr.filter((id) => id !== leader && modeOf(image(), id) !== 'maintenance')
+}
