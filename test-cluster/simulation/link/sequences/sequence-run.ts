@@ -251,7 +251,11 @@ class SequenceRun {
       return
     }
     await this.#judge('The copy differs')
-    if (!this.#isOver) await standby.group.read(standby, this.#wasCompacted)
+    if (this.#isOver) return
+    await standby.group.read(standby, this.#wasCompacted)
+    if (!this.#wasCompacted) return
+    const { message } = (await standby.cluster.link('verify')).partitions[0]!
+    assert(message?.includes('on broker') !== true, `The verification of a follower fails: ${message}`)
   }
 
   /** Waits until the status shows a stop, or a later fetch without lag. */
