@@ -56,6 +56,8 @@ export {
   batchCodecId,
   batchCrc,
   batchDeleteHorizonMs,
+  batchExactBaseTimestamp,
+  batchExactProducerId,
   batchHasUnsafeInt64,
   batchIsControl,
   batchIsTransactional,
@@ -79,6 +81,8 @@ export {
   sequenceAfter,
   setAttributes,
   setBaseOffsetAndLeaderEpoch,
+  setBaseTimestamp,
+  setProducerId,
   writeInt64At,
 } from './records/batch-layout.ts'
 export type { TimestampType } from './records/batch-layout.ts'

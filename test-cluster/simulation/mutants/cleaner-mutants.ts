@@ -97,8 +97,8 @@ export const cleanerMutants: readonly Mutant[] = [
     seed: 1,
     world,
     file: `${cleaner}/core/rewritten-batch.ts`,
-    find: 'header.baseTimestamp - deleteHorizonMs)',
-    replace: '0)',
+    find: 'retimed(cursor, kept, deleteHorizonMs)',
+    replace: 'retimed(cursor, kept, header.baseTimestamp)',
   },
   {
     name: 'an emptied batch loses its sequence number',

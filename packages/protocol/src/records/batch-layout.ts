@@ -84,12 +84,20 @@ export function batchBaseTimestamp(buffer: Buffer, at: number): number {
   return int64At(buffer, at + BASE_TIMESTAMP_AT)
 }
 
+export function batchExactBaseTimestamp(buffer: Buffer, at: number): bigint {
+  return buffer.readBigInt64BE(at + BASE_TIMESTAMP_AT)
+}
+
 export function batchMaxTimestamp(buffer: Buffer, at: number): number {
   return int64At(buffer, at + MAX_TIMESTAMP_AT)
 }
 
 export function batchProducerId(buffer: Buffer, at: number): number {
   return int64At(buffer, at + PRODUCER_ID_AT)
+}
+
+export function batchExactProducerId(buffer: Buffer, at: number): bigint {
+  return buffer.readBigInt64BE(at + PRODUCER_ID_AT)
 }
 
 export function batchProducerEpoch(buffer: Buffer, at: number): number {
@@ -141,10 +149,7 @@ export function sequenceAfter(sequence: number, increment: number): number {
   return (sequence + increment) % 0x8000_0000
 }
 
-/**
- * Returns true if an accessor would round any of the four int64 fields. Correct clients and brokers never write such
- * values.
- */
+/** Returns true if an accessor would round any of the four int64 fields. */
 export function batchHasUnsafeInt64(buffer: Buffer, at: number): boolean {
   return (
     !Number.isSafeInteger(batchBaseOffset(buffer, at)) ||
@@ -168,6 +173,16 @@ export function setAttributes(buffer: Buffer, at: number, attributes: number): v
 /** Covered by the checksum; the caller must follow with `sealBatchCrc`. */
 export function setMaxTimestampField(buffer: Buffer, at: number, maxTimestamp: number): void {
   writeInt64At(buffer, at + MAX_TIMESTAMP_AT, maxTimestamp)
+}
+
+/** Covered by the checksum; the caller must follow with `sealBatchCrc`. */
+export function setBaseTimestamp(buffer: Buffer, at: number, baseTimestamp: bigint): void {
+  buffer.writeBigInt64BE(baseTimestamp, at + BASE_TIMESTAMP_AT)
+}
+
+/** Covered by the checksum; the caller must follow with `sealBatchCrc`. */
+export function setProducerId(buffer: Buffer, at: number, producerId: number): void {
+  writeInt64At(buffer, at + PRODUCER_ID_AT, producerId)
 }
 
 export function setCrcField(buffer: Buffer, at: number, crc: number): void {

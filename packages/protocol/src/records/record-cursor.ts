@@ -6,6 +6,7 @@ import {
   batchBaseOffset,
   batchBaseSequence,
   batchBaseTimestamp,
+  batchExactBaseTimestamp,
   batchMaxTimestamp,
   batchRecordCount,
   batchTimestampType,
@@ -15,10 +16,12 @@ import { NO_HEADERS } from './record.ts'
 import type { LogRecord, RecordHeader } from './record.ts'
 import { invalid, undecodable } from './record-fault.ts'
 import type { RecordFault } from './record-fault.ts'
-import { afterVarint, putVarint, putVarlong, varintBytes, varlongBytes } from './varint.ts'
+import { afterVarint, exactVarlongAt, putVarint, putVarlong, varintBytes, varlongBytes } from './varint.ts'
 
 /** The maximum growth of a record when its offset delta changes: four bytes for the delta and one for the length. */
 const RENUMBERED_GROWTH_MAX = 5
+/** A double holds the zigzag encoding of a smaller value, and the sum of two. */
+const EXACT_MAX = 2 ** 51
 
 /** Thrown internally to abort `next()`. It never escapes this file. */
 class Fault extends Error {
@@ -40,12 +43,15 @@ export interface RecordsSource {
   readonly compressed: boolean
   readonly baseOffset: number
   readonly baseTimestamp: number
+  /** Null if `baseTimestamp` is small enough for exact arithmetic. A delete horizon can be any int64 value. */
+  readonly largeBaseTimestamp: bigint | null
   /** The log append time, which overrides all record timestamps, or null for CreateTime. */
   readonly logAppendTime: number | null
   readonly baseSequence: number
 }
 
 export function recordsSource(buffer: Buffer, at: number, bytes: Buffer, start: number, end: number): RecordsSource {
+  const baseTimestamp = batchBaseTimestamp(buffer, at)
   return {
     bytes,
     start,
@@ -53,7 +59,8 @@ export function recordsSource(buffer: Buffer, at: number, bytes: Buffer, start: 
     count: batchRecordCount(buffer, at),
     compressed: bytes !== buffer,
     baseOffset: batchBaseOffset(buffer, at),
-    baseTimestamp: batchBaseTimestamp(buffer, at),
+    baseTimestamp,
+    largeBaseTimestamp: Math.abs(baseTimestamp) < EXACT_MAX ? null : batchExactBaseTimestamp(buffer, at),
     logAppendTime: batchTimestampType(buffer, at) === 'LogAppendTime' ? batchMaxTimestamp(buffer, at) : null,
     baseSequence: batchBaseSequence(buffer, at),
   }
@@ -65,12 +72,11 @@ export class RecordCursor {
   fault: RecordFault | null = null
   /** This field and the following ones describe the current record. */
   offsetDelta = 0
-  /** The record's timestamp relative to the base timestamp of the batch. */
-  timestampDelta = 0
   attributes = 0
   /** The size of the record, including its length prefix. */
   sizeBytes = 0
   headerCount = 0
+  #timestampDelta = 0
   #keyAt = -1
   #keyEnd = -1
   #valueAt = -1
@@ -93,8 +99,22 @@ export class RecordCursor {
     return this.#source.baseOffset + this.offsetDelta
   }
 
+  /** A timestamp above 2^53 is rounded. */
   get timestamp(): number {
-    return this.#source.logAppendTime ?? this.#source.baseTimestamp + this.timestampDelta
+    const { logAppendTime, baseTimestamp } = this.#source
+    if (logAppendTime !== null) return logAppendTime
+    return this.#hasSmallTimestamp ? baseTimestamp + this.#timestampDelta : Number(this.#exactTimestamp())
+  }
+
+  get #hasSmallTimestamp(): boolean {
+    return this.#source.largeBaseTimestamp === null && Math.abs(this.#timestampDelta) < EXACT_MAX
+  }
+
+  /** The sum overflows as it does in Java. */
+  #exactTimestamp(): bigint {
+    const { bytes, baseTimestamp, largeBaseTimestamp } = this.#source
+    const delta = exactVarlongAt(bytes, afterVarint(bytes, this.#at - this.sizeBytes) + 1)
+    return BigInt.asIntN(64, (largeBaseTimestamp ?? BigInt(baseTimestamp)) + delta)
   }
 
   get sequence(): number {
@@ -196,9 +216,12 @@ export class RecordCursor {
     }
   }
 
-  /** Copies the current record with a new timestamp delta, which adds up to ten bytes. Returns the end position. */
-  copyWithTimestamp(timestampDelta: number, target: Buffer, at: number): number {
-    const { bytes } = this.#source
+  /** Copies the current record for another base timestamp, which adds up to ten bytes. Returns the end position. */
+  copyWithBaseTimestamp(newBaseMs: number, target: Buffer, at: number): number {
+    const { bytes, baseTimestamp } = this.#source
+    const timestampDelta = this.#hasSmallTimestamp
+      ? baseTimestamp + this.#timestampDelta - newBaseMs
+      : BigInt.asIntN(64, this.#exactTimestamp() - BigInt(newBaseMs))
     const end = this.#at
     const bodyAt = afterVarint(bytes, end - this.sizeBytes)
     const restAt = afterVarint(bytes, bodyAt + 1)
@@ -268,7 +291,7 @@ export class RecordCursor {
 
   #body(): void {
     this.attributes = this.#byte()
-    this.timestampDelta = this.#varlong()
+    this.#timestampDelta = this.#varlong()
     this.offsetDelta = this.#varint()
     const keyBytes = this.#varint()
     this.#keyAt = keyBytes < 0 ? -1 : this.#at
@@ -341,7 +364,7 @@ export class RecordCursor {
     return this.#malformed()
   }
 
-  /** Values above 2^53 are rounded, which does not affect realistic timestamps. */
+  /** From 2^52 on, only the approximate magnitude is right. */
   #varlong(): number {
     let value = 0
     let scale = 1

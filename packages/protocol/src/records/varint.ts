@@ -4,11 +4,10 @@ export function varintBytes(value: number): number {
   return unsignedBytes(((value << 1) ^ (value >> 31)) >>> 0)
 }
 
-export function varlongBytes(value: number): number {
-  if (isInt31(value)) return varintBytes(value)
-  const zigzag = value < 0 ? -2 * value - 1 : 2 * value
+export function varlongBytes(value: number | bigint): number {
+  if (isInt31(value)) return varintBytes(Number(value))
   let bytes = 1
-  for (let rest = Math.floor(zigzag / 128); rest > 0; rest = Math.floor(rest / 128)) bytes++
+  for (let rest = zigzag(value) >> 7n; rest > 0n; rest >>= 7n) bytes++
   return bytes
 }
 
@@ -38,11 +37,17 @@ export function afterVarint(buffer: Buffer, at: number): number {
   return position + 1
 }
 
-/** Accepts any safe integer. */
-export function putVarlong(buffer: Buffer, at: number, value: number): number {
-  if (isInt31(value)) return putVarint(buffer, at, value)
-  const exact = BigInt(value)
-  let rest = BigInt.asUintN(64, (exact << 1n) ^ (exact >> 63n))
+/** The varlong at `at` must be complete. */
+export function exactVarlongAt(buffer: Buffer, at: number): bigint {
+  let value = 0n
+  for (let position = afterVarint(buffer, at) - 1; position >= at; position--)
+    value = BigInt.asUintN(64, (value << 7n) | BigInt(buffer[position]! & 0x7f))
+  return (value >> 1n) ^ -(value & 1n)
+}
+
+export function putVarlong(buffer: Buffer, at: number, value: number | bigint): number {
+  if (isInt31(value)) return putVarint(buffer, at, Number(value))
+  let rest = zigzag(value)
   let position = at
   while (rest > 0x7fn) {
     buffer[position++] = Number(rest & 0x7fn) | 0x80
@@ -52,6 +57,11 @@ export function putVarlong(buffer: Buffer, at: number, value: number): number {
   return position
 }
 
-function isInt31(value: number): boolean {
+function zigzag(value: number | bigint): bigint {
+  const exact = BigInt(value)
+  return BigInt.asUintN(64, (exact << 1n) ^ (exact >> 63n))
+}
+
+function isInt31(value: number | bigint): boolean {
   return value >= -0x4000_0000 && value < 0x4000_0000
 }

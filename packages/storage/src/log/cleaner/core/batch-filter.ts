@@ -45,6 +45,8 @@ export type FilteredBatch =
 
 const UNCHANGED: FilteredBatch = { kind: 'unchanged' }
 const GONE: FilteredBatch = { kind: 'gone' }
+/** About the year 37,000. Record timestamps are relative to the horizon, and some readers compute them as doubles. */
+const HORIZON_MS_MAX = 2 ** 50
 
 export class BatchFilter {
   readonly #options: BatchFilterOptions
@@ -164,9 +166,12 @@ export class BatchFilter {
     if (cursor.fault !== null) return { kind: 'unreadable', problem: cursor.fault.message }
     if (count === 0) return this.#withoutRecords(batch)
     const kept: KeptRecords = { count, maxTimestampMs, pieces }
-    const mustSetHorizon = (hasTombstones || isMarker) && batchDeleteHorizonMs(batch.buffer, batch.position) === null
+    const { latest, nowMs, deleteRetentionMs } = this.#options
+    // The values of a tombstone beyond the offset map remain. Their readers need the whole retention to see it.
+    const isExpiring = isMarker || (hasTombstones && batch.lastOffset <= latest.latestOffset)
+    const mustSetHorizon = isExpiring && batchDeleteHorizonMs(batch.buffer, batch.position) === null
     if (count === batch.recordCount && !mustSetHorizon) return UNCHANGED
-    const horizonMs = mustSetHorizon ? this.#options.nowMs + this.#options.deleteRetentionMs : null
+    const horizonMs = mustSetHorizon ? Math.min(nowMs + deleteRetentionMs, HORIZON_MS_MAX) : null
     return { kind: 'rewritten', bytes: batchWithRecords(batch, cursor, kept, horizonMs) }
   }
 

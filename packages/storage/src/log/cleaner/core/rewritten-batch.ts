@@ -2,6 +2,7 @@
 import { assert } from '@kavka/kernel'
 import {
   BATCH_HEADER_BYTES,
+  batchExactBaseTimestamp,
   buildBatch,
   codecOfId,
   compress,
@@ -9,6 +10,7 @@ import {
   LOG_OVERHEAD_BYTES,
   readBatchHeader,
   sealBatchCrc,
+  setBaseTimestamp,
   writeBatchHeader,
 } from '@kavka/protocol'
 import type { RecordCursor } from '@kavka/protocol'
@@ -53,9 +55,7 @@ export function batchWithRecords(
 ): Buffer {
   const header = readBatchHeader(batch.buffer, batch.position)
   const records =
-    deleteHorizonMs === null
-      ? piecesOf(cursor.bytes, kept.pieces)
-      : [retimed(cursor, kept, header.baseTimestamp - deleteHorizonMs)]
+    deleteHorizonMs === null ? piecesOf(cursor.bytes, kept.pieces) : [retimed(cursor, kept, deleteHorizonMs)]
   const codec = codecOfId(batch.codecId)
   assert(codec !== null, 'a decompressed batch must have a known codec')
   const content = codec === 'none' ? records : [compress(codec, Buffer.concat(records))]
@@ -71,6 +71,8 @@ export function batchWithRecords(
     maxTimestamp: batch.hasLogAppendTime ? header.maxTimestamp : kept.maxTimestampMs,
     recordCount: kept.count,
   })
+  // The header has rounded a base timestamp above 2^53, which would shift the timestamps of all records.
+  if (deleteHorizonMs === null) setBaseTimestamp(rewritten, 0, batchExactBaseTimestamp(batch.buffer, batch.position))
   sealBatchCrc(rewritten, 0)
   return rewritten
 }
@@ -81,8 +83,8 @@ function piecesOf(bytes: Buffer, pieces: readonly number[]): Buffer[] {
   return found
 }
 
-/** Copies the kept records with `addedMs` added to their timestamp deltas. */
-function retimed(cursor: RecordCursor, { pieces, count }: KeptRecords, addedMs: number): Buffer {
+/** Copies the kept records with timestamp deltas that are relative to `baseMs`. */
+function retimed(cursor: RecordCursor, { pieces, count }: KeptRecords, baseMs: number): Buffer {
   const bytes = pieces.reduce((sum, position, index) => sum + (index % 2 === 0 ? -position : position), 0)
   const target = Buffer.allocUnsafe(bytes + count * TIMESTAMP_GROWTH_MAX)
   const again = cursor.fromStart()
@@ -91,7 +93,7 @@ function retimed(cursor: RecordCursor, { pieces, count }: KeptRecords, addedMs: 
   while (piece < pieces.length && again.next()) {
     const end = again.recordEnd
     if (end <= pieces[piece]!) continue
-    at = again.copyWithTimestamp(again.timestampDelta + addedMs, target, at)
+    at = again.copyWithBaseTimestamp(baseMs, target, at)
     if (end === pieces[piece + 1]) piece += 2
   }
   return target.subarray(0, at)
