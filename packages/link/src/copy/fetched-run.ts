@@ -7,9 +7,11 @@ import {
   batchAttributes,
   batchBaseOffset,
   batchesIn,
+  batchExactProducerId,
   batchLastOffset,
   batchLeaderEpoch,
   batchMaxTimestamp,
+  batchProducerId,
   batchRecordCount,
   batchSizeBytes,
   DELETE_HORIZON_BIT,
@@ -18,6 +20,7 @@ import {
   sealBatchCrc,
   setAttributes,
   setBaseOffsetAndLeaderEpoch,
+  setProducerId,
   verifyBatchCrc,
   writeBatchHeader,
 } from '@kavka/protocol'
@@ -53,6 +56,8 @@ export interface FetchedRun {
 
 /** A larger gap starts a segment, whose name vouches for its first batch. */
 const FILLED_OFFSETS_MAX = 2 ** 31
+/** 2^53 divided by the golden ratio. It spreads the producer IDs that differ only in their highest bits. */
+const PRODUCER_ID_SPREAD = 0x13_c6ef_372f_e94fn
 
 /** Without `allowsGaps`, the run ends before a gap, so that only its first batch can follow one. */
 export function inspectFetched(
@@ -115,6 +120,7 @@ export function stamped(batches: Buffer, position: number, partitionLeaderEpoch:
     setBaseOffsetAndLeaderEpoch(batches, at, baseOffset, partitionLeaderEpoch)
     clearDeleteHorizon(batches, at)
     clearLoss(batches, at)
+    shortenProducerId(batches, at)
     const isLast = at + batchSizeBytes(batches, at) === batches.length
     if (baseOffset > nextOffset && baseOffset - nextOffset < FILLED_OFFSETS_MAX && (isLast || !isCompacted)) {
       pieces.push(
@@ -143,5 +149,13 @@ function clearDeleteHorizon(batches: Buffer, at: number): void {
 function clearLoss(batches: Buffer, at: number): void {
   if (!isLossBatch(batches, at) || !verifyBatchCrc(batches, at)) return
   writeBatchHeader(batches, at, { ...readBatchHeader(batches, at), baseTimestamp: -1 })
+  sealBatchCrc(batches, at)
+}
+
+/** Kavka's producer IDs have 53 bits. A rounded ID would merge the transactions of neighboring producers. */
+function shortenProducerId(batches: Buffer, at: number): void {
+  if (batchProducerId(batches, at) <= Number.MAX_SAFE_INTEGER || !verifyBatchCrc(batches, at)) return
+  const id = batchExactProducerId(batches, at)
+  setProducerId(batches, at, Number(BigInt.asUintN(53, id + (id >> 53n) * PRODUCER_ID_SPREAD)))
   sealBatchCrc(batches, at)
 }

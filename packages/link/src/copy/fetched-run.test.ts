@@ -1,0 +1,27 @@
+import { batchProducerId, buildBatch, sealBatchCrc, verifyBatchCrc } from '@kavka/protocol'
+import { stamped } from './fetched-run.ts'
+
+const PRODUCER_ID_AT = 43
+
+function batchOf(producerId: bigint): Buffer {
+  const batch = buildBatch([{ timestamp: 1, key: null, value: Buffer.from('value') }], { transactional: true })
+  batch.writeBigInt64BE(producerId, PRODUCER_ID_AT)
+  sealBatchCrc(batch, 0)
+  return batch
+}
+
+test('producer IDs above 2^53 become exact numbers, and stay distinct', () => {
+  const ids = [1n, 2n, 2n ** 53n, 2n ** 53n + 1n, 2n ** 54n + 1n, 2n ** 62n + 1n, 2n ** 62n + 2n, 2n ** 63n - 1n]
+  const copies = ids.map((id) => stamped(batchOf(id), 0, 7, false))
+  const copiedIds = copies.map((batch) => batchProducerId(batch, 0))
+  expect(copies.every((batch) => verifyBatchCrc(batch, 0))).toBe(true)
+  expect(copiedIds.every((id) => Number.isSafeInteger(id) && id >= 0)).toBe(true)
+  expect(new Set(copiedIds).size).toBe(ids.length)
+  expect(copiedIds.slice(0, 2)).toEqual([1, 2])
+})
+
+test('a corrupt batch with a large producer ID keeps its wrong checksum', () => {
+  const batch = batchOf(2n ** 62n)
+  batch[batch.length - 2]! ^= 1
+  expect(verifyBatchCrc(stamped(batch, 0, 7, false), 0)).toBe(false)
+})
