@@ -47,6 +47,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly isOverSizeLimit?: true
   /** Present if the copy has continued without the source's leader epochs, and so may have missed a truncation. */
   readonly lacksEpochCheck?: true
+  /** Present if the first copy may have missed a tombstone, until a verification finds both clusters equal. */
+  readonly hasUnverifiedGaps?: true
   /** The number of offsets at the source's end for which it returns no records, if there are any. */
   readonly emptyEndOffsets?: number
   /** The number of offsets that the source has below the copy's log start offset, if there are any. */

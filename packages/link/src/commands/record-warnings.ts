@@ -45,7 +45,12 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
 }
 
 export function copyWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
-  return [...epochWarnings(partitions), ...sizeWarnings(progress, partitions), ...startWarnings(partitions)]
+  return [
+    ...epochWarnings(partitions),
+    ...tombstoneWarnings(partitions),
+    ...sizeWarnings(progress, partitions),
+    ...startWarnings(partitions),
+  ]
 }
 
 export function emptyEndsOf(progress: ClusterProgress, partitions: readonly NamedPartition[]): EmptyEnd[] {
@@ -79,6 +84,15 @@ function epochWarnings(partitions: readonly NamedPartition[]): string[] {
     ? []
     : [
         `The link could not check the source's leader epochs of these partitions, so it can have missed an unclean leader election: ${unchecked.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` if you have not`,
+      ]
+}
+
+function tombstoneWarnings(partitions: readonly NamedPartition[]): string[] {
+  const unverified = partitions.filter(({ unverifiedVersion }) => unverifiedVersion >= 0)
+  return unverified.length === 0
+    ? []
+    : [
+        `These compacted partitions are not verified, and can have deleted keys if the source removed a tombstone during their first copy: ${unverified.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` while the source is reachable`,
       ]
 }
 

@@ -9,7 +9,7 @@ import type { Fetched, FetchedRun } from './fetched-run.ts'
 import { ANY_REPLICA } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { followStart, storeLaterStart } from './log-start.ts'
-import { mayHideTombstone, stopForTombstones } from './missed-tombstones.ts'
+import { mayHideTombstone, needsVerification, stopForTombstones } from './missed-tombstones.ts'
 import { findConflict, hasOtherEpoch, hidesEpochEnd, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, checkGap } from './source-gaps.ts'
@@ -162,8 +162,10 @@ async function append(led: LedPartition, route: Route, run: FetchedRun, fetched:
   const { isCompacted } = view.log.cleaner
   const successors = run.gapEnd >= 0 ? await successorsOf(led, route, run, fetched) : null
   if (!led.isCopying) return false
-  if (run.epochs !== led.record.sourceEpochs || successors !== null) {
-    if (!(await led.update({ sourceEpochs: run.epochs, ...led.tombstonesUpdate, ...successors }))) return false
+  const isUnverified = !fetched.isKavka && led.record.unverifiedVersion < 0 && needsVerification(led, run.gapEnd)
+  if (run.epochs !== led.record.sourceEpochs || successors !== null || isUnverified) {
+    const fields = { sourceEpochs: run.epochs, ...led.tombstonesUpdate, ...successors }
+    if (!(await led.update({ ...fields, ...(isUnverified && { unverifiedVersion: led.record.version }) }))) return false
   }
   if (!led.isCopying || led.position !== position || view.log.cleaner.isCompacted !== isCompacted) return false
   const outcome = view.appendCopied(stamped(run.batches, position, led.leaderEpoch, isCompacted))

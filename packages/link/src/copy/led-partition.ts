@@ -286,6 +286,7 @@ export class LedPartition {
       ...(this.record.deletedOffsets > 0 && { deletedOffsets: this.record.deletedOffsets }),
       ...(emptyOffsets > 0 && { emptyEndOffsets: emptyOffsets }),
       ...(this.record.lacksEpochCheck && { lacksEpochCheck: true }),
+      ...(this.record.unverifiedVersion >= 0 && { hasUnverifiedGaps: true }),
     }
   }
 }

@@ -1,5 +1,6 @@
 /** Stops at a gap from which the source may have removed a tombstone or marker for a copied record. */
-import { SEVERAL_REPLICAS } from './led-partition.ts'
+import type { LinkedPartitionRecord } from '@kavka/protocol'
+import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
 import type { LedPartition } from './led-partition.ts'
 
 export function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
@@ -8,6 +9,20 @@ export function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
   // `skip` accepts missing tombstones, but no missing marker. The producer's next one would decide its transaction.
   const mayHideMarker = led.hasOpenTransaction && isExpired(led.transactionFreeMs)
   return isExpired(led.tombstonesMs) && (gapEnd > led.record.acceptedOffset || mayHideMarker)
+}
+
+/**
+ * Kafka starts the retention of a tombstone even if a full offset map keeps the pass from removing its values, and
+ * before 3.1 it can shorten that retention (KAFKA-4545). A later pass can then remove both while a first copy is between
+ * them. Only a comparison of the keys shows that.
+ */
+export function needsVerification(led: LedPartition, gapEnd: number): boolean {
+  return gapEnd >= 0 && led.position > led.startOffset && isFirstCopy(led.record) && !led.hasBeenComplete
+}
+
+/** True until a leader has stored that the log has been complete since it was last empty. */
+export function isFirstCopy({ tombstonesBrokerId }: LinkedPartitionRecord): boolean {
+  return tombstonesBrokerId !== ANY_REPLICA
 }
 
 export function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> {

@@ -22,7 +22,8 @@ export async function followReplica(led: LedPartition, route: Route): Promise<bo
   if (brokerId === tombstonesBrokerId) return true
   // A new copy may not have the source's cleanup policy yet.
   const mayNeedTombstones = allowsGaps(led, route) || led.lag.completeMs === null
-  if (position === led.startOffset) return !mayNeedTombstones || led.update({ tombstonesBrokerId: brokerId })
+  if (position === led.startOffset)
+    return !mayNeedTombstones || led.update({ tombstonesBrokerId: brokerId, unverifiedVersion: -1 })
   if (tombstonesBrokerId < 0) return true
   // The new time must hold for every later leader of the copy.
   if (view.highWatermark < position) return false

@@ -4,8 +4,9 @@ import type { KafkaClient } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
-import { attemptEach } from '../attempts.ts'
-import { partitionsOf } from '../link-metadata.ts'
+import { attempt, attemptEach } from '../attempts.ts'
+import { isFirstCopy } from '../copy/missed-tombstones.ts'
+import { changeLink, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { withSource } from '../source/source.ts'
@@ -36,6 +37,8 @@ export function verifyTopics(
         verifyPartition(ports, source.client, record, { checkAwaited, wasCompacted: progress.gapsEndOf(record) > 0 }),
       PARTITIONS_AT_ONCE,
     )
+    const equal = results.flatMap(([record, result]) => (result.ok && result.value.verdict === 'equal' ? record : []))
+    await storeVerified(ports, link, equal)
     const compared = results.map(([{ topic, partition }, result]) => ({
       topic,
       partition,
@@ -49,6 +52,14 @@ export function verifyTopics(
   })
 }
 
+/** A first copy that is still running can pass further gaps. After a failure, the checklist only asks again. */
+async function storeVerified(ports: LinkPorts, link: LinkRecord, equal: readonly NamedPartition[]): Promise<void> {
+  const partitions = equal
+    .filter((record) => record.unverifiedVersion >= 0 && (record.cutOffset >= 0 || !isFirstCopy(record)))
+    .map(({ topicId, partition, unverifiedVersion }) => ({ topicId, partition, unverifiedVersion }))
+  if (partitions.length > 0) await attempt(() => changeLink(ports, link.linkId, { kind: 'verified', partitions }))
+}
+
 async function verifyPartition(
   ports: LinkPorts,
   client: KafkaClient,
@@ -56,9 +67,9 @@ async function verifyPartition(
   { checkAwaited, wasCompacted }: { readonly checkAwaited: () => void; readonly wasCompacted: boolean },
 ): Promise<Verdict> {
   // In this order, the source cannot end before the copy unless it has lost records.
-  const [highWatermark = 0] = await readFrom('the copy', () => offsetsAt(ports.local, [record], OffsetTime.LATEST))
   const local = await openLog('the copy', ports.local, record, checkAwaited)
   const source = await openLog('the source', client, record, checkAwaited)
+  const sourceHighWatermark = await highWatermarkOf('the source', client, record)
   const isLinked = record.cutOffset < 0
   const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, record.cutOffset)
   const endOffset = Math.min(copiedEnd, source.endOffset)
@@ -79,17 +90,21 @@ async function verifyPartition(
     source.startOffset < startOffset
       ? `This cluster has deleted offsets ${source.startOffset} to ${startOffset - 1}, which the source still has`
       : null
-  const isHanging = isLinked && local.endOffset < source.endOffset && source.endOffset <= highWatermark
-  const hanging = isHanging
-    ? `The transaction at offset ${local.endOffset} has ended in the source, but not in the copy`
-    : null
+  // The marker of a transaction that has ended in the source can be anywhere below the source's high watermark.
+  const hanging = async (): Promise<string | null> => {
+    if (!isLinked || (await highWatermarkOf('the copy', ports.local, record)) < sourceHighWatermark) return null
+    const stableOffset = await local.readEndOffset()
+    return stableOffset < source.endOffset
+      ? `The transaction at offset ${stableOffset} has ended in the source, but not in the copy`
+      : null
+  }
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
   const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
   // Records that a running copy has yet to fetch are lag, and not a difference.
   const difference =
     (await comparison.run()) ??
     behind ??
-    hanging ??
+    (local.endOffset < source.endOffset ? await hanging() : null) ??
     trimmed ??
     (isLinked ? record.stopMessage || null : ahead) ??
     (isCompacted || wasCompacted ? await verifyFollowers(ports, record, endOffset, checkAwaited) : null)
@@ -100,4 +115,8 @@ async function verifyPartition(
     records: comparison.records,
     message: difference ?? deleted ?? ahead,
   }
+}
+
+async function highWatermarkOf(name: string, client: KafkaClient, partition: TopicPartition): Promise<number> {
+  return (await readFrom(name, () => offsetsAt(client, [partition], OffsetTime.LATEST)))[0]!
 }

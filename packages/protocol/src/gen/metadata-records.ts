@@ -1254,6 +1254,7 @@ export interface LinkedPartitionRecord {
   readonly rewoundEnds: readonly LinkedPartitionRecordRewoundEnd[]
   readonly deletedOffsets: number
   readonly hasUntrackedGaps: boolean
+  readonly unverifiedVersion: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1325,6 +1326,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         rewoundEnds: [],
         deletedOffsets: 0,
         hasUntrackedGaps: false,
+        unverifiedVersion: -1,
       }
     }
 
@@ -1365,6 +1367,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let rewoundEnds: readonly LinkedPartitionRecordRewoundEnd[] = []
       let deletedOffsets: number = 0
       let hasUntrackedGaps: boolean = false
+      let unverifiedVersion: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1424,6 +1427,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 17:
             hasUntrackedGaps = r.bool()
             break
+          case 18:
+            unverifiedVersion = r.int32()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1467,6 +1473,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           rewoundEnds,
           deletedOffsets,
           hasUntrackedGaps,
+          unverifiedVersion,
           unknownTags,
         }
       }
@@ -1507,6 +1514,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         rewoundEnds,
         deletedOffsets,
         hasUntrackedGaps,
+        unverifiedVersion,
       }
     }
 
@@ -1566,6 +1574,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const rewoundEnds = x.rewoundEnds ?? []
       const deletedOffsets = x.deletedOffsets ?? 0
       const hasUntrackedGaps = x.hasUntrackedGaps ?? false
+      const unverifiedVersion = x.unverifiedVersion ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1586,6 +1595,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (rewoundEnds.length !== 0) tags++
       if (deletedOffsets !== 0) tags++
       if (hasUntrackedGaps) tags++
+      if (unverifiedVersion !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1697,6 +1707,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (hasUntrackedGaps) {
         const start = w.beginTag(17)
         w.bool(hasUntrackedGaps)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 18)
+      if (unverifiedVersion !== -1) {
+        const start = w.beginTag(18)
+        w.int32(unverifiedVersion)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -233,3 +233,15 @@ test('verify names the cluster that it cannot read', () =>
       { verdict: 'unknown', message: expect.stringMatching(/^Failed to read the source: /) },
     ])
   }))
+
+test('a marker that is not copied yet is no difference, even while a later transaction is open', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', {})
+    const endFirst = await source.beginTransaction('orders', 'first')
+    await source.beginTransaction('orders', 'second')
+    await target.link('create', { from: source })
+    await target.until(async () => (await target.partitionStatus('orders'))?.progress?.endOffset === 2)
+    await target.link('pause')
+    await endFirst(true)
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
+  }))

@@ -1,9 +1,9 @@
 /** A Kafka leader skips offsets, because of corruption or compaction. */
-import { BrokerConnection, KafkaClient } from '@kavka/client'
+import { BrokerConnection, cutoverChecklist, KafkaClient } from '@kavka/client'
 import { batchBaseOffset, batchesIn } from '@kavka/protocol'
 import type { FetchResponse, NodeId } from '@kavka/protocol'
 import { Position } from '../../tiering/tiered-cluster.ts'
-import { withTwoClusters } from '../linked-cluster.ts'
+import { LINK_NAME, SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
 afterEach(() => jest.restoreAllMocks())
@@ -156,3 +156,66 @@ describe('a compacted topic whose leader returns nothing below its high watermar
       expect([reason, message]).toEqual(['unreadable', expect.stringContaining('no records at offset 2,')])
     }))
 })
+
+describe('a gap in the first copy of a compacted topic', () => {
+  /** The first fetch ends before the gap at offset 2. */
+  function withGap(keys: string, scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>) {
+    return withTwoClusters({}, async (source, target) => {
+      await source.createTopic('orders', { ...ONE_SEGMENT, 'cleanup.policy': 'compact' })
+      for (const key of keys) await source.produce('orders', 1, { key })
+      skipOffsets(source, [2])
+      await target.follow(source, 'orders')
+      await target.sleep(1_000)
+      await scenario(source, target)
+    })
+  }
+
+  const copyingStep = async (target: LinkedCluster) => cutoverChecklist(await target.linkStatus())[0]
+  const warnings = async (target: LinkedCluster) => (await target.link('promote', { validateOnly: true })).warnings
+  const UNVERIFIED = expect.stringMatching(/not verified.*: orders-0/)
+
+  test('needs a verification, also after a restart', () =>
+    withGap('abcc', async (source, target) => {
+      await target.restart('kill')
+      await target.untilCopied(source, 'orders')
+      await target.sleep(SYNC_MS)
+      expect(await copyingStep(target)).toMatchObject({ state: 'todo', command: `kavka link verify ${LINK_NAME}` })
+      expect(await warnings(target)).toContainEqual(UNVERIFIED)
+      expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
+      expect(await copyingStep(target)).toMatchObject({ state: 'done' })
+      expect(await warnings(target)).toEqual([])
+    }))
+
+  test('stays unverified if the source has removed a copied record without a successor', () =>
+    withGap('abac', async (source, target) => {
+      jest.restoreAllMocks()
+      skipOffsets(source, [0, 2])
+      expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different' }])
+      expect((await target.link('failover')).warnings).toContainEqual(UNVERIFIED)
+    }))
+})
+
+test('a gap after a complete copy needs no verification', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', { ...ONE_SEGMENT, 'cleanup.policy': 'compact' })
+    skipOffsets(source, [2])
+    for (const key of 'ab') await source.produce('orders', 1, { key })
+    await target.follow(source, 'orders')
+    await target.sleep(1_000)
+    for (const key of 'cc') await source.produce('orders', 1, { key })
+    await target.untilCopied(source, 'orders')
+    expect((await target.link('promote')).warnings).toEqual([])
+  }))
+
+test('a verification reports a marker that the copy has skipped', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', { ...ONE_SEGMENT, 'cleanup.policy': 'compact' })
+    const end = await source.beginTransaction('orders', 'writer')
+    await end(true)
+    await source.produce('orders', 1, { key: 'later' })
+    skipOffsets(source, [1])
+    await target.follow(source, 'orders')
+    expect((await target.link('verify')).partitions).toMatchObject([
+      { verdict: 'different', message: 'The transaction at offset 0 has ended in the source, but not in the copy' },
+    ])
+  }))

@@ -40,9 +40,15 @@ function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Find
   if (unreported > 0)
     return unknown(`No leader has reported a fetch for ${counted(unreported, 'partition')}.`, 'kavka cluster health')
   const unchecked = linked.filter(({ progress }) => progress?.lacksEpochCheck === true).length
-  return unchecked > 0
-    ? unknown(
-        `The link could not check the source's leader epochs of ${counted(unchecked, 'partition')}, so it can have missed an unclean leader election. Verify the copy.`,
+  if (unchecked > 0)
+    return unknown(
+      `The link could not check the source's leader epochs of ${counted(unchecked, 'partition')}, so it can have missed an unclean leader election. Verify the copy.`,
+      `kavka link verify ${link.name}`,
+    )
+  const unverified = linked.filter(({ progress }) => progress?.hasUnverifiedGaps === true).length
+  return unverified > 0
+    ? todo(
+        `Verify ${counted(unverified, 'compacted partition')} when the link has caught up. The source can remove a tombstone during the first copy.`,
         `kavka link verify ${link.name}`,
       )
     : done(`The link is copying ${counted(linked.length, 'partition')}.`)

@@ -28,6 +28,7 @@ export type LinkChange =
     }
   | { readonly kind: 'entries'; readonly entries: readonly string[]; readonly isRemoved: boolean }
   | { readonly kind: 'partitions'; readonly updates: readonly PartitionUpdate[] }
+  | { readonly kind: 'verified'; readonly partitions: readonly VerifiedPartition[] }
   /** Changes nothing. The sender's metadata is fresh afterwards. */
   | { readonly kind: 'barrier' }
 
@@ -99,6 +100,9 @@ export interface CopiedAccess {
   /** The entries leave the ledger in the same step. */
   readonly isRemoved: boolean
 }
+
+/** `kavka link verify` has found the partition equal to its source. */
+export type VerifiedPartition = Pick<LinkedPartitionRecord, 'topicId' | 'partition' | 'unverifiedVersion'>
 
 /** A leader's change to the record of its partition. */
 export interface PartitionUpdate extends Pick<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'> {

@@ -17,7 +17,7 @@ import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import { tierOf } from '../tiers-part.ts'
 import { trashRecords } from '../trash/trashed-topics.ts'
-import type { EmptyEnd, PartitionUpdate, ResolvedStops } from './link-change.ts'
+import type { EmptyEnd, PartitionUpdate, ResolvedStops, VerifiedPartition } from './link-change.ts'
 import { lowestRetentionMs } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
@@ -39,6 +39,14 @@ export function partitionUpdates(
     return fields.startOffset === undefined
       ? [changed(record, fields)]
       : changedInEpoch(image, record, fields, leaderEpoch + 1)
+  })
+}
+
+/** Skips the partitions that have begun another first copy since their comparison. */
+export function verifiedRecords({ links }: MetadataImage, partitions: readonly VerifiedPartition[]): MetadataRecord[] {
+  return partitions.flatMap(({ topicId, partition, unverifiedVersion }) => {
+    const record = links.topics.get(topicId)?.partitions.get(partition)
+    return record?.unverifiedVersion === unverifiedVersion ? changed(record, { unverifiedVersion: -1 }) : []
   })
 }
 

@@ -217,6 +217,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     lacksEpochCheck: false,
     deletedOffsets: 0,
     hasUntrackedGaps: false,
+    unverifiedVersion: -1,
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,
