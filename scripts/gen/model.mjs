@@ -2,7 +2,7 @@
  * Converts a parsed schema to the model that the emitters use: the structs in order of use, the versions in which each
  * can occur, and the encoding of every field in every version.
  */
-import { methodsOf } from './times.mjs'
+import { methodsOf } from './large-integers.mjs'
 import { includes, piecewiseExpression, versionsOf } from './versions.mjs'
 
 const FIXED_BYTES = { bool: 1, int8: 1, int16: 2, uint16: 2, int32: 4, uint32: 4, int64: 8, float64: 8, uuid: 16 }

@@ -479,7 +479,7 @@ export const describeProducersResponseCodec: MessageCodec<DescribeProducersRespo
     }
 
     function readDescribeProducersResponseProducerState(r: Reader, _v: number): DescribeProducersResponseProducerState {
-      const producerId: number = r.int64()
+      const producerId: number = r.roundedInt64()
       const producerEpoch: number = r.int32()
       const lastSequence: number = r.int32()
       const lastTimestamp: number = r.roundedInt64()
@@ -515,7 +515,7 @@ export const describeProducersResponseCodec: MessageCodec<DescribeProducersRespo
 
     function writeDescribeProducersResponseProducerState(w: Writer, x: Encodable<DescribeProducersResponseProducerState>, _v: number): void {
       const producerId = x.producerId ?? 0
-      w.int64(producerId)
+      w.roundedInt64(producerId)
       const producerEpoch = x.producerEpoch ?? 0
       w.int32(producerEpoch)
       const lastSequence = x.lastSequence ?? -1

@@ -1,4 +1,5 @@
 /** Scripted scenarios of producers that keep their ID when they move from the source of a link. */
+import { producersFromLeaders } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import { withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 
@@ -75,3 +76,11 @@ describe('after a cutover', () => {
       await expect(write()).rejects.toThrow(`"errorCode":${ErrorCode.INVALID_PRODUCER_ID_MAPPING}`)
     }))
 })
+
+test('a redirected producer with an ID above 2^53 can be described', () =>
+  withLinkedOrders(1, async (_, target) => {
+    await target.link('promote')
+    await target.produce('orders', 1, { producerId: 2 ** 62, producerEpoch: 0, baseSequence: 0 })
+    const [described] = await producersFromLeaders(target.kafka, [{ topic: 'orders', partition: 0 }], {})
+    expect(described!.value).toMatchObject([{ producerId: 2 ** 62 }])
+  }))

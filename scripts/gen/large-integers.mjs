@@ -1,11 +1,15 @@
-/** Special encodings for int64 time and offset fields. */
+/** Special encodings for int64 fields that can exceed the safe integers. */
 
-/** Record timestamps. They may be in nanoseconds, or the maximum int64 if a client means "later than any record". */
-const RECORD_TIMES = new Set([
+/**
+ * Record timestamps may be in nanoseconds, or the maximum int64 if a client means "later than any record". A producer
+ * that is redirected from another cluster keeps its ID, which can have any value.
+ */
+const ROUNDED = new Set([
   'ListOffsetsRequest.Timestamp',
   'ListOffsetsResponse.Timestamp',
   'ProduceResponse.LogAppendTimeMs',
   'DescribeProducersResponse.LastTimestamp',
+  'DescribeProducersResponse.ProducerId',
 ])
 
 /**
@@ -25,6 +29,6 @@ const SATURATED = new Set([
 /** Returns the Reader and Writer methods for a field that is neither a string nor bytes. */
 export function methodsOf(messageName, fieldName, element) {
   const name = `${messageName}.${fieldName}`
-  if (RECORD_TIMES.has(name)) return { readMethod: 'roundedInt64', writeMethod: 'roundedInt64' }
+  if (ROUNDED.has(name)) return { readMethod: 'roundedInt64', writeMethod: 'roundedInt64' }
   return { readMethod: SATURATED.has(name) ? 'saturatedInt64' : element, writeMethod: element }
 }
