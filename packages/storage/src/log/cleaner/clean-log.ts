@@ -170,13 +170,14 @@ class LogCleaning {
   }
 
   #newFilter(producers: BatchFilterOptions['producers']): BatchFilter {
-    const { aborted, nowMs, deleteRetentionMs, removableEndOffset } = this.#job
+    const { aborted, firstDirtyOffset, nowMs, deleteRetentionMs, removableEndOffset } = this.#job
     const transactions = new CleanedTransactions(aborted)
     return new BatchFilter({
       latest: this.#latest,
       keyDigest: this.#keyDigest,
       transactions,
       producers,
+      firstDirtyOffset,
       nowMs,
       deleteRetentionMs,
       removableEndOffset,

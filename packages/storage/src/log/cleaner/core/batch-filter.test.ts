@@ -36,8 +36,8 @@ function withHorizon(horizonMs: bigint): Buffer {
   return batch
 }
 
-/** Compacts the batch with an offset map that ends at `latestOffset`. */
-function compacted(batch: Buffer, { deleteRetentionMs = DAY_MS, latestOffset = 2 } = {}): Buffer {
+/** Its offset map has the keys of `batchOf`, and ends at `latestOffset`. */
+function filterOf({ deleteRetentionMs = DAY_MS, latestOffset = 2, firstDirtyOffset = 0, removableEndOffset = 0 }) {
   const latest = new OffsetMap({ bytesMax: 1 << 16, loadFactor: 0.9, startOffset: 0, endOffset: 3 })
   const keyDigest = new KeyDigest([1, 2, 3, 4])
   for (let offset = 0; offset <= latestOffset; offset++) {
@@ -46,8 +46,12 @@ function compacted(batch: Buffer, { deleteRetentionMs = DAY_MS, latestOffset = 2
   }
   latest.latestOffset = latestOffset
   const transactions = new CleanedTransactions([])
-  const options = { latest, keyDigest, transactions, nowMs: NOW_MS, deleteRetentionMs, removableEndOffset: 0 }
-  const filtered = new BatchFilter({ ...options, producers: new Map() }).filter(new BatchView(batch, 0))
+  const options = { latest, keyDigest, transactions, deleteRetentionMs, firstDirtyOffset, removableEndOffset }
+  return new BatchFilter({ ...options, nowMs: NOW_MS, producers: new Map() })
+}
+
+function compacted(batch: Buffer, options: Parameters<typeof filterOf>[0] = {}, filter = filterOf(options)): Buffer {
+  const filtered = filter.filter(new BatchView(batch, 0))
   if (filtered.kind !== 'rewritten') throw new Error(`The batch is ${filtered.kind}`)
   return filtered.bytes
 }
@@ -75,7 +79,8 @@ describe.each([2n ** 52n + 2n ** 45n, 2n ** 53n + 1n, 10n ** 18n + 3n, 2n ** 63n
     })
 
     test('keeps its timestamps in a compaction', () => {
-      expect(timestampsOf(compacted(withHorizon(horizonMs)))).toEqual(TIMESTAMPS.slice(1))
+      for (const firstDirtyOffset of [0, 3])
+        expect(timestampsOf(compacted(withHorizon(horizonMs), { firstDirtyOffset }))).toEqual(TIMESTAMPS.slice(1))
     })
 
     test('keeps its timestamps if a cluster link has cleared the horizon', () => {
@@ -92,4 +97,31 @@ test('a tombstone beyond a full offset map gets no delete horizon', () => {
   const batch = compacted(batchOf(), { latestOffset: 1 })
   expect(timestampsOf(batch)).toHaveLength(2)
   expect(batchDeleteHorizonMs(batch, 0)).toBeNull()
+})
+
+describe('an expired delete horizon', () => {
+  const PRODUCER = { producerId: 7, producerEpoch: 0, transactional: true }
+  const COMMIT = { timestamp: NOW_MS, key: Buffer.from('00000001', 'hex'), value: Buffer.alloc(6) }
+  const marker = buildBatch([COMMIT], { ...PRODUCER, baseOffset: 2, control: true, deleteHorizonMs: NOW_MS - 1 })
+
+  test.each([0, 3])('removes what all replicas have compacted (first dirty offset: %i)', (firstDirtyOffset) => {
+    const options = { firstDirtyOffset, removableEndOffset: 3 }
+    expect(timestampsOf(compacted(batchOf(NOW_MS - 1), options))).toEqual([TIMESTAMPS[1]])
+    expect(filterOf(options).filter(new BatchView(marker, 0))).toEqual({ kind: 'gone' })
+  })
+
+  test('of another replica starts again', () => {
+    const options = { firstDirtyOffset: 2, removableEndOffset: 2 }
+    const batch = compacted(batchOf(NOW_MS - 1), options)
+    expect(timestampsOf(batch)).toEqual(TIMESTAMPS.slice(1))
+    expect(batchDeleteHorizonMs(batch, 0)).toBe(NOW_MS + DAY_MS)
+    expect(batchDeleteHorizonMs(compacted(marker, options), 0)).toBe(NOW_MS + DAY_MS)
+  })
+
+  test('of a marker starts again while its transaction has records', () => {
+    const filter = filterOf({ firstDirtyOffset: 3, removableEndOffset: 3 })
+    const record = { timestamp: NOW_MS, key: Buffer.from('a'), value: Buffer.from('value') }
+    filter.filter(new BatchView(buildBatch([record], { ...PRODUCER, baseSequence: 0 }), 0))
+    expect(batchDeleteHorizonMs(compacted(marker, {}, filter), 0)).toBe(NOW_MS + DAY_MS)
+  })
 })

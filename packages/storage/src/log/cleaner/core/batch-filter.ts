@@ -30,6 +30,8 @@ export interface BatchFilterOptions {
   readonly transactions: CleanedTransactions
   /** By producer id. */
   readonly producers: ReadonlyMap<number, LiveProducer>
+  /** No earlier pass of this replica has compacted the offsets from here on. */
+  readonly firstDirtyOffset: number
   readonly nowMs: number
   readonly deleteRetentionMs: number
   /** See `CleaningJob`. */
@@ -83,6 +85,16 @@ export class BatchFilter {
     return batch.baseOffset > this.#options.latest.latestOffset
   }
 
+  /**
+   * A batch can arrive with the horizon of a leader or a backup, while this log still has the records that it deletes.
+   * Their readers need the whole retention to reach it, so that horizon starts again.
+   */
+  #validHorizonMs(batch: BatchView): number | null {
+    const { firstDirtyOffset, removableEndOffset } = this.#options
+    const mayHaveRecords = batch.lastOffset >= Math.max(firstDirtyOffset, removableEndOffset)
+    return mayHaveRecords ? null : batchDeleteHorizonMs(batch.buffer, batch.position)
+  }
+
   #filterControl(batch: BatchView): FilteredBatch {
     const marker = transactionMarkerOf(batch)
     // A control batch whose record was removed does not end a transaction.
@@ -91,9 +103,11 @@ export class BatchFilter {
     if (ended.kind === 'kept' || this.#isBeyond(batch)) {
       this.keptAborted = ended.kind === 'kept' ? ended.entry : null
       this.#count(1, 1)
-      return UNCHANGED
+      // Another replica has set that horizon. It must not run while this log has records of the transaction.
+      const isEarly = !this.#isBeyond(batch) && batchDeleteHorizonMs(batch.buffer, batch.position) !== null
+      return isEarly ? this.#withHorizon(batch) : UNCHANGED
     }
-    const horizonMs = batchDeleteHorizonMs(batch.buffer, batch.position)
+    const horizonMs = this.#validHorizonMs(batch)
     if (horizonMs !== null && horizonMs <= this.#options.nowMs && !this.#hold(batch)) {
       this.#count(1, 0)
       return this.#withoutRecords(batch)
@@ -122,7 +136,7 @@ export class BatchFilter {
     if (!opened.ok) return { kind: 'unreadable', problem: opened.error.message }
     const cursor = opened.value
     const { baseOffset } = batch
-    const horizonMs = batchDeleteHorizonMs(batch.buffer, batch.position)
+    const horizonMs = this.#validHorizonMs(batch)
     const tombstonesStay = horizonMs === null || nowMs < horizonMs
     const { bytes } = cursor
     const read = this.recordsRead
@@ -147,7 +161,7 @@ export class BatchFilter {
     return filtered
   }
 
-  /** `isMarker` is true for the marker of a transaction with no remaining records. */
+  /** `isMarker` is true for a marker that gets a new horizon. */
   #filterOpened(batch: BatchView, cursor: RecordCursor, stays: () => boolean, isMarker: boolean): FilteredBatch {
     const pieces: number[] = []
     let count = 0
@@ -168,8 +182,8 @@ export class BatchFilter {
     const kept: KeptRecords = { count, maxTimestampMs, pieces }
     const { latest, nowMs, deleteRetentionMs } = this.#options
     // The values of a tombstone beyond the offset map remain. Their readers need the whole retention to see it.
-    const isExpiring = isMarker || (hasTombstones && batch.lastOffset <= latest.latestOffset)
-    const mustSetHorizon = isExpiring && batchDeleteHorizonMs(batch.buffer, batch.position) === null
+    const isExpiring = hasTombstones && batch.lastOffset <= latest.latestOffset
+    const mustSetHorizon = isMarker || (isExpiring && this.#validHorizonMs(batch) === null)
     if (count === batch.recordCount && !mustSetHorizon) return UNCHANGED
     const horizonMs = mustSetHorizon ? Math.min(nowMs + deleteRetentionMs, HORIZON_MS_MAX) : null
     return { kind: 'rewritten', bytes: batchWithRecords(batch, cursor, kept, horizonMs) }
