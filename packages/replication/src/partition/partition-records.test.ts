@@ -22,6 +22,7 @@ test.each([
 )
 
 test.each([
+  ['compacted', null, { cleaner: { isCompacted: true } }],
   ['restored compacted', { endOffset: 5, nextOffset: 1_000 }, { cleaner: { isCompacted: true } }],
   ['repaired', null, { cleaner: {}, repair: { lostRanges: [{ firstOffset: 0, endOffset: 3 }] } }],
 ])('a read of a %s log skips segments without records, except the last one', async (_, backupOrigin, state) => {

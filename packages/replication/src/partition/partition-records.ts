@@ -63,11 +63,12 @@ export class PartitionRecords implements RecordSource {
   read(request: LogReadRequest & { readonly clientId?: string }): Reading {
     const { backupOrigin, linkOrigin, log } = this.#partition
     const hasEmptyBatches = linkOrigin != null || (log.repair?.lostRanges.length ?? 0) > 0
-    if (!hasEmptyBatches && request.startOffset >= (backupOrigin?.nextOffset ?? -Infinity)) return this.#read(request)
+    const isPlain = !hasEmptyBatches && request.startOffset >= (backupOrigin?.nextOffset ?? -Infinity)
+    if (isPlain && (!log.cleaner.isCompacted || isFromLink(request))) return this.#read(request)
     if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
     const reading = this.#read(request)
     // Without compaction, an empty batch shows the link of another cluster that this log has lost records.
-    const keepsEmptyBatches = !hasEmptyBatches || request.clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true
+    const keepsEmptyBatches = !hasEmptyBatches || isFromLink(request)
     if (keepsEmptyBatches && !log.cleaner.isCompacted) return reading
     return reading instanceof Promise
       ? reading.then((read) => this.#pastEmptyBatches(request, read))
@@ -129,8 +130,8 @@ export class PartitionRecords implements RecordSource {
   }
 
   /**
-   * The cleaner cannot merge segments across a large offset gap, so it can leave some with only empty batches. The
-   * empty batches of a link or a repair can also end a segment. kafkajs never advances past such a response.
+   * The cleaner leaves an empty batch in each segment that it empties, and a link or a repair can end a segment with
+   * some. kafkajs never advances past such a response, and librdkafka reports an error after several.
    */
   #pastEmptyBatches(request: LogReadRequest, read: LogReadOutcome): Reading {
     if (read.kind !== 'read' || read.sizeBytes === 0 || read.nextOffset >= request.endOffsetMax) return read
@@ -169,6 +170,10 @@ export class PartitionRecords implements RecordSource {
     const isStable = this.tier === null || log.logStartOffset === logStartOffset
     return isStable || !found.ok ? found : this.#withStableLocalStart(search)
   }
+}
+
+function isFromLink({ clientId }: { readonly clientId?: string }): boolean {
+  return clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true
 }
 
 function hasRecords(batches: Buffer): boolean {
