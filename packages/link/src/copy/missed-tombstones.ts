@@ -12,9 +12,9 @@ export function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
 }
 
 /**
- * Kafka starts the retention of a tombstone even if a full offset map keeps the pass from removing its values, and
- * before 3.1 it can shorten that retention (KAFKA-4545). A later pass can then remove both while a first copy is
- * between them. Only a comparison of the keys shows that.
+ * A source can have a value together with its expired tombstone, and remove both while a first copy is between them.
+ * In Kafka, a full offset map, a horizon from another replica and KAFKA-4545 cause that. Any broker can repair a
+ * segment with the records of a less compacted replica. Only a comparison of the keys shows the result.
  */
 export function needsVerification(led: LedPartition, gapEnd: number): boolean {
   return gapEnd >= 0 && led.position > led.startOffset && isFirstCopy(led.record) && !led.hasBeenComplete

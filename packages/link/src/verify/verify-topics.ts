@@ -13,6 +13,7 @@ import { withSource } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
 import { LogComparison } from './compare-logs.ts'
+import type { ComparedLog } from './compare-logs.ts'
 import { openLog, readFrom } from './compared-log.ts'
 import { verifyFollowers } from './verify-followers.ts'
 
@@ -20,6 +21,8 @@ type Verdict = Omit<LinkVerification['partitions'][number], keyof TopicPartition
 
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
+const MARKER_ATTEMPTS_MAX = 10
+const MARKER_BACKOFF_MS = 200
 
 export function verifyTopics(
   ports: LinkPorts,
@@ -37,8 +40,10 @@ export function verifyTopics(
         verifyPartition(ports, source.client, record, { checkAwaited, wasCompacted: progress.gapsEndOf(record) > 0 }),
       PARTITIONS_AT_ONCE,
     )
-    const equal = results.flatMap(([record, result]) => (result.ok && result.value.verdict === 'equal' ? record : []))
-    await storeVerified(ports, link, equal)
+    const verified = results.flatMap(([record, result]) =>
+      result.ok && coversGaps(record, result.value) ? record : [],
+    )
+    await storeVerified(ports, link, verified)
     const compared = results.map(([{ topic, partition }, result]) => ({
       topic,
       partition,
@@ -52,11 +57,19 @@ export function verifyTopics(
   })
 }
 
-/** A first copy that is still running can pass further gaps. After a failure, the checklist only asks again. */
-async function storeVerified(ports: LinkPorts, link: LinkRecord, equal: readonly NamedPartition[]): Promise<void> {
-  const partitions = equal
-    .filter((record) => record.unverifiedVersion >= 0 && (record.cutOffset >= 0 || !isFirstCopy(record)))
-    .map(({ topicId, partition, unverifiedVersion }) => ({ topicId, partition, unverifiedVersion }))
+/** A running first copy can pass further gaps. A missed marker ends the comparison before the gap that hides it. */
+function coversGaps(record: NamedPartition, { verdict, endOffset }: Verdict): boolean {
+  if (record.unverifiedVersion < 0 || verdict !== 'equal') return false
+  return record.cutOffset >= 0 || (!isFirstCopy(record) && endOffset >= record.tombstonesOffset)
+}
+
+/** After a failure, the checklist only asks again. */
+async function storeVerified(ports: LinkPorts, link: LinkRecord, verified: readonly NamedPartition[]): Promise<void> {
+  const partitions = verified.map(({ topicId, partition, unverifiedVersion }) => ({
+    topicId,
+    partition,
+    unverifiedVersion,
+  }))
   if (partitions.length > 0) await attempt(() => changeLink(ports, link.linkId, { kind: 'verified', partitions }))
 }
 
@@ -90,21 +103,15 @@ async function verifyPartition(
     source.startOffset < startOffset
       ? `This cluster has deleted offsets ${source.startOffset} to ${startOffset - 1}, which the source still has`
       : null
-  // The marker of a transaction that has ended in the source can be anywhere below the source's high watermark.
-  const hanging = async (): Promise<string | null> => {
-    if (!isLinked || (await highWatermarkOf('the copy', ports.local, record)) < sourceHighWatermark) return null
-    const stableOffset = await local.readEndOffset()
-    return stableOffset < source.endOffset
-      ? `The transaction at offset ${stableOffset} has ended in the source, but not in the copy`
-      : null
-  }
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
   const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
   // Records that a running copy has yet to fetch are lag, and not a difference.
   const difference =
     (await comparison.run()) ??
     behind ??
-    (local.endOffset < source.endOffset ? await hanging() : null) ??
+    (isLinked
+      ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark })
+      : null) ??
     trimmed ??
     (isLinked ? record.stopMessage || null : ahead) ??
     (isCompacted || wasCompacted ? await verifyFollowers(ports, record, endOffset, checkAwaited) : null)
@@ -115,6 +122,25 @@ async function verifyPartition(
     records: comparison.records,
     message: difference ?? deleted ?? ahead,
   }
+}
+
+/** The marker of a transaction that has ended in the source can be anywhere below the source's high watermark. */
+async function findMissedMarker(
+  ports: LinkPorts,
+  partition: TopicPartition,
+  copy: ComparedLog,
+  source: { readonly endOffset: number; readonly highWatermark: number },
+): Promise<string | null> {
+  if (copy.endOffset >= source.endOffset) return null
+  for (let attempts = 0; attempts < MARKER_ATTEMPTS_MAX; attempts++) {
+    const highWatermark = await highWatermarkOf('the copy', ports.local, partition)
+    const stableOffset = await copy.readEndOffset()
+    if (stableOffset >= Math.min(source.endOffset, highWatermark) || stableOffset > copy.endOffset) return null
+    if (highWatermark >= source.highWatermark)
+      return `The transaction at offset ${stableOffset} has ended in the source, but not in the copy`
+    await ports.local.pause(MARKER_BACKOFF_MS)
+  }
+  return null
 }
 
 async function highWatermarkOf(name: string, client: KafkaClient, partition: TopicPartition): Promise<number> {

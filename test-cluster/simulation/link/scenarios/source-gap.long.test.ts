@@ -219,3 +219,18 @@ test('a verification reports a marker that the copy has skipped', () =>
       { verdict: 'different', message: 'The transaction at offset 0 has ended in the source, but not in the copy' },
     ])
   }))
+
+test('a verification that ends at an open transaction leaves the later gaps unverified', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', { ...ONE_SEGMENT, 'cleanup.policy': 'compact' })
+    const end = await source.beginTransaction('orders', 'writer')
+    await end(false)
+    await source.produce('orders', 1, { key: 'later' })
+    skipOffsets(source, [1])
+    await target.follow(source, 'orders')
+    await target.sleep(1_000)
+    await target.link('pause')
+    await source.produce('orders', 1, { key: 'uncopied' })
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal', endOffset: 0 }])
+    expect((await target.link('failover')).warnings).toContainEqual(expect.stringContaining('not verified'))
+  }))
