@@ -32,7 +32,7 @@ export async function planOf(
   if (readOnly !== null) throw invalid(readOnly)
   if (origin?.topicId !== source.topicId)
     throw invalid(
-      'The topic in the source is not a promoted or failed-over copy of this one. Keep both with --exclude-topics. If you no longer need the local topic, delete it, and the link copies the other one',
+      'The topic in the source is not a promoted or failed-over copy of this one, or has been restored from the trash since. Keep both with --exclude-topics. If you no longer need the local topic, delete it, and the link copies the other one',
     )
   if (source.partitions.length < partitions.length)
     throw invalid(`It has ${partitions.length} partitions. Add the missing ones in the source, and repeat the command`)
