@@ -143,7 +143,7 @@ export const cleanerMutants: readonly Mutant[] = [
   },
   {
     name: 'records that did not fit into the offset map count as compacted',
-    seed: 965,
+    seed: 1_805,
     world,
     file: `${cleaner}/clean-log.ts`,
     find: 'const cleanedEndOffset = latest.latestOffset + 1\n',

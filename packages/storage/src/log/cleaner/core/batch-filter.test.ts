@@ -9,6 +9,8 @@ const NOW_MS = 1_798_739_166_341
 const DAY_MS = 86_400_000
 const TIMESTAMPS = [NOW_MS - 7, NOW_MS - 4, NOW_MS - 2]
 const [ATTRIBUTES_LOW_AT, BASE_TIMESTAMP_AT] = [22, 27]
+const PRODUCER = { producerId: 7, producerEpoch: 0, transactional: true }
+const COMMIT = { timestamp: NOW_MS, key: Buffer.from('00000001', 'hex'), value: Buffer.alloc(6) }
 
 /** Two values of key a, and a tombstone of key b. */
 function batchOf(deleteHorizonMs?: number): Buffer {
@@ -100,8 +102,6 @@ test('a tombstone beyond a full offset map gets no delete horizon', () => {
 })
 
 describe('an expired delete horizon', () => {
-  const PRODUCER = { producerId: 7, producerEpoch: 0, transactional: true }
-  const COMMIT = { timestamp: NOW_MS, key: Buffer.from('00000001', 'hex'), value: Buffer.alloc(6) }
   const marker = buildBatch([COMMIT], { ...PRODUCER, baseOffset: 2, control: true, deleteHorizonMs: NOW_MS - 1 })
 
   test.each([0, 3])('removes what all replicas have compacted (first dirty offset: %i)', (firstDirtyOffset) => {
@@ -124,4 +124,10 @@ describe('an expired delete horizon', () => {
     filter.filter(new BatchView(buildBatch([record], { ...PRODUCER, baseSequence: 0 }), 0))
     expect(batchDeleteHorizonMs(compacted(marker, {}, filter), 0)).toBe(NOW_MS + DAY_MS)
   })
+})
+
+test('a marker without records gets a horizon first, even if all replicas have compacted it', () => {
+  const marker = buildBatch([COMMIT], { ...PRODUCER, control: true })
+  const batch = compacted(marker, { firstDirtyOffset: 3, removableEndOffset: 3 })
+  expect(batchDeleteHorizonMs(batch, 0)).toBe(NOW_MS + DAY_MS)
 })
