@@ -1,5 +1,5 @@
 /** Scripted scenarios of tiered storage on the virtual clock. A KAFKA number names the bug that Kafka had. */
-import { ApiKey, ErrorCode } from '@kavka/protocol'
+import { ApiKey, batchBaseOffset, batchesIn, batchRecordCount, ErrorCode } from '@kavka/protocol'
 import type { DeleteRecordsResponse, EndTxnResponse, InitProducerIdResponse, NodeId } from '@kavka/protocol'
 import { filesIn } from '../operator/disk-copies.ts'
 import { offsetsIn, Position, range, TASK_INTERVAL_MS, TIERED, withTieredCluster } from './tiered-cluster.ts'
@@ -132,11 +132,16 @@ describe('uploads and retention', () => {
       await cluster.createTopic('orders', { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' })
       for (const key of 'abbbbbcdddde') await cluster.produce('orders', 1, { key })
       await cluster.until(async () => (await cluster.readAll('orders')).length < 12)
-      const compacted = await cluster.readAll('orders')
       await cluster.configure('orders', { 'cleanup.policy': 'delete', ...TIERED })
       await cluster.untilRemote('orders')
-      for (const offset of range(0, 12))
-        expect(offsetsIn((await cluster.fetch({ orders: offset }))[0]!)[0]).toBe(compacted.find((one) => one >= offset))
+      const firstRecords: number[] = []
+      for (const offset of range(0, 12)) {
+        const records = (await cluster.fetch({ orders: offset }))[0]!.records!
+        const first = [...batchesIn(records)].find(({ at }) => batchRecordCount(records, at) > 0)
+        firstRecords.push(first === undefined ? -1 : batchBaseOffset(records, first.at))
+      }
+      // Offset 9 remains, because its successor is in the active segment.
+      expect(firstRecords).toEqual([0, 5, 5, 5, 5, 5, 6, 9, 9, 9, 10, 11])
     }))
 
   test('records with nanosecond timestamps are uploaded and found', () =>

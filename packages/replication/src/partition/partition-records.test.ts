@@ -11,7 +11,7 @@ test.each([
 ])(
   'only a complete reader skips an offset gap that retention has deleted: it %s',
   (_, startOffset, logStartOffset, expected) => {
-    const read = jest.fn()
+    const read = jest.fn(() => ({ kind: 'offset-out-of-range' }))
     const view = {
       backupOrigin: { endOffset: 5, nextOffset: 1_000 },
       log: { config: {}, cleaner: {}, logStartOffset, read },
@@ -23,6 +23,7 @@ test.each([
 
 test.each([
   ['compacted', null, { cleaner: { isCompacted: true } }],
+  ['formerly compacted', null, { cleaner: { isCompacted: false } }],
   ['restored compacted', { endOffset: 5, nextOffset: 1_000 }, { cleaner: { isCompacted: true } }],
   ['repaired', null, { cleaner: {}, repair: { lostRanges: [{ firstOffset: 0, endOffset: 3 }] } }],
 ])('a read of a %s log skips segments without records, except the last one', async (_, backupOrigin, state) => {

@@ -64,12 +64,11 @@ export class PartitionRecords implements RecordSource {
     const { backupOrigin, linkOrigin, log } = this.#partition
     const hasEmptyBatches = linkOrigin != null || (log.repair?.lostRanges.length ?? 0) > 0
     const isPlain = !hasEmptyBatches && request.startOffset >= (backupOrigin?.nextOffset ?? -Infinity)
-    if (isPlain && (!log.cleaner.isCompacted || isFromLink(request))) return this.#read(request)
-    if (this.isInDeletedGap(request.startOffset)) return this.read({ ...request, startOffset: this.startOffset })
+    if (!isPlain && this.isInDeletedGap(request.startOffset))
+      return this.read({ ...request, startOffset: this.startOffset })
     const reading = this.#read(request)
     // Without compaction, an empty batch shows the link of another cluster that this log has lost records.
-    const keepsEmptyBatches = !hasEmptyBatches || isFromLink(request)
-    if (keepsEmptyBatches && !log.cleaner.isCompacted) return reading
+    if (isFromLink(request) && (isPlain || !log.cleaner.isCompacted)) return reading
     return reading instanceof Promise
       ? reading.then((read) => this.#pastEmptyBatches(request, read))
       : this.#pastEmptyBatches(request, reading)
