@@ -9,6 +9,16 @@ export function foreignSchemas(ports: LinkPorts, link: LinkRecord): string | nul
   const name = ports.config().kavkaSchemaRegistryTopic
   const topic = topics.byName.get(name)
   if (topic === undefined || scopeOf(link).topic(name)) return null
-  if (links.topics.get(topic.id)?.sourceClusterId === link.sourceClusterId) return null
-  return `Topic ${name} of this cluster is not a copy from this source. If the source has its own schema registry, the schema IDs in the copied records can refer to other schemas here, so keep their applications on that registry`
+  const copy = links.topics.get(topic.id)
+  if (copy?.sourceClusterId === link.sourceClusterId) return null
+  const risk =
+    'If the source has its own schema registry, the schema IDs in the copied records can refer to other schemas here, so keep their applications on that registry'
+  // A reversal replaces the topic's entry, and the former entry looks like that of a deleted topic.
+  const isReversed = (copy?.partitions.get(0)?.formerEpoch ?? -1) >= 0
+  const wasCopied = [...links.topics.values()].some(
+    (former) => former.name === name && former.sourceClusterId === link.sourceClusterId,
+  )
+  return isReversed && wasCopied
+    ? `Topic ${name} was copied from this source, and has followed another cluster since. Ignore this warning unless you have deleted the topic in between. ${risk}`
+    : `Topic ${name} of this cluster is not a copy from this source. ${risk}`
 }

@@ -87,6 +87,23 @@ test('the check and the cutover warn if the schemas come from another source', (
       expect((await target.link(action, { validateOnly: true })).warnings.join()).toContain(warning)
   }))
 
+test('the cutover does not call the schemas foreign after they have followed a standby', () =>
+  withTwoSources(async (source, standby, target) => {
+    await source.createTopic('_schemas', { 'cleanup.policy': 'compact' })
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders')
+    await target.link('promote', { topics: ['_schemas'] })
+    await target.link('set', { excludePattern: '_schemas' })
+    const schemas = { ...OTHER, topicPattern: '_schemas', copiesAcls: 0, copiesQuotas: 0 }
+    await standby.link('create', { ...schemas, from: target })
+    await standby.link('promote', OTHER)
+    await target.link('reverse', { ...schemas, from: standby })
+    await target.link('promote', OTHER)
+    expect((await target.link('promote')).warnings).toEqual([
+      expect.stringContaining('Topic _schemas was copied from this source, and has followed another cluster since'),
+    ])
+  }))
+
 test('the check names an ALLOW on the subject of a topic of another source', () =>
   withTwoSources(async (source, other, target) => {
     await source.fill('orders', 1)
