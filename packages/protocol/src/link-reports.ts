@@ -230,6 +230,8 @@ export interface LinkCutover {
     /** A promotion lists such a partition only because the source has received records since its cutover. */
     readonly hadEarlierCutover?: true
   })[]
+  /** Present if a promotion could not count the records that the source has received since a cutover. */
+  readonly hasUncheckedPartitions?: true
 }
 
 export interface LinkVerification {

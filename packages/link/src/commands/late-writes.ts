@@ -1,7 +1,7 @@
 /** A link only reads the source, so it cannot keep a producer from writing there after a cutover. */
-import { offsetsAt, OffsetTime } from '@kavka/client'
+import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
-import { topicPartitionName } from '@kavka/protocol'
+import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
@@ -19,14 +19,14 @@ export async function withLateWrites(
   { obstacles, warnings, partitions }: LinkCutover,
 ): Promise<LinkCutover> {
   const result = await attempt(() => recordsAfterCut(command, link, source, partitions))
-  const checked = result.ok ? result.value : []
+  const { checked, failures } = result.ok ? result.value : { checked: [], failures: [result.error.message] }
   const counts = new Map(checked.map((one) => [topicPartitionName(one), one.missingRecords]))
   const reported = new Set(partitions.map(({ topic }) => topic))
   const late = checked.filter(({ missingRecords }) => (missingRecords ?? 0) > 0)
   const replaced = checked.filter(({ missingRecords }) => missingRecords === null)
-  const found: string[] = []
-  if (!result.ok)
-    found.push(`Failed to check the source for late writes: ${result.error.message}. Repeat the command to check again`)
+  const found = failures.map(
+    (cause) => `Failed to check the source for late writes: ${cause}. Correct that, and repeat the command`,
+  )
   if (late.length > 0)
     found.push(
       `The source has records that were not copied: ${late.map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`).join(', ')}. Stop their producer, and send them again`,
@@ -48,6 +48,7 @@ export async function withLateWrites(
         .filter(({ topic }) => obstacles.length === 0 && !reported.has(topic))
         .map((one) => ({ ...one, hadEarlierCutover: true as const })),
     ],
+    ...(failures.length + replaced.length > 0 && { hasUncheckedPartitions: true }),
   }
 }
 
@@ -57,16 +58,25 @@ async function recordsAfterCut(
   link: LinkRecord,
   source: Source,
   reported: LinkCutover['partitions'],
-): Promise<LinkCutover['partitions']> {
+): Promise<{ checked: LinkCutover['partitions']; failures: string[] }> {
   const pendingCuts = new Map(reported.map((one) => [topicPartitionName(one), one.cutOffset]))
   const records = (await formerCopies(command, link, source)).flatMap((record) => {
     const cutOffset = record.cutOffset < 0 ? pendingCuts.get(topicPartitionName(record)) : record.cutOffset
-    return cutOffset == null ? [] : [{ ...record, cutOffset }]
+    return cutOffset == null ? [] : [{ ...record, cutOffset, time: OffsetTime.LATEST }]
   })
-  const ends = await offsetsAt(source.client, records, OffsetTime.LATEST, { isLogEnd: true })
-  return records.map(({ topic, partition, cutOffset, nextOffset, stopReason }, index) => {
-    const isReplaced = ends[index]! < cutOffset || stopReason === 'truncated' || stopReason === 'recreated'
-    const missingRecords = isReplaced ? null : ends[index]! - cutOffset
+  const ends = await listOffsets(source.client, records, { isLogEnd: true })
+  const failures = Array.from(
+    groupBy(
+      ends.filter(({ error }) => error !== null),
+      ({ error }) => error!.message,
+    ),
+    ([cause, failed]) => `${failed.map(({ item }) => topicPartitionName(item)).join(', ')}: ${cause}`,
+  )
+  const checked = records.flatMap(({ topic, partition, cutOffset, nextOffset, stopReason }, index) => {
+    const end = ends[index]!.value?.offset
+    if (end === undefined) return []
+    const isReplaced = end < cutOffset || stopReason === 'truncated' || stopReason === 'recreated'
+    const missingRecords = isReplaced ? null : end - cutOffset
     return {
       topic,
       partition,
@@ -77,6 +87,7 @@ async function recordsAfterCut(
       abortedTransactions: 0,
     }
   })
+  return { checked, failures }
 }
 
 /**
@@ -87,9 +98,12 @@ async function formerCopies({ ports, request }: Command, link: LinkRecord, sourc
   const names = new Set(request.topics)
   const isSelected = ({ linkId, state, name }: LinkedTopic): boolean =>
     linkId === link.linkId && state !== 'linked' && (names.size === 0 || names.has(name))
-  if (![...ports.image().links.topics.values()].some(isSelected)) return []
+  const selected = new Set([...ports.image().links.topics.values()].filter(isSelected).map(({ name }) => name))
+  if (selected.size === 0) return []
   await source.reachFresh()
-  const [sources, returnOffsetOf] = await Promise.all([source.topics('all'), readReturns(ports, source)])
+  // A request for all topics would omit those that the link may no longer describe, as if they were deleted.
+  const [described, returnOffsetOf] = await Promise.all([source.topics([...selected]), readReturns(ports, source)])
+  const sources = new Map([...described].filter(([, one]) => one.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))
   return [...copiesOf(ports.image(), link, sources).values()].filter(isSelected).flatMap((topic) =>
     partitionsOf(topic).flatMap((record) => {
       const cutOffset = returnOffsetOf(topic, record.partition)

@@ -1,8 +1,8 @@
 /** Scripted scenarios of differences between the clusters that a cutover or a reversal must repair or report. */
-import { deleteGroup, deleteTopics } from '@kavka/client'
+import { createAcls, deleteGroup, deleteTopics } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { Position } from '../../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import { SYNC_MS, UNPRIVILEGED, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
 /** The link has copied the log start offset 3, but the group's copied offset is still 1. */
@@ -210,6 +210,36 @@ describe('late writes', () => {
       expect(await target.link('promote')).toMatchObject({
         warnings: [expect.stringContaining('recreated or truncated')],
         partitions: [{ missingRecords: null }],
+        hasUncheckedPartitions: true,
+      })
+    }))
+
+  test('a topic that the source hides is reported as unchecked', () =>
+    withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
+      await source.fill('orders', 2)
+      await target.follow(source, 'orders')
+      await target.link('promote')
+      const orders = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+      await createAcls(source.kafka, [
+        { ...orders, principal: 'User:*', host: '*', operation: 'ALL', permission: 'DENY' },
+      ])
+      expect(await target.link('promote')).toMatchObject({
+        warnings: [expect.stringMatching(/^Failed to check .* orders-0: .*TOPIC_AUTHORIZATION_FAILED/)],
+        hasUncheckedPartitions: true,
+      })
+    }))
+
+  test('an offline partition does not hide those of another', () =>
+    withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+      await source.fill('orders', 2, {}, [1])
+      await source.fill('jobs', 1, {}, [3])
+      await target.follow(source, 'orders')
+      await target.link('promote')
+      await source.produce('orders', 1)
+      await source.hosts.stop(nodeId(3), 'clean')
+      expect(await target.link('promote')).toMatchObject({
+        warnings: [expect.stringMatching(/^Failed to check .* jobs-0: /), ...LATE],
+        hasUncheckedPartitions: true,
       })
     }))
 

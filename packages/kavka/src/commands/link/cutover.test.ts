@@ -18,3 +18,8 @@ test('a promotion ends with the late records of an earlier one, and does not cou
   expect(text).toContain('Promoted 1 topic with 1 partition.')
   expect(text).toMatch(/The copy is incomplete: the source has 2 records more\. See the warnings\.\n$/)
 })
+
+test('a promotion says at its end that it could not check for late records', () => {
+  const cutover = { obstacles: [], warnings: [], partitions: [], hasUncheckedPartitions: true } as const
+  expect(cutoverText('promote', 'old', cutover, { wait: '30s' })).toMatch(/may have records that were not copied.*\n$/)
+})

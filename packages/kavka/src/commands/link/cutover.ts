@@ -19,7 +19,7 @@ export function addPromoteCommand(link: Command): void {
     clientCommand(
       link,
       'promote <link>',
-      "make linked topics writable once the source's producers have stopped and all records are copied; exit code 1 otherwise, or if the source has received records since a promotion",
+      "make linked topics writable once the source's producers have stopped and all records are copied; exit code 1 otherwise, or if the source has, or may have, received records since a promotion",
     ),
   )
     .option('--quiet-period <duration>', 'how long the source must receive no records', '2s')
@@ -34,7 +34,8 @@ export function addPromoteCommand(link: Command): void {
           timeoutMs: durationOf(options.wait, '--wait'),
           validateOnly: options.dryRun === true,
         })
-        if (isIncomplete(cutover, options) || knownMissing(cutover) > 0) process.exitCode = 1
+        if (isIncomplete(cutover, options) || knownMissing(cutover) > 0 || cutover.hasUncheckedPartitions === true)
+          process.exitCode = 1
         return { json: cutover, text: cutoverText('promote', name, cutover, options) }
       }),
     )
@@ -111,6 +112,9 @@ export function cutoverText(action: Action, name: string, cutover: LinkCutover, 
     missing === 0
       ? ''
       : `The copy is incomplete: the source has ${counted(missing, 'record')} more. See the warnings.\n`,
+    cutover.hasUncheckedPartitions === true
+      ? 'The source may have records that were not copied. See the warnings.\n'
+      : '',
   )
 }
 
