@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { alterLink, createTopics, deleteRecords, describeLinks, KafkaClient, Producer } from '@kavka/client'
 import type { LinkPartitionStatus } from '@kavka/protocol'
 import { eventually } from '../process/eventually.ts'
@@ -66,7 +68,15 @@ test('a link is created, stops, is resolved, promoted, reversed and failed over'
   expect(await kavka('link verify old')).toContain('1 partition: 1 equal')
   expect(await kavka('link promote old --quiet-period 100ms')).toContain('All of them are writable')
 
+  const connector = join(target.directory, 'connector.json')
+  const config = { 'source.cluster.alias': 'kavka', topics: 'orders', 'topics.exclude': '' }
+  writeFileSync(connector, JSON.stringify({ config }))
+  const returnOffsets = `link return-offsets old --connector ${connector}`
+  expect(JSON.parse(await kavka(returnOffsets))).toEqual({
+    offsets: [{ partition: { cluster: 'kavka', topic: 'orders', partition: 0 }, offset: { offset: 2 } }],
+  })
   await produce()
+  expect(await kavka(returnOffsets, 1)).toContain('Topic orders ends at offset 4 in partition 0 of the source')
   const reverse = `link reverse back --from ${target.bootstrap}`
   expect(await kavka(`${reverse} --dry-run`, 0, source)).toContain('set 1 diverged record aside')
   expect(await describeLinks(remote)).toEqual([])

@@ -254,6 +254,13 @@ export interface LinkRewinds {
   readonly warnings: readonly string[]
 }
 
+export interface LinkReturn {
+  /** The reasons why appending would lose, duplicate or mix records. `partitions` is empty if there is one. */
+  readonly obstacles: readonly string[]
+  /** `offset` is the first one that the source lacks. */
+  readonly partitions: readonly (TopicPartition & { readonly offset: number })[]
+}
+
 /** The result of each action of AlterLink. */
 export interface LinkResults {
   readonly check: LinkCheck
@@ -271,4 +278,6 @@ export interface LinkResults {
     readonly warnings: readonly string[]
   }
   readonly verify: LinkVerification
+  /** The request's patterns select the local topics. */
+  readonly return: LinkReturn
 }

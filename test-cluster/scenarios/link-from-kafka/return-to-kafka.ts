@@ -2,19 +2,21 @@
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { deleteTopics, throwFirstError } from '@kavka/client'
+import { createTopics, deleteTopics, throwFirstError } from '@kavka/client'
 import { freePorts } from '@kavka/testkit'
 import { JavaProgram } from '../../compat/connect/java-program.ts'
 import { ensureDebianPackages } from '../../compat/debian.ts'
-import { javaArguments, runCommand, runTool } from '../../foreign/kafka-tools.ts'
+import { runCommand, runTool } from '../../foreign/kafka-tools.ts'
 import type { CommandResult } from '../../foreign/kafka-tools.ts'
 import { kavkaCommand } from '../../process/node-process.ts'
 import type { Applications } from './applications.ts'
 import type { Migration } from './migration.ts'
 import { dump, write } from './records.ts'
 
+const UNLINKED = 'payments-unlinked'
+
 export async function returnToKafka(migration: Migration, applications: Applications): Promise<void> {
-  ensureDebianPackages(['curl', 'jq'], ['sh', '-c', 'curl --version && jq --version'])
+  ensureDebianPackages(['curl'], ['curl', '--version'])
   const { source, target } = migration
   const rest = `http://127.0.0.1:${(await freePorts(1))[0]!}`
   const page = readFileSync(new URL('../../../docs/operate/return-to-kafka.md', import.meta.url), 'utf8')
@@ -22,23 +24,16 @@ export async function returnToKafka(migration: Migration, applications: Applicat
     .replaceAll('kavka-1:9092', target.bootstrap)
     .replaceAll('http://localhost:8083', rest)
   const blocks = Array.from(page.matchAll(/```\w+\n(.*?)```/gs), (match) => match[1]!.trim())
-  const [worker, connector, offsets, start, reset] = blocks
+  const [worker, connector, start, reset] = blocks
   const workerFile = join(target.directory, 'worker.properties')
   writeFileSync(workerFile, worker!)
   writeFileSync(join(target.directory, 'connector.json'), connector!)
-  writeFileSync(join(target.directory, 'offsets.jq'), offsets!)
-  const getOffsets = javaArguments('kafka-get-offsets', []).map((word) => `'${word}'`)
-  const script = [
-    `cd "${target.directory}"`,
-    `kavka() { "${process.execPath}" "${kavkaCommand}" "$@"; }`,
-    `bin/kafka-get-offsets.sh() { java ${getOffsets.join(' ')} "$@"; }`,
-    start,
-  ].join('\n')
+  const script = `cd "${target.directory}"; kavka() { "${process.execPath}" "${kavkaCommand}" "$@"; }\n${start}`
   const startConnector = () => runCommand('bash', ['-c', script])
   const connect = new JavaProgram('org.apache.kafka.connect.cli.ConnectDistributed', workerFile)
   try {
     await migration.until('Kafka Connect serves', async () => (await fetch(`${rest}/health`)).ok)
-    await refusesUnlinkedRecords(migration, startConnector)
+    await needsFullCopy(migration, startConnector)
     const { exitCode, stdout, stderr } = await startConnector()
     assert.equal(exitCode, 0, stdout + stderr)
     await recordsHaveReturned(migration)
@@ -54,25 +49,23 @@ export async function returnToKafka(migration: Migration, applications: Applicat
   applications.deleteLocalState()
 }
 
-/** The status lacks this topic, as it does one that was reversed or created again after the promotion. */
-async function refusesUnlinkedRecords(migration: Migration, startConnector: () => Promise<CommandResult>) {
-  const topic = 'payments-unlinked'
+/** The topic has different records in both clusters. Its full copy must start at the beginning. */
+async function needsFullCopy(migration: Migration, startConnector: () => Promise<CommandResult>): Promise<void> {
+  const topic = UNLINKED
   await migration.createTopic(topic, 1)
-  await write(migration.source.bootstrap, { topic, mode: 'idempotent', from: 0, to: 20 })
+  throwFirstError(await createTopics(migration.targetClient, [{ name: topic, partitions: 1 }]))
+  for (const { bootstrap } of [migration.source, migration.target])
+    await write(bootstrap, { topic, mode: 'idempotent', from: 0, to: 20 })
   const { exitCode, stderr } = await startConnector()
-  assert.notEqual(exitCode, 0)
-  assert.match(stderr, /do not end at a promotion in Kafka: payments-unlinked:0$/m)
+  assert.equal(exitCode, 1)
+  assert.match(stderr, /Topic payments-unlinked has records in the source, but is not their promoted copy/)
   throwFirstError(await deleteTopics(migration.sourceClient, [topic]))
-  await migration.until('Kafka has deleted the topic', async () => {
-    const { stdout } = await runTool('kafka-topics', ['--bootstrap-server', migration.source.bootstrap, '--list'])
-    return !stdout.includes(topic)
-  })
+  await migration.until('Kafka has created the topic again', () => migration.createTopic(topic, 1).then(() => true))
 }
 
 async function recordsHaveReturned(migration: Migration): Promise<void> {
-  const topics = (await migration.status()).topics
-    .map(({ name }) => name)
-    .filter((name) => /^payments(?!.*-repartition)/.test(name))
+  const promoted = (await migration.status()).topics.map(({ name }) => name)
+  const topics = [...promoted.filter((name) => /^payments(?!.*-repartition)/.test(name)), UNLINKED]
   const withoutOffsets = async (bootstrap: string) =>
     (await dump(bootstrap, topics)).map(({ offset: _, ...record }) => record)
   const expected = await withoutOffsets(migration.target.bootstrap)

@@ -16,6 +16,7 @@ import { failOver, promote } from './cutover.ts'
 import { newLink } from './link-settings.ts'
 import { createLink, resumeLink, setLink, setState } from './manage.ts'
 import { resolveStops } from './resolve.ts'
+import { returnOffsets } from './return-offsets.ts'
 import { reverse } from './reverse.ts'
 
 type Response = Encodable<AlterLinkResponse>
@@ -39,6 +40,7 @@ const ACTIONS: { readonly [Action in keyof LinkResults]: (command: Command) => P
   promote,
   failover: failOver,
   resolve: resolveStops,
+  return: returnOffsets,
   verify: (command) =>
     verifyTopics(
       command.ports,

@@ -3,6 +3,7 @@ import { addCheckLinkCommand } from './check.ts'
 import { addFailoverCommand, addPromoteCommand } from './cutover.ts'
 import { addCreateLinkCommand, addLinkStateCommands, addSetLinkCommand } from './lifecycle.ts'
 import { addResolveCommand } from './resolve.ts'
+import { addReturnOffsetsCommand } from './return-offsets.ts'
 import { addReverseCommand } from './reverse.ts'
 import { addLinkStatusCommand, addListLinksCommand } from './status.ts'
 import { addVerifyCommand } from './verify.ts'
@@ -19,6 +20,7 @@ export function addLinkCommands(program: Command): void {
   addPromoteCommand(link)
   addFailoverCommand(link)
   addReverseCommand(link)
+  addReturnOffsetsCommand(link)
   addResolveCommand(link)
   addSetLinkCommand(link)
   addLinkStateCommands(link)

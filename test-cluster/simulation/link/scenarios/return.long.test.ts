@@ -1,0 +1,120 @@
+/** Scripted scenarios of the offsets from which MirrorMaker returns records to the source. */
+import { createAcls, deleteTopics } from '@kavka/client'
+import type { NodeId } from '@kavka/protocol'
+import { UNPRIVILEGED, withLinkedOrders, withTwoClusters, withTwoSources } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
+
+const returnOf = (target: LinkedCluster, topicPattern = '.*') => target.link('return', { topicPattern })
+
+async function expectObstacle(target: LinkedCluster, text: string): Promise<void> {
+  expect(await returnOf(target)).toEqual({ obstacles: [expect.stringContaining(text)], partitions: [] })
+}
+
+function withPromotedOrders(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>) {
+  return withLinkedOrders(2, async (source, target) => {
+    await target.link('promote')
+    await target.produce('orders', 3)
+    await scenario(source, target)
+  })
+}
+
+function addPartition(cluster: LinkedCluster): Promise<unknown> {
+  const topics = [{ name: 'orders', count: 2, assignments: null }]
+  return cluster.succeed('CreatePartitions', 3, { topics, timeoutMs: 5_000 })
+}
+
+test('a promoted partition starts at its promotion, and later topics and partitions at their beginning', () =>
+  withPromotedOrders(async (source, target) => {
+    await addPartition(target)
+    await expectObstacle(target, 'Topic orders has the partition count 2 here, but 1 in the source')
+    await addPartition(source)
+    await target.fill('jobs', 1)
+    await expectObstacle(target, 'Topic jobs does not exist in the source')
+    await source.createTopic('jobs', {})
+    expect(new Set((await returnOf(target)).partitions)).toEqual(
+      new Set([
+        { topic: 'orders', partition: 0, offset: 2 },
+        { topic: 'orders', partition: 1, offset: 0 },
+        { topic: 'jobs', partition: 0, offset: 0 },
+      ]),
+    )
+  }))
+
+test('late records in the source require a full copy', () =>
+  withPromotedOrders(async (source, target) => {
+    await source.produce('orders', 1)
+    await expectObstacle(target, 'ends at offset 3 in partition 0 of the source, but was promoted at 2')
+    await deleteTopics(source.kafka, ['orders'])
+    await source.createTopic('orders', {})
+    expect((await returnOf(target)).partitions).toEqual([{ topic: 'orders', partition: 0, offset: 0 }])
+    await source.produce('orders', 2)
+    await expectObstacle(target, 'is not their promoted copy')
+  }))
+
+test('a topic that this cluster has created again requires a full copy', () =>
+  withPromotedOrders(async (_source, target) => {
+    await deleteTopics(target.kafka, ['orders'])
+    await target.fill('orders', 3)
+    await expectObstacle(target, 'is not their promoted copy')
+  }))
+
+test('a topic that has followed a standby requires a full copy', () =>
+  withTwoSources(async (source, standby, target) => {
+    await source.fill('orders', 2)
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    await standby.follow(target, 'orders')
+    await standby.link('promote')
+    await target.link('reverse', { name: 'back', from: standby })
+    await expectObstacle(target, 'is still a read-only copy')
+    await target.link('promote', { name: 'back' })
+    await expectObstacle(target, 'is not their promoted copy')
+  }))
+
+test('a linked topic cannot return, and a failed-over one requires a full copy', () =>
+  withLinkedOrders(2, async (_source, target) => {
+    await expectObstacle(target, 'is still a read-only copy')
+    await target.link('failover')
+    await expectObstacle(target, 'was failed over')
+  }))
+
+test('records above the high watermark and an offline partition are obstacles', () =>
+  withTwoClusters({ source: { nodeCount: 5 } }, async (source, target) => {
+    await source.fill('orders', 1, { 'min.insync.replicas': '2' }, [2, 3])
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    await source.hosts.stop(3 as NodeId, 'clean')
+    await source.produce('orders', 2, { acks: 1 })
+    await expectObstacle(target, 'ends at offset 3 in partition 0')
+    await source.hosts.stop(2 as NodeId, 'clean')
+    await expectObstacle(target, 'has no known end in partition 0')
+  }))
+
+test('a compacted topic requires a full copy once its tombstones can have expired', () =>
+  withPromotedOrders(async (_source, target) => {
+    await target.configure('orders', { 'cleanup.policy': 'compact', 'delete.retention.ms': '60000' })
+    expect((await returnOf(target)).obstacles).toEqual([])
+    await target.sleep(60_000)
+    await target.configure('orders', { 'delete.retention.ms': '86400000' })
+    await expectObstacle(target, 'may have lost tombstones')
+  }))
+
+test('a name that MirrorMaker skips must be excluded, and the patterns must match a topic', () =>
+  withPromotedOrders(async (_source, target) => {
+    await target.createTopic('east.checkpoints.internal', {})
+    await expectObstacle(target, 'has a name that MirrorMaker skips')
+    expect((await target.link('return', { topicPattern: '.*', excludePattern: 'east.*' })).obstacles).toEqual([])
+    await expect(returnOf(target, 'order')).rejects.toThrow('No topic of this cluster matches')
+  }))
+
+test('a topic that the source hides is not taken for a deleted one', () =>
+  withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    const orders = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+    await createAcls(source.kafka, [
+      { ...orders, principal: 'User:*', host: '*', operation: 'ALL', permission: 'DENY' },
+    ])
+    await expectObstacle(target, 'TOPIC_AUTHORIZATION_FAILED')
+  }))
