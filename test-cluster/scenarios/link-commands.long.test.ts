@@ -69,7 +69,12 @@ test('a link is created, stops, is resolved, promoted, reversed and failed over'
   expect(await kavka('link promote old --quiet-period 100ms')).toContain('All of them are writable')
 
   const connector = join(target.directory, 'connector.json')
-  const config = { 'source.cluster.alias': 'kavka', topics: 'orders', 'topics.exclude': '' }
+  const config = {
+    'source.cluster.alias': 'kavka',
+    'target.cluster.alias': 'kafka',
+    topics: 'orders',
+    'topics.exclude': '',
+  }
   writeFileSync(connector, JSON.stringify({ config }))
   const returnOffsets = `link return-offsets old --connector ${connector}`
   expect(JSON.parse(await kavka(returnOffsets))).toEqual({

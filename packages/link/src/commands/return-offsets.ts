@@ -1,9 +1,9 @@
 /** Finds the offsets from which MirrorMaker can append the local records to the source. It changes nothing. */
-import { durationText, listOffsets, OffsetTime } from '@kavka/client'
+import { durationText, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { LinkedTopic, TopicImage } from '@kavka/controller'
 import { ErrorCode, errorName, topicPartitionName } from '@kavka/protocol'
-import type { LinkRecord, LinkReturn } from '@kavka/protocol'
+import type { LinkRecord, LinkReturn, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
@@ -13,8 +13,6 @@ import { invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { withSettings } from './link-settings.ts'
 
-/** MirrorMaker takes these for its own topics or for cycles, whatever its settings are. */
-const SKIPPED_NAME = /^(\..*|mm2.*\.internal|.*\.checkpoints\.internal|kafka\..*heartbeats)$/
 const FULL_COPY = 'Save any records that only the source has. Then delete the topic there, and create it again'
 
 export function returnOffsets(command: Command): Promise<LinkReturn> {
@@ -35,6 +33,18 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
       const own = partitions.map(({ partition }) => ends.get(topicPartitionName({ topic: name, partition }))!)
       obstacles.set(name, obstacleOfEnds(ports, link, { topic, source: sources.get(name)!, ends: own }))
     }
+    const appended = [...ends.values()].filter(
+      ({ item, value }) => obstacles.get(item.topic) === null && value!.offset > 0,
+    )
+    for (const { topic, partition } of await deletedOnlyInSource(
+      ports,
+      source,
+      appended.map(({ item }) => item),
+    ))
+      obstacles.set(
+        topic,
+        `has unexpired records in partition ${partition} that the source has deleted. Delete them here too, or make a full copy. ${FULL_COPY}`,
+      )
     const found = [...obstacles].flatMap(([name, obstacle]) => (obstacle === null ? [] : `Topic ${name} ${obstacle}`))
     return {
       obstacles: found,
@@ -59,11 +69,28 @@ async function logEnds({ client }: Source, topics: readonly TopicImage[]) {
   return new Map(results.map((result) => [topicPartitionName(result.item), result]))
 }
 
-function obstacleOfTopic({ image }: LinkPorts, { id, name, partitions }: TopicImage, source: SourceTopic) {
+/** Each cluster deletes whole segments at its own time, so records past the local `retention.ms` do not count. */
+async function deletedOnlyInSource(ports: LinkPorts, { client }: Source, partitions: readonly TopicPartition[]) {
+  const theirs = await offsetsAt(client, partitions, OffsetTime.EARLIEST)
+  const ours = await offsetsAt(ports.local, partitions, OffsetTime.EARLIEST)
+  const later = partitions.flatMap((partition, index) => {
+    if (theirs[index]! <= ours[index]!) return []
+    const { cleanupPolicy, retentionMs } = ports.topicConfig(partition.topic)
+    const expiredMs = cleanupPolicy.includes('delete') && retentionMs >= 0 ? ports.calendar.wallMs() - retentionMs : 0
+    return { ...partition, start: theirs[index]!, time: expiredMs > 0 ? Math.floor(expiredMs) : OffsetTime.EARLIEST }
+  })
+  const unexpired = await listOffsets(ports.local, later)
+  return later.filter(({ start }, index) => {
+    const { value, error } = unexpired[index]!
+    if (value === null) throw error!
+    return value.offset >= 0 && value.offset < start
+  })
+}
+
+function obstacleOfTopic({ image }: LinkPorts, { id, partitions }: TopicImage, source: SourceTopic) {
   const copy = image().links.topics.get(id)
   if (copy !== undefined && isReadOnlyCopy(copy))
     return 'is still a read-only copy, so its records would circulate between the clusters. Exclude it'
-  if (SKIPPED_NAME.test(name)) return 'has a name that MirrorMaker skips. Exclude it, and copy it in another way'
   const count = partitions.length
   if (source.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     return `does not exist in the source. Create it there with the same partition count (${count}) and settings`

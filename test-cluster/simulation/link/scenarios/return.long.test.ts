@@ -99,11 +99,30 @@ test('a compacted topic requires a full copy once its tombstones can have expire
     await expectObstacle(target, 'may have lost tombstones')
   }))
 
-test('a name that MirrorMaker skips must be excluded, and the patterns must match a topic', () =>
+test('records that only the source has deleted are an obstacle until they expire here', () =>
+  withTwoClusters(
+    { target: { properties: { 'log.retention.check.interval.ms': '3600000' } } },
+    async (source, target) => {
+      await source.fill('orders', 2)
+      await target.follow(source, 'orders')
+      await target.link('promote')
+      await source.trim('orders', 1)
+      for (const retentionMs of ['-1', '60000']) {
+        await target.configure('orders', { 'retention.ms': retentionMs })
+        await expectObstacle(target, 'has unexpired records in partition 0 that the source has deleted')
+      }
+      await target.sleep(55_000)
+      await target.produce('orders', 1)
+      await target.sleep(5_000)
+      expect(await target.records('orders')).toHaveLength(3)
+      expect((await returnOf(target)).partitions).toEqual([{ topic: 'orders', partition: 0, offset: 2 }])
+    },
+  ))
+
+test('the patterns select the topics, and must match one', () =>
   withPromotedOrders(async (_source, target) => {
-    await target.createTopic('east.checkpoints.internal', {})
-    await expectObstacle(target, 'has a name that MirrorMaker skips')
-    expect((await target.link('return', { topicPattern: '.*', excludePattern: 'east.*' })).obstacles).toEqual([])
+    await target.createTopic('jobs', {})
+    expect((await target.link('return', { topicPattern: '.*', excludePattern: 'jobs' })).obstacles).toEqual([])
     await expect(returnOf(target, 'order')).rejects.toThrow('No topic of this cluster matches')
   }))
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { readConnector } from './connector-file.ts'
+import { isSkipped, readConnector } from './connector-file.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kavka-connector-'))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -13,11 +13,17 @@ function saved(text: string, encoding: BufferEncoding = 'utf8'): string {
 }
 
 test.each(['utf8', 'utf16le'] as const)('turns the topic lists of a %s file into patterns', (encoding) => {
-  const config = { 'source.cluster.alias': 'kavka', topics: ' orders , jobs.*', 'topics.exclude': '' }
+  const config = {
+    'source.cluster.alias': 'kavka',
+    'target.cluster.alias': 'kafka',
+    topics: ' orders , jobs.*',
+    'topics.exclude': '',
+  }
   expect(readConnector(saved(`\uFEFF${JSON.stringify({ config })}\r\n`, encoding))).toEqual({
     alias: 'kavka',
     topicPattern: 'orders|jobs.*',
     excludePattern: '',
+    targetAlias: 'kafka',
   })
 })
 
@@ -27,4 +33,13 @@ test.each([
   ['{"password": secret}', /connector\.json: it is not valid JSON$/],
 ])('rejects %s', (text, message) => {
   expect(() => readConnector(saved(text))).toThrow(message)
+})
+
+test.each([
+  ['east.checkpoints.internal', true],
+  ['payments.eu.old.app-heartbeats', true],
+  ['payments.heartbeats', false],
+  ['old.payments.internal', false],
+])('knows whether MirrorMaker skips %s', (topic, expected) => {
+  expect(isSkipped({ alias: 'kavka', targetAlias: 'old', topicPattern: '', excludePattern: '' }, topic)).toBe(expected)
 })

@@ -7,7 +7,10 @@ interface Connector {
   readonly alias: string
   readonly topicPattern: string
   readonly excludePattern: string
+  readonly targetAlias: string
 }
+
+const INTERNAL_NAME = /^(\..*|mm2.*\.internal|.*\.checkpoints\.internal)$/
 
 export function readConnector(file: string): Connector {
   const config = configIn(file)
@@ -22,7 +25,15 @@ export function readConnector(file: string): Connector {
     alias: setting('source.cluster.alias'),
     topicPattern: pattern('topics'),
     excludePattern: pattern('topics.exclude'),
+    targetAlias: setting('target.cluster.alias'),
   }
+}
+
+/** MirrorMaker silently skips the names that it takes for its own topics, or for heartbeats from the target. */
+export function isSkipped({ targetAlias }: Connector, topic: string): boolean {
+  return (
+    INTERNAL_NAME.test(topic) || (topic.endsWith('heartbeats') && topic.split('.').slice(0, -1).includes(targetAlias))
+  )
 }
 
 function configIn(file: string): Readonly<Record<string, unknown>> {

@@ -4,7 +4,7 @@ import type { LinkReturn } from '@kavka/protocol'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { readConnector } from './connector-file.ts'
+import { isSkipped, readConnector } from './connector-file.ts'
 import { shortList } from './texts.ts'
 
 export function addReturnOffsetsCommand(link: Command): void {
@@ -15,9 +15,14 @@ export function addReturnOffsetsCommand(link: Command): void {
   )
     .requiredOption('--connector <file>', 'JSON file that defines the MirrorSourceConnector')
     .action((name: string, options: ClientOptions & { readonly connector: string }) => {
-      const { alias, ...patterns } = readConnector(options.connector)
+      const connector = readConnector(options.connector)
+      const { alias, topicPattern, excludePattern } = connector
       return runAndPrint(options, async (client) => {
-        const result = await alterLink(client, 'return', { name, ...patterns })
+        const found = await alterLink(client, 'return', { name, topicPattern, excludePattern })
+        const obstacles = [...new Set(found.partitions.map(({ topic }) => topic))]
+          .filter((topic) => isSkipped(connector, topic))
+          .map((topic) => `Topic ${topic} has a name that MirrorMaker skips. Exclude it, and copy it in another way`)
+        const result = obstacles.length === 0 ? found : { obstacles, partitions: [] }
         if (result.obstacles.length === 0) return { json: result, text: connectOffsets(alias, result) }
         process.exitCode = 1
         // Standard output goes to the file for Kafka Connect.
