@@ -1,11 +1,12 @@
 /** Finds the last offset that each partition of a local topic shares with its promoted or failed-over copy. */
-import { describeTopicSetting, offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
+import { offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { readOnlyReason, rewindFloorOf, tierOf, topicFromBackup } from '@kavka/controller'
 import type { MetadataImage, ReversedTopic, TopicImage } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkOrigin, TopicPartition, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
+import { settingValues } from '../source/setting-values.ts'
 import { commonEnd, epochBefore, epochEnds } from '../source/source-epochs.ts'
 import type { SourceTopic } from '../source/source.ts'
 import { invalid } from './command.ts'
@@ -85,7 +86,9 @@ export async function recounted({ local }: LinkPorts, plan: Plan): Promise<Plan>
 
 async function isCompactedOnlyHere({ topicConfig }: LinkPorts, source: KafkaClient, name: string): Promise<boolean> {
   if (!topicConfig(name).cleanupPolicy.includes('compact')) return false
-  return (await describeTopicSetting(source, [name], 'cleanup.policy')).get(name)?.includes('compact') === false
+  const policy = (await settingValues(source, [name], 'cleanup.policy'))(name)
+  if (!policy.ok) throw invalid(policy.error)
+  return policy.value?.includes('compact') === false
 }
 
 /** OffsetForLeaderEpoch reports the end of the tier for each epoch that has ended inside it. */

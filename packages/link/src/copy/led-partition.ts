@@ -65,6 +65,8 @@ export class LedPartition {
   sourceBrokerId = -1
   /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
   sourceRetention = { valueMs: Infinity, localMs: -1 }
+  /** Why the source's `delete.retention.ms` is unknown. It can then be lower than the copied value. */
+  retentionError: string | null = null
   /** On the monotonic clock: since when the bucket has failed to return the records for a comparison. */
   uncomparedSinceMs: number | null = null
   readonly #updates: PartitionUpdates

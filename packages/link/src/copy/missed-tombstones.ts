@@ -11,6 +11,13 @@ export function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
   return isExpired(led.tombstonesMs) && (gapEnd > led.record.acceptedOffset || mayHideMarker)
 }
 
+/** Returns true if the gap cannot be judged yet. The next route reads the setting again. */
+export function awaitsRetention(led: LedPartition, gapEnd: number): boolean {
+  if (gapEnd < 0 || led.position <= led.startOffset || led.retentionError === null) return false
+  led.fail(`The copy waits at a gap, because the source may have removed tombstones there. ${led.retentionError}`)
+  return true
+}
+
 /**
  * A source can have a value together with its expired tombstone, and remove both while a first copy is between them.
  * In Kafka, a full offset map, a horizon from another replica and KAFKA-4545 cause that. Any broker can repair a

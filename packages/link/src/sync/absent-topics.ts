@@ -2,11 +2,15 @@
 import type { LinkProblem, LinkRecord, Uuid } from '@kavka/protocol'
 import { discardedTopicsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { hiddenAmong } from '../source/hidden-topics.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import type { Source } from '../source/source.ts'
 import { Ledger } from './ledger.ts'
 
 const DISCARDED = 'It is not copied again yet'
 const IN_TRASH = `${DISCARDED}. \`kavka topic restore\` returns the former copy from the trash`
+const HIDDEN =
+  "The link's principal lacks Describe on the topic in the source, so it is not copied. Grant it, or use --exclude-topics"
 const UNCOPIED = 'The source had this topic at the last contact, but the link has not copied it'
 
 export class AbsentTopics {
@@ -24,9 +28,14 @@ export class AbsentTopics {
   }
 
   /** Runs a round, and stores the topics that it has failed to create. */
-  async track(round: () => Promise<LinkProblem[]>): Promise<LinkProblem[]> {
+  async track(source: Source, round: () => Promise<LinkProblem[]>): Promise<LinkProblem[]> {
     const discarded = discardedTopicsOf(this.#ports.image(), this.#link)
+    const awaited = discarded.filter(({ topicId }) => !this.#replaced.has(topicId)).map(({ name }) => name)
+    const known = new Set([...awaited, ...this.#uncopied.entries])
     const problems = await round()
+    for (const { name } of problems) known.delete(name ?? '')
+    const absent = this.#withoutCopy([...known]).filter((name) => !this.#ports.image().topics.byName.has(name))
+    for (const name of await hiddenAmong(source, absent)) problems.push({ subject: 'topics', name, message: HIDDEN })
     const failed = new Set(problems.flatMap(({ name }) => name ?? []))
     await this.#uncopied.set(this.#withoutCopy([...failed]))
     await this.#replaced.set(discarded.filter(({ name }) => !failed.has(name)).map(({ topicId }) => topicId))

@@ -158,7 +158,9 @@ export class LinkRunner {
   async #round(subject: Subject, topics: ReadonlySet<string>): Promise<LinkProblem[]> {
     const { link, source } = this
     if (subject === 'topics')
-      return this.#absent.track(() => syncTopics(this.#ports, link, source, (joining) => this.sync('acls', joining)))
+      return this.#absent.track(source, () =>
+        syncTopics(this.#ports, link, source, (joining) => this.sync('acls', joining)),
+      )
     if (subject === 'groups') return this.groups.run(link, source, topics)
     if (subject === 'quotas') return syncQuotas(this.#ports, link, source)
     const users = await attempt(() => missingUsersOf(this.#ports, source.client))

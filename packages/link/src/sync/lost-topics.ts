@@ -1,8 +1,9 @@
 /** Finds the linked topics, of all links from one source, that the source has deleted, recreated or hidden. */
 import type { LinkedTopic } from '@kavka/controller'
-import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
+import { hiddenAmong } from '../source/hidden-topics.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { Ledger } from './ledger.ts'
@@ -54,6 +55,6 @@ export async function lostTopics(
 /** Each link can have a principal that sees only the link's own topics. */
 async function areOnlyHidden(source: Source, link: LinkRecord, missing: readonly LinkedTopic[]): Promise<boolean> {
   if (missing.some(({ linkId }) => linkId === link.linkId)) return false
-  const topics = await source.topics(missing.map(({ name }) => name))
-  return [...topics.values()].every(({ errorCode }) => errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+  const names = missing.map(({ name }) => name)
+  return (await hiddenAmong(source, names)).length === names.length
 }

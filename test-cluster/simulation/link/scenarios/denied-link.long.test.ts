@@ -1,0 +1,86 @@
+/** Scripted scenarios of a link that loses a permission on one topic of its source. */
+import { createAcls, deleteAcls } from '@kavka/client'
+import type { Acl } from '@kavka/client'
+import { SYNC_MS, UNPRIVILEGED, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
+
+const ORDERS = { resourceType: 'TOPIC', resourceName: 'orders', patternType: 'LITERAL' } as const
+const ALLOWANCE: Acl = { ...ORDERS, principal: 'User:*', host: '*', operation: 'ALL', permission: 'ALLOW' }
+const NO_ACLS = { copiesAcls: 0 }
+
+/** The returned function grants the permission again. */
+async function deny(cluster: LinkedCluster, operation: Acl['operation']): Promise<() => Promise<unknown>> {
+  const denial: Acl = { ...ALLOWANCE, operation, permission: 'DENY' }
+  await createAcls(cluster.kafka, [ALLOWANCE, denial])
+  return () => deleteAcls(cluster.kafka, [denial])
+}
+
+function withExpiredOrders(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>): Promise<void> {
+  return withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders', NO_ACLS)
+    await target.link('pause')
+    await source.produce('orders', 4)
+    await source.trim('orders', 3)
+    await target.link('resume')
+    await target.untilStopped('orders')
+    await scenario(source, target)
+  })
+}
+
+test('a recopy keeps the copy of a hidden topic', () =>
+  withExpiredOrders(async (source, target) => {
+    await deny(source, 'ALL')
+    await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('lacks Describe on these topics')
+    expect(await target.records('orders')).toHaveLength(1)
+  }))
+
+test('a topic that is hidden after its recopy prevents the promotion until it is copied', () =>
+  withExpiredOrders(async (source, target) => {
+    const grantSettings = await deny(source, 'DESCRIBE_CONFIGS')
+    await target.link('resolve', { choice: 'recopy' })
+    const grant = await deny(source, 'ALL')
+    await grantSettings()
+    await target.sleep(SYNC_MS)
+    expect((await target.link('promote')).obstacles).toEqual([
+      expect.stringMatching(/^Topic orders: .*lacks Describe /),
+    ])
+    await grant()
+    await target.untilEqual(source, 'orders')
+  }))
+
+test('a reversal skips a compacted topic whose policy in the source is unknown', () =>
+  withTwoClusters({ target: UNPRIVILEGED }, async (original, standby) => {
+    await original.fill('orders', 2, { 'cleanup.policy': 'compact' })
+    await standby.follow(original, 'orders', NO_ACLS)
+    await standby.link('promote')
+    await deny(standby, 'DESCRIBE_CONFIGS')
+    expect(await original.link('reverse', { ...NO_ACLS, from: standby })).toMatchObject({
+      skippedTopics: ['orders'],
+      warnings: expect.arrayContaining([expect.stringContaining('Failed to read cleanup.policy')]),
+    })
+  }))
+
+test.each(['paused', 'throttled'])('a %s copy waits at a gap while delete.retention.ms is unknown', (delay) =>
+  withTwoClusters(
+    { source: { properties: { ...UNPRIVILEGED.properties, 'log.cleaner.backoff.ms': '500' } } },
+    async (source, target) => {
+      await source.fill('orders', 1, { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' })
+      await target.follow(source, 'orders', { ...NO_ACLS, throttle: delay === 'throttled' ? 10 : 0 })
+      if (delay === 'paused') await target.link('pause')
+      await source.produce('orders', 1, { key: 'first' })
+      await source.sleep(SYNC_MS)
+      const grant = await deny(source, 'DESCRIBE_CONFIGS')
+      await source.configure('orders', { 'delete.retention.ms': '3000' })
+      await source.produce('orders', 8, { key: 'replaced' })
+      await source.sleep(4 * SYNC_MS)
+      if (delay === 'paused') await target.link('resume')
+      const problem = async () => (await target.partitionStatus('orders'))!.progress?.problem ?? ''
+      for (let waits = 0; waits < 100 && (await problem()) === ''; waits++) await target.sleep(SYNC_MS)
+      expect(await problem()).toMatch(/waits at a gap.*lacks DescribeConfigs/)
+      await grant()
+      await target.link('set', { throttle: 0 })
+      expect((await target.untilStopped('orders')).reason).toBe('tombstones')
+    },
+  ),
+)
