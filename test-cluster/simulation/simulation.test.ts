@@ -8,21 +8,17 @@ import type { PlayedSeed } from './workers/seed-pool.ts'
  * Fixed seeds, so that unrelated bugs do not fail a change. `.ci/run` runs more of them, and `npm run sim` runs new
  * ones.
  */
-const FIRST_SEEDS = 5
+const FIRST_SEEDS = 3
 /** `.ci/run` runs all regression seeds. */
 const latestFinds = regressionSeeds.slice(-1)
 const TEST_MS_MAX = 240_000
 
 const firstSeeds = Array.from({ length: FIRST_SEEDS }, (_, index) => Number(process.env['SEED'] ?? 1) + index)
-const repeated = firstSeeds.slice(0, 3)
 const runs = new Map<number, PlayedSeed[]>()
 
-/**
- * Runs all seeds in one child process. That process is warmed up after the first seed and is twice as fast as the Jest
- * process.
- */
+/** Runs the first seeds twice. A child process is twice as fast as the Jest process once it has warmed up. */
 beforeAll(async () => {
-  const known = [...repeated, ...latestFinds.map(({ seed }) => seed)]
+  const known = [...firstSeeds, ...latestFinds.map(({ seed }) => seed)]
   await playSeeds(
     { workers: 1, known, from: firstSeeds[0]!, seedsMax: FIRST_SEEDS, seconds: Infinity },
     {
@@ -41,7 +37,7 @@ function expectToHold(seed: number): PlayedSeed {
 }
 
 test('the same seed replays identically, and different seeds differ', () => {
-  const hashes = repeated.map((seed) => {
+  const hashes = firstSeeds.map((seed) => {
     const [first, second] = runs.get(seed)!
     expect({ hash: second!.hash, events: second!.events, log: second!.log }).toEqual({
       hash: first!.hash,
@@ -50,7 +46,7 @@ test('the same seed replays identically, and different seeds differ', () => {
     })
     return first!.hash
   })
-  expect(new Set(hashes).size).toBe(repeated.length)
+  expect(new Set(hashes).size).toBe(FIRST_SEEDS)
 })
 
 test.each(latestFinds)('regression seed $seed passes ($found)', ({ seed }) => {
