@@ -3,9 +3,20 @@ import { listed, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { hiddenAmong } from '../source/hidden-topics.ts'
+import type { Source } from '../source/source.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 import type { Rewind } from './rewound-groups.ts'
+
+/** The advice for an absent topic is to delete it here, which must not follow from a missing permission. */
+export async function refuseHiddenTopics(source: Source, absent: readonly string[]): Promise<void> {
+  const hidden = await hiddenAmong(source, absent)
+  if (hidden.length > 0)
+    throw invalid(
+      `The link's principal lacks Describe on these topics in the source: ${listed(hidden)}. Grant it, or use --exclude-topics to keep them writable here`,
+    )
+}
 
 /** The source has either deleted such a topic or never received it. The next reversal would copy it there. */
 export function refuseAbsentTopics(names: readonly string[]): void {

@@ -32,7 +32,7 @@ import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { entriesDeletedInSource } from './reversal-access.ts'
-import { laterStarts, refuseAbsentTopics, refuseWriters } from './reversal-checks.ts'
+import { laterStarts, refuseAbsentTopics, refuseHiddenTopics, refuseWriters } from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
@@ -148,6 +148,9 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
   const own = topicsOf(image, link)
   const done = new Set(own.flatMap(({ name, state }) => (state === 'linked' ? name : [])))
   const selected = [...image.topics.byName.values()].filter(({ name }) => scope.topic(name) && !done.has(name))
+  const absent =
+    findLink(command) === undefined ? selected.map(({ name }) => name).filter((name) => !sources.has(name)) : []
+  await refuseHiddenTopics(source, absent)
   const byTopicId = new Map(
     origins.filter((origin) => isLatestCutover(image, origin)).map((origin) => [origin.sourceTopicId, origin]),
   )
@@ -157,8 +160,7 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
         ? 'The source has only copies from before a later reversal of this cluster, so their shared records are unknown. Run this command on the cluster that was the source of the latest cutover, or save and delete the topics here and use `kavka link create`'
         : 'The source has no promoted or failed-over copy of a selected topic. Run this command on the cluster that was the source of the latest cutover, or use `kavka link create`',
     )
-  if (findLink(command) === undefined)
-    refuseAbsentTopics(selected.map(({ name }) => name).filter((name) => !sources.has(name)))
+  refuseAbsentTopics(absent)
   const copies = copiesOf(image, link, sources)
   const planned = await attemptEach(selected, async (topic) => {
     if (copies.has(topic.name))

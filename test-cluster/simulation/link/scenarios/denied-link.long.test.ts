@@ -61,6 +61,17 @@ test('a reversal skips a compacted topic whose policy in the source is unknown',
     })
   }))
 
+test('a reversal does not take a hidden topic for a deleted one', () =>
+  withTwoClusters({ target: UNPRIVILEGED }, async (original, standby) => {
+    await original.fill('orders', 2)
+    await standby.follow(original, 'orders', NO_ACLS)
+    await standby.link('promote')
+    await deny(standby, 'ALL')
+    await expect(original.link('reverse', { ...NO_ACLS, from: standby })).rejects.toThrow(
+      'lacks Describe on these topics',
+    )
+  }))
+
 test.each(['paused', 'throttled'])('a %s copy waits at a gap while delete.retention.ms is unknown', (delay) =>
   withTwoClusters(
     { source: { properties: { ...UNPRIVILEGED.properties, 'log.cleaner.backoff.ms': '500' } } },
