@@ -1,19 +1,23 @@
 /** Finds the offsets from which MirrorMaker can append the local records to the source. It changes nothing. */
 import { durationText, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
-import { isReadOnlyCopy } from '@kavka/controller'
+import { isReadOnlyCopy, topicOverrides } from '@kavka/controller'
 import type { LinkedTopic, TopicImage } from '@kavka/controller'
 import { ErrorCode, errorName, topicPartitionName } from '@kavka/protocol'
-import type { LinkRecord, LinkReturn, TopicPartition } from '@kavka/protocol'
+import type { DescribeConfigsResponse, LinkRecord, LinkReturn, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
+import { cautiousCleanup } from '../source/cleanup-settings.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import { describeReplicas } from '../source/replica-settings.ts'
 import { withSource } from '../source/source.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
+import { topicSettingsOf } from '../source/topic-settings.ts'
 import { invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { withSettings } from './link-settings.ts'
 
-const FULL_COPY = 'Save any records that only the source has. Then delete the topic there, and create it again'
+const FULL_COPY =
+  'Save any records that only the source has. Then delete the topic there, and create it again with the settings that it has here'
 
 export function returnOffsets(command: Command): Promise<LinkReturn> {
   const { ports, request } = command
@@ -28,10 +32,19 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     const obstacles = new Map(topics.map((one) => [one.name, obstacleOfTopic(ports, one, sources.get(one.name)!)]))
     const comparable = topics.filter(({ name }) => obstacles.get(name) === null)
     const ends = await logEnds(source, comparable)
+    const settings = await describeReplicas(
+      source.client,
+      source.brokerIds,
+      comparable.map(({ name }) => sources.get(name)!),
+    )
     for (const topic of comparable) {
       const { name, partitions } = topic
       const own = partitions.map(({ partition }) => ends.get(topicPartitionName({ topic: name, partition }))!)
-      obstacles.set(name, obstacleOfEnds(ports, link, { topic, source: sources.get(name)!, ends: own }))
+      obstacles.set(
+        name,
+        obstacleOfEnds(ports, link, { topic, source: sources.get(name)!, ends: own }) ??
+          obstacleOfSettings(ports, name, settings.get(name) ?? []),
+      )
     }
     const appended = [...ends.values()].filter(
       ({ item, value }) => obstacles.get(item.topic) === null && value!.offset > 0,
@@ -98,6 +111,22 @@ function obstacleOfTopic({ image }: LinkPorts, { id, partitions }: TopicImage, s
   return source.partitions.length === count
     ? null
     : `has the partition count ${count} here, but ${source.partitions.length} in the source. Add the missing partitions`
+}
+
+/** The source must keep the records that this cluster keeps. */
+function obstacleOfSettings(
+  { image, topicConfig }: LinkPorts,
+  name: string,
+  replicas: DescribeConfigsResponse['results'],
+): string | null {
+  const errorCode = replicas[0]?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+  if (errorCode !== ErrorCode.NONE) return `has unknown settings in the source (${errorName(errorCode)})`
+  const [own, defaults] = [Object.fromEntries(topicOverrides(image(), name)), topicConfig('')]
+  return replicas.some(
+    ({ configs }) => cautiousCleanup(own, topicSettingsOf(configs, defaults).configs, defaults) !== null,
+  )
+    ? 'has settings in the source that delete records which this cluster keeps. Give it the same cleanup.policy, retention.ms, retention.bytes and min.compaction.lag.ms there. If the source has already compacted such records, make a full copy'
+    : null
 }
 
 interface Compared {

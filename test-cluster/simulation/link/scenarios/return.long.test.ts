@@ -91,7 +91,8 @@ test('records above the high watermark and an offline partition are obstacles', 
   }))
 
 test('a compacted topic requires a full copy once its tombstones can have expired', () =>
-  withPromotedOrders(async (_source, target) => {
+  withPromotedOrders(async (source, target) => {
+    await source.configure('orders', { 'cleanup.policy': 'compact' })
     await target.configure('orders', { 'cleanup.policy': 'compact', 'delete.retention.ms': '60000' })
     expect((await returnOf(target)).obstacles).toEqual([])
     await target.sleep(60_000)
@@ -107,6 +108,7 @@ test('records that only the source has deleted are an obstacle until they expire
       await target.follow(source, 'orders')
       await target.link('promote')
       await source.trim('orders', 1)
+      await source.configure('orders', { 'retention.ms': '-1' })
       for (const retentionMs of ['-1', '60000']) {
         await target.configure('orders', { 'retention.ms': retentionMs })
         await expectObstacle(target, 'has unexpired records in partition 0 that the source has deleted')
@@ -118,6 +120,17 @@ test('records that only the source has deleted are an obstacle until they expire
       expect((await returnOf(target)).partitions).toEqual([{ topic: 'orders', partition: 0, offset: 2 }])
     },
   ))
+
+test.each([{ 'cleanup.policy': 'compact' }, { 'retention.ms': '3600000' }])(
+  '%j only in the source is an obstacle',
+  (settings) =>
+    withPromotedOrders(async (source, target) => {
+      await source.configure('orders', settings)
+      await expectObstacle(target, 'has settings in the source that delete records')
+      await target.configure('orders', settings)
+      expect((await returnOf(target)).obstacles).toEqual([])
+    }),
+)
 
 test('the patterns select the topics, and must match one', () =>
   withPromotedOrders(async (_source, target) => {
