@@ -5,7 +5,7 @@ import { LINK_CHOICES, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
-import { hiddenAmong } from '../source/hidden-topics.ts'
+import { uncopyableAmong } from '../source/hidden-topics.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
@@ -60,7 +60,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     .map(({ topic, topicId, partition }) => ({ topic, topicId, partition, offset: 0, records: Infinity }))
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
   if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
-  if (choice === 'recopy') await refuseHidden(command, stopped)
+  if (choice === 'recopy') await refuseDenied(command, stopped)
   if (choice === 'recopy') await refuseUnselected(command, stopped)
   if (choice === 'recopy') await refuseReaders(command, recopied)
   if (choice === 'skip') await refuseSkipWithReaders(command, stopped)
@@ -102,12 +102,12 @@ function stopsWith(command: Command, topics: readonly LinkedTopic[], choice: Lin
     })
 }
 
-async function refuseHidden(command: Command, stopped: readonly NamedPartition[]): Promise<void> {
+async function refuseDenied(command: Command, stopped: readonly NamedPartition[]): Promise<void> {
   const names = [...new Set(stopped.map(({ topic }) => topic))]
-  const hidden = await withSource(command.ports, linkOf(command), (source) => hiddenAmong(source, names))
-  if (hidden.length > 0)
+  const denied = await withSource(command.ports, linkOf(command), (source) => uncopyableAmong(source, names))
+  if (denied.length > 0)
     throw invalid(
-      `The link's principal lacks Describe on these topics in the source, so it could not copy them again: ${listed(hidden)}. To abandon a copy, fail it over and delete it`,
+      `The link's principal lacks Read or DescribeConfigs on these topics in the source, so it could not copy them again: ${listed(denied)}. To abandon a copy, fail it over and delete it`,
     )
 }
 

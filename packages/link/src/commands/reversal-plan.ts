@@ -6,7 +6,8 @@ import type { MetadataImage, ReversedTopic, TopicImage } from '@kavka/controller
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkOrigin, TopicPartition, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
-import { settingValues } from '../source/setting-values.ts'
+import { attempt } from '../attempts.ts'
+import { settingOn } from '../source/broker-setting.ts'
 import { commonEnd, epochBefore, epochEnds } from '../source/source-epochs.ts'
 import type { SourceTopic } from '../source/source.ts'
 import { invalid } from './command.ts'
@@ -86,8 +87,10 @@ export async function recounted({ local }: LinkPorts, plan: Plan): Promise<Plan>
 
 async function isCompactedOnlyHere({ topicConfig }: LinkPorts, source: KafkaClient, name: string): Promise<boolean> {
   if (!topicConfig(name).cleanupPolicy.includes('compact')) return false
-  const policy = (await settingValues(source, [name], 'cleanup.policy'))(name)
-  if (!policy.ok) throw invalid(policy.error)
+  const policy = await attempt(async () =>
+    settingOn(source, await source.leaderOf({ topic: name, partition: 0 }), name, 'cleanup.policy'),
+  )
+  if (!policy.ok) throw invalid(`Failed to read cleanup.policy in the source: ${policy.error.message}`)
   return policy.value?.includes('compact') === false
 }
 

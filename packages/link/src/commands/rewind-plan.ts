@@ -11,6 +11,7 @@ import type { NamedPartition } from '../link-metadata.ts'
 import { compareNewest } from '../source/shared-records.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
+import { isTopicDenial } from '../source/permissions.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 import { compactionEffects } from './compaction-effects.ts'
@@ -48,7 +49,7 @@ export async function planRewinds(
     const name = topicPartitionName({ topic, partition })
     if (!result.ok)
       throw invalid(
-        `Failed to compare partition ${name} with the source: ${result.error.message}. Repeat the command, or choose recopy`,
+        `Failed to compare partition ${name} with the source: ${result.error.message}. ${isTopicDenial(result.error) ? 'Grant the link Read on the topic' : 'Repeat the command, or choose recopy'}`,
       )
     if (result.value.obstacle !== null) throw invalid(`Partition ${name} ${result.value.obstacle}. Choose recopy`)
     const { offset, restarts } = result.value

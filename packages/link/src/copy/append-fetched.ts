@@ -9,7 +9,7 @@ import type { Fetched, FetchedRun } from './fetched-run.ts'
 import { ANY_REPLICA } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { followStart, storeLaterStart } from './log-start.ts'
-import { awaitsRetention, mayHideTombstone, needsVerification, stopForTombstones } from './missed-tombstones.ts'
+import { needsVerification, passesGap } from './missed-tombstones.ts'
 import { findConflict, hasOtherEpoch, hidesEpochEnd, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, checkGap } from './source-gaps.ts'
@@ -157,8 +157,7 @@ async function append(led: LedPartition, route: Route, run: FetchedRun, fetched:
   if (baseOffset < position && position > led.startOffset) return stopTruncated(led, baseOffset).then(() => false)
   led.hasSeenCompaction ||= run.showsCompaction
   if (!(await followReplica(led, route)) || !led.isCopying) return false
-  if (mayHideTombstone(led, run.gapEnd)) return stopForTombstones(led, fetched.data.highWatermark).then(() => false)
-  if (awaitsRetention(led, run.gapEnd)) return false
+  if (run.gapEnd >= 0 && !(await passesGap(led, route, run.gapEnd, fetched))) return false
   // The policy can change during the next requests.
   const { isCompacted } = view.log.cleaner
   const successors = run.gapEnd >= 0 ? await successorsOf(led, route, run, fetched) : null

@@ -8,7 +8,7 @@ import { BATCH_HEADER_BYTES, batchBaseOffset, DEBUGGING_REPLICA_ID } from '@kavk
 import { attemptEach } from '../attempts.ts'
 import type { Fetched } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
-import { mayHideTombstone, stopForTombstones } from './missed-tombstones.ts'
+import { passesGap } from './missed-tombstones.ts'
 import { followReplica } from './source-replica.ts'
 
 const EMPTY_MS = 5_000
@@ -39,7 +39,7 @@ export async function noteEmptiness(
     route.emptySinceMs = null
     return true
   }
-  if (!hasLater && followerId === undefined) return acceptEmptyEnd(led, route, endOffset)
+  if (!hasLater && followerId === undefined) return acceptEmptyEnd(led, route, fetched)
   const evidence = followerId === undefined ? 'it has later ones' : `broker ${followerId} has some`
   await led.stop(
     'unreadable',
@@ -48,9 +48,10 @@ export async function noteEmptiness(
   return false
 }
 
-async function acceptEmptyEnd(led: LedPartition, route: Route, endOffset: number): Promise<boolean> {
+async function acceptEmptyEnd(led: LedPartition, route: Route, fetched: Fetched): Promise<boolean> {
+  const endOffset = fetched.data.highWatermark
   if (!(await followReplica(led, route)) || !led.isCopying) return false
-  if (mayHideTombstone(led, endOffset)) return stopForTombstones(led, endOffset).then(() => false)
+  if (!(await passesGap(led, route, endOffset, fetched))) return false
   route.emptyEnd = endOffset
   return true
 }

@@ -26,6 +26,8 @@ export interface Route {
   wasInterrupted: boolean
   /** This leader has reported that it compacts the topic. It is asked only about a gap. */
   isCompacted: boolean
+  /** On the monotonic clock: when this leader last reported its `delete.retention.ms`. It is asked only about a gap. */
+  retentionReadMs: number
   /** Since this time, the source has returned nothing between the position and its high watermark. */
   emptySinceMs: number | null
   /** The source has only offsets without records from the position up to here. */
@@ -65,8 +67,6 @@ export class LedPartition {
   sourceBrokerId = -1
   /** The source's `delete.retention.ms` after an interruption, until the runner has copied it. */
   sourceRetention = { valueMs: Infinity, localMs: -1 }
-  /** Why the source's `delete.retention.ms` is unknown. It can then be lower than the copied value. */
-  retentionError: string | null = null
   /** On the monotonic clock: since when the bucket has failed to return the records for a comparison. */
   uncomparedSinceMs: number | null = null
   readonly #updates: PartitionUpdates
@@ -154,6 +154,12 @@ export class LedPartition {
     const { raisedAtMs, formerRetentionMs } = this.topic
     const formerMs = this.tombstonesMs < raisedAtMs ? formerRetentionMs : Infinity
     return Math.min(localMs, this.sourceRetention.valueMs, formerMs)
+  }
+
+  lowerRetention(valueMs: number): void {
+    const localMs = this.view.log.config.deleteRetentionMs
+    const earlierMs = localMs === this.sourceRetention.localMs ? this.sourceRetention.valueMs : Infinity
+    this.sourceRetention = { valueMs: Math.min(valueMs, earlierMs), localMs }
   }
 
   /** The log lacks no tombstone that was written before this time. -1 after it has lost or rewound copied records. */

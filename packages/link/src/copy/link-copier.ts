@@ -1,9 +1,9 @@
 /** Copies the partitions of one link that this broker leads. */
+import { describeTopicSetting } from '@kavka/client'
 import type { LinkProgress, LinkRecord, Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { settingValues } from '../source/setting-values.ts'
 import { Source } from '../source/source.ts'
 import { CopyRate } from './copy-rate.ts'
 import { FullDisks } from './full-disks.ts'
@@ -16,7 +16,6 @@ import { findRoute } from './source-checks.ts'
 import { SourceFetcher } from './source-fetcher.ts'
 
 const AUDIT_INTERVAL_MS = 5_000
-const TOMBSTONE_RETENTION = 'delete.retention.ms'
 
 /** The connections for one version of the link's settings. */
 interface Session {
@@ -109,9 +108,6 @@ export class LinkCopier {
       // Kafka 2.8 and 3.0 list topic IDs, but fetch by name.
       else if (led.route === route && topics.value.get(topic)?.topicId !== route.topicId) led.route = null
     }
-    const recentMs = this.#ports.calendar.wallMs() - AUDIT_INTERVAL_MS
-    const behind = routed.map(({ led }) => led).filter(({ tombstonesMs }) => tombstonesMs < recentMs)
-    await auditRetention(source, behind)
   }
 
   async #route(session: Session, unrouted: readonly LedPartition[]): Promise<void> {
@@ -120,7 +116,7 @@ export class LinkCopier {
     const names = [...new Set(unrouted.map(({ topic }) => topic.name))]
     const found = await attempt(async () => ({
       topics: await source.topics(names),
-      retentionOf: await settingValues(source.client, names, TOMBSTONE_RETENTION),
+      retentions: await describeTopicSetting(source.client, names, 'delete.retention.ms'),
     }))
     session.isRouting = false
     if (session !== this.#session) return
@@ -130,10 +126,8 @@ export class LinkCopier {
         continue
       }
       const { name } = led.topic
-      const retention = found.value.retentionOf(name)
-      led.retentionError = retention.ok ? null : retention.error
       led.sourceRetention = {
-        valueMs: retention.ok ? Number(retention.value ?? Infinity) : Infinity,
+        valueMs: Number(found.value.retentions.get(name) ?? Infinity),
         localMs: led.view.log.config.deleteRetentionMs,
       }
       led.run(() => findRoute(led, found.value.topics.get(name)))
@@ -145,17 +139,5 @@ export class LinkCopier {
       }
       fetchers.get(brokerId)!.partitions.set(led, led.route)
     }
-  }
-}
-
-/** The runner cannot follow a setting that the source refuses to describe, and only a new route reads it again. */
-async function auditRetention(source: Source, behind: readonly LedPartition[]): Promise<void> {
-  if (behind.length === 0) return
-  const names = [...new Set(behind.map(({ topic }) => topic.name))]
-  const retentionOf = await attempt(() => settingValues(source.client, names, TOMBSTONE_RETENTION))
-  if (!retentionOf.ok) return
-  for (const led of behind) {
-    const retention = retentionOf.value(led.topic.name)
-    if (!retention.ok) led.retentionError = retention.error
   }
 }

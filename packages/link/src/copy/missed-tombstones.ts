@@ -1,21 +1,40 @@
 /** Stops at a gap from which the source may have removed a tombstone or marker for a copied record. */
 import type { LinkedPartitionRecord } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+import { settingOn } from '../source/broker-setting.ts'
+import { isTopicDenial } from '../source/permissions.ts'
+import type { Fetched } from './fetched-run.ts'
 import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
-import type { LedPartition } from './led-partition.ts'
+import type { LedPartition, Route } from './led-partition.ts'
 
-export function mayHideTombstone(led: LedPartition, gapEnd: number): boolean {
-  if (gapEnd < 0 || led.position <= led.startOffset) return false
-  const isExpired = (timeMs: number): boolean => led.ports.calendar.wallMs() - timeMs >= led.deleteRetentionMs
+const RETENTION_VALID_MS = 5_000
+
+/** Returns true if the copy may pass the gap that ends at `gapEnd`. */
+export async function passesGap(led: LedPartition, route: Route, gapEnd: number, fetched: Fetched): Promise<boolean> {
+  if (led.position <= led.startOffset) return true
+  const isKnown = await readRetention(led, route, fetched)
+  if (!led.isCopying) return false
+  if (!mayHideTombstone(led, gapEnd, isKnown ? led.deleteRetentionMs : 0)) return true
+  await stopForTombstones(led, fetched.data.highWatermark, isKnown)
+  return false
+}
+
+/** The runner copies a lower value only later, or never if the source denies it. Returns false after a denial. */
+async function readRetention(led: LedPartition, route: Route, { client, sentMs }: Fetched): Promise<boolean> {
+  if (sentMs - route.retentionReadMs < RETENTION_VALID_MS) return true
+  const read = await attempt(() => settingOn(client, route.brokerId, led.topic.name, 'delete.retention.ms'))
+  if (!read.ok && isTopicDenial(read.error)) return false
+  if (!read.ok) throw read.error
+  led.lowerRetention(Number(read.value ?? Infinity))
+  route.retentionReadMs = sentMs
+  return true
+}
+
+function mayHideTombstone(led: LedPartition, gapEnd: number, retentionMs: number): boolean {
+  const isExpired = (timeMs: number): boolean => led.ports.calendar.wallMs() - timeMs >= retentionMs
   // `skip` accepts missing tombstones, but no missing marker. The producer's next one would decide its transaction.
   const mayHideMarker = led.hasOpenTransaction && isExpired(led.transactionFreeMs)
   return isExpired(led.tombstonesMs) && (gapEnd > led.record.acceptedOffset || mayHideMarker)
-}
-
-/** Returns true if the gap cannot be judged yet. The next route reads the setting again. */
-export function awaitsRetention(led: LedPartition, gapEnd: number): boolean {
-  if (gapEnd < 0 || led.position <= led.startOffset || led.retentionError === null) return false
-  led.fail(`The copy waits at a gap, because the source may have removed tombstones there. ${led.retentionError}`)
-  return true
 }
 
 /**
@@ -32,14 +51,15 @@ export function isFirstCopy({ tombstonesBrokerId }: LinkedPartitionRecord): bool
   return tombstonesBrokerId !== ANY_REPLICA
 }
 
-export function stopForTombstones(led: LedPartition, sourceEnd: number): Promise<void> {
+function stopForTombstones(led: LedPartition, sourceEnd: number, isRetentionKnown: boolean): Promise<void> {
   const cause =
     led.tombstonesMs < 0
       ? 'and the copy has gone back to that offset after a loss of records or a rewind'
       : led.record.tombstonesBrokerId === SEVERAL_REPLICAS
         ? 'and its leader has changed before the copy was complete. Each replica compacts at its own time'
         : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs})`
-  const message = `The source has compacted offsets from ${led.position} on ${cause}. Tombstones and transaction markers may be missing`
+  const denial = "and the link's principal lacks DescribeConfigs on the topic, so delete.retention.ms is unknown"
+  const message = `The source has compacted offsets from ${led.position} on ${isRetentionKnown ? cause : denial}. Tombstones and transaction markers may be missing`
   if (!led.hasOpenTransaction) return led.stop('tombstones', message, sourceEnd)
   return led.stop('tombstones', `${message}. The outcome of an open transaction is unknown, so skip is not possible`)
 }

@@ -54,6 +54,7 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
     hasEpochEnd: false,
     wasInterrupted: false,
     isCompacted: false,
+    retentionReadMs: -Infinity,
     emptySinceMs: null,
     emptyEnd: null,
   }

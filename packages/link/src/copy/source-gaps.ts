@@ -2,9 +2,8 @@
  * Stops at a gap that compaction does not explain. Kafka returns no error for a missing segment, or for a batch with a
  * corrupt length or base offset: it continues at a later offset.
  */
-import { throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { ConfigResourceType } from '@kavka/protocol'
+import { settingOn } from '../source/broker-setting.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { PATIENCE_MS } from './source-checks.ts'
 
@@ -14,12 +13,8 @@ export function allowsGaps({ view, record }: LedPartition, route: Route): boolea
 
 /** The source's leader has no batch from the position up to `endOffset`. The copy may not have its policy yet. */
 export async function checkGap(led: LedPartition, route: Route, client: KafkaClient, endOffset: number): Promise<void> {
-  const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: led.topic.name }
-  const { results } = await client.toBroker(route.brokerId, 'DescribeConfigs', {
-    resources: [{ ...resource, configurationKeys: ['cleanup.policy'] }],
-  })
-  for (const { errorCode } of results) throwUnlessNone(errorCode)
-  route.isCompacted = results.some(({ configs }) => configs.some(({ value }) => value?.includes('compact')))
+  const policy = await settingOn(client, route.brokerId, led.topic.name, 'cleanup.policy')
+  route.isCompacted = policy?.includes('compact') === true
   if (route.isCompacted || !led.isCopying) return
   await led.suspect(
     'gap',

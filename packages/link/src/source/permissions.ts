@@ -37,3 +37,7 @@ export async function mayDescribeOffsetsTopic(source: KafkaClient): Promise<bool
   const metadata = await attempt(() => source.refresh([GROUP_METADATA_TOPIC]))
   return metadata.ok ? metadata.value.topics[0]?.errorCode !== ErrorCode.TOPIC_AUTHORIZATION_FAILED : null
 }
+
+export function isTopicDenial(error: Error): boolean {
+  return error instanceof BrokerError && error.code === ErrorCode.TOPIC_AUTHORIZATION_FAILED
+}

@@ -30,16 +30,25 @@ export class AbsentTopics {
   /** Runs a round, and stores the topics that it has failed to create. */
   async track(source: Source, round: () => Promise<LinkProblem[]>): Promise<LinkProblem[]> {
     const discarded = discardedTopicsOf(this.#ports.image(), this.#link)
-    const awaited = discarded.filter(({ topicId }) => !this.#replaced.has(topicId)).map(({ name }) => name)
-    const known = new Set([...awaited, ...this.#uncopied.entries])
     const problems = await round()
-    for (const { name } of problems) known.delete(name ?? '')
-    const absent = this.#withoutCopy([...known]).filter((name) => !this.#ports.image().topics.byName.has(name))
-    for (const name of await hiddenAmong(source, absent)) problems.push({ subject: 'topics', name, message: HIDDEN })
+    const named = new Set(problems.map(({ name }) => name))
+    for (const name of await this.hidden(source, discarded))
+      if (!named.has(name)) problems.push({ subject: 'topics', name, message: HIDDEN })
     const failed = new Set(problems.flatMap(({ name }) => name ?? []))
     await this.#uncopied.set(this.#withoutCopy([...failed]))
     await this.#replaced.set(discarded.filter(({ name }) => !failed.has(name)).map(({ topicId }) => topicId))
     return problems
+  }
+
+  /** The topics that still need a copy, but that the source no longer shows. */
+  hidden(source: Source, discarded = discardedTopicsOf(this.#ports.image(), this.#link)): Promise<string[]> {
+    const awaited = discarded.filter(({ topicId }) => !this.#replaced.has(topicId)).map(({ name }) => name)
+    const known = this.#withoutCopy([...new Set([...awaited, ...this.#uncopied.entries])])
+    const { byName } = this.#ports.image().topics
+    return hiddenAmong(
+      source,
+      known.filter((name) => !byName.has(name)),
+    )
   }
 
   /** `explained` are the problems of the last round, which name the causes. */

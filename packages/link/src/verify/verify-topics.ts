@@ -12,6 +12,7 @@ import type { LinkPorts } from '../link-ports.ts'
 import { withSource } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
+import { AbsentTopics } from '../sync/absent-topics.ts'
 import { LogComparison } from './compare-logs.ts'
 import type { ComparedLog } from './compare-logs.ts'
 import { openLog, readFrom } from './compared-log.ts'
@@ -33,6 +34,7 @@ export function verifyTopics(
   return withSource(ports, link, async (source) => {
     await source.reachFresh()
     const uncopied = await uncopiedPartitions(ports, link, source, names)
+    const hidden = names.length === 0 ? await new AbsentTopics(ports, link).hidden(source) : []
     const progress = await clusterProgress(ports, ZERO_UUID)
     const results = await attemptEach(
       topics.flatMap(partitionsOf),
@@ -49,7 +51,7 @@ export function verifyTopics(
       partition,
       ...(result.ok ? result.value : ({ ...NOT_COMPARED, verdict: 'unknown', message: result.error.message } as const)),
     }))
-    const absent = uncopied.map(
+    const absent = [...uncopied, ...hidden.map((topic) => ({ topic, partition: 0 }))].map(
       (one) =>
         ({ ...one, ...NOT_COMPARED, verdict: 'different', message: 'The link has no copy of this partition' }) as const,
     )

@@ -28,20 +28,24 @@ function withExpiredOrders(scenario: (source: LinkedCluster, target: LinkedClust
   })
 }
 
-test('a recopy keeps the copy of a hidden topic', () =>
+test.each(['ALL', 'READ', 'DESCRIBE_CONFIGS'] as const)('a recopy keeps the copy if %s is denied', (operation) =>
   withExpiredOrders(async (source, target) => {
-    await deny(source, 'ALL')
-    await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('lacks Describe on these topics')
+    await deny(source, operation)
+    await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('could not copy them again: orders')
     expect(await target.records('orders')).toHaveLength(1)
-  }))
+  }),
+)
 
-test('a topic that is hidden after its recopy prevents the promotion until it is copied', () =>
+test('a topic that is hidden during its recopy fails the verification and the promotion until it is copied', () =>
   withExpiredOrders(async (source, target) => {
-    const grantSettings = await deny(source, 'DESCRIBE_CONFIGS')
-    await target.link('resolve', { choice: 'recopy' })
+    const recopy = target.link('resolve', { choice: 'recopy' })
+    while (target.hosts.image.topics.byName.has('orders')) await target.sleep(0.5)
+    const reconnect = target.disconnect(source)
+    await recopy
     const grant = await deny(source, 'ALL')
-    await grantSettings()
-    await target.sleep(SYNC_MS)
+    reconnect()
+    await target.sleep(2 * SYNC_MS)
+    expect((await target.link('verify')).partitions).toMatchObject([{ topic: 'orders', verdict: 'different' }])
     expect((await target.link('promote')).obstacles).toEqual([
       expect.stringMatching(/^Topic orders: .*lacks Describe /),
     ])
@@ -72,7 +76,7 @@ test('a reversal does not take a hidden topic for a deleted one', () =>
     )
   }))
 
-test.each(['paused', 'throttled'])('a %s copy waits at a gap while delete.retention.ms is unknown', (delay) =>
+test.each(['paused', 'throttled'])('a %s copy stops at a gap if delete.retention.ms is unknown', (delay) =>
   withTwoClusters(
     { source: { properties: { ...UNPRIVILEGED.properties, 'log.cleaner.backoff.ms': '500' } } },
     async (source, target) => {
@@ -81,17 +85,19 @@ test.each(['paused', 'throttled'])('a %s copy waits at a gap while delete.retent
       if (delay === 'paused') await target.link('pause')
       await source.produce('orders', 1, { key: 'first' })
       await source.sleep(SYNC_MS)
-      const grant = await deny(source, 'DESCRIBE_CONFIGS')
-      await source.configure('orders', { 'delete.retention.ms': '3000' })
+      await deny(source, 'DESCRIBE_CONFIGS')
       await source.produce('orders', 8, { key: 'replaced' })
       await source.sleep(4 * SYNC_MS)
       if (delay === 'paused') await target.link('resume')
-      const problem = async () => (await target.partitionStatus('orders'))!.progress?.problem ?? ''
-      for (let waits = 0; waits < 100 && (await problem()) === ''; waits++) await target.sleep(SYNC_MS)
-      expect(await problem()).toMatch(/waits at a gap.*lacks DescribeConfigs/)
-      await grant()
+      const stop = async () => (await target.partitionStatus('orders'))!.stop
+      for (let waits = 0; waits < 100 && (await stop()) === null; waits++) await target.sleep(SYNC_MS)
+      expect(await stop()).toMatchObject({
+        reason: 'tombstones',
+        message: expect.stringContaining('lacks DescribeConfigs'),
+      })
       await target.link('set', { throttle: 0 })
-      expect((await target.untilStopped('orders')).reason).toBe('tombstones')
+      await target.link('resolve', { choice: 'skip' })
+      await target.untilCopied(source, 'orders')
     },
   ),
 )

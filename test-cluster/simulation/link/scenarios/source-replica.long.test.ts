@@ -1,5 +1,6 @@
 /** The source's leader changes, and the new leader has a gap that may hide a tombstone for a copied record. */
-import { nodeId } from '@kavka/protocol'
+import { alterConfigs } from '@kavka/client'
+import { ConfigResourceType, nodeId } from '@kavka/protocol'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
@@ -85,3 +86,18 @@ test('a recopy remembers that delete.retention.ms was lower', () =>
     await target.link('resolve', { choice: 'recopy' })
     await target.untilEqual(source, 'orders')
   }))
+
+test.each([2, 3])('a gap is judged by the default delete.retention.ms of its own leader, broker %i', (id) =>
+  withTwoClusters({ source: SOURCE }, async (source, target) => {
+    await source.fill('orders', 1, COMPACTED, [id])
+    await target.follow(source, 'orders')
+    for (const node of target.cluster.nodeIds) await target.hosts.stop(node, 'clean')
+    await alterConfigs(source.kafka, { type: ConfigResourceType.BROKER, name: `${id}` }, [
+      ['log.cleaner.delete.retention.ms', '3000'],
+    ])
+    await source.produce('orders', 8)
+    await source.sleep(4 * SYNC_MS)
+    await target.heal()
+    expect((await target.untilStopped('orders')).message).toContain('delete.retention.ms (3000)')
+  }),
+)
