@@ -11,7 +11,7 @@ import { describeReplicas } from '../source/replica-settings.ts'
 import { withSource } from '../source/source.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
-import { topicSettingsOf } from '../source/topic-settings.ts'
+import { hasSizeLimit, topicSettingsOf } from '../source/topic-settings.ts'
 import { invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { withSettings } from './link-settings.ts'
@@ -122,10 +122,11 @@ function obstacleOfSettings(
   const errorCode = replicas[0]?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
   if (errorCode !== ErrorCode.NONE) return `has unknown settings in the source (${errorName(errorCode)})`
   const [own, defaults] = [Object.fromEntries(topicOverrides(image(), name)), topicConfig('')]
-  return replicas.some(
-    ({ configs }) => cautiousCleanup(own, topicSettingsOf(configs, defaults).configs, defaults) !== null,
-  )
-    ? 'has settings in the source that delete records which this cluster keeps. Give it the same cleanup.policy, retention.ms, retention.bytes and min.compaction.lag.ms there. If the source has already compacted such records, make a full copy'
+  const theirs = replicas.map(({ configs }) => topicSettingsOf(configs, defaults))
+  if (theirs.some(hasSizeLimit))
+    return 'has a retention.bytes in the source, which its records can exceed because MirrorMaker decompresses them. Set it to -1 there, and choose a new limit after the return'
+  return theirs.some(({ configs }) => cautiousCleanup(own, configs, defaults) !== null)
+    ? 'has settings in the source that delete records which this cluster keeps. Give it the same cleanup.policy, retention.ms and min.compaction.lag.ms there. If the source has already compacted such records, make a full copy'
     : null
 }
 

@@ -132,6 +132,14 @@ test.each([{ 'cleanup.policy': 'compact' }, { 'retention.ms': '3600000' }])(
     }),
 )
 
+test('a size limit in the source is an obstacle, even if this cluster has the same one', () =>
+  withPromotedOrders(async (source, target) => {
+    for (const cluster of [source, target]) await cluster.configure('orders', { 'retention.bytes': '1000000' })
+    await expectObstacle(target, 'has a retention.bytes in the source')
+    await source.configure('orders', { 'retention.bytes': '-1' })
+    expect((await returnOf(target)).obstacles).toEqual([])
+  }))
+
 test('the patterns select the topics, and must match one', () =>
   withPromotedOrders(async (_source, target) => {
     await target.createTopic('jobs', {})
