@@ -107,7 +107,7 @@ async function refuseDenied(command: Command, stopped: readonly NamedPartition[]
   const denied = await withSource(command.ports, linkOf(command), (source) => uncopyableAmong(source, names))
   if (denied.length > 0)
     throw invalid(
-      `The link's principal lacks Read or DescribeConfigs on these topics in the source, so it could not copy them again: ${listed(denied)}. To abandon a copy, fail it over and delete it`,
+      `The link's principal lacks Read or DescribeConfigs on these topics in the source, so it could not copy them again: ${listed(denied)}. Grant both. To abandon a copy, fail it over and delete it`,
     )
 }
 

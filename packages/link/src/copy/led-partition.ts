@@ -26,7 +26,7 @@ export interface Route {
   wasInterrupted: boolean
   /** This leader has reported that it compacts the topic. It is asked only about a gap. */
   isCompacted: boolean
-  /** On the monotonic clock: when this leader last reported its `delete.retention.ms`. It is asked only about a gap. */
+  /** On the monotonic clock: when the source last reported its `delete.retention.ms`. It is asked only about a gap. */
   retentionReadMs: number
   /** Since this time, the source has returned nothing between the position and its high watermark. */
   emptySinceMs: number | null

@@ -1,7 +1,7 @@
 /** Stops at a gap from which the source may have removed a tombstone or marker for a copied record. */
 import type { LinkedPartitionRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
-import { settingOn } from '../source/broker-setting.ts'
+import { lowestSetting } from '../source/broker-setting.ts'
 import { isTopicDenial } from '../source/permissions.ts'
 import type { Fetched } from './fetched-run.ts'
 import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
@@ -22,11 +22,11 @@ export async function passesGap(led: LedPartition, route: Route, gapEnd: number,
 /** The runner copies a lower value only later, or never if the source denies it. Returns false after a denial. */
 async function readRetention(led: LedPartition, route: Route, { client, sentMs }: Fetched): Promise<boolean> {
   if (sentMs - route.retentionReadMs < RETENTION_VALID_MS) return true
-  const read = await attempt(() => settingOn(client, route.brokerId, led.topic.name, 'delete.retention.ms'))
+  const read = await attempt(() => lowestSetting(client, route.brokerId, led.topic.name, 'delete.retention.ms'))
   if (!read.ok && isTopicDenial(read.error)) return false
   if (!read.ok) throw read.error
-  led.lowerRetention(Number(read.value ?? Infinity))
-  route.retentionReadMs = sentMs
+  led.lowerRetention(read.value)
+  route.retentionReadMs = led.ports.scheduler.monotonicMs()
   return true
 }
 

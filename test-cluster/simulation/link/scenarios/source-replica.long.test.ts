@@ -87,9 +87,9 @@ test('a recopy remembers that delete.retention.ms was lower', () =>
     await target.untilEqual(source, 'orders')
   }))
 
-test.each([2, 3])('a gap is judged by the default delete.retention.ms of its own leader, broker %i', (id) =>
+test.each([2, 3])('a gap on broker 2 is judged by a lower default delete.retention.ms of broker %i', (id) =>
   withTwoClusters({ source: SOURCE }, async (source, target) => {
-    await source.fill('orders', 1, COMPACTED, [id])
+    await source.fill('orders', 1, COMPACTED, [2])
     await target.follow(source, 'orders')
     for (const node of target.cluster.nodeIds) await target.hosts.stop(node, 'clean')
     await alterConfigs(source.kafka, { type: ConfigResourceType.BROKER, name: `${id}` }, [
