@@ -178,6 +178,7 @@ export type {
   AccessRequest,
   EmptyEnd,
   LinkChange,
+  PartitionDifference,
   PartitionUpdate,
   ReversedTopic,
 } from './metadata/links/link-change.ts'

@@ -15,12 +15,13 @@ export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' |
  * - `skip` continues without the records or tombstones that the source has removed.
  * - `recopy` deletes the whole topic, and copies it again.
  * - `retry` checks the source again.
+ * - `accept` keeps a copy in which a verification has found a difference.
  */
-export const LINK_CHOICES = ['rewind', 'skip', 'recopy', 'retry'] as const
+export const LINK_CHOICES = ['rewind', 'skip', 'recopy', 'retry', 'accept'] as const
 export type LinkChoice = (typeof LINK_CHOICES)[number]
 
-export interface LinkStop {
-  readonly reason: LinkStopReason
+export interface LinkStop<Reason = LinkStopReason> {
+  readonly reason: Reason
   readonly message: string
   readonly choices: readonly LinkChoice[]
 }
@@ -49,6 +50,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly lacksEpochCheck?: true
   /** Present if the first copy may have missed a tombstone, until a verification finds both clusters equal. */
   readonly hasUnverifiedGaps?: true
+  /** Present from a verification that has found a difference, until one finds none or the operator accepts it. */
+  readonly difference?: string
   /** The number of offsets at the source's end for which it returns no records, if there are any. */
   readonly emptyEndOffsets?: number
   /** The number of offsets that the source has below the copy's log start offset, if there are any. */
@@ -274,7 +277,8 @@ export interface LinkResults {
   readonly promote: LinkCutover
   readonly failover: LinkCutover
   readonly resolve: {
-    readonly partitions: readonly (TopicPartition & LinkStop)[]
+    /** A `different` partition has failed a verification, but has not stopped. */
+    readonly partitions: readonly (TopicPartition & LinkStop<LinkStopReason | 'different'>)[]
     readonly warnings: readonly string[]
   }
   readonly verify: LinkVerification

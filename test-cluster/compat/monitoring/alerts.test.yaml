@@ -546,5 +546,5 @@ tests:
           - exp_labels: {job: shop, link: old, severity: warning}
             exp_annotations:
               summary: "Cluster link old of shop fails"
-              description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas. `kavka link status` shows the errors.
+              description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas, or a verification has failed. `kavka link status` shows the errors.
               runbook: docs/runbook.md#kafkalinkfailing

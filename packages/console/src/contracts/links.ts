@@ -19,7 +19,7 @@ const linkSummary = z.object({
   remainingMs: count.describe('Null if the lag is unknown or does not shrink'),
   bytesPerSecond: z.number(),
   throttle: z.number().describe('Bytes per second and broker; 0 is unlimited'),
-  problems: names.describe('The errors that the brokers are retrying'),
+  problems: names.describe('The errors that the brokers are retrying, and failed verifications'),
 })
 const linkGroup = z.object({
   groupId: z.string(),

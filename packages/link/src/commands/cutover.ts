@@ -17,7 +17,7 @@ import { GroupsAhead } from './groups-ahead.ts'
 import type { EndOf } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { excludedGroups, leftoverOffsets, unmatchedOffsets } from './leftover-offsets.ts'
-import { checkPromotion, copyMetadata, currentPartitions, stopsOf, textOf } from './promotion-checks.ts'
+import { checkPromotion, copyMetadata, currentPartitions, differencesOf, stopsOf, textOf } from './promotion-checks.ts'
 import {
   copyWarnings,
   emptyEndsOf,
@@ -74,6 +74,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
   ])
   const late = [
     ...stopsOf(command, linked),
+    ...differencesOf(command, linked),
     ...pendingRepairs(before, linked.flatMap(partitionsOf)),
     ...leftovers.failures.map(
       (text) => `${text}. Repeat the command, or exclude the group with \`kavka link set ${link.name} --groups\``,

@@ -1,5 +1,5 @@
 /** Checks that the source's writers have stopped and that the copy is complete. No check changes a log. */
-import { listed } from '@kavka/client'
+import { linkDifferenceText, listed } from '@kavka/client'
 import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
@@ -35,7 +35,7 @@ export async function checkPromotion(
   if (topics.length === 0) return { obstacles: await uncopied(command, link, source) }
   const partitions = topics.flatMap(partitionsOf)
   const names = new Set(topics.map(({ name }) => name))
-  const stops = stopsOf(command, topics)
+  const stops = [...stopsOf(command, topics), ...differencesOf(command, topics)]
   if (stops.length > 0) return { obstacles: stops }
   const deleted = [...(await source.topics([...names])).values()].filter(
     ({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -145,6 +145,13 @@ export function stopsOf(command: Command, topics: readonly LinkedTopic[]): strin
   return currentPartitions(command, topics)
     .filter(({ stopReason }) => stopReason !== '')
     .map((record) => `Partition ${topicPartitionName(record)} has stopped. ${record.stopMessage}`)
+}
+
+/** A stopped partition offers only the choices of its stop. */
+export function differencesOf(command: Command, topics: readonly LinkedTopic[]): string[] {
+  return currentPartitions(command, topics)
+    .filter(({ stopReason, difference }) => stopReason === '' && difference !== '')
+    .map((record) => linkDifferenceText(command.request.name, record, record.difference))
 }
 
 export function textOf({ subject, name, message }: LinkProblem): string {

@@ -46,6 +46,7 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
 
 export function copyWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
   return [
+    ...differenceWarnings(partitions),
     ...epochWarnings(partitions),
     ...tombstoneWarnings(partitions),
     ...sizeWarnings(progress, partitions),
@@ -76,6 +77,12 @@ export function emptyEndWarnings(ends: readonly EmptyEnd[]): string[] {
     : [
         `The source's leader returns no records at the end of ${affected.join(', ')}, so this cluster has none there. Compaction in an old Kafka release can cause this. So can a corrupt batch, whose records an unreachable replica of the source may still have`,
       ]
+}
+
+function differenceWarnings(partitions: readonly NamedPartition[]): string[] {
+  return partitions
+    .filter(({ difference }) => difference !== '')
+    .map((one) => `Partition ${topicPartitionName(one)} failed its last verification. ${one.difference}`)
 }
 
 function epochWarnings(partitions: readonly NamedPartition[]): string[] {

@@ -1,5 +1,6 @@
-/** Applies the operator's choice to the stopped partitions that offer it. */
+/** Applies the operator's choice to the stopped or different partitions that offer it. */
 import { groupBy, listed, listTrash, trashDisabledReason } from '@kavka/client'
+import { choicesOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { LINK_CHOICES, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
@@ -36,7 +37,9 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     stored.withEarlier(warnings, ({ action, timeMs }) => action === 'resolve' && timeMs > sinceMs)
   if (stopped.length === 0) {
     if (stored.hasEarlierAttempt) return { partitions: [], warnings: withEarlier([]) }
-    const text = `No selected partition has stopped with the choice ${choice}. See \`kavka link status ${link.name}\``
+    const condition =
+      choice === 'accept' ? 'is copying after a failed verification' : `has stopped with the choice ${choice}`
+    const text = `No selected partition ${condition}. See \`kavka link status ${link.name}\``
     throw invalid(withEarlier([text]).join('. '))
   }
   if ((choice === 'retry' || choice === 'recopy') && link.state === 'paused')
@@ -97,9 +100,16 @@ function stopsWith(command: Command, topics: readonly LinkedTopic[], choice: Lin
     .filter(({ state }) => state === 'linked')
     .flatMap(partitionsOf)
     .flatMap((record) => {
-      const stop = stopOf(command.ports.image(), record)
+      const stop = stopOf(command.ports.image(), record) ?? differenceOf(command, record)
       return stop?.choices.includes(choice) === true ? [{ ...record, stop }] : []
     })
+}
+
+/** A `recopy` without topics is meant for the stops, and must not delete a running copy too. */
+function differenceOf({ ports, request }: Command, record: NamedPartition) {
+  return record.difference === '' || (request.choice === 'recopy' && request.topics.length === 0)
+    ? null
+    : ({ reason: 'different', message: record.difference, choices: choicesOf(ports.image(), record) } as const)
 }
 
 async function refuseDenied(command: Command, stopped: readonly NamedPartition[]): Promise<void> {

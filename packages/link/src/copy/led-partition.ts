@@ -295,6 +295,7 @@ export class LedPartition {
       ...(emptyOffsets > 0 && { emptyEndOffsets: emptyOffsets }),
       ...(this.record.lacksEpochCheck && { lacksEpochCheck: true }),
       ...(this.record.unverifiedVersion >= 0 && { hasUnverifiedGaps: true }),
+      ...(this.record.difference !== '' && { difference: this.record.difference }),
     }
   }
 }

@@ -4,9 +4,8 @@ import type { KafkaClient } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
-import { attempt, attemptEach } from '../attempts.ts'
-import { isFirstCopy } from '../copy/missed-tombstones.ts'
-import { changeLink, partitionsOf } from '../link-metadata.ts'
+import { attemptEach } from '../attempts.ts'
+import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { withSource } from '../source/source.ts'
@@ -16,9 +15,9 @@ import { AbsentTopics } from '../sync/absent-topics.ts'
 import { LogComparison } from './compare-logs.ts'
 import type { ComparedLog } from './compare-logs.ts'
 import { openLog, readFrom } from './compared-log.ts'
+import { storeResults } from './store-results.ts'
+import type { Comparison } from './store-results.ts'
 import { verifyFollowers } from './verify-followers.ts'
-
-type Verdict = Omit<LinkVerification['partitions'][number], keyof TopicPartition>
 
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
@@ -42,14 +41,17 @@ export function verifyTopics(
         verifyPartition(ports, source.client, record, { checkAwaited, wasCompacted: progress.gapsEndOf(record) > 0 }),
       PARTITIONS_AT_ONCE,
     )
-    const verified = results.flatMap(([record, result]) =>
-      result.ok && coversGaps(record, result.value) ? record : [],
+    const verdicts = await storeResults(
+      ports,
+      link,
+      results.flatMap(([, result]) => (result.ok ? result.value : [])),
     )
-    await storeVerified(ports, link, verified)
     const compared = results.map(([{ topic, partition }, result]) => ({
       topic,
       partition,
-      ...(result.ok ? result.value : ({ ...NOT_COMPARED, verdict: 'unknown', message: result.error.message } as const)),
+      ...(result.ok
+        ? verdicts.get(result.value.record)!
+        : ({ ...NOT_COMPARED, verdict: 'unknown', message: result.error.message } as const)),
     }))
     const absent = [...uncopied, ...hidden.map((topic) => ({ topic, partition: 0 }))].map(
       (one) =>
@@ -59,28 +61,12 @@ export function verifyTopics(
   })
 }
 
-/** A running first copy can pass further gaps. A missed marker ends the comparison before the gap that hides it. */
-function coversGaps(record: NamedPartition, { verdict, endOffset }: Verdict): boolean {
-  if (record.unverifiedVersion < 0 || verdict !== 'equal') return false
-  return record.cutOffset >= 0 || (!isFirstCopy(record) && endOffset >= record.tombstonesOffset)
-}
-
-/** After a failure, the checklist only asks again. */
-async function storeVerified(ports: LinkPorts, link: LinkRecord, verified: readonly NamedPartition[]): Promise<void> {
-  const partitions = verified.map(({ topicId, partition, unverifiedVersion }) => ({
-    topicId,
-    partition,
-    unverifiedVersion,
-  }))
-  if (partitions.length > 0) await attempt(() => changeLink(ports, link.linkId, { kind: 'verified', partitions }))
-}
-
 async function verifyPartition(
   ports: LinkPorts,
   client: KafkaClient,
   record: NamedPartition,
   { checkAwaited, wasCompacted }: { readonly checkAwaited: () => void; readonly wasCompacted: boolean },
-): Promise<Verdict> {
+): Promise<Comparison> {
   // In this order, the source cannot end before the copy unless it has lost records.
   const local = await openLog('the copy', ports.local, record, checkAwaited)
   const source = await openLog('the source', client, record, checkAwaited)
@@ -107,22 +93,25 @@ async function verifyPartition(
       : null
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
   const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
-  // Records that a running copy has yet to fetch are lag, and not a difference.
   const difference =
     (await comparison.run()) ??
-    behind ??
     (isLinked
       ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark })
       : null) ??
-    trimmed ??
-    (isLinked ? record.stopMessage || null : ahead) ??
     (isCompacted || wasCompacted ? await verifyFollowers(ports, record, endOffset, checkAwaited) : null)
+  // Records that a running copy has yet to fetch are lag, and not a difference.
+  const message = difference ?? behind ?? trimmed ?? (isLinked ? record.stopMessage || null : ahead)
   return {
-    verdict: difference === null ? 'equal' : 'different',
-    startOffset,
-    endOffset,
-    records: comparison.records,
-    message: difference ?? deleted ?? ahead,
+    record,
+    difference,
+    isPartial: source.endOffset !== copiedEnd,
+    verdict: {
+      verdict: message === null ? 'equal' : 'different',
+      startOffset,
+      endOffset,
+      records: comparison.records,
+      message: message ?? deleted ?? ahead,
+    },
   }
 }
 

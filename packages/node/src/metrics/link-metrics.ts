@@ -24,7 +24,9 @@ function measure({ image, progress }: LinkMetricsSources) {
       lagRecords: knownLags(own, 'lagRecords')?.reduce((sum, lag) => sum + lag, 0),
       lagSeconds: knownLags(own, 'lagMs')?.reduce((longest, ms) => Math.max(longest, ms / 1_000), 0),
       problems:
-        own && own.partitions.filter(({ problem }) => problem !== null).length + (own.sync?.problems.length ?? 0),
+        own &&
+        own.partitions.filter(({ problem, difference }) => problem !== null || difference !== undefined).length +
+          (own.sync?.problems.length ?? 0),
       copiedBytes: own?.copiedBytes,
     }
   })
@@ -51,7 +53,11 @@ export function registerLinkMetrics(metrics: Metrics, sources: LinkMetricsSource
   gauge('kavka_link_lag_records', 'lagRecords', "The source's records that this broker's leaders have not copied yet.")
   gauge('kavka_link_lag_seconds', 'lagSeconds', "This broker's leaders have all that the source had this long ago.")
   gauge('kavka_link_stopped_partitions', 'stopped', 'Stopped partitions of the link. Aggregate over brokers with max.')
-  gauge('kavka_link_problems', 'problems', 'Partitions and sync tasks that this broker retries after an error.')
+  gauge(
+    'kavka_link_problems',
+    'problems',
+    'Partitions and sync tasks that this broker retries after an error, and partitions that have failed a verification.',
+  )
   gauge('kavka_link_paused', 'paused', '1 while the link is paused.')
   metrics.observedCounter(
     series('kavka_link_copied_bytes_total', 'copiedBytes', 'Bytes that this broker has copied from the source.'),

@@ -1255,6 +1255,8 @@ export interface LinkedPartitionRecord {
   readonly deletedOffsets: number
   readonly hasUntrackedGaps: boolean
   readonly unverifiedVersion: number
+  readonly difference: string
+  readonly differenceEnd: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1327,6 +1329,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         deletedOffsets: 0,
         hasUntrackedGaps: false,
         unverifiedVersion: -1,
+        difference: '',
+        differenceEnd: 0,
       }
     }
 
@@ -1368,6 +1372,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let deletedOffsets: number = 0
       let hasUntrackedGaps: boolean = false
       let unverifiedVersion: number = -1
+      let difference: string = ''
+      let differenceEnd: number = 0
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1430,6 +1436,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 18:
             unverifiedVersion = r.int32()
             break
+          case 19:
+            difference = r.compactString()
+            break
+          case 20:
+            differenceEnd = r.int64()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1474,6 +1486,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           deletedOffsets,
           hasUntrackedGaps,
           unverifiedVersion,
+          difference,
+          differenceEnd,
           unknownTags,
         }
       }
@@ -1515,6 +1529,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         deletedOffsets,
         hasUntrackedGaps,
         unverifiedVersion,
+        difference,
+        differenceEnd,
       }
     }
 
@@ -1575,6 +1591,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const deletedOffsets = x.deletedOffsets ?? 0
       const hasUntrackedGaps = x.hasUntrackedGaps ?? false
       const unverifiedVersion = x.unverifiedVersion ?? -1
+      const difference = x.difference ?? ''
+      const differenceEnd = x.differenceEnd ?? 0
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1596,6 +1614,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (deletedOffsets !== 0) tags++
       if (hasUntrackedGaps) tags++
       if (unverifiedVersion !== -1) tags++
+      if (difference !== '') tags++
+      if (differenceEnd !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1713,6 +1733,18 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (unverifiedVersion !== -1) {
         const start = w.beginTag(18)
         w.int32(unverifiedVersion)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 19)
+      if (difference !== '') {
+        const start = w.beginTag(19)
+        w.compactString(difference)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 20)
+      if (differenceEnd !== 0) {
+        const start = w.beginTag(20)
+        w.int64(differenceEnd)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -1,5 +1,5 @@
 /** A Kafka leader skips offsets, because of corruption or compaction. */
-import { BrokerConnection, cutoverChecklist, KafkaClient } from '@kavka/client'
+import { BrokerConnection, cutoverChecklist, KafkaClient, linkProblemsOf } from '@kavka/client'
 import { batchBaseOffset, batchesIn } from '@kavka/protocol'
 import type { FetchResponse, NodeId } from '@kavka/protocol'
 import { Position } from '../../tiering/tiered-cluster.ts'
@@ -186,13 +186,54 @@ describe('a gap in the first copy of a compacted topic', () => {
       expect(await warnings(target)).toEqual([])
     }))
 
-  test('stays unverified if the source has removed a copied record without a successor', () =>
-    withGap('abac', async (source, target) => {
-      jest.restoreAllMocks()
-      skipOffsets(source, [0, 2])
-      expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different' }])
-      expect((await target.link('failover')).warnings).toContainEqual(UNVERIFIED)
-    }))
+  describe('after the source has removed a copied record without a successor', () => {
+    const DIFFERENT = expect.stringMatching(/^Partition orders-0 failed its last verification\. Only this cluster has/)
+    const obstacles = async (target: LinkedCluster) => (await target.link('promote')).obstacles
+
+    function withDifference(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>) {
+      return withGap('abac', async (source, target) => {
+        jest.restoreAllMocks()
+        skipOffsets(source, [0, 2])
+        expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different' }])
+        await scenario(source, target)
+      })
+    }
+
+    test('the copy continues, a promotion refuses and a failover warns, also after a restart', () =>
+      withDifference(async (source, target) => {
+        await target.restart('kill')
+        await source.produce('orders', 1, { key: 'd' })
+        await target.untilCopied(source, 'orders')
+        expect(linkProblemsOf(await target.linkStatus())).toEqual([DIFFERENT])
+        expect(await obstacles(target)).toEqual([DIFFERENT])
+        expect((await target.link('failover')).warnings).toEqual(expect.arrayContaining([DIFFERENT, UNVERIFIED]))
+      }))
+
+    test('a verification without a difference allows the promotion', () =>
+      withDifference(async (source, target) => {
+        await source.produce('orders', 1, { key: 'a' })
+        await target.untilCopied(source, 'orders')
+        expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
+        expect(await obstacles(target)).toEqual([])
+      }))
+
+    test('only the choice accept allows the promotion of the same records', () =>
+      withDifference(async (_source, target) => {
+        for (const choice of ['skip', 'retry', 'rewind'])
+          await expect(target.link('resolve', { choice, topics: ['orders'] })).rejects.toThrow('No selected partition')
+        expect((await target.link('resolve', { choice: 'accept' })).partitions).toMatchObject([{ reason: 'different' }])
+        expect(await obstacles(target)).toEqual([])
+        expect(await target.records('orders')).toHaveLength(3)
+      }))
+
+    test('a recopy must name the topic, and removes the difference', () =>
+      withDifference(async (source, target) => {
+        await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('No selected partition')
+        await target.link('resolve', { choice: 'recopy', topics: ['orders'] })
+        await target.untilEqual(source, 'orders')
+        expect(await obstacles(target)).toEqual([])
+      }))
+  })
 })
 
 test('a gap after a complete copy needs no verification', () =>
@@ -207,7 +248,7 @@ test('a gap after a complete copy needs no verification', () =>
     expect((await target.link('promote')).warnings).toEqual([])
   }))
 
-test('a verification reports a marker that the copy has skipped', () =>
+test('a verification reports a marker that the copy has skipped, and one that cannot see it keeps that result', () =>
   withTwoClusters({}, async (source, target) => {
     await source.createTopic('orders', { ...ONE_SEGMENT, 'cleanup.policy': 'compact' })
     const end = await source.beginTransaction('orders', 'writer')
@@ -218,6 +259,10 @@ test('a verification reports a marker that the copy has skipped', () =>
     expect((await target.link('verify')).partitions).toMatchObject([
       { verdict: 'different', message: 'The transaction at offset 0 has ended in the source, but not in the copy' },
     ])
+    await target.link('pause')
+    await source.produce('orders', 1, { key: 'uncopied' })
+    await target.link('verify')
+    expect(linkProblemsOf(await target.linkStatus())).toEqual([expect.stringContaining('The transaction at offset 0')])
   }))
 
 test('a verification that ends at an open transaction leaves the later gaps unverified', () =>

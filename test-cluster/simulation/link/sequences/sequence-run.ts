@@ -60,6 +60,7 @@ class SequenceRun {
   #reconnect: (() => void) | null = null
   #wasCompacted = false
   #isOver = false
+  #differenceCount = 0
 
   constructor(primary: Side, standby: Side, trace: ((line: string) => void) | undefined) {
     this.#primary = primary
@@ -253,9 +254,21 @@ class SequenceRun {
     await this.#judge('The copy differs')
     if (this.#isOver) return
     await standby.group.read(standby, this.#wasCompacted)
-    if (!this.#wasCompacted) return
     const { message } = (await standby.cluster.link('verify')).partitions[0]!
     assert(message?.includes('on broker') !== true, `The verification of a follower fails: ${message}`)
+    if (standby.linkedTopic!.partitions.get(0)!.difference === '') return
+    // Each cluster can have compacted other records before compaction was turned off.
+    assert(this.#wasCompacted, `The verification finds a false difference: ${message}`)
+    await this.#resolveDifference(this.#differenceCount++ % 2 === 0 ? 'accept' : 'recopy')
+  }
+
+  async #resolveDifference(choice: 'accept' | 'recopy'): Promise<void> {
+    const { cluster } = this.#standby
+    const { obstacles } = await repeated(cluster, () => cluster.link('promote'))
+    assert(obstacles.length > 0, 'A promotion ignores a failed verification')
+    this.#trace?.(`    ${choice}: ${obstacles[0]}`)
+    this.#note((await repeated(cluster, () => cluster.link('resolve', { choice, topics: [TOPIC] }))).warnings)
+    await cluster.until(() => this.#standby.exists)
   }
 
   /** Waits until the status shows a stop, or a later fetch without lag. */
@@ -281,6 +294,7 @@ class SequenceRun {
     if (!this.#standby.isLinked) return
     const { partitions } = await this.#standby.cluster.link('verify')
     assert(partitions[0]!.verdict === 'different', `The verification misses a difference: ${difference}`)
+    await this.#resolveDifference('recopy')
   }
 
   async #difference(): Promise<string | null> {

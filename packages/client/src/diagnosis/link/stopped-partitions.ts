@@ -5,6 +5,7 @@ export const LINK_CHOICE_EFFECTS: Readonly<Record<LinkChoice, string>> = {
   skip: 'Continue without the records or tombstones that the source has removed',
   recopy: 'Delete the whole topic in this cluster, and copy it again if the source has it',
   retry: 'Check the source again',
+  accept: 'Keep the copy although it differs from the source, and allow its promotion',
 }
 
 const KEEP_EFFECT = 'Keep the copied records, stop copying this topic permanently, and make it writable'

@@ -29,6 +29,7 @@ export type LinkChange =
   | { readonly kind: 'entries'; readonly entries: readonly string[]; readonly isRemoved: boolean }
   | { readonly kind: 'partitions'; readonly updates: readonly PartitionUpdate[] }
   | { readonly kind: 'verified'; readonly partitions: readonly VerifiedPartition[] }
+  | { readonly kind: 'differences'; readonly partitions: readonly PartitionDifference[] }
   /** Changes nothing. The sender's metadata is fresh afterwards. */
   | { readonly kind: 'barrier' }
 
@@ -103,6 +104,14 @@ export interface CopiedAccess {
 
 /** `kavka link verify` has found the partition equal to its source. */
 export type VerifiedPartition = Pick<LinkedPartitionRecord, 'topicId' | 'partition' | 'unverifiedVersion'>
+
+/** `kavka link verify` has found this difference, or has found that it no longer exists. */
+export interface PartitionDifference extends Pick<
+  LinkedPartitionRecord,
+  'topicId' | 'partition' | 'difference' | 'differenceEnd'
+> {
+  readonly isRemoved: boolean
+}
 
 /** A leader's change to the record of its partition. */
 export interface PartitionUpdate extends Pick<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'> {

@@ -17,12 +17,13 @@ import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import { tierOf } from '../tiers-part.ts'
 import { trashRecords } from '../trash/trashed-topics.ts'
-import type { EmptyEnd, PartitionUpdate, ResolvedStops, VerifiedPartition } from './link-change.ts'
+import type { EmptyEnd, PartitionDifference, PartitionUpdate, ResolvedStops, VerifiedPartition } from './link-change.ts'
 import { lowestRetentionMs } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 
 export const EARLIER_ENDS_MAX = 32
 export const NOT_STOPPED = { stopReason: '', stopMessage: '', stopOffset: -1 } as const
+export const NO_DIFFERENCE = { difference: '', differenceEnd: 0 } as const
 export const NO_SUCCESSORS = { successorEpoch: -1, successorEnd: -1 } as const
 
 /** Skips the updates of former leaders. A leader learns the result from the metadata. */
@@ -47,6 +48,20 @@ export function verifiedRecords({ links }: MetadataImage, partitions: readonly V
   return partitions.flatMap(({ topicId, partition, unverifiedVersion }) => {
     const record = links.topics.get(topicId)?.partitions.get(partition)
     return record?.unverifiedVersion === unverifiedVersion ? changed(record, { unverifiedVersion: -1 }) : []
+  })
+}
+
+/** A verification removes only the difference that was stored when it began. */
+export function differenceRecords(
+  { links }: MetadataImage,
+  partitions: readonly PartitionDifference[],
+): MetadataRecord[] {
+  return partitions.flatMap(({ topicId, partition, difference, differenceEnd, isRemoved }) => {
+    const record = links.topics.get(topicId)?.partitions.get(partition)
+    if (record === undefined) return []
+    const isStored = record.difference === difference && record.differenceEnd === differenceEnd
+    if (isRemoved) return isStored ? changed(record, NO_DIFFERENCE) : []
+    return isStored ? [] : changed(record, { difference, differenceEnd })
   })
 }
 
@@ -95,7 +110,7 @@ export function choicesOf(image: MetadataImage, record: LinkedPartitionRecord): 
   const { topicId, partition, stopOffset } = record
   switch (record.stopReason as LinkStopReason | '') {
     case '':
-      return []
+      return record.difference === '' ? [] : ['recopy', 'accept']
     case 'truncated':
       return stopOffset >= rewindFloorOf(image, topicId, partition)
         ? ['rewind', 'recopy', 'retry']
@@ -125,6 +140,7 @@ export function rewindFloorOf(image: MetadataImage, topicId: Uuid, partition: nu
 
 function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: LinkChoice): MetadataRecord[] {
   const { stopOffset: offset, stopReason } = record
+  if (choice === 'accept') return [changed(record, NO_DIFFERENCE)]
   if (choice === 'retry') return [changed(record, NOT_STOPPED)]
   if (stopReason === 'gap') return [changed(record, { ...NOT_STOPPED, acceptsGaps: true })]
   if (stopReason === 'tombstones') return [changed(record, { ...NOT_STOPPED, acceptedOffset: offset })]

@@ -15,7 +15,13 @@ import type { Update } from '../runner-updates.ts'
 import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import { decideCopiedAccess } from './copied-access.ts'
 import type { LinkChange } from './link-change.ts'
-import { decideResolve, emptyEndRecords, partitionUpdates, verifiedRecords } from './linked-partitions.ts'
+import {
+  decideResolve,
+  differenceRecords,
+  emptyEndRecords,
+  partitionUpdates,
+  verifiedRecords,
+} from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
 import { awaitsRecopy } from '../reserved-topic-names.ts'
 import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
@@ -48,6 +54,7 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
   if (link === undefined) return rejected(ErrorCode.RESOURCE_NOT_FOUND, 'The link has been deleted')
   if (change.kind === 'release') return decideRelease(context, link, change)
   if (change.kind === 'verified') return updated(verifiedRecords(image, change.partitions))
+  if (change.kind === 'differences') return updated(differenceRecords(image, change.partitions))
   if (change.kind === 'entries')
     return updated(change.entries.map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved: change.isRemoved })))
   if (link.state === 'ended') return rejected(ErrorCode.INVALID_REQUEST, `Link ${link.name} has ended`)
