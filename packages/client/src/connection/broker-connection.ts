@@ -98,7 +98,10 @@ export class BrokerConnection {
     this.#responses = new ResponseQueue(deps.scheduler)
     this.#usedMs = deps.scheduler.monotonicMs()
     this.#socket.on('data', (chunk: Buffer) => this.#receive(chunk))
-    this.#socket.on('error', (error) => this.#end(new ConnectionLostError(address, socketErrorText(error), error)))
+    const { tls } = options.security ?? UNSECURED
+    this.#socket.on('error', (error) =>
+      this.#end(new ConnectionLostError(address, socketErrorText(error, tls, this.#scheduler), error)),
+    )
     this.#socket.on('close', () => this.#end(new ConnectionLostError(address, this.#endText)))
   }
 

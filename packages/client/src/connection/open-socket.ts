@@ -66,7 +66,8 @@ export function openSocket(
       timer.cancel()
       resolve(open)
     }
-    const failedWith = (error: NodeJS.ErrnoException): void => fail(reasonOf(address, error))
+    const failedWith = (error: NodeJS.ErrnoException): void =>
+      fail(reasonOf(address, error, socketErrorText(error, tls, scheduler)))
     // After setup, the connection handles errors with its own listener.
     socket.on('error', failedWith)
     socket.once('connect', () => {
@@ -87,16 +88,20 @@ export function openSocket(
   })
 }
 
-function reasonOf(address: BrokerAddress, error: NodeJS.ErrnoException): Error {
-  const reason = socketErrorText(error)
+function reasonOf(address: BrokerAddress, error: NodeJS.ErrnoException, reason: string): Error {
   return isTlsFailure(error)
     ? new AuthenticationError(address, reason, error)
     : new NotConnectedError(address, reason, error)
 }
 
 /** Returns a readable message for a socket error, falling back to the original message. */
-export function socketErrorText(error: NodeJS.ErrnoException): string {
+export function socketErrorText(
+  error: NodeJS.ErrnoException,
+  tls: ConnectionSecurity['tls'],
+  clock: Scheduler,
+): string {
   // If a host name resolved to several addresses, the first error is the most informative.
   const first = error instanceof AggregateError ? (error.errors[0] as NodeJS.ErrnoException) : error
-  return REASONS[first.code ?? ''] ?? tlsErrorText(first) ?? first.message
+  const text = REASONS[first.code ?? ''] ?? tlsErrorText(first) ?? first.message
+  return tls?.explained(text, first, clock.wallMs()) ?? text
 }

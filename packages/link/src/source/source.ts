@@ -135,7 +135,7 @@ export class Source {
     return this.client.refresh(names, { shouldGiveUp }).catch((error: Error) => {
       if (error instanceof ClientClosedError) throw error
       const { message } = error instanceof DeadlineError ? (error.cause as Error) : error
-      const cause = isRejected() ? `${message}. ${advice}` : message
+      const cause = isRejected() && !message.includes('client certificate') ? `${message}. ${advice}` : message
       throw new ClientError(`Broker ${this.#ports.nodeId} failed to connect to the source: ${cause}`)
     })
   }

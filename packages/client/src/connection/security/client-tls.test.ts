@@ -1,7 +1,8 @@
-/** Server certificates that appear to match the host name but do not. */
+/** Server certificates that only appear to match the host name, and rejected client certificates. */
+import { createServer as createTcpServer } from 'node:net'
 import { createServer } from 'node:tls'
 import type { AddressInfo } from 'node:net'
-import { OddAuthority } from '@kavka/testkit'
+import { OddAuthority, strictCertificates } from '@kavka/testkit'
 import { KafkaClient } from '../../cluster/kafka-client.ts'
 import { AuthenticationError } from '../../errors.ts'
 
@@ -26,4 +27,25 @@ test.each([
   server.close()
   expect(outcome).toBeInstanceOf(AuthenticationError)
   expect((outcome as Error).message).toContain('its certificate is for')
+})
+
+test.each([
+  ['expired', 'the client certificate has expired'],
+  ['welcome', 'the broker may not trust the client certificate'],
+] as const)("explains Java's alert certificate_unknown for the certificate %s", async (name, cause) => {
+  const alert = Buffer.from('1503030002022e', 'hex')
+  const server = createTcpServer((socket) =>
+    socket.on('error', () => socket.destroy()).once('data', () => socket.end(alert)),
+  )
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  const client = new KafkaClient({
+    'bootstrap.servers': `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    'security.protocol': 'SSL',
+    'ssl.keystore.key': strictCertificates[name].key,
+    'ssl.keystore.certificate.chain': strictCertificates[name].certificate,
+  })
+  const outcome: unknown = await client.refresh([]).catch((error: unknown) => error)
+  client.close()
+  server.close()
+  expect((outcome as Error).message).toContain(`rejected the client certificate: ${cause}`)
 })

@@ -21,11 +21,14 @@ const REASONS: Readonly<Record<string, string>> = {
   ERR_SSL_TLSV1_ALERT_UNKNOWN_CA: 'does not trust the CA of the client certificate',
   ERR_SSL_SSLV3_ALERT_CERTIFICATE_EXPIRED: 'rejected the client certificate: it has expired',
   ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE: 'rejected the client certificate',
+  ERR_SSL_SSLV3_ALERT_CERTIFICATE_UNKNOWN: 'rejected the client certificate',
 }
 
 /** Certificate and handshake errors that a retry cannot fix. */
 const TLS_FAILURE_CODES =
   /^(CERT_|DEPTH_ZERO|SELF_SIGNED|UNABLE_TO|ERR_TLS_CERT|ERR_SSL_.*(ALERT|WRONG_VERSION|PACKET_LENGTH))/
+
+const VAGUE_ALERTS = /_ALERT_(BAD_CERTIFICATE|CERTIFICATE_UNKNOWN)$/
 
 export class ClientTls {
   readonly #settings: TlsSettings
@@ -69,6 +72,12 @@ export class ClientTls {
     return problem === null
       ? 'the broker may not trust the client certificate; see the broker log'
       : `the client certificate ${problem}`
+  }
+
+  /** Adds the likely cause to a rejection of the client certificate. Java sends the same alert for every cause. */
+  explained(text: string, { code = '' }: NodeJS.ErrnoException, nowMs: number): string {
+    const cause = VAGUE_ALERTS.test(code) ? this.likelyCause(nowMs) : null
+    return cause === null ? text : `${text}: ${cause}`
   }
 
   async #load(): Promise<SecureContextOptions> {

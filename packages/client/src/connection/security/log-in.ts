@@ -39,7 +39,7 @@ export async function logIn(method: LoginMethod, address: BrokerAddress, ask: As
     if (response.errorCode !== ErrorCode.NONE) {
       throw new AuthenticationError(
         address,
-        response.errorMessage ?? 'SASL authentication failed',
+        failureText(response.errorMessage),
         new BrokerError(response.errorCode, response.errorMessage),
       )
     }
@@ -47,6 +47,13 @@ export async function logIn(method: LoginMethod, address: BrokerAddress, ask: As
     if (next === null) return response.sessionLifetimeMs
     message = next
   }
+}
+
+/** A broker that rejects an OAuth token sends only the JSON status of RFC 7628. */
+function failureText(message: string | null): string {
+  return message?.includes('"invalid_token"') === true
+    ? `rejected the OAuth token (${message}): it may have expired, or have the wrong issuer or audience; see the broker log`
+    : (message ?? 'SASL authentication failed')
 }
 
 async function mapScramError<T>(check: () => T | Promise<T>, address: BrokerAddress): Promise<T> {
