@@ -3,7 +3,7 @@ import { listed, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { hiddenAmong } from '../source/hidden-topics.ts'
+import { hiddenAmong, uncopyableAmong } from '../source/hidden-topics.ts'
 import type { Source } from '../source/source.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
@@ -15,6 +15,15 @@ export async function refuseHiddenTopics(source: Source, absent: readonly string
   if (hidden.length > 0)
     throw invalid(
       `The link's principal lacks Describe on these topics in the source: ${listed(hidden)}. Grant it, or use --exclude-topics to keep them writable here`,
+    )
+}
+
+/** A reversal can empty a compacted log, so the link must be able to copy it again. */
+export async function refuseDeniedTopics(source: Source, names: readonly string[]): Promise<void> {
+  const denied = await uncopyableAmong(source, names)
+  if (denied.length > 0)
+    throw invalid(
+      `The link's principal lacks Read or DescribeConfigs on these topics in the source: ${listed(denied)}. Grant both, or use --exclude-topics to keep them writable here`,
     )
 }
 

@@ -32,7 +32,13 @@ import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { entriesDeletedInSource } from './reversal-access.ts'
-import { laterStarts, refuseAbsentTopics, refuseHiddenTopics, refuseWriters } from './reversal-checks.ts'
+import {
+  laterStarts,
+  refuseAbsentTopics,
+  refuseDeniedTopics,
+  refuseHiddenTopics,
+  refuseWriters,
+} from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
@@ -68,6 +74,7 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
     plans.flatMap(({ partitions }) => partitions),
   )
   const names = plans.map(({ name }) => name)
+  await refuseDeniedTopics(source, names)
   const entries = await entriesDeletedInSource(ports, link, source, names)
   const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...ofCompaction]
   await refuseFullDisks(command, rewinds)

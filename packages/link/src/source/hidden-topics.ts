@@ -7,6 +7,8 @@ import { isTopicDenial } from './permissions.ts'
 import type { Source } from './source.ts'
 
 const PROBE = { isolation: 'read_uncommitted', bytesMax: 1 } as const
+/** A fetch that is out of range needs the same permission, but neither waits for records nor reads tiered storage. */
+const PROBE_OFFSET = Number.MAX_SAFE_INTEGER
 
 /** A list of all topics omits these, as if the source had deleted them. */
 export async function hiddenAmong(source: Source, names: readonly string[]): Promise<string[]> {
@@ -25,7 +27,7 @@ export async function uncopyableAmong(source: Source, names: readonly string[]):
     const online = partitions.find(({ leaderId }) => leaderId >= 0)
     if (online === undefined) return
     await settingOn(client, online.leaderId, topic, 'cleanup.policy')
-    await leaderSource(client, { topic, partition: online.partitionIndex }).fetch(0, PROBE)
+    await leaderSource(client, { topic, partition: online.partitionIndex }).fetch(PROBE_OFFSET, PROBE)
   })
   return probes.flatMap(([topic, probe]) => (!probe.ok && isTopicDenial(probe.error) ? topic : []))
 }

@@ -65,16 +65,21 @@ test('a reversal skips a compacted topic whose policy in the source is unknown',
     })
   }))
 
-test('a reversal does not take a hidden topic for a deleted one', () =>
+test.each([
+  ['ALL', 'lacks Describe on these topics'],
+  ['READ', 'lacks Read or DescribeConfigs on these topics'],
+  ['DESCRIBE_CONFIGS', 'lacks Read or DescribeConfigs on these topics'],
+] as const)('a reversal keeps the topic as it is if %s is denied', (operation, message) =>
   withTwoClusters({ target: UNPRIVILEGED }, async (original, standby) => {
     await original.fill('orders', 2)
     await standby.follow(original, 'orders', NO_ACLS)
     await standby.link('promote')
-    await deny(standby, 'ALL')
-    await expect(original.link('reverse', { ...NO_ACLS, from: standby })).rejects.toThrow(
-      'lacks Describe on these topics',
-    )
-  }))
+    await original.produce('orders', 1)
+    await deny(standby, operation)
+    await expect(original.link('reverse', { ...NO_ACLS, from: standby })).rejects.toThrow(message)
+    expect(await original.records('orders')).toHaveLength(3)
+  }),
+)
 
 test.each(['paused', 'throttled'])('a %s copy stops at a gap if delete.retention.ms is unknown', (delay) =>
   withTwoClusters(
