@@ -1,20 +1,22 @@
 /** Finds the offsets from which MirrorMaker can append the local records to the source. It changes nothing. */
-import { durationText, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
-import { isReadOnlyCopy, topicOverrides } from '@kavka/controller'
-import type { LinkedTopic, TopicImage } from '@kavka/controller'
-import { ErrorCode, errorName, topicPartitionName } from '@kavka/protocol'
-import type { DescribeConfigsResponse, LinkRecord, LinkReturn, TopicPartition } from '@kavka/protocol'
+import { listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
+import { isReadOnlyCopy } from '@kavka/controller'
+import type { TopicImage } from '@kavka/controller'
+import { ErrorCode, errorName, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
+import type { LinkRecord, LinkReturn, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
-import { cautiousCleanup } from '../source/cleanup-settings.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { describeReplicas } from '../source/replica-settings.ts'
 import { withSource } from '../source/source.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
-import { hasSizeLimit, topicSettingsOf } from '../source/topic-settings.ts'
+import type { TopicSettings } from '../source/topic-settings.ts'
+import { clusterProgress } from '../status/cluster-progress.ts'
+import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { withSettings } from './link-settings.ts'
+import { expiredTombstones, localSettings, longestRetentionMs, obstacleOfSettings } from './return-settings.ts'
 
 const FULL_COPY =
   'Save any records that only the source has. Then delete the topic there, and create it again with the settings that it has here'
@@ -32,7 +34,12 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     const obstacles = new Map(topics.map((one) => [one.name, obstacleOfTopic(ports, one, sources.get(one.name)!)]))
     const comparable = topics.filter(({ name }) => obstacles.get(name) === null)
     const ends = await logEnds(source, comparable)
-    const settings = await describeReplicas(
+    const progress = await clusterProgress(ports, ZERO_UUID)
+    const ours = await localSettings(
+      ports,
+      comparable.map(({ name }) => name),
+    )
+    const theirs = await describeReplicas(
       source.client,
       source.brokerIds,
       comparable.map(({ name }) => sources.get(name)!),
@@ -40,10 +47,11 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     for (const topic of comparable) {
       const { name, partitions } = topic
       const own = partitions.map(({ partition }) => ends.get(topicPartitionName({ topic: name, partition }))!)
+      const settings = ours.get(name)!
       obstacles.set(
         name,
-        obstacleOfEnds(ports, link, { topic, source: sources.get(name)!, ends: own }) ??
-          obstacleOfSettings(ports, name, settings.get(name) ?? []),
+        obstacleOfEnds(ports, link, { topic, source: sources.get(name)!, ends: own, settings, progress }) ??
+          obstacleOfSettings(ports, settings, theirs.get(name) ?? []),
       )
     }
     const appended = [...ends.values()].filter(
@@ -53,6 +61,7 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
       ports,
       source,
       appended.map(({ item }) => item),
+      ours,
     ))
       obstacles.set(
         topic,
@@ -83,13 +92,17 @@ async function logEnds({ client }: Source, topics: readonly TopicImage[]) {
 }
 
 /** Each cluster deletes whole segments at its own time, so records past the local `retention.ms` do not count. */
-async function deletedOnlyInSource(ports: LinkPorts, { client }: Source, partitions: readonly TopicPartition[]) {
+async function deletedOnlyInSource(
+  ports: LinkPorts,
+  { client }: Source,
+  partitions: readonly TopicPartition[],
+  settings: ReadonlyMap<string, readonly TopicSettings[]>,
+) {
   const theirs = await offsetsAt(client, partitions, OffsetTime.EARLIEST)
   const ours = await offsetsAt(ports.local, partitions, OffsetTime.EARLIEST)
   const later = partitions.flatMap((partition, index) => {
     if (theirs[index]! <= ours[index]!) return []
-    const { cleanupPolicy, retentionMs } = ports.topicConfig(partition.topic)
-    const expiredMs = cleanupPolicy.includes('delete') && retentionMs >= 0 ? ports.calendar.wallMs() - retentionMs : 0
+    const expiredMs = ports.calendar.wallMs() - longestRetentionMs(settings.get(partition.topic)!)
     return { ...partition, start: theirs[index]!, time: expiredMs > 0 ? Math.floor(expiredMs) : OffsetTime.EARLIEST }
   })
   const unexpired = await listOffsets(ports.local, later)
@@ -113,32 +126,22 @@ function obstacleOfTopic({ image }: LinkPorts, { id, partitions }: TopicImage, s
     : `has the partition count ${count} here, but ${source.partitions.length} in the source. Add the missing partitions`
 }
 
-/** The source must keep the records that this cluster keeps. */
-function obstacleOfSettings(
-  { image, topicConfig }: LinkPorts,
-  name: string,
-  replicas: DescribeConfigsResponse['results'],
-): string | null {
-  const errorCode = replicas[0]?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-  if (errorCode !== ErrorCode.NONE) return `has unknown settings in the source (${errorName(errorCode)})`
-  const [own, defaults] = [Object.fromEntries(topicOverrides(image(), name)), topicConfig('')]
-  const theirs = replicas.map(({ configs }) => topicSettingsOf(configs, defaults))
-  if (theirs.some(hasSizeLimit))
-    return 'has a retention.bytes in the source, which its records can exceed because MirrorMaker decompresses them. Set it to -1 there, and choose a new limit after the return'
-  return theirs.some(({ configs }) => cautiousCleanup(own, configs, defaults) !== null)
-    ? 'has settings in the source that delete records which this cluster keeps. Give it the same cleanup.policy, retention.ms and min.compaction.lag.ms there. If the source has already compacted such records, make a full copy'
-    : null
-}
-
 interface Compared {
   readonly topic: TopicImage
   readonly source: SourceTopic
   /** The log end offsets in the source, by partition. */
   readonly ends: Awaited<ReturnType<typeof listOffsets>>
+  /** The settings of the local replicas. */
+  readonly settings: readonly TopicSettings[]
+  readonly progress: ClusterProgress
 }
 
 /** A partition of the source must either have never had a record, or end exactly at its promotion. */
-function obstacleOfEnds(ports: LinkPorts, link: LinkRecord, { topic, source, ends }: Compared): string | null {
+function obstacleOfEnds(
+  ports: LinkPorts,
+  link: LinkRecord,
+  { topic, source, ends, settings, progress }: Compared,
+): string | null {
   const failed = ends.find(({ error }) => error !== null)
   if (failed !== undefined)
     return `has no known end in partition ${failed.item.partition} of the source: ${failed.error!.message}. Repeat the command when that partition is online`
@@ -153,13 +156,7 @@ function obstacleOfEnds(ports: LinkPorts, link: LinkRecord, { topic, source, end
     if (value!.offset !== cutOffset)
       return `ends at offset ${value!.offset} in partition ${item.partition} of the source, but was promoted at ${cutOffset}. If the connector has copied those records, restart it instead of repeating this step. Otherwise make a full copy. ${FULL_COPY}`
   }
-  return expiredTombstones(ports, copy)
-}
-
-function expiredTombstones({ topicConfig, calendar }: LinkPorts, copy: LinkedTopic): string | null {
-  const { cleanupPolicy, deleteRetentionMs } = topicConfig(copy.name)
-  const retentionMs = Math.min(deleteRetentionMs, copy.formerRetentionMs < 0 ? Infinity : copy.formerRetentionMs)
-  return cleanupPolicy.includes('compact') && calendar.wallMs() - copy.cutoverMs >= retentionMs
-    ? `may have lost tombstones, because its promotion is older than its delete.retention.ms (${durationText(retentionMs)}). The source would keep deleted keys. ${FULL_COPY}`
-    : null
+  const hasGaps = filled.some(({ item, value }) => progress.gapsEndOf(item) > value!.offset)
+  const expired = expiredTombstones(ports, copy, settings, hasGaps)
+  return expired === null ? null : `${expired}. ${FULL_COPY}`
 }

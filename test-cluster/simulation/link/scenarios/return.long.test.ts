@@ -1,5 +1,6 @@
 /** Scripted scenarios of the offsets from which MirrorMaker returns records to the source. */
-import { createAcls, deleteTopics } from '@kavka/client'
+import { alterConfigs, createAcls, deleteTopics } from '@kavka/client'
+import { ConfigResourceType } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { UNPRIVILEGED, withLinkedOrders, withTwoClusters, withTwoSources } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
@@ -98,6 +99,29 @@ test('a compacted topic requires a full copy once its tombstones can have expire
     await target.sleep(60_000)
     await target.configure('orders', { 'delete.retention.ms': '86400000' })
     await expectObstacle(target, 'may have lost tombstones')
+  }))
+
+test('tombstones can also have expired after compaction is turned off', () =>
+  withPromotedOrders(async (_source, target) => {
+    await target.produce('orders', 8, { key: 'account' })
+    await target.configure('orders', { 'cleanup.policy': 'compact', 'delete.retention.ms': '1000' })
+    await target.until(async () => !(await target.consume('orders')).includes(5))
+    await target.configure('orders', { 'cleanup.policy': 'delete' })
+    await target.sleep(1_000)
+    await expectObstacle(target, 'may have lost tombstones')
+  }))
+
+test("a topic is judged by the default retention of its own replica's broker", () =>
+  withTwoClusters({ target: { nodeCount: 2 } }, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    await alterConfigs(target.kafka, { type: ConfigResourceType.BROKER, name: '2' }, [['log.retention.ms', '-1']])
+    for (const id of [1, 2]) {
+      await source.createTopic(`jobs${id}`, {})
+      await target.fill(`jobs${id}`, 1, {}, [id])
+    }
+    await expectObstacle(target, 'Topic jobs2 has settings in the source that delete records')
   }))
 
 test('records that only the source has deleted are an obstacle until they expire here', () =>
