@@ -44,6 +44,10 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly openTransactions: number
   /** The error that is being retried. */
   readonly problem: string | null
+  /** Present if a quota of the source has recently delayed a fetch. */
+  readonly isThrottledBySource?: true
+  /** Present while the leader has copied records that are not committed. */
+  readonly awaitsReplication?: true
   /** Present if retention.bytes may delete records after the cutover. */
   readonly isOverSizeLimit?: true
   /** Present if the copy has continued without the source's leader epochs, and so may have missed a truncation. */

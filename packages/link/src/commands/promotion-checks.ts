@@ -1,8 +1,8 @@
 /** Checks that the source's writers have stopped and that the copy is complete. No check changes a log. */
-import { linkDifferenceText, listed } from '@kavka/client'
+import { bytesText, linkDifferenceText, listed } from '@kavka/client'
 import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { LinkProblem, LinkRecord } from '@kavka/protocol'
+import type { LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { unloadedCoordinators } from '../source/coordinators.ts'
@@ -58,9 +58,13 @@ export async function checkPromotion(
     () => writersSince(client, ends),
     async () => {
       const wait = { linkId: link.linkId, timeoutMs: request.timeoutMs }
-      const progress = await awaitProgress(ports, wait, (now) => incomplete(now, ends, sinceMs).length === 0)
+      const progress = await awaitProgress(
+        ports,
+        wait,
+        (now) => incomplete(runner.link, now, ends, sinceMs).length === 0,
+      )
       emptyEnds = emptyEndsOf(progress, partitions)
-      return incomplete(progress, ends, sinceMs)
+      return incomplete(runner.link, progress, ends, sinceMs)
     },
     () => copyLastChanges(command, runner, ends),
     () => uncopied(command, link, source),
@@ -98,12 +102,12 @@ async function copyLastChanges(command: Command, runner: LinkRunner, ends: Sourc
     const [problems, { obstacles }, progress] = await Promise.all([
       runner.syncForCommand('groups', topics),
       copyMetadata(command, runner),
-      awaitProgress(ports, wait, (now) => incomplete(now, ends, sinceMs).length === 0),
+      awaitProgress(ports, wait, (now) => incomplete(runner.link, now, ends, sinceMs).length === 0),
     ])
     if (problems.length + obstacles.length > 0) return [...problems.map(textOf), ...obstacles]
     const behind = runner.groups.groups.filter((group) => group.behind.some((name) => topics.has(name)))
     const pending = [
-      ...incomplete(progress, ends, sinceMs),
+      ...incomplete(runner.link, progress, ends, sinceMs),
       ...behind.map(({ groupId }) => `The offsets of group ${groupId} are not completely copied. Repeat the command`),
     ]
     if (pending.length === 0 || ports.scheduler.monotonicMs() >= sinceMs + request.timeoutMs) return pending
@@ -120,7 +124,12 @@ async function uncopied({ ports, request }: Command, link: LinkRecord, source: S
       ]
 }
 
-function incomplete(progress: ClusterProgress, { partitions, endOffsets }: SourceEnds, sinceMs: number): string[] {
+function incomplete(
+  link: LinkRecord,
+  progress: ClusterProgress,
+  { partitions, endOffsets }: SourceEnds,
+  sinceMs: number,
+): string[] {
   return partitions.flatMap((partition, index) => {
     const subject = `Partition ${topicPartitionName(partition)}`
     const copied = progress.of(partition)
@@ -128,13 +137,24 @@ function incomplete(progress: ClusterProgress, { partitions, endOffsets }: Sourc
     if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
     if (copied.corruption !== undefined) return pendingRepairs(progress, [partition])
     if (copied.endOffset + (copied.emptyEndOffsets ?? 0) !== endOffsets[index])
-      return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source. If the copy does not advance, check the source's health and logs`
+      return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source. ${delayOf(link, copied)}`
     if (copied.openTransactions > 0)
       return `${subject} lacks the marker of a transaction that has ended in the source. A failover would abort it`
     return progress.isConfirmedSince(partition, sinceMs)
       ? []
-      : `${subject} has not been compared with the source during this command`
+      : `${subject} has not been compared with the source during this command. ${delayOf(link, copied)}`
   })
+}
+
+function delayOf({ name, throttle }: LinkRecord, copied: LinkPartitionProgress): string {
+  const causes = [
+    copied.isThrottledBySource && "The source is throttling the link. Raise the quota of the link's user there",
+    throttle > 0 &&
+      `The link has a throttle of ${bytesText(throttle)} per second, which \`kavka link set ${name} --throttle 0\` removes`,
+    copied.awaitsReplication &&
+      'Copied records are waiting for the ISR of this cluster. If that lasts, run `kavka cluster health`',
+  ]
+  return causes.filter(Boolean).join('. ') || "If the copy does not advance, check the source's health and logs"
 }
 
 export function currentPartitions({ ports }: Command, topics: readonly LinkedTopic[]): NamedPartition[] {

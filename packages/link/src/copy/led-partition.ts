@@ -55,6 +55,8 @@ export class LedPartition {
   fullDirectory: string | null = null
   /** On the monotonic clock: when the last successful fetch was sent. */
   fetchedMs: number | null = null
+  /** On the monotonic clock: the end of the source's last throttle time. */
+  throttledUntilMs = -Infinity
   /** The next fetch waits until the ISR has the records below `offset`, so that the followers keep up. */
   lastAppend = { offset: 0, timeMs: -Infinity, timestampMs: -1 }
   /** When the log was last empty. It had no record then that an earlier tombstone deletes. */
@@ -290,6 +292,8 @@ export class LedPartition {
       openTransactions: this.hasOpenTransaction ? openTransactionsOf(view.log).length : 0,
       problem: this.problem,
       ...(corruption === null ? {} : { corruption }),
+      ...(ports.scheduler.monotonicMs() < this.throttledUntilMs + CURRENT_MS && { isThrottledBySource: true }),
+      ...(endOffset < this.position && { awaitsReplication: true }),
       ...(this.#isOverSizeLimit && { isOverSizeLimit: true }),
       ...(this.record.deletedOffsets > 0 && { deletedOffsets: this.record.deletedOffsets }),
       ...(emptyOffsets > 0 && { emptyEndOffsets: emptyOffsets }),

@@ -111,6 +111,7 @@ export class SourceFetcher {
     let withheld: Routed | null = null
     for (const routed of routes) {
       const [led, route] = routed
+      if (response.throttleTimeMs > 0) led.throttledUntilMs = receivedMs + response.throttleTimeMs
       const { topic, partition } = led.view.topicPartition
       const data = results.get(isByName ? topic : route.topicId)?.get(partition)
       if (data === undefined) continue

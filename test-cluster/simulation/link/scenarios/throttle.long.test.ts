@@ -1,7 +1,8 @@
 /** Scripted scenarios of a link whose throttle allows fewer fetches than it has rounds. */
 import { alterShareGroupOffsets, deleteGroup, describeShareGroupOffsets } from '@kavka/client'
+import { SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import { Position } from '../../tiering/tiered-cluster.ts'
-import { SYNC_MS, withLinkedOrders } from '../linked-cluster.ts'
+import { LINK_NAME, SYNC_MS, withLinkedOrders } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
 const ONLY_ORDERS = { topics: ['orders'] }
@@ -62,3 +63,22 @@ test('a promotion follows a deletion of records after the last fetch of its quie
     expect((await promotion).obstacles).toEqual([])
     expect(await target.offsetAt('orders', Position.earliest)).toBe(1)
   }))
+
+test('a refused promotion names the throttle of the link', () =>
+  withDeletedGroups(async (_source, target) => {
+    await expectDelay(target, 'The link has a throttle of')
+  }))
+
+test('a refused promotion names a quota of the source', () =>
+  withLinkedOrders(1, async (source, target) => {
+    const entity = [{ entityType: 'client-id', entityName: SOURCE_CLIENT_ID_PREFIX + LINK_NAME }]
+    const ops = [{ key: 'consumer_byte_rate', value: VALUE_BYTES / 2, remove: false }]
+    await source.succeed('AlterClientQuotas', 1, { entries: [{ entity, ops }] })
+    await source.configure('orders', { 'segment.bytes': '10000000' })
+    await source.produce('orders', 60, { valueBytes: VALUE_BYTES })
+    await expectDelay(target, 'The source is throttling the link')
+  }))
+
+async function expectDelay(target: LinkedCluster, cause: string): Promise<void> {
+  expect((await target.link('promote', { timeoutMs: 1_000 })).obstacles).toContainEqual(expect.stringContaining(cause))
+}
