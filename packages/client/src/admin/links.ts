@@ -7,6 +7,8 @@ import { isRetriable } from '../cluster/retriable.ts'
 import { throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
 
 const RETRY_MS = 100
+const DENIED =
+  'Cluster authorization failed (CLUSTER_AUTHORIZATION_FAILED). This link command needs Alter on the cluster'
 
 /** Waits until the command is complete. If the runner fails meanwhile, the next runner repeats the command. */
 export async function alterLink<Action extends keyof LinkResults>(
@@ -26,7 +28,8 @@ export async function alterLink<Action extends keyof LinkResults>(
     if (response === null || (response.errorCode === ErrorCode.NOT_COORDINATOR && mayRetry)) {
       if (runnerId >= 0 || response?.runnerId === -1) await client.pause(RETRY_MS)
     } else {
-      throwUnlessNone(response.errorCode, response.errorMessage)
+      const isDenied = response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+      throwUnlessNone(response.errorCode, response.errorMessage ?? (isDenied ? DENIED : null))
       if (response.result !== null) return JSON.parse(response.result.toString()) as LinkResults[Action]
       servedMs = scheduler.monotonicMs()
     }

@@ -5,7 +5,7 @@ import { listed } from '../wording.ts'
 
 type Problem = Omit<LinkProblem, 'subject'> & { readonly subject: LinkProblem['subject'] | 'partitions' }
 
-/** The errors that the runner and the partition leaders are retrying, and the differences that a verification has found. */
+/** The errors that the runner and the partition leaders are retrying, and failed verifications. */
 export function linkProblemsOf({ name, sync, topics }: LinkStatus): string[] {
   const ofLeaders = topics
     .flatMap(({ partitions }) => partitions)

@@ -89,7 +89,10 @@ export function addLinkStateCommands(link: Command): void {
     .option('-y, --yes', 'skip the confirmation prompt')
     .action((name: string, options: ClientOptions & ConfirmOptions) =>
       runAndPrint(options, async (client) => {
-        await confirm(`Delete link ${name}? Its topics remain.`, options)
+        await confirm(
+          `Delete link ${name}? Its topics remain, but a return to Kafka with \`kavka link return-offsets\` needs the link.`,
+          options,
+        )
         await alterLink(client, 'delete', { name })
         return resultOf(name, 'deleted')
       }),
