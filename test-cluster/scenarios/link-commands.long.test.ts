@@ -80,7 +80,10 @@ test('a link is created, stops, is resolved, promoted, reversed and failed over'
   expect(JSON.parse(await kavka(returnOffsets))).toEqual({
     offsets: [{ partition: { cluster: 'kavka', topic: 'orders', partition: 0 }, offset: { offset: 2 } }],
   })
+  const verifyReturn = `link verify-return old --connector ${connector}`
+  expect(await kavka(verifyReturn)).toContain('is complete')
   await produce()
+  expect(await kavka(verifyReturn, 1)).toContain('Only the source has the records from its offset 3 on')
   expect(await kavka(returnOffsets, 1)).toContain('Topic orders ends at offset 4 in partition 0 of the source')
   const reverse = `link reverse back --from ${target.bootstrap}`
   expect(await kavka(`${reverse} --dry-run`, 0, source)).toContain('set 1 diverged record aside')

@@ -288,4 +288,6 @@ export interface LinkResults {
   readonly verify: LinkVerification
   /** The request's patterns select the local topics. */
   readonly return: LinkReturn
+  /** The offsets are the local ones. The return is complete if there is no obstacle and all partitions are equal. */
+  readonly 'verify-return': LinkVerification & Pick<LinkCutover, 'obstacles' | 'warnings'>
 }

@@ -14,6 +14,7 @@ import type { Migration } from './migration.ts'
 import { dump, write } from './records.ts'
 
 const UNLINKED = 'payments-unlinked'
+const TOPICS = /"topics": ".*"/
 
 export async function returnToKafka(migration: Migration, applications: Applications): Promise<void> {
   ensureDebianPackages(['curl'], ['curl', '--version'])
@@ -24,19 +25,27 @@ export async function returnToKafka(migration: Migration, applications: Applicat
     .replaceAll('kavka-1:9092', target.bootstrap)
     .replaceAll('http://localhost:8083', rest)
   const blocks = Array.from(page.matchAll(/```\w+\n(.*?)```/gs), (match) => match[1]!.trim())
-  const [worker, connector, start, reset] = blocks
+  const [worker, connector, start, verify, reset] = blocks
   const workerFile = join(target.directory, 'worker.properties')
   writeFileSync(workerFile, worker!)
-  writeFileSync(join(target.directory, 'connector.json'), connector!)
-  const script = `cd "${target.directory}"; kavka() { "${process.execPath}" "${kavkaCommand}" "$@"; }\n${start}`
-  const startConnector = () => runCommand('bash', ['-c', script])
+  const select = (topics: string) =>
+    writeFileSync(join(target.directory, 'connector.json'), connector!.replace(TOPICS, topics))
+  select('"topics": "payments.*"')
+  const prelude = `cd "${target.directory}"; kavka() { "${process.execPath}" "${kavkaCommand}" "$@"; }\n`
+  const startConnector = () => runCommand('bash', ['-c', prelude + start!])
+  const verifyReturn = () => runCommand('bash', ['-c', prelude + verify!])
   const connect = new JavaProgram('org.apache.kafka.connect.cli.ConnectDistributed', workerFile)
   try {
     await migration.until('Kafka Connect serves', async () => (await fetch(`${rest}/health`)).ok)
     await needsFullCopy(migration, startConnector)
+    select(TOPICS.exec((await startConnector()).stderr)![0])
+    assert.match((await verifyReturn()).stdout, /The source lacks the records.*Do not move the clients/s)
     const { exitCode, stdout, stderr } = await startConnector()
     assert.equal(exitCode, 0, stdout + stderr)
     await recordsHaveReturned(migration)
+    const verified = await verifyReturn()
+    assert.equal(verified.exitCode, 0, verified.stdout + verified.stderr)
+    console.log(verified.stdout)
   } catch (error) {
     console.error(`--- Kafka Connect\n${connect.outputTail}`)
     throw error

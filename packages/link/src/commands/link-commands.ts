@@ -18,6 +18,7 @@ import { createLink, resumeLink, setLink, setState } from './manage.ts'
 import { resolveStops } from './resolve.ts'
 import { returnOffsets } from './return-offsets.ts'
 import { reverse } from './reverse.ts'
+import { verifyReturn } from './verify-return.ts'
 
 type Response = Encodable<AlterLinkResponse>
 
@@ -41,6 +42,7 @@ const ACTIONS: { readonly [Action in keyof LinkResults]: (command: Command) => P
   failover: failOver,
   resolve: resolveStops,
   return: returnOffsets,
+  'verify-return': verifyReturn,
   verify: (command) =>
     verifyTopics(
       command.ports,

@@ -6,9 +6,17 @@ import type { DescribeConfigsResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { cautiousCleanup } from '../source/cleanup-settings.ts'
 import { describeReplicas } from '../source/replica-settings.ts'
+import type { SourceTopic } from '../source/source.ts'
 import { hasSizeLimit, topicSettingsOf } from '../source/topic-settings.ts'
 import type { TopicSettings } from '../source/topic-settings.ts'
 import { invalid } from './command.ts'
+
+export interface ReplicaSettings {
+  readonly source: SourceTopic
+  /** The settings of the replicas in this cluster and in the source. */
+  readonly ours: readonly TopicSettings[]
+  readonly theirs: readonly TopicSettings[]
+}
 
 /** Returns the settings of each topic's local replicas, whose brokers can have other defaults than the runner. */
 export async function localSettings(
@@ -31,13 +39,15 @@ export async function localSettings(
 /** Each replica in the source must keep the records that any local replica keeps. */
 export function obstacleOfSettings(
   { topicConfig }: LinkPorts,
-  ours: readonly TopicSettings[],
-  replicas: DescribeConfigsResponse['results'],
+  { source, ours, theirs }: ReplicaSettings,
+  reachableIds: readonly number[],
 ): string | null {
-  const errorCode = replicas[0]?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-  if (errorCode !== ErrorCode.NONE) return `has unknown settings in the source (${errorName(errorCode)})`
+  const absentId = source.partitions
+    .flatMap(({ replicaNodes }) => replicaNodes)
+    .find((id) => !reachableIds.includes(id))
+  if (absentId !== undefined)
+    return `has a replica on broker ${absentId} of the source, which is unreachable and can have other defaults for retention. Start that broker, or reassign the replica`
   const defaults = topicConfig('')
-  const theirs = replicas.map(({ configs }) => topicSettingsOf(configs, defaults))
   if (theirs.some(hasSizeLimit))
     return 'has a retention.bytes in the source, which its records can exceed because MirrorMaker decompresses them. Set it to -1 there, and choose a new limit after the return'
   return theirs.some(({ configs }) => ours.some((own) => cautiousCleanup(own.configs, configs, defaults) !== null))
@@ -52,7 +62,7 @@ export function expiredTombstones(
   ours: readonly TopicSettings[],
   hasGaps: boolean,
 ): string | null {
-  if (!hasGaps && !ours.some(({ configs }) => configs['cleanup.policy']!.includes('compact'))) return null
+  if (!hasGaps && !isCompacted(ours)) return null
   const retentionMs = Math.min(
     copy.formerRetentionMs < 0 ? Infinity : copy.formerRetentionMs,
     ...ours.map(({ configs }) => Number(configs['delete.retention.ms'] ?? topicConfig('').deleteRetentionMs)),
@@ -67,7 +77,11 @@ export function longestRetentionMs(replicas: readonly TopicSettings[]): number {
   return Math.max(
     ...replicas.map(({ configs }) => {
       const retentionMs = Number(configs['retention.ms'])
-      return configs['cleanup.policy']!.includes('delete') && retentionMs >= 0 ? retentionMs : Infinity
+      return (configs['cleanup.policy'] ?? '').includes('delete') && retentionMs >= 0 ? retentionMs : Infinity
     }),
   )
+}
+
+export function isCompacted(replicas: readonly TopicSettings[]): boolean {
+  return replicas.some(({ configs }) => configs['cleanup.policy']!.includes('compact'))
 }

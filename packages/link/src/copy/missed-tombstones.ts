@@ -57,7 +57,7 @@ function stopForTombstones(led: LedPartition, sourceEnd: number, isRetentionKnow
       ? 'and the copy has gone back to that offset after a loss of records or a rewind'
       : led.record.tombstonesBrokerId === SEVERAL_REPLICAS
         ? 'and its leader has changed before the copy was complete. Each replica compacts at its own time'
-        : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs})`
+        : `while the copy was behind for longer than delete.retention.ms (${led.deleteRetentionMs}). The link uses the lowest value that it has seen on any broker of the source`
   const denial = "and the link's principal lacks DescribeConfigs on the topic, so delete.retention.ms is unknown"
   const message = `The source has compacted offsets from ${led.position} on ${isRetentionKnown ? cause : denial}. Tombstones and transaction markers may be missing`
   if (!led.hasOpenTransaction) return led.stop('tombstones', message, sourceEnd)

@@ -79,12 +79,13 @@ test('a linked topic cannot return, and a failed-over one requires a full copy',
     await expectObstacle(target, 'was failed over')
   }))
 
-test('records above the high watermark and an offline partition are obstacles', () =>
+test('an unreachable replica, records above the high watermark and an offline partition are obstacles', () =>
   withTwoClusters({ source: { nodeCount: 5 } }, async (source, target) => {
     await source.fill('orders', 1, { 'min.insync.replicas': '2' }, [2, 3])
     await target.follow(source, 'orders')
     await target.link('promote')
     await source.hosts.stop(3 as NodeId, 'clean')
+    await expectObstacle(target, 'has a replica on broker 3 of the source, which is unreachable')
     await source.produce('orders', 2, { acks: 1 })
     await expectObstacle(target, 'ends at offset 3 in partition 0')
     await source.hosts.stop(2 as NodeId, 'clean')

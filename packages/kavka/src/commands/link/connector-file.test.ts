@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { isSkipped, readConnector } from './connector-file.ts'
+import { readConnector, selectionObstacles } from './connector-file.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'kavka-connector-'))
 afterAll(() => rmSync(directory, { recursive: true }))
@@ -21,6 +21,7 @@ test.each(['utf8', 'utf16le'] as const)('turns the topic lists of a %s file into
   }
   expect(readConnector(saved(`\uFEFF${JSON.stringify({ config })}\r\n`, encoding))).toEqual({
     alias: 'kavka',
+    topics: null,
     topicPattern: 'orders|jobs.*',
     excludePattern: '',
     targetAlias: 'kafka',
@@ -41,5 +42,22 @@ test.each([
   ['payments.heartbeats', false],
   ['old.payments.internal', false],
 ])('knows whether MirrorMaker skips %s', (topic, expected) => {
-  expect(isSkipped({ alias: 'kavka', targetAlias: 'old', topicPattern: '', excludePattern: '' }, topic)).toBe(expected)
+  expect(obstaclesOf('.*', [topic]).join().includes('MirrorMaker skips')).toBe(expected)
 })
+
+test.each([
+  ['orders, eu[.]jobs,', []],
+  [String.raw`orders|eu\.jobs`, []],
+  ['orders,eu.jobs', ['"topics": "eu[.]jobs,orders"']],
+  ['.*', ['"topics": "eu[.]jobs,orders"']],
+  ['orders,eu[.]jobs,later', ['Topic later ']],
+])('the list %s may select no later topic', (topics, texts) => {
+  expect(obstaclesOf(topics, ['orders', 'eu.jobs'])).toEqual(
+    texts.map((text): unknown => expect.stringContaining(text)),
+  )
+})
+
+function obstaclesOf(topics: string, selected: readonly string[]): string[] {
+  const config = { 'source.cluster.alias': 'kavka', 'target.cluster.alias': 'old', topics, 'topics.exclude': '' }
+  return selectionObstacles(readConnector(saved(JSON.stringify({ config }))), selected)
+}

@@ -6,6 +6,7 @@ import { addResolveCommand } from './resolve.ts'
 import { addReturnOffsetsCommand } from './return-offsets.ts'
 import { addReverseCommand } from './reverse.ts'
 import { addLinkStatusCommand, addListLinksCommand } from './status.ts'
+import { addVerifyReturnCommand } from './verify-return.ts'
 import { addVerifyCommand } from './verify.ts'
 
 export function addLinkCommands(program: Command): void {
@@ -21,6 +22,7 @@ export function addLinkCommands(program: Command): void {
   addFailoverCommand(link)
   addReverseCommand(link)
   addReturnOffsetsCommand(link)
+  addVerifyReturnCommand(link)
   addResolveCommand(link)
   addSetLinkCommand(link)
   addLinkStateCommands(link)

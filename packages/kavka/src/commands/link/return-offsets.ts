@@ -4,7 +4,7 @@ import type { LinkReturn } from '@kavka/protocol'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
-import { isSkipped, readConnector } from './connector-file.ts'
+import { readConnector, selectionObstacles } from './connector-file.ts'
 import { shortList } from './texts.ts'
 
 export function addReturnOffsetsCommand(link: Command): void {
@@ -19,9 +19,8 @@ export function addReturnOffsetsCommand(link: Command): void {
       const { alias, topicPattern, excludePattern } = connector
       return runAndPrint(options, async (client) => {
         const found = await alterLink(client, 'return', { name, topicPattern, excludePattern })
-        const obstacles = [...new Set(found.partitions.map(({ topic }) => topic))]
-          .filter((topic) => isSkipped(connector, topic))
-          .map((topic) => `Topic ${topic} has a name that MirrorMaker skips. Exclude it, and copy it in another way`)
+        const selected = [...new Set(found.partitions.map(({ topic }) => topic))]
+        const obstacles = found.obstacles.length > 0 ? found.obstacles : selectionObstacles(connector, selected)
         const result = obstacles.length === 0 ? found : { obstacles, partitions: [] }
         if (result.obstacles.length === 0) return { json: result, text: connectOffsets(alias, result) }
         process.exitCode = 1

@@ -32,7 +32,7 @@ export function addVerifyCommand(link: Command): void {
   )
 }
 
-function verificationText(partitions: Partitions): string {
+export function verificationText(partitions: Partitions): string {
   const sorted = partitions.toSorted((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict))
   const recordsOf = (some: Partitions): number => total(some.map(({ records }) => records))!
   const rows = [...groupBy(sorted, ({ topic }) => topic)].map(([topic, own]) => [

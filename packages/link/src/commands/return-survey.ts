@@ -1,0 +1,94 @@
+/** Describes the topics of a return in both clusters, for the checks before and after MirrorMaker's copy. */
+import { listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
+import { isReadOnlyCopy } from '@kavka/controller'
+import type { TopicImage } from '@kavka/controller'
+import { ErrorCode, errorName } from '@kavka/protocol'
+import type { LinkRecord, TopicPartition } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
+import { scopeOf } from '../source/link-scope.ts'
+import { describeReplicas } from '../source/replica-settings.ts'
+import type { Source, SourceTopic } from '../source/source.ts'
+import { topicSettingsOf } from '../source/topic-settings.ts'
+import { invalid } from './command.ts'
+import type { Command } from './command.ts'
+import { withSettings } from './link-settings.ts'
+import { localSettings, longestRetentionMs } from './return-settings.ts'
+import type { ReplicaSettings } from './return-settings.ts'
+
+export interface ReturnTopic extends ReplicaSettings {
+  readonly topic: TopicImage
+}
+
+export interface ReturnPartition extends TopicPartition {
+  readonly of: ReturnTopic
+}
+
+/** `obstacles` has every selected topic, and `topics` only those whose obstacle is null. */
+export async function surveyReturn({ ports, request }: Command, link: LinkRecord, source: Source) {
+  if (request.topicPattern === null) throw invalid('The request needs a topic pattern')
+  const scope = scopeOf(withSettings({ ...link, excludePattern: '' }, request))
+  const selected = [...ports.image().topics.byName.values()].filter(({ name }) => scope.topic(name))
+  if (selected.length === 0) throw invalid('No topic of this cluster matches the patterns')
+  const names = selected.map(({ name }) => name)
+  await source.reachFresh()
+  const sources = await source.topics(names)
+  const ours = await localSettings(ports, names)
+  const existing = [...sources.values()].filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+  const described = await describeReplicas(source.client, source.brokerIds, existing)
+  const obstacles = new Map<string, string | null>()
+  const topics = selected.flatMap((topic): ReturnTopic[] => {
+    const { name } = topic
+    const replicas = described.get(name) ?? []
+    const errorCode = replicas[0]?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    const obstacle =
+      obstacleOfTopic(ports, topic, sources.get(name)!) ??
+      (errorCode === ErrorCode.NONE ? null : `has unknown settings in the source (${errorName(errorCode)})`)
+    obstacles.set(name, obstacle)
+    if (obstacle !== null) return []
+    const theirs = replicas.map(({ configs }) => topicSettingsOf(configs, ports.topicConfig('')))
+    return [{ topic, source: sources.get(name)!, ours: ours.get(name)!, theirs }]
+  })
+  return { topics, obstacles }
+}
+
+export function obstacleTexts(obstacles: ReadonlyMap<string, string | null>): string[] {
+  return [...obstacles].flatMap(([name, obstacle]) => (obstacle === null ? [] : `Topic ${name} ${obstacle}`))
+}
+
+export function returnPartitionsOf(of: ReturnTopic): ReturnPartition[] {
+  return of.topic.partitions.map(({ partition }) => ({ topic: of.topic.name, partition, of }))
+}
+
+/** Each cluster deletes whole segments at its own time, so records past the local `retention.ms` do not count. */
+export async function deletedOnlyInSource(
+  ports: LinkPorts,
+  { client }: Source,
+  partitions: readonly ReturnPartition[],
+) {
+  const theirs = await offsetsAt(client, partitions, OffsetTime.EARLIEST)
+  const ours = await offsetsAt(ports.local, partitions, OffsetTime.EARLIEST)
+  const later = partitions.flatMap((partition, index) => {
+    if (theirs[index]! <= ours[index]!) return []
+    const expiredMs = ports.calendar.wallMs() - longestRetentionMs(partition.of.ours)
+    return { ...partition, start: theirs[index]!, time: expiredMs > 0 ? Math.floor(expiredMs) : OffsetTime.EARLIEST }
+  })
+  const unexpired = await listOffsets(ports.local, later)
+  return later.filter(({ start }, index) => {
+    const { value, error } = unexpired[index]!
+    if (value === null) throw error!
+    return value.offset >= 0 && value.offset < start
+  })
+}
+
+function obstacleOfTopic({ image }: LinkPorts, { id, partitions }: TopicImage, source: SourceTopic) {
+  const copy = image().links.topics.get(id)
+  if (copy !== undefined && isReadOnlyCopy(copy))
+    return 'is still a read-only copy, so its records would circulate between the clusters. Exclude it'
+  const count = partitions.length
+  if (source.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    return `does not exist in the source. Create it there with the same partition count (${count}) and settings`
+  if (source.errorCode !== ErrorCode.NONE) return `cannot be described in the source (${errorName(source.errorCode)})`
+  return source.partitions.length === count
+    ? null
+    : `has the partition count ${count} here, but ${source.partitions.length} in the source. Add the missing partitions`
+}
