@@ -264,6 +264,7 @@ export interface LinkRewinds {
 export interface LinkReturn {
   /** The reasons why appending would lose, duplicate or mix records. `partitions` is empty if there is one. */
   readonly obstacles: readonly string[]
+  readonly warnings: readonly string[]
   /** `offset` is the first one that the source lacks. */
   readonly partitions: readonly (TopicPartition & { readonly offset: number })[]
 }

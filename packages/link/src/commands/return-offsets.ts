@@ -10,7 +10,7 @@ import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { expiredTombstones, obstacleOfSettings } from './return-settings.ts'
-import { deletedOnlyInSource, obstacleTexts, returnPartitionsOf, surveyReturn } from './return-survey.ts'
+import { deletedOnlyInSource, obstacleTexts, omittedTopics, returnPartitionsOf, surveyReturn } from './return-survey.ts'
 import type { ReturnTopic } from './return-survey.ts'
 
 const FULL_COPY =
@@ -42,9 +42,10 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
         `has unexpired records in partition ${partition} that the source has deleted. Delete them here too, or make a full copy. ${FULL_COPY}`,
       )
     const found = obstacleTexts(obstacles)
-    if (found.length > 0) return { obstacles: found, partitions: [] }
+    if (found.length > 0) return { obstacles: found, warnings: [], partitions: [] }
     return {
       obstacles: [],
+      warnings: omittedTopics(ports, new Set(obstacles.keys())),
       partitions: ends.map(({ item: { topic, partition }, value }) => ({ topic, partition, offset: value!.offset })),
     }
   })

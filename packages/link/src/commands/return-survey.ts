@@ -92,3 +92,16 @@ function obstacleOfTopic({ image }: LinkPorts, { id, partitions }: TopicImage, s
     ? null
     : `has the partition count ${count} here, but ${source.partitions.length} in the source. Add the missing partitions`
 }
+
+export function omittedTopics({ image }: LinkPorts, selected: ReadonlySet<string>): string[] {
+  const { topics, links } = image()
+  const omitted = [...topics.byName.values()].filter(({ id, name }) => {
+    const copy = links.topics.get(id)
+    return !selected.has(name) && !name.startsWith('__') && (copy === undefined || !isReadOnlyCopy(copy))
+  })
+  return omitted.length === 0
+    ? []
+    : [
+        `The connector does not copy these writable topics, so the source can lack their records: ${omitted.map(({ name }) => name).join(', ')}`,
+      ]
+}

@@ -1,6 +1,5 @@
 /** Checks that MirrorMaker has given the source all committed records of this cluster. It changes nothing. */
 import { listed, offsetsAt, OffsetTime } from '@kavka/client'
-import { isReadOnlyCopy } from '@kavka/controller'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
@@ -15,7 +14,7 @@ import { compareRecords } from '../verify/returned-records.ts'
 import { linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { isCompacted, longestRetentionMs, obstacleOfSettings } from './return-settings.ts'
-import { deletedOnlyInSource, obstacleTexts, returnPartitionsOf, surveyReturn } from './return-survey.ts'
+import { deletedOnlyInSource, obstacleTexts, omittedTopics, returnPartitionsOf, surveyReturn } from './return-survey.ts'
 import type { ReturnPartition } from './return-survey.ts'
 
 type Compared = Awaited<ReturnType<typeof comparePartition>>
@@ -128,17 +127,4 @@ async function activeWriters(
       )
   }
   return obstacles
-}
-
-function omittedTopics({ image }: LinkPorts, selected: ReadonlySet<string>): string[] {
-  const { topics, links } = image()
-  const omitted = [...topics.byName.values()].filter(({ id, name }) => {
-    const copy = links.topics.get(id)
-    return !selected.has(name) && !name.startsWith('__') && (copy === undefined || !isReadOnlyCopy(copy))
-  })
-  return omitted.length === 0
-    ? []
-    : [
-        `The connector does not copy these writable topics, so the source can lack their records: ${omitted.map(({ name }) => name).join(', ')}`,
-      ]
 }

@@ -8,7 +8,7 @@ import type { LinkedCluster } from '../linked-cluster.ts'
 const returnOf = (target: LinkedCluster, topicPattern = '.*') => target.link('return', { topicPattern })
 
 async function expectObstacle(target: LinkedCluster, text: string): Promise<void> {
-  expect(await returnOf(target)).toEqual({ obstacles: [expect.stringContaining(text)], partitions: [] })
+  expect(await returnOf(target)).toEqual({ obstacles: [expect.stringContaining(text)], warnings: [], partitions: [] })
 }
 
 function withPromotedOrders(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>) {
@@ -168,7 +168,10 @@ test('a size limit in the source is an obstacle, even if this cluster has the sa
 test('the patterns select the topics, and must match one', () =>
   withPromotedOrders(async (_source, target) => {
     await target.createTopic('jobs', {})
-    expect((await target.link('return', { topicPattern: '.*', excludePattern: 'jobs' })).obstacles).toEqual([])
+    expect(await target.link('return', { topicPattern: '.*', excludePattern: 'jobs' })).toMatchObject({
+      obstacles: [],
+      warnings: [expect.stringMatching(/does not copy.*: jobs$/)],
+    })
     await expect(returnOf(target, 'order')).rejects.toThrow('No topic of this cluster matches')
   }))
 

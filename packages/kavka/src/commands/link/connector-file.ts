@@ -42,7 +42,7 @@ export function selectionObstacles(connector: Connector, selected: readonly stri
   const list = selected.toSorted().join().replaceAll('.', '[.]')
   return [
     ...skipped,
-    `The connector's pattern can match topics that are created later, and their records can be lost or circulate between the clusters. Replace it with "topics": "${list}"`,
+    `The connector's topics have a pattern or an unescaped dot, which can match topics that are created later. Their records can be lost or circulate between the clusters. Replace it with "topics": "${list}"`,
   ]
 }
 

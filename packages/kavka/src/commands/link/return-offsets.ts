@@ -5,7 +5,7 @@ import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { readConnector, selectionObstacles } from './connector-file.ts'
-import { shortList } from './texts.ts'
+import { shortList, warningList } from './texts.ts'
 
 export function addReturnOffsetsCommand(link: Command): void {
   clientCommand(
@@ -21,10 +21,11 @@ export function addReturnOffsetsCommand(link: Command): void {
         const found = await alterLink(client, 'return', { name, topicPattern, excludePattern })
         const selected = [...new Set(found.partitions.map(({ topic }) => topic))]
         const obstacles = found.obstacles.length > 0 ? found.obstacles : selectionObstacles(connector, selected)
-        const result = obstacles.length === 0 ? found : { obstacles, partitions: [] }
+        const result = obstacles.length === 0 ? found : { obstacles, warnings: [], partitions: [] }
+        // Standard output goes to the file for Kafka Connect.
+        process.stderr.write(warningList(result.warnings))
         if (result.obstacles.length === 0) return { json: result, text: connectOffsets(alias, result) }
         process.exitCode = 1
-        // Standard output goes to the file for Kafka Connect.
         process.stderr.write(`Cannot return to the source of link ${name}:\n${shortList(result.obstacles)}`)
         return { json: result, text: '' }
       })
