@@ -46,7 +46,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link is reversed without its committed offsets',
-    seed: 10_000_000_205,
+    seed: 10_000_000_252,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
