@@ -171,6 +171,6 @@ export function logDeletions(
 
 export function entryText(entry: Acl | QuotaValue): string {
   return 'principal' in entry
-    ? `${entry.principal} ${entry.operation} ${entry.resourceName}`
+    ? `${entry.permission === 'DENY' ? 'DENY ' : ''}${entry.principal} ${entry.operation} ${entry.resourceName}`
     : `${entry.key} of ${entry.entity.map(({ type, name }) => (name === null ? `the default ${type}` : `${type} ${name}`)).join(' with ')}`
 }
