@@ -6,16 +6,17 @@ import { LINK_CHOICES, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
-import { uncopyableAmong } from '../source/hidden-topics.ts'
-import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
+import { deletedOffsetWarnings, restoreOffsets } from './recopied-offsets.ts'
+import { checkRecopy } from './recopy-checks.ts'
 import { planRewinds } from './rewind-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
 import { activeReaders, localGroups, refuseReaders, rewindGroups } from './rewound-groups.ts'
+import type { Rewind } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 
 /** A link can be resolved many times, and the advice of an old command no longer applies. */
@@ -37,10 +38,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     stored.withEarlier(warnings, ({ action, timeMs }) => action === 'resolve' && timeMs > sinceMs)
   if (stopped.length === 0) {
     if (stored.hasEarlierAttempt) return { partitions: [], warnings: withEarlier([]) }
-    const condition =
-      choice === 'accept' ? 'is copying after a failed verification' : `has stopped with the choice ${choice}`
-    const text = `No selected partition ${condition}. See \`kavka link status ${link.name}\``
-    throw invalid(withEarlier([text]).join('. '))
+    throw invalid(withEarlier([nothingSelected(command, choice)]).join('. '))
   }
   if ((choice === 'retry' || choice === 'recopy') && link.state === 'paused')
     throw invalid(`Link ${link.name} is paused, so it cannot read the source. Run \`kavka link resume ${link.name}\``)
@@ -62,16 +60,40 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     .flatMap(partitionsOf)
     .map(({ topic, topicId, partition }) => ({ topic, topicId, partition, offset: 0, records: Infinity }))
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
-  if (choice === 'recopy' || choice === 'retry') await withSource(ports, link, (source) => source.reachFresh())
-  if (choice === 'recopy') await refuseDenied(command, stopped)
-  if (choice === 'recopy') await refuseUnselected(command, stopped)
-  if (choice === 'recopy') await refuseReaders(command, recopied)
+  if (choice === 'recopy' || choice === 'retry')
+    await withSource(ports, link, async (source) => {
+      await source.reachFresh()
+      if (choice === 'recopy') await checkRecopy(link, source, [...new Set(stopped.map(({ topic }) => topic))])
+    })
+  const groups = choice === 'recopy' ? await refuseReaders(command, recopied) : []
   if (choice === 'skip') await refuseSkipWithReaders(command, stopped)
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
   const effects = choice === 'recopy' ? await erasureWarnings(command) : (plan?.warnings ?? [])
-  await stored.store([...effects, ...uncheckedReaders(replaced)])
+  await stored.store([...effects, ...deletedOffsetWarnings(groups), ...uncheckedReaders(replaced)])
+  if (!request.validateOnly) await applyChoice(command, choice, stopped, rewinds)
+  const runner = choice === 'recopy' && !request.validateOnly ? command.runnerOf(link.linkId) : null
+  await runner?.sync('topics')
+  const warnings = [
+    ...(runner === null ? deletedOffsetWarnings(groups) : await restoreOffsets(command, runner, groups, recopied)),
+    ...((await lateReaders?.(replaced)) ?? []),
+  ]
+  await stored.update(warnings)
+  return {
+    partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
+    warnings: withEarlier([...effects, ...warnings]),
+  }
+}
+
+async function applyChoice(
+  command: Command,
+  choice: LinkChoice,
+  stopped: readonly NamedPartition[],
+  rewinds: readonly Rewind[],
+): Promise<void> {
+  const { ports } = command
+  const link = linkOf(command)
   const restarts = new Map(rewinds.filter((one) => one.restarts).map((one) => [topicPartitionName(one), one.offset]))
-  for (const [topicId, records] of groupBy(request.validateOnly ? [] : stopped, (one) => one.topicId)) {
+  for (const [topicId, records] of groupBy(stopped, (one) => one.topicId)) {
     const partitions = records.map(({ topic, partition, version }) => ({
       partition,
       version,
@@ -86,13 +108,13 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     })
     command.changed(`stop of topic ${records[0]!.topic} in cluster link ${link.name} resolved with ${choice}`)
   }
-  if (choice === 'recopy' && !request.validateOnly) await command.runnerOf(link.linkId).sync('topics')
-  const warnings = (await lateReaders?.(replaced)) ?? []
-  await stored.update(warnings)
-  return {
-    partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
-    warnings: withEarlier([...effects, ...warnings]),
-  }
+}
+
+function nothingSelected({ request }: Command, choice: LinkChoice): string {
+  const condition =
+    choice === 'accept' ? 'is copying after a failed verification' : `has stopped with the choice ${choice}`
+  const hint = choice === 'recopy' && request.topics.length === 0 ? ' After a failed verification, add --topic.' : ''
+  return `No selected partition ${condition}.${hint} See \`kavka link status ${request.name}\``
 }
 
 function stopsWith(command: Command, topics: readonly LinkedTopic[], choice: LinkChoice) {
@@ -110,29 +132,6 @@ function differenceOf({ ports, request }: Command, record: NamedPartition) {
   return record.difference === '' || (request.choice === 'recopy' && request.topics.length === 0)
     ? null
     : ({ reason: 'different', message: record.difference, choices: choicesOf(ports.image(), record) } as const)
-}
-
-async function refuseDenied(command: Command, stopped: readonly NamedPartition[]): Promise<void> {
-  const names = [...new Set(stopped.map(({ topic }) => topic))]
-  const denied = await withSource(command.ports, linkOf(command), (source) => uncopyableAmong(source, names))
-  if (denied.length > 0)
-    throw invalid(
-      `The link's principal lacks Read or DescribeConfigs on these topics in the source, so it could not copy them again: ${listed(denied)}. Grant both. To abandon a copy, fail it over and delete it`,
-    )
-}
-
-/** A topic stays linked when the patterns change, but the link creates only the topics that they select. */
-async function refuseUnselected(command: Command, stopped: readonly NamedPartition[]): Promise<void> {
-  const link = linkOf(command)
-  const scope = scopeOf(link)
-  const unselected = [...new Set(stopped.map(({ topic }) => topic))].filter((name) => !scope.topic(name))
-  if (unselected.length === 0) return
-  const sources = await withSource(command.ports, link, (source) => source.topics('all'))
-  const names = unselected.filter((name) => sources.has(name))
-  if (names.length > 0)
-    throw invalid(
-      `Link ${link.name} would not copy these topics again, because its patterns do not select them: ${listed(names)}. Change the patterns with \`kavka link set ${link.name}\`. To abandon a copy, fail it over and delete it`,
-    )
 }
 
 /** The coordinators raise committed offsets to the new log start offset, but a running consumer keeps its position. */

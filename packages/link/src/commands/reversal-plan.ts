@@ -21,7 +21,7 @@ export interface Plan extends ReversedTopic {
 
 /** The trash can be disabled, or be erased for space, so the advice does not rely on it. */
 const COPY_AGAIN =
-  'Save any records that only this cluster has, because they are neither counted nor set aside. Then delete the topic here, and the link copies it completely'
+  'Save any records that only this cluster has, because they are neither counted nor set aside. Then delete the topic here, and the link copies it completely. Start its consumers here only when their groups are ready'
 
 export async function planOf(
   ports: LinkPorts,

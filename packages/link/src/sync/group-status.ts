@@ -103,6 +103,14 @@ export function withLocalOffsets(
   return [...byId.values()]
 }
 
+/** A new local topic has no committed offsets, whatever the group had in the former one. */
+export function withoutOffsetsIn(group: SyncedGroup, newTopics: ReadonlySet<string>): SyncedGroup {
+  const pending = [...group.topics, ...group.unlinkedTopics].filter((name) => newTopics.has(name))
+  return pending.length === 0
+    ? group
+    : { ...group, state: 'behind', behind: [...new Set([...group.behind, ...pending])] }
+}
+
 function statusWithoutOffsets(groupId: string, hasSourceMembers: boolean): SyncedGroup {
   const differences = {
     behind: [],

@@ -1,8 +1,9 @@
 /** Copies the committed offsets of groups. */
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
+import type { LinkedTopic } from '@kavka/controller'
 import type { LinkProblem, LinkRecord, TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
-import { topicsOf } from '../link-metadata.ts'
+import { discardedTopicsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
@@ -15,7 +16,7 @@ import { DeletionHistory } from './deletion-history.ts'
 import { FormerOffsets } from './former-offsets.ts'
 import { recordOf } from './group-round.ts'
 import type { ConfirmedRound } from './group-round.ts'
-import { groupProblems, groupStatus, withLocalOffsets } from './group-status.ts'
+import { groupProblems, groupStatus, withLocalOffsets, withoutOffsetsIn } from './group-status.ts'
 import type { Comparison, SourceGroup, SyncedGroup } from './group-status.ts'
 import { isBeyondItsEpoch } from './offset-rule.ts'
 import { findOmissions } from './omitted-topics.ts'
@@ -24,16 +25,30 @@ import { readSourceGroups } from './source-groups.ts'
 import { UnusedGroups } from './unused-groups.ts'
 
 export class GroupSync {
-  groups: readonly SyncedGroup[] = []
   differentSettings: ShareSettings['differences'] = new Map()
   readMs: number | null = null
   readonly #ports: LinkPorts
   readonly #confirmed = new ConfirmedOffsets()
   readonly #confirmedDeletions = new ConfirmedOffsets()
   #previous = new Map<string, SourceGroup>()
+  #last: (Pick<ConfirmedRound, 'link' | 'topics'> & { readonly groups: readonly SyncedGroup[] }) | null = null
 
   constructor(ports: LinkPorts) {
     this.#ports = ports
+  }
+
+  /** The last round says nothing about a topic that was discarded or created since it began. */
+  get groups(): readonly SyncedGroup[] {
+    if (this.#last === null) return []
+    const { link, topics, groups } = this.#last
+    const image = this.#ports.image()
+    const wasKnown = ({ name, topicId }: LinkedTopic): boolean => topics.get(name)?.topicId === topicId
+    const replaced = [
+      ...discardedTopicsOf(image, link).filter(wasKnown),
+      ...topicsOf(image, link).filter((topic) => topic.state === 'linked' && !wasKnown(topic)),
+    ]
+    const names = new Set(replaced.map(({ name }) => name))
+    return groups.map((group) => withoutOffsetsIn(group, names))
   }
 
   /** For the topics in `promoting`, the round waits for transactional commits that are still pending. */
@@ -91,7 +106,7 @@ export class GroupSync {
       ...[...this.#previous].filter(([id]) => failed.has(id)),
       ...relevant.map((one) => [one.groupId, one] as const),
     ])
-    const statuses = new Map(this.groups.map((one) => [one.groupId, one]))
+    const statuses = new Map(this.#last?.groups.map((one) => [one.groupId, one]))
     const compared = Array.from(this.#previous, ([groupId, group]) => {
       const findings = {
         comparison: copies.get(group),
@@ -104,7 +119,7 @@ export class GroupSync {
       }
       return groupStatus(group, findings, statuses.get(groupId))
     })
-    this.groups = withLocalOffsets(compared, omitted.omissions, deleted.pending, groups)
+    this.#last = { link, topics, groups: withLocalOffsets(compared, omitted.omissions, deleted.pending, groups) }
     this.readMs = readMs
     return problems
   }

@@ -1,0 +1,57 @@
+/** Scripted scenarios of the committed offsets in a topic that the choice `recopy` replaces. */
+import { alterShareGroupOffsets, deleteRecords, describeShareGroupOffsets } from '@kavka/client'
+import { nodeId } from '@kavka/protocol'
+import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
+
+const RECOPY = { choice: 'recopy' }
+
+function withStoppedOrders(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>): Promise<void> {
+  return withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, {}, [2])
+    await source.commit('readers', 'orders', 1)
+    await alterShareGroupOffsets(source.kafka, 'workers', [{ topic: 'orders', partition: 0, offset: 1 }])
+    await target.follow(source, 'orders')
+    await target.sleep(SYNC_MS)
+    await target.link('pause')
+    await source.produce('orders', 5)
+    await source.commit('readers', 'orders', 4)
+    await alterShareGroupOffsets(source.kafka, 'workers', [{ topic: 'orders', partition: 0, offset: 4 }])
+    await deleteRecords(source.kafka, [{ topic: 'orders', partition: 0, beforeOffset: 3 }])
+    await target.link('resume')
+    await target.untilStopped('orders')
+    await scenario(source, target)
+  })
+}
+
+test("a recopy ends with the source's offsets, and names a group that only this cluster has", () =>
+  withStoppedOrders(async (_source, target) => {
+    await target.commit('local', 'orders', 1)
+    const preview = await target.link('resolve', { ...RECOPY, validateOnly: true })
+    for (const id of ['local', 'readers', 'workers']) expect(preview.warnings.join()).toContain(`${id} (orders)`)
+    const { warnings } = await target.link('resolve', RECOPY)
+    expect(await target.committed('readers', 'orders')).toBe(4)
+    expect(await describeShareGroupOffsets(target.kafka, 'workers')).toMatchObject([{ startOffset: 4 }])
+    expect(warnings).toEqual([expect.stringContaining('has not copied again: local (orders). ')])
+  }))
+
+test('a moved group is behind and is named if the source fails during a recopy', () =>
+  withStoppedOrders(async (source, target) => {
+    const stateOf = async () =>
+      (await target.linkStatus()).sync?.groups.find(({ groupId }) => groupId === 'readers')?.state
+    await target.commit('readers', 'orders', 1)
+    await target.until(async () => (await stateOf()) === 'moved')
+    const recopy = target.link('resolve', RECOPY)
+    while (target.hosts.image.topics.byName.has('orders')) await target.sleep(0.5)
+    target.disconnect(source)
+    expect((await recopy).warnings.join()).toContain('readers (orders)')
+    expect(await stateOf()).toBe('behind')
+  }))
+
+test('a recopy keeps the copy and its offsets while the partition is offline in the source', () =>
+  withStoppedOrders(async (source, target) => {
+    await source.hosts.stop(nodeId(2), 'clean')
+    await expect(target.link('resolve', RECOPY)).rejects.toThrow('have an offline partition in the source')
+    expect(await target.records('orders')).toHaveLength(1)
+    expect(await target.committed('readers', 'orders')).toBe(1)
+  }))
