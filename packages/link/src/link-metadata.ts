@@ -67,3 +67,8 @@ export function topicsOfOtherSources(image: MetadataImage, link: LinkRecord, joi
 export function partitionsOf({ name, partitions }: LinkedTopic): NamedPartition[] {
   return Array.from({ length: partitions.size }, (_, partition) => ({ ...partitions.get(partition)!, topic: name }))
 }
+
+/** A verification has failed, so the topic and its source may not share the records below the cutover. */
+export function hasKnownDifference({ partitions }: LinkedTopic): boolean {
+  return [...partitions.values()].some((one) => one.difference !== '' || one.hasAcceptedDifference)
+}

@@ -172,6 +172,8 @@ export interface LinkStatus {
 
 /** Where the records of a link's topic came from. */
 export interface LinkOrigin {
+  /** Present if a verification has found other records than in the source. */
+  readonly hasKnownDifference?: true
   readonly name: string
   readonly topicId: Uuid
   readonly sourceClusterId: string

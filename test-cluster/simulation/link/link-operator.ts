@@ -17,6 +17,8 @@ const IRREVERSIBLE = /promoted or failed-over copy|Add the missing ones|does not
 const ABORTED = /aborts the open transactions/
 /** The deletions wait while the source lacks a linked topic. X9 checks them. */
 const REVOKED = /^The link deletes \d+/
+/** X2 checks that a difference has a cause. */
+const DIFFERENT = /^These topics failed a verification/
 const REPEATED = /^From an earlier attempt/
 const WAIT_MS = 6_000
 
@@ -119,7 +121,7 @@ export class LinkOperator {
         const result = await this.#run('reverse', { ...this.#scope(), excludePattern, quietMs: 0 })
         this.#error = result?.warnings.join() ?? this.#error
         isDone = (result?.warnings ?? [this.#error]).every((text) =>
-          [IRREVERSIBLE, ABORTED, REVOKED, REPEATED].some((one) => one.test(text)),
+          [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED].some((one) => one.test(text)),
         )
       },
     )

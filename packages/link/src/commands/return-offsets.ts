@@ -2,6 +2,7 @@
 import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkReturn } from '@kavka/protocol'
+import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { withSource } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
@@ -72,6 +73,8 @@ function obstacleOfEnds(
   if (copy?.sourceClusterId !== link.sourceClusterId || isRecreated(copy, source.topicId))
     return `has records in the source, but is not their promoted copy. One side has created it again or restored it, or it has followed another cluster. ${FULL_COPY}`
   if (copy.state !== 'promoted') return `was failed over, so the source may have other records. ${FULL_COPY}`
+  if (hasKnownDifference(copy))
+    return `failed a verification before its promotion, so the source may have other records. ${FULL_COPY}`
   for (const { item, value } of filled) {
     const cutOffset = copy.partitions.get(item.partition)?.cutOffset ?? 0
     if (value!.offset !== cutOffset)

@@ -67,7 +67,7 @@ export async function reverse(command: Command): Promise<LinkRewinds> {
 /** Changes nothing, so every foreseeable refusal belongs here. */
 async function checkReversal(command: Command, link: LinkRecord, source: Source) {
   const { ports } = command
-  const { isFirst, done, earlier, planned } = await planTopics(command, link, source)
+  const { isFirst, done, earlier, planned, different } = await planTopics(command, link, source)
   const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
   const { rewinds, warnings: ofCompaction } = await compactionEffects(
     command,
@@ -77,6 +77,10 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   await refuseDeniedTopics(source, names)
   const entries = await entriesDeletedInSource(ports, link, source, names)
   const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...ofCompaction]
+  if (different.length > 0)
+    warnings.push(
+      `These topics failed a verification before their cutover, and a reversal does not copy the older records: ${different.join(', ')}. Run \`kavka link verify ${link.name}\` before you promote them here`,
+    )
   await refuseFullDisks(command, rewinds)
   await refuseWriters(command, rewinds)
   const local = await refuseReaders(command, rewinds, false)
@@ -176,7 +180,8 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
       return planOf(ports, source.client, topic, sources.get(topic.name)!, byTopicId.get(topic.id))
     throw invalid('The source does not have it, so it stays writable here')
   })
-  return { isFirst: own.length === 0, done, earlier: earlierRewinds(image, link), planned }
+  const different = selected.filter(({ id }) => byTopicId.get(id)?.hasKnownDifference).map(({ name }) => name)
+  return { isFirst: own.length === 0, done, earlier: earlierRewinds(image, link), planned, different }
 }
 
 async function applyPlan(command: Command, link: LinkRecord, plan: Plan): Promise<Plan> {

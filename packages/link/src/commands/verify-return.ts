@@ -3,6 +3,7 @@ import { listed, offsetsAt, OffsetTime } from '@kavka/client'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
+import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
@@ -70,7 +71,9 @@ function sharedEndOf(
   const copy = image().links.topics.get(topic.id)
   if (copy?.state !== 'promoted' || copy.sourceClusterId !== link.sourceClusterId) return 0
   if (source.topicId === ZERO_UUID || source.topicId !== copy.sourceTopicId) return 0
-  return progress.gapsEndOf(partition) > 0 ? 0 : (copy.partitions.get(partition.partition)?.cutOffset ?? 0)
+  return hasKnownDifference(copy) || progress.gapsEndOf(partition) > 0
+    ? 0
+    : (copy.partitions.get(partition.partition)?.cutOffset ?? 0)
 }
 
 async function comparePartition(

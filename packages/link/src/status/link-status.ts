@@ -12,7 +12,7 @@ import type {
   LinkSync,
   LinkTopicStatus,
 } from '@kavka/protocol'
-import { partitionsOf, topicsOf } from '../link-metadata.ts'
+import { hasKnownDifference, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkScope } from '../source/link-scope.ts'
 import { propertiesOf } from '../source/source.ts'
 import type { ClusterProgress } from './cluster-progress.ts'
@@ -70,6 +70,7 @@ export function linkOrigins({ links, topics }: MetadataImage, visible: LinkScope
       topicId: topic.topicId,
       sourceClusterId: topic.sourceClusterId,
       sourceTopicId: topic.sourceTopicId,
+      ...(hasKnownDifference(topic) && { hasKnownDifference: true }),
       cutoverRetentionMs: topic.state === 'linked' ? -1 : topic.formerRetentionMs,
       partitions: partitionsOf(topic).map(({ firstEpoch, cutOffset, nextOffset, tombstonesMs, sourceEpochs }) => ({
         firstEpoch,

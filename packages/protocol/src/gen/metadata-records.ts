@@ -1257,6 +1257,7 @@ export interface LinkedPartitionRecord {
   readonly unverifiedVersion: number
   readonly difference: string
   readonly differenceEnd: number
+  readonly hasAcceptedDifference: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1331,6 +1332,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         unverifiedVersion: -1,
         difference: '',
         differenceEnd: 0,
+        hasAcceptedDifference: false,
       }
     }
 
@@ -1374,6 +1376,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let unverifiedVersion: number = -1
       let difference: string = ''
       let differenceEnd: number = 0
+      let hasAcceptedDifference: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1442,6 +1445,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 20:
             differenceEnd = r.int64()
             break
+          case 21:
+            hasAcceptedDifference = r.bool()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1488,6 +1494,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           unverifiedVersion,
           difference,
           differenceEnd,
+          hasAcceptedDifference,
           unknownTags,
         }
       }
@@ -1531,6 +1538,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         unverifiedVersion,
         difference,
         differenceEnd,
+        hasAcceptedDifference,
       }
     }
 
@@ -1593,6 +1601,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const unverifiedVersion = x.unverifiedVersion ?? -1
       const difference = x.difference ?? ''
       const differenceEnd = x.differenceEnd ?? 0
+      const hasAcceptedDifference = x.hasAcceptedDifference ?? false
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1616,6 +1625,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (unverifiedVersion !== -1) tags++
       if (difference !== '') tags++
       if (differenceEnd !== 0) tags++
+      if (hasAcceptedDifference) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1745,6 +1755,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (differenceEnd !== 0) {
         const start = w.beginTag(20)
         w.int64(differenceEnd)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 21)
+      if (hasAcceptedDifference) {
+        const start = w.beginTag(21)
+        w.bool(hasAcceptedDifference)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

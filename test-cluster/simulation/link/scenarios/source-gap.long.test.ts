@@ -226,6 +226,16 @@ describe('a gap in the first copy of a compacted topic', () => {
         expect(await target.records('orders')).toHaveLength(3)
       }))
 
+    test('an accepted difference is an obstacle to a return, and a reversal warns of it', () =>
+      withDifference(async (source, target) => {
+        await target.link('resolve', { choice: 'accept' })
+        await target.link('promote')
+        jest.restoreAllMocks()
+        const failed = [expect.stringContaining('failed a verification before')]
+        expect((await target.link('return', { topicPattern: 'orders' })).obstacles).toEqual(failed)
+        expect((await source.link('reverse', { from: target })).warnings).toEqual(failed)
+      }))
+
     test('a recopy must name the topic, and removes the difference', () =>
       withDifference(async (source, target) => {
         await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('No selected partition')

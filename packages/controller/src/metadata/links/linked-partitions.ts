@@ -140,7 +140,7 @@ export function rewindFloorOf(image: MetadataImage, topicId: Uuid, partition: nu
 
 function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: LinkChoice): MetadataRecord[] {
   const { stopOffset: offset, stopReason } = record
-  if (choice === 'accept') return [changed(record, NO_DIFFERENCE)]
+  if (choice === 'accept') return [changed(record, { ...NO_DIFFERENCE, hasAcceptedDifference: true })]
   if (choice === 'retry') return [changed(record, NOT_STOPPED)]
   if (stopReason === 'gap') return [changed(record, { ...NOT_STOPPED, acceptsGaps: true })]
   if (stopReason === 'tombstones') return [changed(record, { ...NOT_STOPPED, acceptedOffset: offset })]

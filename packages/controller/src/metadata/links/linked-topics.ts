@@ -220,6 +220,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     hasUntrackedGaps: false,
     unverifiedVersion: -1,
     ...NO_DIFFERENCE,
+    hasAcceptedDifference: false,
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,
