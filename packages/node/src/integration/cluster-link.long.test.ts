@@ -100,7 +100,7 @@ test('a DENY that protects a promoted topic stays when the source deletes it', a
   await alterLink(client, 'promote', { name, quietMs: 0, topics: ['hr.payroll'] })
   await deleteAcls(source.client, [denial])
   const { obstacles } = await alterLink(client, 'promote', { name, quietMs: 0, validateOnly: true })
-  expect(obstacles.join()).toContain('does not see in the source: User:ann WRITE hr.')
+  expect(obstacles.join()).toContain('does not see in the source: DENY User:ann WRITE hr.')
   expect(await listAcls(client)).toContainEqual(denial)
   await deleteAcls(client, [denial])
   await synchronize(client)
