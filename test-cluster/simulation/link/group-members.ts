@@ -16,7 +16,7 @@ import { PLAIN_TOPIC } from './link-load.ts'
 export type GroupType = 'consumer' | 'share'
 
 const GROUP = 'billing'
-const SHARE_GROUP = 'workers'
+export const SHARE_GROUP = 'workers'
 const LEAVE = -1
 
 export class ConsumerMember {

@@ -6,6 +6,7 @@ import { uuidFromBytes } from '@kavka/protocol'
 import type { AlterLinkRequest, LinkResults } from '@kavka/protocol'
 import { pickFrom } from '../operator/operator-load.ts'
 import { propertiesFor } from './cluster-pair.ts'
+import { SHARE_GROUP } from './group-members.ts'
 import { LINKED_TOPICS } from './link-load.ts'
 import { eventually } from './settled-checks.ts'
 import type { Site } from './site.ts'
@@ -20,12 +21,15 @@ const REVOKED = /^The link deletes \d+/
 /** X2 checks that a difference has a cause. */
 const DIFFERENT = /^These topics failed a verification/
 const REPEATED = /^From an earlier attempt/
+const MOVED_SHARE_GROUP = new RegExp(`may keep their own offsets and settings: [^.]*${SHARE_GROUP}`)
 const WAIT_MS = 6_000
 
 export class LinkOperator {
   /** The direction of the latest link. */
   source: Site
   target: Site
+  /** The latest reversal has warned that the share group had members, so the group keeps its own offsets. */
+  hasMovedShareGroup = false
   #name = 'link-0'
   #reversals = 0
   /** A promotion without a response can still take effect, and then owes only the changes of access before it. */
@@ -111,6 +115,7 @@ export class LinkOperator {
     this.#name = `link-${++this.#reversals}`
     this.#unansweredPromotion = null
     this.target.isStandby = true
+    this.hasMovedShareGroup = false
     let isDone = false
     await this.#insist(
       () => isDone,
@@ -120,6 +125,7 @@ export class LinkOperator {
         // The producers keep running, which only the quiet period would refuse.
         const result = await this.#run('reverse', { ...this.#scope(), excludePattern, quietMs: 0 })
         this.#error = result?.warnings.join() ?? this.#error
+        this.hasMovedShareGroup ||= result?.warnings.some((text) => MOVED_SHARE_GROUP.test(text)) ?? false
         isDone = (result?.warnings ?? [this.#error]).every((text) =>
           [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED].some((one) => one.test(text)),
         )

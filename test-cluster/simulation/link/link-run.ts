@@ -241,7 +241,8 @@ export class LinkRun {
       // Retention and DeleteRecords also run in the former primary, until the reversal.
       const wasTrimmed = found?.message?.startsWith('This cluster has deleted') === true
       this.#world.judge('X2 CopyEqualsSource', found?.verdict !== 'different' || wasTrimmed, { verify: found })
-      for (const [index, group] of this.#groups.get(source)!.entries())
+      const followed = this.#groups.get(source)!.slice(0, this.#operator.hasMovedShareGroup ? 1 : undefined)
+      for (const [index, group] of followed.entries())
         await eventually(target, 'X6 OffsetArrives', async () => {
           const theirs = await group.committed(origin)
           const ours = await this.#groups.get(target)![index]!.committed(copy)
