@@ -92,7 +92,7 @@ function movedGroupWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
     const withheld = withheldTopics.filter((name) => names.has(name))
     if (withheld.length > 0)
       warnings.push(
-        `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${withheld.join(', ')} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset`,
+        `Group ${groupId} has members or its own commits in this cluster, so its later offsets in ${withheld.join(', ')} are not copied. Set them with \`kavka group seek\`, or the group reads records again or applies auto.offset.reset. After a rewind, keep the local offsets, because the source's can refer to lost records`,
       )
   }
   return warnings

@@ -13,6 +13,7 @@ import type { Command } from './command.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { deletedOffsetWarnings, restoreOffsets } from './recopied-offsets.ts'
 import { checkRecopy } from './recopy-checks.ts'
+import { replacedOffsetWarnings } from './replaced-offsets.ts'
 import { planRewinds } from './rewind-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
 import { activeReaders, localGroups, refuseReaders, rewindGroups } from './rewound-groups.ts'
@@ -46,19 +47,18 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     choice === 'rewind' ? await withSource(ports, link, (source) => planRewinds(command, source, stopped)) : null
   const rewinds = plan?.rewinds ?? []
   const lateReaders = choice === 'rewind' || choice === 'recopy' ? await watchReaders(command) : null
-  if (choice === 'rewind') {
-    await refuseFullDisks(
-      command,
-      rewinds.map((one) => (one.restarts ? { ...one, offset: 0 } : one)),
-    )
-    const term = request.validateOnly ? ZERO_UUID : (await command.runnerOf(link.linkId).portsInTerm()).term
-    await rewindGroups(command, rewinds, term)
-  }
+  const siblings = topics.filter(({ topicId }) => stopped.some((one) => one.topicId === topicId)).flatMap(partitionsOf)
+  const ofGroups =
+    lateReaders === null ? [] : await replacedOffsetWarnings(command, choice === 'recopy' ? siblings : stopped)
+  if (choice === 'rewind') await prepareRewind(command, rewinds)
   // A running consumer would keep its position in the new topic.
-  const recopied = topics
-    .filter(({ topicId }) => stopped.some((one) => one.topicId === topicId))
-    .flatMap(partitionsOf)
-    .map(({ topic, topicId, partition }) => ({ topic, topicId, partition, offset: 0, records: Infinity }))
+  const recopied = siblings.map(({ topic, topicId, partition }) => ({
+    topic,
+    topicId,
+    partition,
+    offset: 0,
+    records: Infinity,
+  }))
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
   if (choice === 'recopy' || choice === 'retry')
     await withSource(ports, link, async (source) => {
@@ -68,7 +68,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const groups = choice === 'recopy' ? await refuseReaders(command, recopied) : []
   if (choice === 'skip') await refuseSkipWithReaders(command, stopped)
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
-  const effects = choice === 'recopy' ? await erasureWarnings(command) : (plan?.warnings ?? [])
+  const effects = [...(choice === 'recopy' ? await erasureWarnings(command) : (plan?.warnings ?? [])), ...ofGroups]
   await stored.store([...effects, ...deletedOffsetWarnings(groups), ...uncheckedReaders(replaced)])
   if (!request.validateOnly) await applyChoice(command, choice, stopped, rewinds)
   const runner = choice === 'recopy' && !request.validateOnly ? command.runnerOf(link.linkId) : null
@@ -77,11 +77,22 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     ...(runner === null ? deletedOffsetWarnings(groups) : await restoreOffsets(command, runner, groups, recopied)),
     ...((await lateReaders?.(replaced)) ?? []),
   ]
-  await stored.update(warnings)
+  await stored.update([...ofGroups, ...warnings])
   return {
     partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
     warnings: withEarlier([...effects, ...warnings]),
   }
+}
+
+async function prepareRewind(command: Command, rewinds: readonly Rewind[]): Promise<void> {
+  await refuseFullDisks(
+    command,
+    rewinds.map((one) => (one.restarts ? { ...one, offset: 0 } : one)),
+  )
+  const term = command.request.validateOnly
+    ? ZERO_UUID
+    : (await command.runnerOf(linkOf(command).linkId).portsInTerm()).term
+  await rewindGroups(command, rewinds, term)
 }
 
 async function applyChoice(

@@ -69,7 +69,7 @@ export async function writersSince(client: KafkaClient, before: SourceEnds): Pro
       const advice =
         growth > 0
           ? `Stop the applications that write to it, and repeat the command. If the source has ACLs, \`kafka-acls.sh --list --topic ${topic} --resource-pattern-type match\` shows their possible principals`
-          : 'Stop its producer cleanly or wait for its transaction.timeout.ms, and repeat the command'
+          : 'Stop its producer cleanly or wait for its transaction.timeout.ms, and repeat the command. If the transaction stays open, run `kafka-transactions.sh find-hanging` in the source'
       const unnamed = partitions.some(({ now }) => now === null)
         ? 'The source does not describe its producers'
         : 'The source lists no active producer ID, which is normal for a producer that is not idempotent'

@@ -30,7 +30,8 @@ export async function storeLaterStart(
   const stored = led.record.failoverStartOffset
   const isLater = sourceStartOffset >= 0 && startOffset > sourceStartOffset
   const deletedOffsets = isLater ? startOffset - sourceStartOffset : 0
-  const failoverStartOffset = isLater || stored > 0 ? Math.max(startOffset, nextStartOffset) : 0
+  // A recopy gives a moved group its old offset from the source, which retention can have passed.
+  const failoverStartOffset = isLater || stored > 0 || led.record.isRecopy ? Math.max(startOffset, nextStartOffset) : 0
   const isStored = failoverStartOffset === stored && deletedOffsets === led.record.deletedOffsets
   return isStored || led.update({ failoverStartOffset, deletedOffsets })
 }

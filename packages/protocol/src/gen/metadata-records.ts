@@ -1258,6 +1258,7 @@ export interface LinkedPartitionRecord {
   readonly difference: string
   readonly differenceEnd: number
   readonly hasAcceptedDifference: boolean
+  readonly isRecopy: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1333,6 +1334,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         difference: '',
         differenceEnd: 0,
         hasAcceptedDifference: false,
+        isRecopy: false,
       }
     }
 
@@ -1377,6 +1379,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let difference: string = ''
       let differenceEnd: number = 0
       let hasAcceptedDifference: boolean = false
+      let isRecopy: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1448,6 +1451,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 21:
             hasAcceptedDifference = r.bool()
             break
+          case 22:
+            isRecopy = r.bool()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1495,6 +1501,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           difference,
           differenceEnd,
           hasAcceptedDifference,
+          isRecopy,
           unknownTags,
         }
       }
@@ -1539,6 +1546,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         difference,
         differenceEnd,
         hasAcceptedDifference,
+        isRecopy,
       }
     }
 
@@ -1602,6 +1610,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const difference = x.difference ?? ''
       const differenceEnd = x.differenceEnd ?? 0
       const hasAcceptedDifference = x.hasAcceptedDifference ?? false
+      const isRecopy = x.isRecopy ?? false
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1626,6 +1635,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (difference !== '') tags++
       if (differenceEnd !== 0) tags++
       if (hasAcceptedDifference) tags++
+      if (isRecopy) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1761,6 +1771,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (hasAcceptedDifference) {
         const start = w.beginTag(21)
         w.bool(hasAcceptedDifference)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 22)
+      if (isRecopy) {
+        const start = w.beginTag(22)
+        w.bool(isRecopy)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

@@ -32,7 +32,10 @@ test("a recopy ends with the source's offsets, and names a group that only this 
     const { warnings } = await target.link('resolve', RECOPY)
     expect(await target.committed('readers', 'orders')).toBe(4)
     expect(await describeShareGroupOffsets(target.kafka, 'workers')).toMatchObject([{ startOffset: 4 }])
-    expect(warnings).toEqual([expect.stringContaining('has not copied again: local (orders). ')])
+    expect(warnings).toEqual([
+      expect.stringContaining('lower or higher: local (offset 1 of orders-0). '),
+      expect.stringContaining('has not copied again: local (orders). '),
+    ])
   }))
 
 test('a moved group is behind and is named if the source fails during a recopy', () =>
@@ -55,3 +58,31 @@ test('a recopy keeps the copy and its offsets while the partition is offline in 
     expect(await target.records('orders')).toHaveLength(1)
     expect(await target.committed('readers', 'orders')).toBe(1)
   }))
+
+test('a moved group whose offset in the source is out of range continues at the log start offset', () =>
+  withStoppedOrders(async (source, target) => {
+    await source.commit('readers', 'orders', 0)
+    await target.commit('readers', 'orders', 1)
+    expect((await target.link('resolve', RECOPY)).warnings.join()).toContain('readers (offset 1 of orders-0)')
+    expect(await target.committed('readers', 'orders')).toBe(3)
+    await deleteRecords(source.kafka, [{ topic: 'orders', partition: 0, beforeOffset: 4 }])
+    expect((await target.link('promote')).obstacles).toEqual([])
+    expect(await target.committed('readers', 'orders')).toBe(4)
+  }))
+
+test.each(['rewind', 'recopy'])('%s names a share group that is past a truncation', (choice) =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, {}, [2, 3])
+    await alterShareGroupOffsets(source.kafka, 'slow', [{ topic: 'orders', partition: 0, offset: 1 }])
+    await source.hosts.stop(nodeId(3), 'clean')
+    await source.produce('orders', 2)
+    await alterShareGroupOffsets(source.kafka, 'workers', [{ topic: 'orders', partition: 0, offset: 3 }])
+    await target.follow(source, 'orders')
+    await target.sleep(SYNC_MS)
+    await source.electUnclean('orders', 3)
+    await source.produce('orders', 4)
+    await target.untilStopped('orders')
+    const { warnings } = await target.link('resolve', { choice })
+    expect(warnings).toContainEqual(expect.stringContaining('lost records: workers (offset 1 of orders-0). '))
+  }),
+)

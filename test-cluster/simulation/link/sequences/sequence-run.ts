@@ -229,8 +229,10 @@ class SequenceRun {
     return true
   }
 
-  #note(warnings: readonly string[]): void {
-    for (const text of warnings) this.#trace?.(`    ${text}`)
+  #note(all: readonly string[]): void {
+    for (const text of all) this.#trace?.(`    ${text}`)
+    // These groups read from the start if they have no offset.
+    const warnings = all.filter((text) => !text.includes('Without them, a group applies auto.offset.reset'))
     for (const group of [this.#group, this.#primary.group, this.#standby.group])
       if (
         warnings.some((text) => (text.includes(group.id) && text.includes('skip')) || text.includes('need every key'))

@@ -33,7 +33,7 @@ function offsets(groups: readonly LinkGroupStatus[]): Finding {
   const withheld = groups.filter(({ withheldTopics }) => withheldTopics.length > 0)
   if (withheld.length > 0)
     return todo(
-      `The source has later offsets for ${groupsText(withheld)}. The link does not overwrite a group that has members or its own commits here. Set the offsets, unless the group should read those records again.`,
+      `The source has later offsets for ${groupsText(withheld)}. The link does not overwrite a group that has members or its own commits here. Set the offsets, unless the group should read those records again or a rewind has moved it back.`,
       'kavka group seek GROUP',
     )
   const partial = groups.filter(({ state, unlinkedTopics }) => state !== 'moved' && unlinkedTopics.length > 0)

@@ -61,6 +61,7 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
   const assignment = partitionCount > 0 ? placed(context, { partitionCount, replicationFactor }) : null
   if (assignment?.ok === false) return rejected(assignment.error.errorCode, assignment.error.errorMessage)
   const topicId = linked?.topicId ?? newTopicId(context)
+  const isRecopy = linked === null && hasDiscardedCopy(image, link, name)
   const created = [
     ...aclRemovals,
     { kind: 'topic', topicId, name } as const,
@@ -82,11 +83,18 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
           firstEpoch,
           startOffset,
           tombstonesMs: wanted.nowMs,
+          isRecopy,
         },
       ]
     }),
     ...changedSettings(name, before, after.value),
   ])
+}
+
+function hasDiscardedCopy({ links }: MetadataImage, { linkId }: LinkRecord, name: string): boolean {
+  return [...links.topics.values()].some(
+    (one) => one.state === 'discarded' && one.linkId === linkId && one.name === name,
+  )
 }
 
 function changedSettings(
@@ -221,6 +229,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     unverifiedVersion: -1,
     ...NO_DIFFERENCE,
     hasAcceptedDifference: false,
+    isRecopy: false,
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,
