@@ -50,7 +50,10 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const siblings = topics.filter(({ topicId }) => stopped.some((one) => one.topicId === topicId)).flatMap(partitionsOf)
   const ofGroups =
     lateReaders === null ? [] : await replacedOffsetWarnings(command, choice === 'recopy' ? siblings : stopped)
-  if (choice === 'rewind') await prepareRewind(command, rewinds)
+  if (choice === 'rewind') {
+    await stored.store(ofGroups)
+    await prepareRewind(command, rewinds)
+  }
   // A running consumer would keep its position in the new topic.
   const recopied = siblings.map(({ topic, topicId, partition }) => ({
     topic,
