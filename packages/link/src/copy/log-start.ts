@@ -30,10 +30,15 @@ export async function storeLaterStart(
   const stored = led.record.failoverStartOffset
   const isLater = sourceStartOffset >= 0 && startOffset > sourceStartOffset
   const deletedOffsets = isLater ? startOffset - sourceStartOffset : 0
-  // A recopy gives a moved group its old offset from the source, which retention can have passed.
-  const failoverStartOffset = isLater || stored > 0 || led.record.isRecopy ? Math.max(startOffset, nextStartOffset) : 0
+  const failoverStartOffset =
+    isLater || stored > 0 || replacesLocalCommits(led) ? Math.max(startOffset, nextStartOffset) : 0
   const isStored = failoverStartOffset === stored && deletedOffsets === led.record.deletedOffsets
   return isStored || led.update({ failoverStartOffset, deletedOffsets })
+}
+
+/** A recopy or reversal can give a group an older offset from the source, which retention passes sooner. */
+function replacesLocalCommits({ ports, record, topic }: LedPartition): boolean {
+  return record.isRecopy || record.formerEpoch >= 0 || ports.image().links.byId.get(topic.linkId)?.isReversed === true
 }
 
 /** A skip empties only the local log. The tier must follow even if no fetch succeeds before the failover. */

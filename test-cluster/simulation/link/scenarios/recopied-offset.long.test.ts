@@ -1,5 +1,5 @@
-/** Scripted scenarios of the committed offsets in a topic that the choice `recopy` replaces. */
-import { alterShareGroupOffsets, deleteRecords, describeShareGroupOffsets } from '@kavka/client'
+/** Scripted scenarios of the committed offsets that a `recopy` or a reversal replaces. */
+import { alterShareGroupOffsets, deleteRecords, deleteTopics, describeShareGroupOffsets } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
@@ -84,5 +84,21 @@ test.each(['rewind', 'recopy'])('%s names a share group that is past a truncatio
     await target.untilStopped('orders')
     const { warnings } = await target.link('resolve', { choice })
     expect(warnings).toContainEqual(expect.stringContaining('lost records: workers (offset 1 of orders-0). '))
+  }),
+)
+
+test.each(['reversed', 'copied again'])('an older offset from the standby stays in range if the topic is %s', (how) =>
+  withTwoClusters({}, async (original, standby) => {
+    for (const name of ['orders', 'jobs']) await original.fill(name, 5)
+    await original.commit('readers', 'orders', 1)
+    await standby.follow(original, 'orders')
+    await standby.link('promote')
+    await original.commit('readers', 'orders', 4)
+    if (how === 'copied again') await deleteTopics(original.kafka, ['orders'])
+    await original.link('reverse', { from: standby })
+    await original.sleep(SYNC_MS)
+    await standby.trim('orders', 3)
+    expect((await original.link('promote')).obstacles).toEqual([])
+    expect(await original.committed('readers', 'orders')).toBe(3)
   }),
 )
