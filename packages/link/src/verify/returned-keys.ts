@@ -17,7 +17,7 @@ interface Shard {
   readonly remainder: number
 }
 
-/** Limits the memory for both sides to about 100 MB. More keys need more passes over the logs. */
+/** Limits the memory for both sides to an estimated 100 MB. With more keys, the logs are read several times. */
 const KEYS_MAX = 250_000
 
 export async function compareKeys({ local, source }: ReturnedLogs, keysMax = KEYS_MAX): Promise<ReturnResult> {

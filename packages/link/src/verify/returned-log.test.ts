@@ -38,6 +38,8 @@ test.each([
   ['a1 b1', 'b1 a1', 'different', 'offset 0 differs'],
   ['a1', 'a1~', 'different', 'offset 0 differs'],
   ['_ b1 c1', 'a1 b1 b1 c1', 'different', 'the source has 4'],
+  ['_ _ c1 d1', '_ b1 c1 c1 d1', 'different', 'before its offset 3 seem to include duplicates'],
+  ['_ _ c1 d1', '_ _ _ d1 c1 d1', 'different', 'before its offset 4 seem to include duplicates'],
   ['_ _ c1 d1', 'a1 b1 c1', 'different', 'the source has 3'],
 ])('the records "%s" here and "%s" in the source are %s', async (local, source, verdict, text) => {
   const message = text === null ? null : expect.stringContaining(text)

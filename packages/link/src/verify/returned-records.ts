@@ -23,12 +23,20 @@ export async function compareRecords(logs: ReturnedLogs, rules: Rules): Promise<
   const different = { verdict: 'different', records: 0, message: counts } as const
   if (surplus === 0) return direct
   if (surplus > (ourCount > theirCount ? source : local).startOffset) return different
+  let lastExtra: LogRecord | undefined
   for (let skipped = 0; skipped < surplus; skipped++) {
     const { value: record } = await (ourCount > theirCount ? ours : theirs).next()
     if (record === undefined || (ourCount > theirCount && !isExpired(record, local))) return different
+    if (theirCount > ourCount) lastExtra = record
   }
   const aligned = await compareFrom(ours, theirs, rules)
   if (aligned.verdict === 'different') return different
+  // A connector that has started too early leaves extra records whose last one it has copied again.
+  if (lastExtra !== undefined && (await hasRecord(local, lastExtra, rules)))
+    return {
+      ...different,
+      message: `${counts}. The source's records before its offset ${lastExtra.offset + 1} seem to include duplicates. It has all records of this cluster from that offset on. If you need none of the earlier ones, delete them there`,
+    }
   const message =
     ourCount > theirCount
       ? `Only this cluster still has ${counted(surplus, 'expired record')}`
@@ -62,6 +70,11 @@ function differenceOf(
   return isSameRecord(expected, theirs)
     ? null
     : `The record at offset ${ours.offset} differs from the one at offset ${theirs.offset} in the source`
+}
+
+async function hasRecord(log: ReturnedLog, theirs: LogRecord, { keepsTimestamps }: Rules): Promise<boolean> {
+  for await (const ours of committedRecords(log)) if (differenceOf(ours, theirs, keepsTimestamps) === null) return true
+  return false
 }
 
 async function countOf(log: ReturnedLog): Promise<number> {
