@@ -12,14 +12,15 @@ import { openLog } from './compared-log.ts'
 
 const FETCH_TIMEOUT = { timeoutMs: 15_000 }
 
-/** Returns the first difference between the local leader and its followers below `endOffset`, or null. */
+/** Finds the first difference between the local leader and its followers below `endOffset`. */
 export async function verifyFollowers(
   ports: LinkPorts,
   record: NamedPartition,
   endOffset: number,
   checkAwaited: () => void,
-): Promise<string | null> {
+): Promise<{ difference: string | null; skippedIds: NodeId[] }> {
   const { local } = ports
+  const skippedIds = unreadableFollowers(ports, record)
   for (const id of readableFollowers(ports, record)) {
     const leader = await openLog('the leader', local, record, checkAwaited)
     const replica = followerSource(local, record, id, FETCH_TIMEOUT)
@@ -27,9 +28,18 @@ export async function verifyFollowers(
     const range = { startOffset: follower.startOffset, endOffset, isCompacted: true }
     const difference = await new LogComparison(leader, follower, range).run()
     if (difference !== null)
-      return `The replica on broker ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again`
+      return {
+        skippedIds,
+        difference: `The replica on broker ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again`,
+      }
   }
-  return null
+  return { skippedIds, difference: null }
+}
+
+function unreadableFollowers(ports: LinkPorts, record: NamedPartition): NodeId[] {
+  const { replicas = [], leader } = ports.image().topics.byId.get(record.topicId)?.partitions[record.partition] ?? {}
+  const readable = readableFollowers(ports, record)
+  return replicas.filter((id) => id !== leader && !readable.includes(id))
 }
 
 /** A broker in maintenance serves no reads as a follower. */

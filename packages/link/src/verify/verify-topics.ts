@@ -1,5 +1,5 @@
 /** `kavka link verify`: the runner reads both sides as a `read_committed` consumer. */
-import { offsetsAt, OffsetTime } from '@kavka/client'
+import { ClientError, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
@@ -93,12 +93,18 @@ async function verifyPartition(
       : null
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
   const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
-  const difference =
+  const ofLeaders =
     (await comparison.run()) ??
-    (isLinked
-      ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark })
-      : null) ??
-    (isCompacted || wasCompacted ? await verifyFollowers(ports, record, endOffset, checkAwaited) : null)
+    (isLinked ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark }) : null)
+  const { difference, skippedIds } =
+    ofLeaders === null && (isCompacted || wasCompacted)
+      ? await verifyFollowers(ports, record, endOffset, checkAwaited)
+      : { difference: ofLeaders, skippedIds: [] }
+  // The stored difference can be that of a skipped replica, which a later election can make the leader.
+  if (isLinked && record.difference !== '' && difference === null && skippedIds.length > 0)
+    throw new ClientError(
+      `The earlier difference stays, because these brokers are out of the ISR or in maintenance, so their replicas were not compared: ${skippedIds.join(', ')}`,
+    )
   // Records that a running copy has yet to fetch are lag, and not a difference.
   const message = difference ?? behind ?? trimmed ?? (isLinked ? record.stopMessage || null : ahead)
   return {

@@ -159,12 +159,16 @@ describe('a compacted topic whose leader returns nothing below its high watermar
 
 describe('a gap in the first copy of a compacted topic', () => {
   /** The first fetch ends before the gap at offset 2. */
-  function withGap(keys: string, scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>) {
-    return withTwoClusters({}, async (source, target) => {
+  function withGap(
+    keys: string,
+    scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>,
+    nodeCount: 1 | 3 = 1,
+  ) {
+    return withTwoClusters({ target: { nodeCount } }, async (source, target) => {
       await source.createTopic('orders', { ...ONE_SEGMENT, 'cleanup.policy': 'compact' })
       for (const key of keys) await source.produce('orders', 1, { key })
       skipOffsets(source, [2])
-      await target.follow(source, 'orders')
+      await target.follow(source, 'orders', { replicationFactor: nodeCount })
       await target.sleep(1_000)
       await scenario(source, target)
     })
@@ -190,14 +194,33 @@ describe('a gap in the first copy of a compacted topic', () => {
     const DIFFERENT = expect.stringMatching(/^Partition orders-0 failed its last verification\. Only this cluster has/)
     const obstacles = async (target: LinkedCluster) => (await target.link('promote')).obstacles
 
-    function withDifference(scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>) {
-      return withGap('abac', async (source, target) => {
-        jest.restoreAllMocks()
-        skipOffsets(source, [0, 2])
-        expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different' }])
-        await scenario(source, target)
-      })
+    function withDifference(
+      scenario: (source: LinkedCluster, target: LinkedCluster) => Promise<void>,
+      nodeCount: 1 | 3 = 1,
+    ) {
+      return withGap(
+        'abac',
+        async (source, target) => {
+          jest.restoreAllMocks()
+          skipOffsets(source, [0, 2])
+          expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different' }])
+          await scenario(source, target)
+        },
+        nodeCount,
+      )
     }
+
+    test('a verification keeps the difference while a replica is out of the ISR', () =>
+      withDifference(async (source, target) => {
+        await target.hosts.stop(3 as NodeId, 'clean')
+        await source.produce('orders', 1, { key: 'a' })
+        await target.untilCopied(source, 'orders')
+        const message = expect.stringContaining('were not compared: 3')
+        expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'unknown', message }])
+        expect(await obstacles(target)).toEqual([DIFFERENT])
+        await target.heal()
+        expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
+      }, 3))
 
     test('the copy continues, a promotion refuses and a failover warns, also after a restart', () =>
       withDifference(async (source, target) => {
