@@ -146,6 +146,7 @@ export const predicateNames = [
   'X5 RecordIsStoredOnce',
   'X5 ProducerIsNotFenced',
   'X6 OffsetSkipsNothing',
+  'X6 OffsetIsInRange',
   'X6 OffsetArrives',
   'X7 DivergedIsSetAside',
   'X8 CommandCompletes',

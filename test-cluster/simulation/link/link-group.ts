@@ -49,11 +49,16 @@ export class LinkGroup {
     const { lineage, rewinds } = history.of(id)
     const processed = lineage.processed[this.#type]
     const rewindCount = rewinds.length
+    const raisesOffsets = this.#raisesOffsets(id)
     const offset = await this.committed(id)
     const key = `${id.topicId}/${id.partition}/${rewindCount}`
     const content = await readPartition(this.#site, this.#client, id, this.#checked.get(key))
     this.#checked.set(key, Math.min(offset ?? 0, content?.endOffset ?? 0))
     if (offset === null || content === null || rewinds.length > rewindCount) return
+    // A consumer that is out of range applies `auto.offset.reset`, which skips its backlog by default.
+    const { startOffset } = content
+    if (raisesOffsets && offset >= 0 && startOffset === history.of(id).copiedStartOffset && this.#raisesOffsets(id))
+      cluster.world.judge('X6 OffsetIsInRange', offset >= startOffset, { name, ...id, offset, startOffset })
     // The group never sees a record that the cleaner has removed, but the other cluster may still have it.
     if (id.topic !== COMPACTED_TOPIC && !lineage.hadUncleanElection) {
       const skipped = content.records.find((one) => one.offset < offset && !processed.has(one.value))
@@ -70,5 +75,20 @@ export class LinkGroup {
     for (const one of lineage.written) if (one.offset < content.startOffset) processed.add(one.value)
     for (const { value } of content.records) processed.add(value)
     await this.#member.commit(id, content.endOffset, content.lastEpoch)
+  }
+
+  /** Only the promotion of an original copy keeps an offset that is out of range, as the source does. */
+  #raisesOffsets({ topicId, partition }: PartitionId): boolean {
+    const { cluster } = this.#site
+    const images = [cluster.image, ...cluster.nodeIds.flatMap((id) => cluster.node(id)?.loader?.publishedImage ?? [])]
+    return (
+      this.#type === 'consumer' &&
+      images.every(({ links }) => {
+        const topic = links.topics.get(topicId)
+        const record = topic?.partitions.get(partition)
+        if (record === undefined || record.nextOffset < 0) return false
+        return topic!.state === 'failed-over' || record.isRecopy || record.formerEpoch >= 0
+      })
+    )
   }
 }

@@ -1,4 +1,5 @@
 /** The reference model of a link run: the records that each cluster has committed, and those that it must keep. */
+import { tierOf } from '@kavka/controller'
 import type { LeaderEpoch, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import { plainRecordsOf, storedBatchesOf } from '../backup/record-history.ts'
@@ -64,6 +65,8 @@ export interface PartitionHistory {
   highWatermark: number
   /** The latest leader epoch that has raised it. */
   highWatermarkEpoch?: number
+  /** The highest log start offset while the topic was linked. Records in a tier count as part of the log. */
+  copiedStartOffset?: number
   /** An unclean election in this cluster may have lowered it. */
   mayHaveShrunk?: boolean
   /** The offsets between the uploaded records and the latest `skip`. */
@@ -106,8 +109,11 @@ export class LinkHistory {
     const history = () => this.of({ ...topicPartition, topicId: log.topicId })
     const isLinked = () => node?.loader!.publishedImage.links.topics.get(log.topicId)?.state === 'linked'
     const noteStart = <T>(result: T): T => {
-      const { lineage } = history()
-      if (!isLinked()) lineage.trimmedOffset = Math.max(lineage.trimmedOffset, log.logStartOffset)
+      const { lineage, copiedStartOffset = 0 } = history()
+      const tier = tierOf(cluster.image, log.topicId)?.partitions.get(topicPartition.partition)
+      const startOffset = Math.min(log.logStartOffset, tier?.startOffset ?? Infinity)
+      if (isLinked()) history().copiedStartOffset = Math.max(copiedStartOffset, startOffset)
+      else lineage.trimmedOffset = Math.max(lineage.trimmedOffset, log.logStartOffset)
       return result
     }
     const { appendAsLeader, appendAsFollower, updateHighWatermark, advanceLogStartOffset, applyRetention } =

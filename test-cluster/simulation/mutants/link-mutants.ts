@@ -38,6 +38,14 @@ export const linkMutants: readonly Mutant[] = [
     replace: 'if (',
   },
   {
+    name: 'a link fails over with offsets below the log start offset',
+    seed: 10_000_000_058,
+    takes: 'failover',
+    file: 'packages/link/src/copy/release.ts',
+    find: "led.topic.state === 'failed-over' || ",
+    replace: '',
+  },
+  {
     name: 'a link keeps the producers of its source',
     seed: 10_000_000_023,
     file: 'packages/replication/src/hosting/linked-replicas.ts',
