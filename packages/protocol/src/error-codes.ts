@@ -247,7 +247,7 @@ const MESSAGES: Readonly<Record<ErrorName, string>> = {
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED: 'Transactional id authorization failed',
   SECURITY_DISABLED: 'Security features are disabled',
   OPERATION_NOT_ATTEMPTED: 'The operation was not attempted because another part of the request failed',
-  KAFKA_STORAGE_ERROR: 'The server could not read or write its disk',
+  KAFKA_STORAGE_ERROR: 'The server could not read or write its disk or its object storage',
   LOG_DIR_NOT_FOUND: 'The server has no such log directory',
   SASL_AUTHENTICATION_FAILED: 'SASL authentication failed',
   UNKNOWN_PRODUCER_ID: 'The broker has no state for this producer id',

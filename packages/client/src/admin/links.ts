@@ -4,11 +4,9 @@ import { ErrorCode, uuidFromBytes } from '@kavka/protocol'
 import type { AlterLinkRequest, Encodable, LinkOrigin, LinkResults, LinkStatus } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
-import { throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
+import { BrokerError, throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
 
 const RETRY_MS = 100
-const DENIED =
-  'Cluster authorization failed (CLUSTER_AUTHORIZATION_FAILED). This link command needs Alter on the cluster'
 
 /** Waits until the command is complete. If the runner fails meanwhile, the next runner repeats the command. */
 export async function alterLink<Action extends keyof LinkResults>(
@@ -28,8 +26,7 @@ export async function alterLink<Action extends keyof LinkResults>(
     if (response === null || (response.errorCode === ErrorCode.NOT_COORDINATOR && mayRetry)) {
       if (runnerId >= 0 || response?.runnerId === -1) await client.pause(RETRY_MS)
     } else {
-      const isDenied = response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
-      throwUnlessNone(response.errorCode, response.errorMessage ?? (isDenied ? DENIED : null))
+      throwUnlessNone(response.errorCode, response.errorMessage ?? denialOf(response.errorCode, 'Alter'))
       if (response.result !== null) return JSON.parse(response.result.toString()) as LinkResults[Action]
       servedMs = scheduler.monotonicMs()
     }
@@ -51,13 +48,22 @@ async function send(client: KafkaClient, runnerId: number, request: Encodable<Al
 
 /** Rejects with RESOURCE_NOT_FOUND if no link has that name. */
 export async function describeLinks(client: KafkaClient, name: string | null = null): Promise<LinkStatus[]> {
-  const { result } = await explainingVersion(client.toAnyBroker('DescribeLinks', { name }))
+  const { result } = await explainingVersion(client.toAnyBroker('DescribeLinks', { name })).catch((error: unknown) => {
+    if (!(error instanceof BrokerError)) throw error
+    throw new BrokerError(error.code, error.brokerMessage ?? denialOf(error.code, 'Describe'))
+  })
   return JSON.parse(result!.toString()) as LinkStatus[]
 }
 
 export async function describeLinkOrigins(client: KafkaClient): Promise<LinkOrigin[]> {
   const { result } = await explainingVersion(client.toAnyBroker('DescribeLinks', { origins: true }))
   return JSON.parse(result!.toString()) as LinkOrigin[]
+}
+
+function denialOf(errorCode: number, operation: string): string | null {
+  return errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
+    ? `Cluster authorization failed (CLUSTER_AUTHORIZATION_FAILED). This link command needs ${operation} on the cluster`
+    : null
 }
 
 async function explainingVersion<Response>(response: Promise<Response>): Promise<Response> {
