@@ -103,7 +103,7 @@ export interface LinkGroupStatus {
   readonly aheadTopics: readonly string[]
   /** The linked topics in which this moved group has higher offsets than in the source, but not from its members. */
   readonly skippedTopics: readonly string[]
-  /** The partitions in which its offset in the source is beyond the end of the committed leader epoch or the log. */
+  /** The partitions in which its offset in the source is beyond its leader epoch, the log or a known truncation. */
   readonly truncatedPartitions: readonly TopicPartition[]
   /** The partitions in which this cluster has deleted records after the group's offset in the source. */
   readonly expiredPartitions: readonly TopicPartition[]

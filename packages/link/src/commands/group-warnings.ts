@@ -113,7 +113,7 @@ function truncationWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
     const affected = truncatedPartitions.map(topicPartitionName).filter((name) => names.has(name))
     return affected.length === 0
       ? []
-      : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}, or beyond the end of the log. If the source has recreated the topic or had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
+      : `Group ${groupId} has committed offsets beyond the end of their leader epoch in ${listed(affected)}, beyond the end of the log, or past records that the source has lost. If the source has recreated the topic or had an unclean leader election there, the group skips records. Set its offsets with \`kavka group seek\``
   })
 }
 

@@ -1,59 +1,62 @@
-/** Names the groups for which the source's offsets can be wrong after a `rewind` or `recopy`. */
+/** A `rewind` or `recopy` replaces local offsets with the source's, which can be wrong for some groups. */
 import { copyEpochOf } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { NamedPartition } from '../link-metadata.ts'
 import { isShareGroup } from '../source/group-offsets.ts'
+import { TruncatedOffsets } from '../sync/truncated-offsets.ts'
 import { UnusedGroups } from '../sync/unused-groups.ts'
 import { linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { localGroups } from './rewound-groups.ts'
 import type { LocalGroup } from './rewound-groups.ts'
 
-/** Call it before the command changes an offset. */
-export async function replacedOffsetWarnings(
-  command: Command,
-  partitions: readonly NamedPartition[],
-): Promise<string[]> {
-  const groups = (await localGroups(command, partitions, false)).filter(({ offsets }) => offsets.length > 0)
-  return [
-    ...(command.request.choice === 'recopy' ? await localCommits(command, groups) : []),
-    ...truncatedShareGroups(groups),
-  ]
-}
+type LocalOffset = LocalGroup['offsets'][number]
 
-async function localCommits(command: Command, groups: readonly LocalGroup[]): Promise<string[]> {
-  const unused = new UnusedGroups(command.ports, linkOf(command))
-  const names: string[] = []
-  for (const { group, offsets } of groups) {
-    if (isShareGroup(group) && (await unused.check(group))) continue
-    const places = offsets
-      .filter(({ committed, partition }) => committed.leaderEpoch !== copyEpochOf(partition))
-      .map(({ committed }) => `offset ${committed.offset} of ${topicPartitionName(committed)}`)
-    if (places.length > 0) names.push(`${group.groupId} (${places.join(', ')})`)
+/** Stores the facts that only the present offsets show, and returns warnings. Call it before any of them changes. */
+export async function noteReplacedOffsets(command: Command, partitions: readonly NamedPartition[]): Promise<string[]> {
+  const { ports, request } = command
+  const link = linkOf(command)
+  const unused = new UnusedGroups(ports, link)
+  const groups = await localGroups(command, partitions, false)
+  const moved = request.choice === 'recopy' ? await withLocalCommits(groups, unused) : []
+  const truncated = withOffsets(groups, isPastTruncation)
+  if (!request.validateOnly) {
+    await unused.markUsed(moved.map(({ group }) => group).filter((group) => !isShareGroup(group)))
+    await new TruncatedOffsets(ports, link).note(
+      truncated.map(({ group, offsets }) => ({ ...group, offsets: offsets.map(({ committed }) => committed) })),
+    )
   }
-  return names.length === 0
-    ? []
-    : [
-        `These groups lose their own commits in this cluster, and get the source's offsets, which can be lower or higher: ${names.join(', ')}. If the source has the same records below those commits, set them again with \`kavka group seek\` when the copy has caught up`,
-      ]
+  const warnings: string[] = []
+  if (moved.length > 0)
+    warnings.push(
+      `These groups lose their own commits in this cluster, and get the source's offsets, which can be lower or higher: ${namesOf(moved, ({ committed }) => committed.offset)}. If the source has the same records below those commits, set them again with \`kavka group seek\` when the copy has caught up`,
+    )
+  const shareGroups = truncated.filter(({ group }) => isShareGroup(group))
+  if (shareGroups.length > 0)
+    warnings.push(
+      `These share groups were past the offset at which the source lost records: ${namesOf(shareGroups, ({ partition }) => partition.stopOffset)}. The source can keep their higher start offsets, and the link then copies them. Move the groups back in both clusters, or they can skip the new records`,
+    )
+  return warnings
 }
 
-/** A start offset has no leader epoch, so only the stop shows that it refers to lost records. */
-function truncatedShareGroups(groups: readonly LocalGroup[]): string[] {
-  const names = groups
-    .filter(({ group }) => isShareGroup(group))
-    .flatMap(({ group, offsets }) => {
-      const places = offsets
-        .filter(
-          ({ committed, partition: { stopReason, stopOffset } }) =>
-            stopReason === 'truncated' && stopOffset >= 0 && committed.offset > stopOffset,
-        )
-        .map(({ partition }) => `offset ${partition.stopOffset} of ${topicPartitionName(partition)}`)
-      return places.length === 0 ? [] : `${group.groupId} (${places.join(', ')})`
-    })
-  return names.length === 0
-    ? []
-    : [
-        `These share groups were past the offset at which the source lost records: ${names.join(', ')}. The source can keep their higher start offsets, and the link then copies them. Move the groups back in both clusters, or they can skip the new records`,
-      ]
+async function withLocalCommits(groups: readonly LocalGroup[], unused: UnusedGroups): Promise<LocalGroup[]> {
+  const moved: LocalGroup[] = []
+  for (const one of withOffsets(groups, ({ committed, partition }) => committed.leaderEpoch !== copyEpochOf(partition)))
+    if (!isShareGroup(one.group) || !(await unused.check(one.group))) moved.push(one)
+  return moved
+}
+
+function isPastTruncation({ committed, partition: { stopReason, stopOffset } }: LocalOffset): boolean {
+  return stopReason === 'truncated' && stopOffset >= 0 && committed.offset > stopOffset
+}
+
+function withOffsets(groups: readonly LocalGroup[], isWanted: (offset: LocalOffset) => boolean): LocalGroup[] {
+  return groups
+    .map((one) => ({ ...one, offsets: one.offsets.filter(isWanted) }))
+    .filter(({ offsets }) => offsets.length > 0)
+}
+
+function namesOf(groups: readonly LocalGroup[], offsetOf: (offset: LocalOffset) => number): string {
+  const textOf = (one: LocalOffset): string => `offset ${offsetOf(one)} of ${topicPartitionName(one.partition)}`
+  return groups.map(({ group, offsets }) => `${group.groupId} (${offsets.map(textOf).join(', ')})`).join(', ')
 }

@@ -13,7 +13,7 @@ import type { Command } from './command.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { deletedOffsetWarnings, restoreOffsets } from './recopied-offsets.ts'
 import { checkRecopy } from './recopy-checks.ts'
-import { replacedOffsetWarnings } from './replaced-offsets.ts'
+import { noteReplacedOffsets } from './replaced-offsets.ts'
 import { planRewinds } from './rewind-plan.ts'
 import { refuseFullDisks } from './rewind-space.ts'
 import { activeReaders, localGroups, refuseReaders, rewindGroups } from './rewound-groups.ts'
@@ -49,7 +49,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const lateReaders = choice === 'rewind' || choice === 'recopy' ? await watchReaders(command) : null
   const siblings = topics.filter(({ topicId }) => stopped.some((one) => one.topicId === topicId)).flatMap(partitionsOf)
   const ofGroups =
-    lateReaders === null ? [] : await replacedOffsetWarnings(command, choice === 'recopy' ? siblings : stopped)
+    lateReaders === null ? [] : await noteReplacedOffsets(command, choice === 'recopy' ? siblings : stopped)
   if (choice === 'rewind') {
     await stored.store(ofGroups)
     await prepareRewind(command, rewinds)
@@ -83,7 +83,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   await stored.update([...ofGroups, ...warnings])
   return {
     partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
-    warnings: withEarlier([...effects, ...warnings]),
+    warnings: withEarlier([...effects, ...warnings, ...unchangedTopics(command, topics, stopped)]),
   }
 }
 
@@ -122,6 +122,18 @@ async function applyChoice(
     })
     command.changed(`stop of topic ${records[0]!.topic} in cluster link ${link.name} resolved with ${choice}`)
   }
+}
+
+function unchangedTopics(
+  { request }: Command,
+  selected: readonly LinkedTopic[],
+  stopped: readonly NamedPartition[],
+): string[] {
+  const changed = new Set(stopped.map(({ topic }) => topic))
+  const names = selected.map(({ name }) => name).filter((name) => !changed.has(name))
+  return request.topics.length === 0 || names.length === 0
+    ? []
+    : [`The command skips these topics, because none of their partitions offers ${request.choice}: ${names.join(', ')}`]
 }
 
 function nothingSelected({ request }: Command, choice: LinkChoice): string {

@@ -22,6 +22,7 @@ import { isBeyondItsEpoch } from './offset-rule.ts'
 import { findOmissions } from './omitted-topics.ts'
 import { ShareSettings } from './share-settings.ts'
 import { readSourceGroups } from './source-groups.ts'
+import { TruncatedOffsets } from './truncated-offsets.ts'
 import { UnusedGroups } from './unused-groups.ts'
 
 export class GroupSync {
@@ -95,6 +96,8 @@ export class GroupSync {
     const deleted = await applyDeletions(round, found.deletions, this.#confirmedDeletions)
     problems.push(...deleted.problems)
     await new DeletionHistory(ports, link).prune(groups)
+    const truncated = new TruncatedOffsets(ports, link)
+    await truncated.prune(groups)
     const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
     if (link.groupPattern !== '')
       problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(localGroups.get(id)))))
@@ -112,10 +115,7 @@ export class GroupSync {
         comparison: copies.get(group),
         hasFailed: failed.has(groupId),
         hasDifferentSettings: this.differentSettings.has(groupId),
-        unlisted: isShareGroup(group) ? unlistedPartitions(round, group) : [],
-        isLinked: (topic: string) => topics.has(topic),
-        isTruncated: (offset: CommittedOffset) => isTruncated(round, offset),
-        isExpired: (one: CommittedOffset) => one.offset < (recordOf(round, one)?.failoverStartOffset ?? 0),
+        ...offsetFindings(round, truncated, group),
       }
       return groupStatus(group, findings, statuses.get(groupId))
     })
@@ -135,6 +135,16 @@ export class GroupSync {
     if (group === undefined) return true
     const { local } = this.#ports
     return !(await hasMembers(local, group)) && (await offsetsOf(local, group, false)).length === 0
+  }
+}
+
+function offsetFindings(round: ConfirmedRound, truncated: TruncatedOffsets, group: SourceGroup) {
+  return {
+    unlisted: isShareGroup(group) ? unlistedPartitions(round, group) : [],
+    isLinked: (topic: string) => round.topics.has(topic),
+    isTruncated: (one: CommittedOffset) =>
+      (recordOf(round, one) !== undefined && truncated.has(group.groupId, one)) || isTruncated(round, one),
+    isExpired: (one: CommittedOffset) => one.offset < (recordOf(round, one)?.failoverStartOffset ?? 0),
   }
 }
 

@@ -22,12 +22,14 @@ export class UnusedGroups {
   readonly #local: KafkaClient
   readonly #linkVersion: number
   readonly #ledger: Ledger<GroupEntry>
+  readonly #used: Ledger<string>
   readonly #topics: Ledger<readonly [groupId: string, topic: string]>
 
   constructor(ports: LinkPorts, link: LinkRecord) {
     this.#local = ports.local
     this.#linkVersion = link.version
     this.#ledger = new Ledger(ports, link, 'group')
+    this.#used = new Ledger(ports, link, 'used-group')
     this.#topics = new Ledger(ports, link, 'group-topic')
   }
 
@@ -36,6 +38,11 @@ export class UnusedGroups {
     const entries = []
     for (const group of groups) entries.push(await this.#entryOf(group))
     await this.#ledger.add(entries)
+  }
+
+  /** For a `recopy`, which deletes the only evidence of consumers that assign their own partitions: their commits. */
+  markUsed(groups: readonly ListedGroup[]): Promise<void> {
+    return this.#used.add(groups.map(({ groupId }) => groupId))
   }
 
   /** Lists a share group of the source and its topics. Its offsets have no leader epoch that marks them as copies. */
@@ -57,6 +64,7 @@ export class UnusedGroups {
 
   /** A listed group that is seen with members counts as used from then on. */
   async check(group: ListedGroup): Promise<boolean> {
+    if (!isShareGroup(group) && this.#used.has(group.groupId)) return false
     if (group.protocolType === '') return true
     const entry = await this.#entryOf(group)
     if (!this.#ledger.has(entry)) return false

@@ -1,5 +1,11 @@
 /** Scripted scenarios of the committed offsets that a `recopy` or a reversal replaces. */
-import { alterShareGroupOffsets, deleteRecords, deleteTopics, describeShareGroupOffsets } from '@kavka/client'
+import {
+  alterShareGroupOffsets,
+  deleteGroup,
+  deleteRecords,
+  deleteTopics,
+  describeShareGroupOffsets,
+} from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
@@ -38,6 +44,24 @@ test("a recopy ends with the source's offsets, and names a group that only this 
     ])
   }))
 
+test('a group that has committed here before a recopy keeps its offsets when the source deletes them', () =>
+  withStoppedOrders(async (source, target) => {
+    await target.commit('readers', 'orders', 1)
+    await target.link('resolve', RECOPY)
+    await deleteGroup(source.kafka, 'readers')
+    await target.sleep(SYNC_MS)
+    expect(await target.committed('readers', 'orders')).toBe(4)
+    expect((await target.link('promote')).warnings.join()).toContain('keep their offsets: readers')
+  }))
+
+test('a recopy names a selected topic that has not stopped', () =>
+  withStoppedOrders(async (source, target) => {
+    await source.fill('jobs', 1)
+    await target.untilCopied(source, 'jobs')
+    const { warnings } = await target.link('resolve', { ...RECOPY, topics: ['orders', 'jobs'] })
+    expect(warnings).toEqual([expect.stringMatching(/offers recopy: jobs$/)])
+  }))
+
 test('a moved group is behind and is named if the source fails during a recopy', () =>
   withStoppedOrders(async (source, target) => {
     const stateOf = async () =>
@@ -70,21 +94,37 @@ test('a moved group whose offset in the source is out of range continues at the 
     expect(await target.committed('readers', 'orders')).toBe(4)
   }))
 
-test.each(['rewind', 'recopy'])('%s names a share group that is past a truncation', (choice) =>
-  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
-    await source.fill('orders', 1, {}, [2, 3])
-    await alterShareGroupOffsets(source.kafka, 'slow', [{ topic: 'orders', partition: 0, offset: 1 }])
-    await source.hosts.stop(nodeId(3), 'clean')
-    await source.produce('orders', 2)
-    await alterShareGroupOffsets(source.kafka, 'workers', [{ topic: 'orders', partition: 0, offset: 3 }])
-    await target.follow(source, 'orders')
-    await target.sleep(SYNC_MS)
-    await source.electUnclean('orders', 3)
-    await source.produce('orders', 4)
-    await target.untilStopped('orders')
-    const { warnings } = await target.link('resolve', { choice })
-    expect(warnings).toContainEqual(expect.stringContaining('lost records: workers (offset 1 of orders-0). '))
-  }),
+test.each(['rewind', 'recopy'])(
+  'after %s, offsets without an epoch that are past a truncation need a review',
+  (choice) =>
+    withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+      await source.fill('orders', 1, {}, [2, 3])
+      await alterShareGroupOffsets(source.kafka, 'slow', [{ topic: 'orders', partition: 0, offset: 1 }])
+      await source.hosts.stop(nodeId(3), 'clean')
+      await source.produce('orders', 2)
+      await alterShareGroupOffsets(source.kafka, 'workers', [{ topic: 'orders', partition: 0, offset: 3 }])
+      await source.commit('readers', 'orders', 3)
+      await target.follow(source, 'orders')
+      await target.sleep(SYNC_MS)
+      await source.electUnclean('orders', 3)
+      await source.produce('orders', 4)
+      await target.untilStopped('orders')
+      const { warnings } = await target.link('resolve', { choice })
+      expect(warnings).toContainEqual(expect.stringContaining('lost records: workers (offset 1 of orders-0). '))
+      const states = async () => {
+        await target.sleep(SYNC_MS)
+        return Object.fromEntries(
+          (await target.linkStatus()).sync!.groups.map(({ groupId, state }) => [groupId, state]),
+        )
+      }
+      await target.restart('kill')
+      expect(await states()).toEqual({ slow: 'ready', workers: 'review', readers: 'review' })
+      await source.commit('readers', 'orders', 1)
+      expect(await states()).toMatchObject({ readers: 'ready' })
+      await source.commit('readers', 'orders', 3)
+      expect(await states()).toMatchObject({ readers: 'ready' })
+      expect((await target.link('promote')).warnings.join()).toContain('Group workers has committed offsets beyond')
+    }),
 )
 
 test.each(['reversed', 'copied again'])('an older offset from the standby stays in range if the topic is %s', (how) =>

@@ -55,7 +55,7 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
   const truncated = waiting.filter(({ truncatedPartitions }) => truncatedPartitions.length > 0)
   if (truncated.length > 0) {
     const partitions = truncated.flatMap(({ truncatedPartitions }) => truncatedPartitions.map(topicPartitionName))
-    const text = `Review the offsets of ${groupsText(truncated)} in ${namesText(partitions)}. In the source, they are beyond the end of the log or of their leader epoch. If the source has recreated the topic or had an unclean leader election, reset them there, or the group skips records.`
+    const text = `Review the offsets of ${groupsText(truncated)} in ${namesText(partitions)}. In the source, they are beyond the end of the log or of their leader epoch, or past lost records. If the source has recreated the topic or had an unclean leader election, reset them there, or the group skips records.`
     steps.push({ id: 'truncated-offsets', ...todo(text) })
   }
   const expired = waiting.filter(({ expiredPartitions }) => expiredPartitions.length > 0)
