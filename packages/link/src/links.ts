@@ -1,4 +1,4 @@
-/** The cluster links on one broker. It has no timer while no link has work. */
+/** The cluster links on one broker. While no link has work, only `ReleasedStarts` can have a timer. */
 import { groupBy } from '@kavka/client'
 import { isReadOnlyCopy, runnerOf } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
@@ -6,6 +6,7 @@ import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkOrigin, LinkProgress, LinkRecord, LinkStatus, Uuid } from '@kavka/protocol'
 import { LinkCommands } from './commands/link-commands.ts'
 import { LinkCopier } from './copy/link-copier.ts'
+import { ReleasedStarts } from './copy/released-starts.ts'
 import type { LinkPorts } from './link-ports.ts'
 import type { LinkScope } from './source/link-scope.ts'
 import { clusterProgress } from './status/cluster-progress.ts'
@@ -34,7 +35,10 @@ export class Links {
       this.#tick()
       return this.#runners.get(linkId) ?? null
     })
+    const starts = new ReleasedStarts(ports)
+    starts.schedule()
     ports.changes.subscribe(() => {
+      starts.schedule()
       if (this.#timer === null || ports.stopped.count > 0) this.#tick()
     })
     this.#tick()

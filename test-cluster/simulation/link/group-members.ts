@@ -22,15 +22,17 @@ const LEAVE = -1
 export class ConsumerMember {
   readonly #client: Client
   readonly #coordinator: CoordinatorClient
+  readonly #groupId: string
   #memberEpoch = LEAVE
 
-  constructor(client: Client) {
+  constructor(client: Client, groupId = GROUP) {
+    this.#groupId = groupId
     this.#client = client
-    this.#coordinator = new CoordinatorClient(client, 'group', GROUP)
+    this.#coordinator = new CoordinatorClient(client, 'group', groupId)
   }
 
   async committed({ topicId, partition }: PartitionId): Promise<number | null> {
-    const groups = [{ groupId: GROUP, topics: [{ topicId, partitionIndexes: [partition] }] }]
+    const groups = [{ groupId: this.#groupId, topics: [{ topicId, partitionIndexes: [partition] }] }]
     const response = await this.#coordinator.ask<OffsetFetchResponse>(
       { apiKey: ApiKey.OffsetFetch, apiVersion: 10, body: { groups } },
       ({ groups: [group] }) => group!.errorCode || group!.topics[0]!.partitions[0]!.errorCode,
@@ -45,7 +47,7 @@ export class ConsumerMember {
       generationIdOrMemberEpoch: this.#memberEpoch,
     }
     await this.#coordinator.ask<OffsetCommitResponse>(
-      { apiKey: ApiKey.OffsetCommit, apiVersion: 10, body: { groupId: GROUP, ...member, topics } },
+      { apiKey: ApiKey.OffsetCommit, apiVersion: 10, body: { groupId: this.#groupId, ...member, topics } },
       (response) => response.topics[0]!.partitions[0]!.errorCode,
     )
   }
@@ -55,7 +57,7 @@ export class ConsumerMember {
     if (!isActive && this.#memberEpoch === LEAVE) return
     const memberEpoch = isActive || this.#memberEpoch === 0 ? Math.max(0, this.#memberEpoch) : LEAVE
     const joining = { rebalanceTimeoutMs: 30_000, subscribedTopicNames: [PLAIN_TOPIC], topicPartitions: [] }
-    const body = { groupId: GROUP, memberId: this.#client.name, memberEpoch, ...(memberEpoch === 0 && joining) }
+    const body = { groupId: this.#groupId, memberId: this.#client.name, memberEpoch, ...(memberEpoch === 0 && joining) }
     const request = { apiKey: ApiKey.ConsumerGroupHeartbeat, apiVersion: 1, body }
     const response = await this.#coordinator.ask<ConsumerGroupHeartbeatResponse>(request, ({ errorCode }) => errorCode)
     this.#memberEpoch = response?.memberEpoch ?? 0

@@ -77,7 +77,7 @@ export class LinkGroup {
     await this.#member.commit(id, content.endOffset, content.lastEpoch)
   }
 
-  /** Only the promotion of an original copy keeps an offset that is out of range, as the source does. */
+  /** A promotion can keep an offset that is out of range, as the source does. */
   #raisesOffsets({ topicId, partition }: PartitionId): boolean {
     const { cluster } = this.#site
     const images = [cluster.image, ...cluster.nodeIds.flatMap((id) => cluster.node(id)?.loader?.publishedImage ?? [])]
@@ -85,9 +85,7 @@ export class LinkGroup {
       this.#type === 'consumer' &&
       images.every(({ links }) => {
         const topic = links.topics.get(topicId)
-        const record = topic?.partitions.get(partition)
-        if (record === undefined || record.nextOffset < 0) return false
-        return topic!.state === 'failed-over' || record.isRecopy || record.formerEpoch >= 0
+        return topic?.state === 'failed-over' && (topic.partitions.get(partition)?.nextOffset ?? -1) >= 0
       })
     )
   }

@@ -11,6 +11,7 @@ import { unhealthy } from '../invariants/cluster-health.ts'
 import { startStoreFaults } from '../tiering/store-faults.ts'
 import type { World } from '../world/world.ts'
 import { blockRoutes, joinNetworks, routesBetween, SECOND_CLUSTER } from './cluster-pair.ts'
+import { judgeIdleGroup, runIdleGroup } from './idle-group.ts'
 import { LinkGroup } from './link-group.ts'
 import { LinkHistory } from './link-history.ts'
 import { COMPACTED_TOPIC, LINKED_TOPICS } from './link-load.ts'
@@ -107,6 +108,7 @@ export class LinkRun {
       for (const group of groups) void group.run()
       if (site.cluster.swarm.link!.hasAcls) void site.access.run()
     }
+    void runIdleGroup(original)
     if (standby.cluster.swarm.tiering !== null) void keepTiered(standby)
     this.#resumeFaults()
     this.#enqueue(() => original.sleep(4_000 * this.#random.unit()).then(() => this.#operator.create()))
@@ -214,6 +216,8 @@ export class LinkRun {
     await Promise.all(this.#sites.map(untilQuiet))
     await this.#operator.resume()
     if (this.#operator.isLinked) await this.#judgeLink()
+    const [, standby] = this.#sites
+    await Promise.all(standby.partitions.map((id) => judgeIdleGroup(standby, id)))
     for (const [site, groups] of this.#groups) {
       await Promise.all(
         site.partitions.flatMap((id) => [judgeOwed(site, id), ...groups.map((group) => group.visit(id, false))]),

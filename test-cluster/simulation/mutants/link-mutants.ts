@@ -46,6 +46,14 @@ export const linkMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'a link lets retention pass a copied offset after the cutover',
+    seed: 10_000_000_000,
+    takes: 'failover',
+    file: 'packages/link/src/copy/released-starts.ts',
+    find: 'copyStartOffset < nextOffset',
+    replace: 'false',
+  },
+  {
     name: 'a link keeps the producers of its source',
     seed: 10_000_000_023,
     file: 'packages/replication/src/hosting/linked-replicas.ts',

@@ -27,17 +27,21 @@ export async function storeLaterStart(
   nextStartOffset: number,
 ): Promise<boolean> {
   const { startOffset } = led.view.records
-  const stored = led.record.failoverStartOffset
+  const { record } = led
   const isLater = sourceStartOffset >= 0 && startOffset > sourceStartOffset
   const deletedOffsets = isLater ? startOffset - sourceStartOffset : 0
-  const failoverStartOffset =
-    isLater || stored > 0 || replacesLocalCommits(led) ? Math.max(startOffset, nextStartOffset) : 0
-  const isStored = failoverStartOffset === stored && deletedOffsets === led.record.deletedOffsets
-  return isStored || led.update({ failoverStartOffset, deletedOffsets })
+  const followed = Math.max(startOffset, nextStartOffset)
+  const failoverStartOffset = isLater || record.failoverStartOffset > 0 ? followed : 0
+  const copyStartOffset = replacesLocalCommits(led) ? followed : 0
+  const isStored =
+    failoverStartOffset === record.failoverStartOffset &&
+    copyStartOffset === record.copyStartOffset &&
+    deletedOffsets === record.deletedOffsets
+  return isStored || led.update({ failoverStartOffset, copyStartOffset, deletedOffsets })
 }
 
 /** A recopy or reversal can give a group an older offset from the source, which retention passes sooner. */
-function replacesLocalCommits({ ports, record, topic }: LedPartition): boolean {
+export function replacesLocalCommits({ ports, record, topic }: LedPartition): boolean {
   return record.isRecopy || record.formerEpoch >= 0 || ports.image().links.byId.get(topic.linkId)?.isReversed === true
 }
 

@@ -3,6 +3,7 @@ import { tierOf } from '@kavka/controller'
 import type { LinkedPartitionRecord } from '@kavka/protocol'
 import { closingMarkers, emptyBatches, gapAndMarkers } from '@kavka/replication'
 import type { LedPartition } from './led-partition.ts'
+import { replacesLocalCommits } from './log-start.ts'
 
 /**
  * A rewind can empty a compacted log, while its consumers keep their offsets. They would skip new records that got
@@ -30,6 +31,7 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   const gapEndOffset = gapEndOf(record, position)
   const markersOffset = Math.max(position, gapEndOffset)
   const { startOffset } = view.records
+  const raisesOffsets = led.topic.state === 'failed-over' || record.failoverStartOffset > 0
   // A follower can still have further batches from an earlier leader, and must drop them before it leads.
   const cut = {
     cutOffset: record.cutOffset < 0 ? position : Math.min(record.cutOffset, position),
@@ -37,7 +39,9 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
     rewindOffset: position,
     tombstonesMs: timestamp,
     gapEndOffset,
-    failoverStartOffset: led.topic.state === 'failed-over' || record.failoverStartOffset > 0 ? startOffset : 0,
+    failoverStartOffset: raisesOffsets ? startOffset : 0,
+    copyStartOffset: startOffset,
+    promotedStartOffset: raisesOffsets || replacesLocalCommits(led) ? 0 : startOffset,
   }
   if (markers.length === 0 && markersOffset === position)
     return void (await led.update({ ...cut, nextOffset: position }))

@@ -83,7 +83,7 @@ export class LinkSide {
 
   /** Call it after the replicas have received the image. */
   publish({ links }: MetadataImage): void {
-    if (links.byId.size > 0) void this.load()
+    if (links.byId.size > 0 || links.topics.size > 0) void this.load()
     this.#changes.notify()
   }
 

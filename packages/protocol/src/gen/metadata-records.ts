@@ -1259,6 +1259,8 @@ export interface LinkedPartitionRecord {
   readonly differenceEnd: number
   readonly hasAcceptedDifference: boolean
   readonly isRecopy: boolean
+  readonly copyStartOffset: number
+  readonly promotedStartOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1335,6 +1337,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         differenceEnd: 0,
         hasAcceptedDifference: false,
         isRecopy: false,
+        copyStartOffset: 0,
+        promotedStartOffset: 0,
       }
     }
 
@@ -1380,6 +1384,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let differenceEnd: number = 0
       let hasAcceptedDifference: boolean = false
       let isRecopy: boolean = false
+      let copyStartOffset: number = 0
+      let promotedStartOffset: number = 0
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1454,6 +1460,12 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 22:
             isRecopy = r.bool()
             break
+          case 23:
+            copyStartOffset = r.int64()
+            break
+          case 24:
+            promotedStartOffset = r.int64()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1502,6 +1514,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           differenceEnd,
           hasAcceptedDifference,
           isRecopy,
+          copyStartOffset,
+          promotedStartOffset,
           unknownTags,
         }
       }
@@ -1547,6 +1561,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         differenceEnd,
         hasAcceptedDifference,
         isRecopy,
+        copyStartOffset,
+        promotedStartOffset,
       }
     }
 
@@ -1611,6 +1627,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const differenceEnd = x.differenceEnd ?? 0
       const hasAcceptedDifference = x.hasAcceptedDifference ?? false
       const isRecopy = x.isRecopy ?? false
+      const copyStartOffset = x.copyStartOffset ?? 0
+      const promotedStartOffset = x.promotedStartOffset ?? 0
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1636,6 +1654,8 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (differenceEnd !== 0) tags++
       if (hasAcceptedDifference) tags++
       if (isRecopy) tags++
+      if (copyStartOffset !== 0) tags++
+      if (promotedStartOffset !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1777,6 +1797,18 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (isRecopy) {
         const start = w.beginTag(22)
         w.bool(isRecopy)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 23)
+      if (copyStartOffset !== 0) {
+        const start = w.beginTag(23)
+        w.int64(copyStartOffset)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 24)
+      if (promotedStartOffset !== 0) {
+        const start = w.beginTag(24)
+        w.int64(promotedStartOffset)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

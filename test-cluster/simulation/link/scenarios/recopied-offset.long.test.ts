@@ -137,8 +137,13 @@ test.each(['reversed', 'copied again'])('an older offset from the standby stays 
     if (how === 'copied again') await deleteTopics(original.kafka, ['orders'])
     await original.link('reverse', { from: standby })
     await original.sleep(SYNC_MS)
+    await original.commit('local', 'orders', 2)
     await standby.trim('orders', 3)
     expect((await original.link('promote')).obstacles).toEqual([])
     expect(await original.committed('readers', 'orders')).toBe(3)
+    expect(await original.committed('local', 'orders')).toBe(2)
+    await original.trim('orders', 4)
+    await original.sleep(1_000)
+    expect(await original.committed('readers', 'orders')).toBe(4)
   }),
 )

@@ -73,6 +73,30 @@ test.each(['promote', 'failover'] as const)('%s names a partition that exceeds r
   }),
 )
 
+test.each([
+  ['promote', 0],
+  ['failover', 4],
+] as const)('after %s, copied offsets follow the log start offset up to the cutover', (action, abandoned) =>
+  withLinkedOrders(6, async (source, target) => {
+    const offsetsAfterTrim = async (offset: number): Promise<number[]> => {
+      await target.trim('orders', offset)
+      await target.sleep(1_000)
+      return Promise.all(['copied', 'moved', 'abandoned'].map((group) => target.committed(group, 'orders')))
+    }
+    for (const group of ['copied', 'moved']) await source.commit(group, 'orders', 2)
+    await source.commit('abandoned', 'orders', 0)
+    await source.trim('orders', 1)
+    await target.sleep(SYNC_MS)
+    await target.link(action)
+    await target.commit('moved', 'orders', 3)
+    await target.produce('orders', 2)
+    expect(await offsetsAfterTrim(4)).toEqual([4, 3, abandoned])
+    await target.link('delete')
+    await target.restart('kill')
+    expect((await offsetsAfterTrim(7))[0]).toBe(6)
+  }),
+)
+
 test('a former copy keeps offsets that point into its tier, and their retention counts from the restore', () =>
   withTwoClusters({ target: { properties: EXPIRING } }, async (source, target) => {
     await source.fill('orders', 12)

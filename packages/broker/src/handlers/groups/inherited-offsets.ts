@@ -31,7 +31,7 @@ export function withInheritedOffsets(
         const { startOffset, nextOffset } =
           linked?.state === 'discarded'
             ? boundsAfterTrash(image, topicId, one.partitionIndex)
-            : { startOffset: record.failoverStartOffset, nextOffset: record.nextOffset }
+            : { startOffset: lowestOffsetFor(one, record), nextOffset: record.nextOffset }
         const clamped = capped(raised(one, startOffset), record, nextOffset)
         if (clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true && one.committedLeaderEpoch === copyEpochOf(record))
           return { ...clamped, committedLeaderEpoch: UNCHANGED_COPY_EPOCH }
@@ -40,6 +40,13 @@ export function withInheritedOffsets(
       return { ...topic, partitions }
     }),
   }
+}
+
+/** A reversal gives its former epoch to the offsets that it finds, and the group can have advanced in the source. */
+function lowestOffsetFor({ committedOffset, committedLeaderEpoch: epoch }: Committed, record: LinkedPartitionRecord) {
+  const isInherited = epoch === copyEpochOf(record) || (epoch >= 0 && epoch === record.formerEpoch)
+  const follows = isInherited && committedOffset >= record.promotedStartOffset
+  return Math.max(record.failoverStartOffset, follows ? record.copyStartOffset : 0)
 }
 
 /** A former copy becomes writable without a failover. Its restore records only the start of the local log. */

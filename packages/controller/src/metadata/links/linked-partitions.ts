@@ -184,6 +184,7 @@ function rewound(image: MetadataImage, record: LinkedPartitionRecord, restarts: 
     tombstonesOffset: Number.MAX_SAFE_INTEGER,
     startOffset: Math.min(record.startOffset, offset),
     failoverStartOffset: Math.min(record.failoverStartOffset, offset),
+    copyStartOffset: Math.min(record.copyStartOffset, offset),
     formerEndOffset: Math.min(record.formerEndOffset, offset),
     sourceEpochs,
   }

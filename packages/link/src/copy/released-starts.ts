@@ -1,0 +1,58 @@
+/**
+ * Stores the log start offsets of the partitions that a link has made writable, until their copied records are gone.
+ * Retention can pass a copied committed offset here although the group was in range in the source. The coordinators
+ * raise such an offset, because `auto.offset.reset` would skip the group's backlog. The work outlasts the link.
+ */
+import type { MetadataImage, PartitionUpdate } from '@kavka/controller'
+import type { TimerHandle } from '@kavka/kernel'
+import { ZERO_UUID } from '@kavka/protocol'
+import { partitionsOf } from '../link-metadata.ts'
+import type { NamedPartition } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { PartitionUpdates } from './partition-updates.ts'
+
+const CHECK_INTERVAL_MS = 500
+
+function hasCopiedRecords({ copyStartOffset, nextOffset }: NamedPartition): boolean {
+  return copyStartOffset < nextOffset
+}
+
+export class ReleasedStarts {
+  readonly #ports: LinkPorts
+  readonly #updates: PartitionUpdates
+  #topics: MetadataImage['links']['topics'] | null = null
+  #watched: readonly NamedPartition[] = []
+  #timer: TimerHandle | null = null
+
+  constructor(ports: LinkPorts) {
+    this.#ports = ports
+    this.#updates = new PartitionUpdates(ports, ZERO_UUID)
+  }
+
+  /** Call it after each new image, and at the stop. */
+  schedule(): void {
+    const { scheduler, stopped, image } = this.#ports
+    if (stopped.count > 0) this.#timer?.cancel()
+    else if (this.#watched.length > 0 || this.#topics !== image().links.topics)
+      this.#timer ??= scheduler.after(CHECK_INTERVAL_MS, () => void this.#check())
+  }
+
+  async #check(): Promise<void> {
+    const { topics } = this.#ports.image().links
+    if (topics !== this.#topics) this.#watched = [...topics.values()].flatMap(partitionsOf).filter(hasCopiedRecords)
+    this.#topics = topics
+    await Promise.all(this.#watched.flatMap((one) => this.#updateOf(one) ?? []).map((one) => this.#updates.send(one)))
+    this.#timer = null
+    this.schedule()
+  }
+
+  #updateOf(record: NamedPartition): PartitionUpdate | null {
+    const { topicId, partition, version, nextOffset } = record
+    const view = this.#ports.replicas.partition(record)
+    if (view?.topicId !== topicId || view.role !== 'leader') return null
+    const copyStartOffset = Math.min(view.records.startOffset, nextOffset)
+    return copyStartOffset > record.copyStartOffset
+      ? { topicId, partition, version, leaderEpoch: view.leaderEpoch, fields: { copyStartOffset } }
+      : null
+  }
+}
