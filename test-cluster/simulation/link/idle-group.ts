@@ -19,18 +19,18 @@ export async function runIdleGroup(original: Site): Promise<void> {
     }
 }
 
-/** The standby has only a copy of the offset. Its deletions after a cutover must raise it, and nothing else may. */
-export function judgeIdleGroup(standby: Site, id: PartitionId): Promise<void> {
-  const member = new ConsumerMember(standby.client, GROUP)
-  return eventually(standby, 'X6 OffsetIsInRange', async () => {
-    const record = standby.cluster.image.links.topics.get(id.topicId)?.partitions.get(id.partition)
-    if (record === undefined || record.nextOffset < 0) return null
+/** The deletion of copied records must raise the offset, and nothing else may. */
+export function judgeIdleGroup(site: Site, id: PartitionId): Promise<void> {
+  const member = new ConsumerMember(site.client, GROUP)
+  return eventually(site, 'X6 OffsetIsInRange', async () => {
+    const record = site.cluster.image.links.topics.get(id.topicId)?.partitions.get(id.partition)
+    if (record === undefined) return null
     const offset = await member.committed(id)
-    const startOffset = standby.leaderView(id)?.records.startOffset
+    const startOffset = site.leaderView(id)?.records.startOffset
     if (offset === null || startOffset === undefined) return `${id.topic}-${id.partition} cannot be read`
-    const isTooLow = offset >= record.promotedStartOffset && offset < Math.min(startOffset, record.nextOffset)
+    const isTooLow = offset >= 0 && offset < Math.min(startOffset, record.nextOffset < 0 ? Infinity : record.nextOffset)
     // A new leader can still have records that the former one has deleted.
-    const isTooHigh = offset > Math.max(OFFSET, startOffset, standby.history.of(id).lineage.trimmedOffset)
+    const isTooHigh = offset > Math.max(OFFSET, startOffset, site.history.of(id).lineage.trimmedOffset)
     return isTooLow || isTooHigh ? `${id.topic}-${id.partition} starts at ${startOffset}, the group at ${offset}` : null
   })
 }

@@ -77,7 +77,7 @@ export class LinkGroup {
     await this.#member.commit(id, content.endOffset, content.lastEpoch)
   }
 
-  /** A promotion can keep an offset that is out of range, as the source does. */
+  /** Before the cutover, the log start offset can rise between the two requests. */
   #raisesOffsets({ topicId, partition }: PartitionId): boolean {
     const { cluster } = this.#site
     const images = [cluster.image, ...cluster.nodeIds.flatMap((id) => cluster.node(id)?.loader?.publishedImage ?? [])]
@@ -85,7 +85,7 @@ export class LinkGroup {
       this.#type === 'consumer' &&
       images.every(({ links }) => {
         const topic = links.topics.get(topicId)
-        return topic?.state === 'failed-over' && (topic.partitions.get(partition)?.nextOffset ?? -1) >= 0
+        return (topic?.partitions.get(partition)?.nextOffset ?? -1) >= 0
       })
     )
   }

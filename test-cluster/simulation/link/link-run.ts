@@ -216,8 +216,7 @@ export class LinkRun {
     await Promise.all(this.#sites.map(untilQuiet))
     await this.#operator.resume()
     if (this.#operator.isLinked) await this.#judgeLink()
-    const [, standby] = this.#sites
-    await Promise.all(standby.partitions.map((id) => judgeIdleGroup(standby, id)))
+    await Promise.all(this.#sites.flatMap((site) => site.partitions.map((id) => judgeIdleGroup(site, id))))
     for (const [site, groups] of this.#groups) {
       await Promise.all(
         site.partitions.flatMap((id) => [judgeOwed(site, id), ...groups.map((group) => group.visit(id, false))]),

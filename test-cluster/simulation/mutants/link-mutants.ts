@@ -39,18 +39,18 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over with offsets below the log start offset',
-    seed: 10_000_000_058,
+    seed: 10_000_000_063,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
-    find: "led.topic.state === 'failed-over' || ",
-    replace: '',
+    find: 'groupStartOffset: view.records.startOffset',
+    replace: 'groupStartOffset: 0',
   },
   {
     name: 'a link lets retention pass a copied offset after the cutover',
-    seed: 10_000_000_000,
+    seed: 10_000_000_009,
     takes: 'failover',
     file: 'packages/link/src/copy/released-starts.ts',
-    find: 'copyStartOffset < nextOffset',
+    find: 'groupStartOffset < nextOffset',
     replace: 'false',
   },
   {
@@ -62,7 +62,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link is reversed without its committed offsets',
-    seed: 10_000_000_252,
+    seed: 10_000_000_331,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
@@ -85,7 +85,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link empties an idle replica in each leader epoch',
-    seed: 10_000_000_620,
+    seed: 10_000_000_735,
     takes: 'reverse',
     file: 'packages/storage/src/log/state/compaction-progress.ts',
     find: 'this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset',

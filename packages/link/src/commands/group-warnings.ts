@@ -123,7 +123,7 @@ function expiryWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic
     const affected = expiredPartitions.filter(({ topic }) => names.has(topic)).map(topicPartitionName)
     return affected.length === 0
       ? []
-      : `This cluster has deleted records of ${listed(affected)} that group ${groupId} has not read in the source. The group continues at the log start offset here, unless it has committed a higher one. If it needs them and the source still has them, read them there`
+      : `This cluster has deleted offsets of ${listed(affected)} that group ${groupId} has not read in the source. The group continues at the log start offset here, unless it has committed a higher one. If it needs their records and the source still has them, read them there`
   })
 }
 

@@ -8,7 +8,7 @@ import { inspectFetched, stamped } from './fetched-run.ts'
 import type { Fetched, FetchedRun } from './fetched-run.ts'
 import { ANY_REPLICA } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
-import { followStart, storeLaterStart } from './log-start.ts'
+import { followStart, storeStart } from './log-start.ts'
 import { needsVerification, passesGap } from './missed-tombstones.ts'
 import { findConflict, hasOtherEpoch, hidesEpochEnd, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
@@ -73,7 +73,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   const hasNothingMore = position >= data.highWatermark || (fetched.isExhaustive && records.length === 0)
   if (led.suspectsNextBatch && run.batches.length === 0 && !hasNothingMore) return
   const startOffset = Math.min(data.logStartOffset, view.highWatermark)
-  if (!(await storeLaterStart(led, data.logStartOffset, startOffset))) return
+  if (!(await storeStart(led, data.logStartOffset, startOffset))) return
   led.succeed(sentMs)
   const { record } = led
   if (record.isRewinding && view.highWatermark > Math.max(record.rewindOffset, record.startOffset))
@@ -84,7 +84,7 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
 
 async function awaitSpace(led: LedPartition, directory: string, sourceStartOffset: number): Promise<void> {
   const startOffset = Math.min(sourceStartOffset, led.view.highWatermark)
-  if (!(await storeLaterStart(led, sourceStartOffset, startOffset))) return
+  if (!(await storeStart(led, sourceStartOffset, startOffset))) return
   if (startOffset > led.view.records.startOffset) await followStart(led, startOffset)
   led.fail(`The copy waits, because log directory ${directory} is nearly full`)
 }

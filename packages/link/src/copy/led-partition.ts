@@ -132,8 +132,8 @@ export class LedPartition {
 
   /** True until the partition copies its first record, or the operator rewinds or skips it. */
   get isUnstarted(): boolean {
-    const { rewindEpoch, failoverStartOffset, startOffset, sourceEpochs } = this.record
-    return rewindEpoch < 0 && failoverStartOffset === 0 && this.position === startOffset && sourceEpochs.length === 0
+    const { rewindEpoch, hasChosenStart, startOffset, sourceEpochs } = this.record
+    return rewindEpoch < 0 && !hasChosenStart && this.position === startOffset && sourceEpochs.length === 0
   }
 
   get hasOpenTransaction(): boolean {

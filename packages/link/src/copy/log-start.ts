@@ -16,33 +16,21 @@ export async function followStart(led: LedPartition, startOffset: number): Promi
 }
 
 /**
- * After a reversal, this log can start later than the source's. A committed offset in between is valid there, but would
- * be out of range here, and `auto.offset.reset` would skip the group's backlog. Returns true once the record has the
- * offset to which the coordinators raise it. Once set, also by a skip, that offset follows later deletions. It is
- * stored before them, because no further fetch may succeed.
+ * Stores the offset to which the coordinators raise committed offsets, and returns true once the record has it. Call it
+ * before the deletion, because no further fetch may succeed.
  */
-export async function storeLaterStart(
+export async function storeStart(
   led: LedPartition,
   sourceStartOffset: number,
   nextStartOffset: number,
 ): Promise<boolean> {
-  const { startOffset } = led.view.records
   const { record } = led
-  const isLater = sourceStartOffset >= 0 && startOffset > sourceStartOffset
-  const deletedOffsets = isLater ? startOffset - sourceStartOffset : 0
-  const followed = Math.max(startOffset, nextStartOffset)
-  const failoverStartOffset = isLater || record.failoverStartOffset > 0 ? followed : 0
-  const copyStartOffset = replacesLocalCommits(led) ? followed : 0
-  const isStored =
-    failoverStartOffset === record.failoverStartOffset &&
-    copyStartOffset === record.copyStartOffset &&
-    deletedOffsets === record.deletedOffsets
-  return isStored || led.update({ failoverStartOffset, copyStartOffset, deletedOffsets })
-}
-
-/** A recopy or reversal can give a group an older offset from the source, which retention passes sooner. */
-export function replacesLocalCommits({ ports, record, topic }: LedPartition): boolean {
-  return record.isRecopy || record.formerEpoch >= 0 || ports.image().links.byId.get(topic.linkId)?.isReversed === true
+  const { startOffset } = led.view.records
+  const groupStartOffset = Math.max(startOffset, nextStartOffset)
+  // After a reversal, this log can start later than the source's.
+  const deletedOffsets = sourceStartOffset < 0 ? 0 : Math.max(0, startOffset - sourceStartOffset)
+  const isStored = groupStartOffset === record.groupStartOffset && deletedOffsets === record.deletedOffsets
+  return isStored || led.update({ groupStartOffset, deletedOffsets })
 }
 
 /** A skip empties only the local log. The tier must follow even if no fetch succeeds before the failover. */

@@ -3,7 +3,6 @@ import { tierOf } from '@kavka/controller'
 import type { LinkedPartitionRecord } from '@kavka/protocol'
 import { closingMarkers, emptyBatches, gapAndMarkers } from '@kavka/replication'
 import type { LedPartition } from './led-partition.ts'
-import { replacesLocalCommits } from './log-start.ts'
 
 /**
  * A rewind can empty a compacted log, while its consumers keep their offsets. They would skip new records that got
@@ -30,8 +29,6 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   const markers = closingMarkers(view.log, tier)
   const gapEndOffset = gapEndOf(record, position)
   const markersOffset = Math.max(position, gapEndOffset)
-  const { startOffset } = view.records
-  const raisesOffsets = led.topic.state === 'failed-over' || record.failoverStartOffset > 0
   // A follower can still have further batches from an earlier leader, and must drop them before it leads.
   const cut = {
     cutOffset: record.cutOffset < 0 ? position : Math.min(record.cutOffset, position),
@@ -39,9 +36,7 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
     rewindOffset: position,
     tombstonesMs: timestamp,
     gapEndOffset,
-    failoverStartOffset: raisesOffsets ? startOffset : 0,
-    copyStartOffset: startOffset,
-    promotedStartOffset: raisesOffsets || replacesLocalCommits(led) ? 0 : startOffset,
+    groupStartOffset: view.records.startOffset,
   }
   if (markers.length === 0 && markersOffset === position)
     return void (await led.update({ ...cut, nextOffset: position }))

@@ -1,7 +1,6 @@
 /**
  * Stores the log start offsets of the partitions that a link has made writable, until their copied records are gone.
- * Retention can pass a copied committed offset here although the group was in range in the source. The coordinators
- * raise such an offset, because `auto.offset.reset` would skip the group's backlog. The work outlasts the link.
+ * The coordinators raise lower committed offsets to them. This work outlasts the link.
  */
 import type { MetadataImage, PartitionUpdate } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
@@ -13,8 +12,8 @@ import { PartitionUpdates } from './partition-updates.ts'
 
 const CHECK_INTERVAL_MS = 500
 
-function hasCopiedRecords({ copyStartOffset, nextOffset }: NamedPartition): boolean {
-  return copyStartOffset < nextOffset
+function hasCopiedRecords({ groupStartOffset, nextOffset }: NamedPartition): boolean {
+  return groupStartOffset < nextOffset
 }
 
 export class ReleasedStarts {
@@ -50,9 +49,9 @@ export class ReleasedStarts {
     const { topicId, partition, version, nextOffset } = record
     const view = this.#ports.replicas.partition(record)
     if (view?.topicId !== topicId || view.role !== 'leader') return null
-    const copyStartOffset = Math.min(view.records.startOffset, nextOffset)
-    return copyStartOffset > record.copyStartOffset
-      ? { topicId, partition, version, leaderEpoch: view.leaderEpoch, fields: { copyStartOffset } }
+    const groupStartOffset = Math.min(view.records.startOffset, nextOffset)
+    return groupStartOffset > record.groupStartOffset
+      ? { topicId, partition, version, leaderEpoch: view.leaderEpoch, fields: { groupStartOffset } }
       : null
   }
 }

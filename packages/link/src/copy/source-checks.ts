@@ -176,7 +176,7 @@ export async function expired(led: LedPartition, startOffset: number, endOffset:
     { event: 'link-start-moved', partition: led.name, startOffset },
     `${message}, so linked partition ${led.name} starts at offset ${startOffset}`,
   )
-  await led.update({ startOffset, sourceEpochs: [] })
+  await led.update({ startOffset, groupStartOffset: startOffset, sourceEpochs: [] })
 }
 
 export function stopTruncated(led: LedPartition, offset: number): Promise<void> {

@@ -144,10 +144,7 @@ function offsetFindings(round: ConfirmedRound, truncated: TruncatedOffsets, grou
     isLinked: (topic: string) => round.topics.has(topic),
     isTruncated: (one: CommittedOffset) =>
       (recordOf(round, one) !== undefined && truncated.has(group.groupId, one)) || isTruncated(round, one),
-    isExpired: (one: CommittedOffset) => {
-      const { failoverStartOffset = 0, copyStartOffset = 0 } = recordOf(round, one) ?? {}
-      return one.offset < Math.max(failoverStartOffset, copyStartOffset)
-    },
+    isExpired: (one: CommittedOffset) => one.offset < (recordOf(round, one)?.groupStartOffset ?? 0),
   }
 }
 

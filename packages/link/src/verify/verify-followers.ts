@@ -11,6 +11,11 @@ import { LogComparison } from './compare-logs.ts'
 import { openLog } from './compared-log.ts'
 
 const FETCH_TIMEOUT = { timeoutMs: 15_000 }
+const REPLICA = 'The replica on broker'
+
+export function isOfFollower(difference: string): boolean {
+  return difference.startsWith(REPLICA)
+}
 
 /** Finds the first difference between the local leader and its followers below `endOffset`. */
 export async function verifyFollowers(
@@ -30,7 +35,7 @@ export async function verifyFollowers(
     if (difference !== null)
       return {
         skippedIds,
-        difference: `The replica on broker ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again`,
+        difference: `${REPLICA} ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again`,
       }
   }
   return { skippedIds, difference: null }

@@ -17,7 +17,7 @@ import type { ComparedLog } from './compare-logs.ts'
 import { openLog, readFrom } from './compared-log.ts'
 import { storeResults } from './store-results.ts'
 import type { Comparison } from './store-results.ts'
-import { verifyFollowers } from './verify-followers.ts'
+import { isOfFollower, verifyFollowers } from './verify-followers.ts'
 
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
@@ -97,7 +97,7 @@ async function verifyPartition(
     (await comparison.run()) ??
     (isLinked ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark }) : null)
   const { difference, skippedIds } =
-    ofLeaders === null && (isCompacted || wasCompacted)
+    ofLeaders === null && (isCompacted || wasCompacted || isOfFollower(record.difference))
       ? await verifyFollowers(ports, record, endOffset, checkAwaited)
       : { difference: ofLeaders, skippedIds: [] }
   // The stored difference can be that of a skipped replica, which a later election can make the leader.

@@ -1244,7 +1244,7 @@ export interface LinkedPartitionRecord {
   readonly replacedEpoch: number
   readonly successorEpoch: number
   readonly successorEnd: number
-  readonly failoverStartOffset: number
+  readonly groupStartOffset: number
   readonly reportedLosses: readonly LinkedPartitionRecordReportedLoss[]
   readonly acceptsGaps: boolean
   readonly lacksEpochCheck: boolean
@@ -1258,9 +1258,7 @@ export interface LinkedPartitionRecord {
   readonly difference: string
   readonly differenceEnd: number
   readonly hasAcceptedDifference: boolean
-  readonly isRecopy: boolean
-  readonly copyStartOffset: number
-  readonly promotedStartOffset: number
+  readonly hasChosenStart: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1322,7 +1320,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         replacedEpoch: -1,
         successorEpoch: -1,
         successorEnd: -1,
-        failoverStartOffset: 0,
+        groupStartOffset: 0,
         reportedLosses: [],
         acceptsGaps: false,
         lacksEpochCheck: false,
@@ -1336,9 +1334,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         difference: '',
         differenceEnd: 0,
         hasAcceptedDifference: false,
-        isRecopy: false,
-        copyStartOffset: 0,
-        promotedStartOffset: 0,
+        hasChosenStart: false,
       }
     }
 
@@ -1369,7 +1365,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let replacedEpoch: number = -1
       let successorEpoch: number = -1
       let successorEnd: number = -1
-      let failoverStartOffset: number = 0
+      let groupStartOffset: number = 0
       let reportedLosses: readonly LinkedPartitionRecordReportedLoss[] = []
       let acceptsGaps: boolean = false
       let lacksEpochCheck: boolean = false
@@ -1383,9 +1379,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let difference: string = ''
       let differenceEnd: number = 0
       let hasAcceptedDifference: boolean = false
-      let isRecopy: boolean = false
-      let copyStartOffset: number = 0
-      let promotedStartOffset: number = 0
+      let hasChosenStart: boolean = false
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1416,7 +1410,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             successorEnd = r.int64()
             break
           case 8:
-            failoverStartOffset = r.int64()
+            groupStartOffset = r.int64()
             break
           case 9:
             reportedLosses = readLinkedPartitionRecordReportedLossList(r, v, r.compactArrayCount(17))
@@ -1458,13 +1452,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
             hasAcceptedDifference = r.bool()
             break
           case 22:
-            isRecopy = r.bool()
-            break
-          case 23:
-            copyStartOffset = r.int64()
-            break
-          case 24:
-            promotedStartOffset = r.int64()
+            hasChosenStart = r.bool()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1499,7 +1487,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           replacedEpoch,
           successorEpoch,
           successorEnd,
-          failoverStartOffset,
+          groupStartOffset,
           reportedLosses,
           acceptsGaps,
           lacksEpochCheck,
@@ -1513,9 +1501,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           difference,
           differenceEnd,
           hasAcceptedDifference,
-          isRecopy,
-          copyStartOffset,
-          promotedStartOffset,
+          hasChosenStart,
           unknownTags,
         }
       }
@@ -1546,7 +1532,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         replacedEpoch,
         successorEpoch,
         successorEnd,
-        failoverStartOffset,
+        groupStartOffset,
         reportedLosses,
         acceptsGaps,
         lacksEpochCheck,
@@ -1560,9 +1546,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         difference,
         differenceEnd,
         hasAcceptedDifference,
-        isRecopy,
-        copyStartOffset,
-        promotedStartOffset,
+        hasChosenStart,
       }
     }
 
@@ -1612,7 +1596,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const replacedEpoch = x.replacedEpoch ?? -1
       const successorEpoch = x.successorEpoch ?? -1
       const successorEnd = x.successorEnd ?? -1
-      const failoverStartOffset = x.failoverStartOffset ?? 0
+      const groupStartOffset = x.groupStartOffset ?? 0
       const reportedLosses = x.reportedLosses ?? []
       const acceptsGaps = x.acceptsGaps ?? false
       const lacksEpochCheck = x.lacksEpochCheck ?? false
@@ -1626,9 +1610,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const difference = x.difference ?? ''
       const differenceEnd = x.differenceEnd ?? 0
       const hasAcceptedDifference = x.hasAcceptedDifference ?? false
-      const isRecopy = x.isRecopy ?? false
-      const copyStartOffset = x.copyStartOffset ?? 0
-      const promotedStartOffset = x.promotedStartOffset ?? 0
+      const hasChosenStart = x.hasChosenStart ?? false
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1639,7 +1621,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (replacedEpoch !== -1) tags++
       if (successorEpoch !== -1) tags++
       if (successorEnd !== -1) tags++
-      if (failoverStartOffset !== 0) tags++
+      if (groupStartOffset !== 0) tags++
       if (reportedLosses.length !== 0) tags++
       if (acceptsGaps) tags++
       if (lacksEpochCheck) tags++
@@ -1653,9 +1635,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (difference !== '') tags++
       if (differenceEnd !== 0) tags++
       if (hasAcceptedDifference) tags++
-      if (isRecopy) tags++
-      if (copyStartOffset !== 0) tags++
-      if (promotedStartOffset !== 0) tags++
+      if (hasChosenStart) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1708,9 +1688,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         w.endTag(start)
       }
       next = w.unknownTags(unknown, next, 8)
-      if (failoverStartOffset !== 0) {
+      if (groupStartOffset !== 0) {
         const start = w.beginTag(8)
-        w.int64(failoverStartOffset)
+        w.int64(groupStartOffset)
         w.endTag(start)
       }
       next = w.unknownTags(unknown, next, 9)
@@ -1794,21 +1774,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         w.endTag(start)
       }
       next = w.unknownTags(unknown, next, 22)
-      if (isRecopy) {
+      if (hasChosenStart) {
         const start = w.beginTag(22)
-        w.bool(isRecopy)
-        w.endTag(start)
-      }
-      next = w.unknownTags(unknown, next, 23)
-      if (copyStartOffset !== 0) {
-        const start = w.beginTag(23)
-        w.int64(copyStartOffset)
-        w.endTag(start)
-      }
-      next = w.unknownTags(unknown, next, 24)
-      if (promotedStartOffset !== 0) {
-        const start = w.beginTag(24)
-        w.int64(promotedStartOffset)
+        w.bool(hasChosenStart)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

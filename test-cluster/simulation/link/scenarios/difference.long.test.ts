@@ -16,7 +16,7 @@ function withOutdatedOffset(scenario: (target: LinkedCluster) => Promise<void>):
     await source.trim('orders', 3)
     await target.until(async () => (await target.offsetAt('orders', Position.earliest)) === 3)
     target.disconnect(source)
-    expect(await target.committed('group', 'orders')).toBe(1)
+    expect(await target.committed('group', 'orders')).toBe(3)
     await scenario(target)
   })
 }

@@ -73,10 +73,7 @@ test.each(['promote', 'failover'] as const)('%s names a partition that exceeds r
   }),
 )
 
-test.each([
-  ['promote', 0],
-  ['failover', 4],
-] as const)('after %s, copied offsets follow the log start offset up to the cutover', (action, abandoned) =>
+test.each(['promote', 'failover'] as const)('offsets follow the log start offset before and after %s', (action) =>
   withLinkedOrders(6, async (source, target) => {
     const offsetsAfterTrim = async (offset: number): Promise<number[]> => {
       await target.trim('orders', offset)
@@ -87,10 +84,11 @@ test.each([
     await source.commit('abandoned', 'orders', 0)
     await source.trim('orders', 1)
     await target.sleep(SYNC_MS)
-    await target.link(action)
+    expect(await target.committed('abandoned', 'orders')).toBe(1)
+    expect((await target.link(action)).warnings.join()).toContain('group abandoned')
     await target.commit('moved', 'orders', 3)
     await target.produce('orders', 2)
-    expect(await offsetsAfterTrim(4)).toEqual([4, 3, abandoned])
+    expect(await offsetsAfterTrim(4)).toEqual([4, 4, 4])
     await target.link('delete')
     await target.restart('kill')
     expect((await offsetsAfterTrim(7))[0]).toBe(6)

@@ -31,7 +31,7 @@ export function withInheritedOffsets(
         const { startOffset, nextOffset } =
           linked?.state === 'discarded'
             ? boundsAfterTrash(image, topicId, one.partitionIndex)
-            : { startOffset: lowestOffsetFor(one, record), nextOffset: record.nextOffset }
+            : { startOffset: record.groupStartOffset, nextOffset: record.nextOffset }
         const clamped = capped(raised(one, startOffset), record, nextOffset)
         if (clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true && one.committedLeaderEpoch === copyEpochOf(record))
           return { ...clamped, committedLeaderEpoch: UNCHANGED_COPY_EPOCH }
@@ -42,13 +42,6 @@ export function withInheritedOffsets(
   }
 }
 
-/** A reversal gives its former epoch to the offsets that it finds, and the group can have advanced in the source. */
-function lowestOffsetFor({ committedOffset, committedLeaderEpoch: epoch }: Committed, record: LinkedPartitionRecord) {
-  const isInherited = epoch === copyEpochOf(record) || (epoch >= 0 && epoch === record.formerEpoch)
-  const follows = isInherited && committedOffset >= record.promotedStartOffset
-  return Math.max(record.failoverStartOffset, follows ? record.copyStartOffset : 0)
-}
-
 /** A former copy becomes writable without a failover. Its restore records only the start of the local log. */
 function boundsAfterTrash(image: MetadataImage, topicId: Uuid, partition: number) {
   const { logStartOffset = 0, nextOffset = -1 } = image.restoredTopics.byId.get(topicId)?.partitions[partition] ?? {}
@@ -57,8 +50,9 @@ function boundsAfterTrash(image: MetadataImage, topicId: Uuid, partition: number
 }
 
 /**
- * A link copies the log start offset sooner than the committed offsets. After a failover, or a restore of its topics,
- * a group could be out of range, and `auto.offset.reset` would skip its backlog.
+ * A link copies committed offsets late and moves them back, and its copy has other segments and gaps than the source.
+ * A group that has read every deleted record can thus be out of range, and `auto.offset.reset` would skip its backlog.
+ * An offset does not show whether that is the cause, so all are raised.
  */
 function raised(committed: Committed, startOffset: number): Committed {
   const isBelow = committed.committedOffset >= 0 && committed.committedOffset < startOffset
@@ -81,7 +75,7 @@ function withoutLinkEpoch(committed: Committed, record: LinkedPartitionRecord): 
   const { committedLeaderEpoch: epoch, committedOffset } = committed
   const isHidden = (epoch > record.formerEpoch && epoch < record.firstEpoch) || committedOffset < record.formerEndOffset
   // After a rewind that has emptied the log, an older epoch ends below the log start offset.
-  const isAtStart = committedOffset > 0 && committedOffset === record.failoverStartOffset
+  const isAtStart = committedOffset > 0 && committedOffset === record.groupStartOffset
   // Such a rewind also gives a new epoch to the records that it has kept, which would look like their truncation.
   const isKept = committedOffset <= (record.rewoundEnds.find((end) => epoch <= end.epoch)?.endOffset ?? -1)
   return isHidden || isAtStart || isKept ? { ...committed, committedLeaderEpoch: -1 } : committed

@@ -61,7 +61,7 @@ function reviewSteps({ groups, differentSettings, mayHideGroups }: LinkSync): Cu
   const expired = waiting.filter(({ expiredPartitions }) => expiredPartitions.length > 0)
   if (expired.length > 0) {
     const partitions = expired.flatMap(({ expiredPartitions }) => expiredPartitions.map(topicPartitionName))
-    const text = `Let ${groupsText(expired)} catch up in the source only if it still has the records at those offsets. Otherwise start the consumers here, because the source would apply auto.offset.reset. This cluster has deleted unread records of ${namesText(partitions)}, so a group would continue at the log start offset here.`
+    const text = `Let ${groupsText(expired)} catch up in the source only if it still has the records at those offsets. Otherwise start the consumers here, because the source would apply auto.offset.reset. This cluster has deleted those offsets of ${namesText(partitions)}, so a group would continue at the log start offset here.`
     steps.push({ id: 'expired-offsets', ...todo(text) })
   }
   const unset = waiting.filter(({ unsetPartitions }) => unsetPartitions.length > 0)

@@ -150,7 +150,14 @@ function resolved(image: MetadataImage, record: LinkedPartitionRecord, choice: L
 
 /** Lower committed offsets are raised, or `auto.offset.reset` would make their groups skip the later records too. */
 function startingAt(offset: number): PartitionUpdate['fields'] {
-  return { ...NO_SUCCESSORS, startOffset: offset, failoverStartOffset: offset, deletedOffsets: 0, sourceEpochs: [] }
+  return {
+    ...NO_SUCCESSORS,
+    startOffset: offset,
+    groupStartOffset: offset,
+    hasChosenStart: true,
+    deletedOffsets: 0,
+    sourceEpochs: [],
+  }
 }
 
 function nextEpochOf(image: MetadataImage, { topicId, partition }: LinkedPartitionRecord): number {
@@ -183,8 +190,7 @@ function rewound(image: MetadataImage, record: LinkedPartitionRecord, restarts: 
     // The source's new records can be older than the rewound ones.
     tombstonesOffset: Number.MAX_SAFE_INTEGER,
     startOffset: Math.min(record.startOffset, offset),
-    failoverStartOffset: Math.min(record.failoverStartOffset, offset),
-    copyStartOffset: Math.min(record.copyStartOffset, offset),
+    groupStartOffset: Math.min(record.groupStartOffset, offset),
     formerEndOffset: Math.min(record.formerEndOffset, offset),
     sourceEpochs,
   }

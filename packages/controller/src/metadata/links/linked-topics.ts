@@ -61,7 +61,6 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
   const assignment = partitionCount > 0 ? placed(context, { partitionCount, replicationFactor }) : null
   if (assignment?.ok === false) return rejected(assignment.error.errorCode, assignment.error.errorMessage)
   const topicId = linked?.topicId ?? newTopicId(context)
-  const isRecopy = linked === null && hasDiscardedCopy(image, link, name)
   const created = [
     ...aclRemovals,
     { kind: 'topic', topicId, name } as const,
@@ -82,19 +81,13 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
           kind: 'linked-partition',
           firstEpoch,
           startOffset,
+          groupStartOffset: startOffset,
           tombstonesMs: wanted.nowMs,
-          isRecopy,
         },
       ]
     }),
     ...changedSettings(name, before, after.value),
   ])
-}
-
-function hasDiscardedCopy({ links }: MetadataImage, { linkId }: LinkRecord, name: string): boolean {
-  return [...links.topics.values()].some(
-    (one) => one.state === 'discarded' && one.linkId === linkId && one.name === name,
-  )
 }
 
 function changedSettings(
@@ -168,8 +161,7 @@ export function decideReversedTopic(
         rewindEpoch: firstEpoch,
         replacedEpoch: firstEpoch,
         rewindOffset: offset,
-        failoverStartOffset: Math.min(previous.failoverStartOffset, offset),
-        copyStartOffset: Math.min(previous.copyStartOffset, offset),
+        groupStartOffset: Math.min(previous.groupStartOffset, offset),
         isRewinding: true,
         ...keptOffsets(sharedEpoch, offset),
         sourceEpochs: offset > 0 ? [{ epoch: sharedEpoch, startOffset: 0 }] : [],
@@ -230,9 +222,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     unverifiedVersion: -1,
     ...NO_DIFFERENCE,
     hasAcceptedDifference: false,
-    isRecopy: false,
-    copyStartOffset: 0,
-    promotedStartOffset: 0,
+    hasChosenStart: false,
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,
@@ -244,7 +234,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     copyEpoch: -1,
     divergedEndOffset: -1,
     replacedEpoch: -1,
-    failoverStartOffset: 0,
+    groupStartOffset: 0,
     reportedLosses: [],
     ...NO_SUCCESSORS,
   }
