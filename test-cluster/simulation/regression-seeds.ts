@@ -530,6 +530,7 @@ export const regressionSeeds: readonly RegressionSeed[] = [
   { seed: 10000016095, found: 'X9: new quotas were not copied while deletions were withheld' },
   { seed: 10000016382, found: 'X6: an interrupted reversal wrote offsets after its repetition' },
   { seed: 10000016432, found: 'X6: the model lacked an unclean election after a completed rewind' },
+  { seed: 10000000078, found: 'X6: a reversed partition stored its log start offset only after a fetch' },
   { seed: 10000017749, found: 'X6: a reversal returned an offset to below the log start offset' },
   { seed: 10000018066, found: 'X6: a reversal did not adopt a share group that read no reversed topic' },
   { seed: 10000019359, found: 'X5: the empty replica of a reassignment confirmed a log that had lost synced records' },

@@ -9,7 +9,7 @@ import { CopyRate } from './copy-rate.ts'
 import { FullDisks } from './full-disks.ts'
 import { LedPartition } from './led-partition.ts'
 import { stopsForLocalLoss } from './local-loss.ts'
-import { followStart, hasSkippedUploads } from './log-start.ts'
+import { followStart, hasSkippedUploads, hasUnstoredStart } from './log-start.ts'
 import { PartitionUpdates } from './partition-updates.ts'
 import { advanceRelease } from './release.ts'
 import { findRoute } from './source-checks.ts'
@@ -53,6 +53,7 @@ export class LinkCopier {
     for (const led of this.#led.values()) {
       if (hasSkippedUploads(led)) led.run(() => followStart(led, led.record.startOffset))
       else if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
+      else if (hasUnstoredStart(led)) led.run(() => led.update({ groupStartOffset: led.view.records.startOffset }))
       if (stopsForLocalLoss(led) || !led.isCopying) continue
       led.fullDirectory = this.#disks.directoryOf(led)
       if (led.route === null && led.isIdle) unrouted.push(led)

@@ -33,6 +33,11 @@ export async function storeStart(
   return isStored || led.update({ groupStartOffset, deletedOffsets })
 }
 
+/** A reversed partition keeps its log start offset, and can stop or pause before its first fetch. */
+export function hasUnstoredStart({ view, record }: LedPartition): boolean {
+  return view.records.startOffset > record.groupStartOffset
+}
+
 /** A skip empties only the local log. The tier must follow even if no fetch succeeds before the failover. */
 export function hasSkippedUploads(led: LedPartition): boolean {
   const { view, ports } = led

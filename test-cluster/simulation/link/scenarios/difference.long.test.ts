@@ -5,14 +5,13 @@ import { Position } from '../../tiering/tiered-cluster.ts'
 import { SYNC_MS, UNPRIVILEGED, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
-/** The link has copied the log start offset 3, but the group's copied offset is still 1. */
+/** The link has copied the log start offset 3, but the group's stored offset is still 1. */
 function withOutdatedOffset(scenario: (target: LinkedCluster) => Promise<void>): Promise<void> {
   return withTwoClusters({ target: { properties: { 'kavka.backup.enable': 'true' } } }, async (source, target) => {
     await source.fill('orders', 5)
     await target.follow(source, 'orders')
     await source.commit('group', 'orders', 1)
     await target.until(async () => (await target.committed('group', 'orders')) === 1)
-    await source.commit('group', 'orders', 3)
     await source.trim('orders', 3)
     await target.until(async () => (await target.offsetAt('orders', Position.earliest)) === 3)
     target.disconnect(source)
