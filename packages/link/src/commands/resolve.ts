@@ -108,9 +108,10 @@ async function applyChoice(
   const link = linkOf(command)
   const restarts = new Map(rewinds.filter((one) => one.restarts).map((one) => [topicPartitionName(one), one.offset]))
   for (const [topicId, records] of groupBy(stopped, (one) => one.topicId)) {
-    const partitions = records.map(({ topic, partition, version }) => ({
+    const partitions = records.map(({ topic, partition, version, stopReason, difference }) => ({
       partition,
       version,
+      difference: stopReason === '' ? difference : undefined,
       restartOffset: restarts.get(topicPartitionName({ topic, partition })),
     }))
     await changeLink(ports, link.linkId, {

@@ -259,6 +259,25 @@ describe('a gap in the first copy of a compacted topic', () => {
         expect((await source.link('reverse', { from: target })).warnings).toEqual(failed)
       }))
 
+    test('a recopy succeeds although the log start offset changes during the command', () =>
+      withDifference(async (source, target) => {
+        await source.configure('orders', { 'cleanup.policy': 'compact,delete' })
+        const { toController } = KafkaClient.prototype
+        jest.spyOn(KafkaClient.prototype, 'toController').mockImplementation(async function (
+          this: KafkaClient,
+          ...args
+        ) {
+          // The command reads the trash settings after it has selected the partitions.
+          if (args[0].includes('Trash')) {
+            await source.trim('orders', 1)
+            await target.until(async () => (await target.offsetAt('orders', Position.earliest)) === 1)
+          }
+          return toController.apply(this, args)
+        })
+        await target.link('resolve', { choice: 'recopy', topics: ['orders'] })
+        expect(await target.offsetAt('orders', Position.earliest)).toBe(1)
+      }))
+
     test('a recopy must name the topic, and removes the difference', () =>
       withDifference(async (source, target) => {
         await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('No selected partition')

@@ -84,6 +84,8 @@ export interface ResolvedStops {
   readonly partitions: readonly {
     readonly partition: number
     readonly version: number
+    /** Replaces the version for a partition that has not stopped, because its leader keeps changing the record. */
+    readonly difference?: string | undefined
     /** For a rewind that keeps no record: the source's log start offset. */
     readonly restartOffset?: number | undefined
   }[]

@@ -77,10 +77,12 @@ export function emptyEndRecords({ links }: MetadataImage, ends: readonly EmptyEn
 export function decideResolve(context: DecisionContext, { topicId, choice, partitions, nowMs }: ResolvedStops): Update {
   const { image } = context
   const linked = image.links.topics.get(topicId)
-  const stopped = partitions.flatMap(({ partition, version, restartOffset }) => {
+  const stopped = partitions.flatMap(({ partition, version, difference, restartOffset }) => {
     const stored = linked?.partitions.get(partition)
     const record = stored && { ...stored, stopOffset: restartOffset ?? stored.stopOffset }
-    return record?.version === version && choicesOf(image, record).includes(choice)
+    if (record === undefined) return []
+    const isUnchanged = record.version === version || (record.stopReason === '' && record.difference === difference)
+    return isUnchanged && choicesOf(image, record).includes(choice)
       ? [{ record, restarts: restartOffset !== undefined }]
       : []
   })
