@@ -13,6 +13,7 @@ import { readAgreed } from '../source/broker-agreement.ts'
 import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
+import { storeNewTopicIds } from './new-topic-ids.ts'
 import { logDeletions } from './sync-access.ts'
 import { withheldCleanups } from './withheld-cleanups.ts'
 
@@ -37,6 +38,7 @@ export async function syncTopics(
     if (!isCurrent(ports.image(), cautious)) await followSafely(ports, link, source, cautious)
     throw new ClientError(cautious.obstacle)
   })
+  await storeNewTopicIds(ports, link, topics)
   return [
     ...topics,
     ...results.map(([{ name }, result]) => ({ name, obstacle: result.ok ? null : result.error.message })),

@@ -1,12 +1,10 @@
 /** Holds back the source's settings that would delete more records, until they are known to apply to the topic. */
 import { topicOverrides } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
-import { partitionsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { cautiousCleanup } from '../source/cleanup-settings.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
-import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
-import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { confirmedTopics } from './confirmed-topics.ts'
 
 type Cautious = SurveyedTopic & { readonly obstacle: string }
 
@@ -21,22 +19,16 @@ const UNCERTAIN =
  */
 export async function withheldCleanups(
   ports: LinkPorts,
-  { linkId, state }: LinkRecord,
+  link: LinkRecord,
   due: readonly SurveyedTopic[],
 ): Promise<Map<SurveyedTopic, Cautious>> {
-  const readMs = ports.scheduler.monotonicMs()
   const withheld = new Map<SurveyedTopic, Cautious>()
   for (const topic of due) {
     const cautious = cautiousOf(ports, topic)
     if (cautious !== null) withheld.set(topic, cautious)
   }
   const waiting = due.filter((topic) => withheld.get(topic)?.obstacle === UNCONFIRMED)
-  if (waiting.length === 0 || state !== 'active') return withheld
-  const confirmed = (progress: ClusterProgress) =>
-    waiting.filter(({ linked }) => partitionsOf(linked!).every((one) => progress.isConfirmedSince(one, readMs)))
-  const wait = { linkId, timeoutMs: CONFIRMATION_MS }
-  const progress = await awaitProgress(ports, wait, (now) => confirmed(now).length === waiting.length)
-  for (const topic of confirmed(progress)) withheld.delete(topic)
+  for (const topic of await confirmedTopics(ports, link, waiting)) withheld.delete(topic)
   return withheld
 }
 

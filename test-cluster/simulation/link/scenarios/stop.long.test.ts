@@ -225,6 +225,15 @@ describe('a source without topic IDs', () => {
 
   afterEach(() => jest.restoreAllMocks())
 
+  test('the link stores the ID after an upgrade, and notices a later recreation with equal offsets', () =>
+    withOldSource(async (source, target) => {
+      jest.restoreAllMocks()
+      await target.link('promote')
+      await deleteTopics(source.kafka, ['orders'])
+      await source.fill('orders', 2)
+      expect((await target.link('promote')).obstacles.join()).toContain('were not copied: orders-0')
+    }))
+
   test('the copy stops if the topic is recreated and refilled between two throttled fetches', () =>
     withOldSource(async (source, target) => {
       await target.link('set', { throttle: 100 })

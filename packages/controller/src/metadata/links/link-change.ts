@@ -13,6 +13,7 @@ export type LinkChange =
   | { readonly kind: 'put'; readonly link: LinkRecord }
   | NewTerm
   | FollowedTopic
+  | SourceIds
   | ReversedTopic
   | ResolvedStops
   | CopiedAccess
@@ -54,6 +55,12 @@ export interface FollowedTopic {
   /** For a new topic: the ledger entries that `foreignAclsOf` has returned, and the request that deletes their ACLs. */
   readonly foreignAcls?: { readonly entries: readonly string[]; readonly request: DeleteAclsRequest }
   readonly nowMs: number
+}
+
+/** The IDs of topics that had none in the source when they were linked. */
+export interface SourceIds {
+  readonly kind: 'source-ids'
+  readonly topics: readonly { readonly topicId: Uuid; readonly sourceTopicId: Uuid }[]
 }
 
 /** Links a local topic to its former copy. */

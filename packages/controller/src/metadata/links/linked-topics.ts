@@ -1,5 +1,5 @@
 /** Creates linked topics, keeps them like the source's, and links existing topics in a reversal. */
-import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LeaderEpoch, LinkedPartitionRecord, LinkRecord, Uuid } from '@kavka/protocol'
 import { isFollowedSetting } from '../configs/linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
@@ -14,7 +14,7 @@ import type { Update } from '../runner-updates.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import { foreignAclRemovals } from './foreign-acls.ts'
-import type { FollowedTopic, ReversedTopic } from './link-change.ts'
+import type { FollowedTopic, ReversedTopic, SourceIds } from './link-change.ts'
 import {
   changedInEpoch,
   EARLIER_ENDS_MAX,
@@ -88,6 +88,16 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
     }),
     ...changedSettings(name, before, after.value),
   ])
+}
+
+export function decideSourceIds({ links }: MetadataImage, { topics }: SourceIds): Update {
+  return updated(
+    topics.flatMap(({ topicId, sourceTopicId }) => {
+      const topic = links.topics.get(topicId)
+      const lacksId = topic?.state === 'linked' && topic.sourceTopicId === ZERO_UUID
+      return lacksId ? linkedTopicRecord({ ...topic, sourceTopicId }, 'linked') : []
+    }),
+  )
 }
 
 function changedSettings(

@@ -22,7 +22,7 @@ import {
   partitionUpdates,
   verifiedRecords,
 } from './linked-partitions.ts'
-import { decideFollowedTopic, decideReversedTopic } from './linked-topics.ts'
+import { decideFollowedTopic, decideReversedTopic, decideSourceIds } from './linked-topics.ts'
 import { awaitsRecopy } from '../reserved-topic-names.ts'
 import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
 import { absentSchemasGap, schemaIdGap } from '../configs/schema-id-gap.ts'
@@ -63,6 +63,8 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
       return decideTerm(image.links, link, change)
     case 'topic':
       return decideFollowedTopic(context, link, change)
+    case 'source-ids':
+      return decideSourceIds(image, change)
     case 'reverse':
       return decideReversedTopic(context, link, change)
     case 'resolve':
