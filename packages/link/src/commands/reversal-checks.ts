@@ -50,12 +50,13 @@ export async function refuseWriters({ ports: { local }, request }: Command, rewi
 export async function laterStarts(
   local: KafkaClient,
   source: KafkaClient,
-  partitions: readonly TopicPartition[],
+  partitions: readonly (TopicPartition & { readonly offset: number })[],
 ): Promise<string[]> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time: OffsetTime.EARLIEST }))
   const [ours, theirs] = await Promise.all([listOffsets(local, queries), listOffsets(source, queries)])
   const later = partitions.filter(
-    (_, index) => (ours[index]!.value?.offset ?? 0) > (theirs[index]!.value?.offset ?? Infinity),
+    ({ offset }, index) =>
+      Math.min(offset, ours[index]!.value?.offset ?? 0) > (theirs[index]!.value?.offset ?? Infinity),
   )
   return later.length === 0
     ? []
