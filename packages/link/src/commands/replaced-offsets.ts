@@ -17,7 +17,7 @@ export async function noteReplacedOffsets(command: Command, partitions: readonly
   const { ports, request } = command
   const link = linkOf(command)
   const unused = new UnusedGroups(ports, link)
-  const groups = await localGroups(command, partitions, false)
+  const groups = await localGroups(command, partitions, !request.validateOnly)
   const moved = request.choice === 'recopy' ? await withLocalCommits(groups, unused) : []
   const truncated = withOffsets(groups, isPastTruncation)
   if (!request.validateOnly) {

@@ -5,7 +5,7 @@ import { GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import type { NamedPartition } from '../link-metadata.ts'
-import { groupsOf, hasMembers, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import { groupsOf, hasMembers, isShareGroup, offsetsOf, stableOffsetsOf } from '../source/group-offsets.ts'
 import type { GroupOffset } from '../source/group-offsets.ts'
 import { memberTopics } from '../source/member-topics.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
@@ -50,9 +50,11 @@ export async function localGroups<Partition extends TopicPartition>(
   )
     throw invalid(`This cluster has an offline partition of ${GROUP_METADATA_TOPIC}. Run \`kavka cluster health\``)
   const byName = new Map(partitions.map((one) => [topicPartitionName(one), one]))
+  const read = (group: ListedGroup) =>
+    requireStable ? stableOffsetsOf(local, group, partitions) : offsetsOf(local, group, false)
   const results = await attemptEach(await groupsOf(local), async (group) => ({
     isActive: await hasMembers(local, group),
-    offsets: (await offsetsOf(local, group, requireStable)).flatMap((committed) => {
+    offsets: (await read(group)).flatMap((committed) => {
       const partition = byName.get(topicPartitionName(committed))
       return partition === undefined ? [] : [{ committed, partition }]
     }),

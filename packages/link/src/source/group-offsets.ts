@@ -70,6 +70,16 @@ export async function positionsOf(
   }
 }
 
+/** Waits for transactional commits. A request for all offsets omits a partition whose first commit is pending. */
+export async function stableOffsetsOf(
+  client: KafkaClient,
+  group: ListedGroup,
+  partitions: readonly TopicPartition[],
+): Promise<readonly GroupOffset[]> {
+  if (!isShareGroup(group) && partitions.length > 0) await fetchCommitted(client, group.groupId, partitions)
+  return offsetsOf(client, group, true)
+}
+
 /** Kavka stores offset 0 for a group that has polled an empty partition, but reports it only after the first record. */
 async function startOffsetsOf(client: KafkaClient, groupId: string): Promise<GroupPositions> {
   const describe = () => describeShareGroupOffsets(client, groupId, { isComplete: true })

@@ -127,6 +127,28 @@ test.each(['rewind', 'recopy'])(
     }),
 )
 
+test.each(['rewind', 'recopy'])("%s waits for a group's first offset in an open transaction", (choice) =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, {}, [2, 3])
+    await source.hosts.stop(nodeId(3), 'clean')
+    await source.produce('orders', 2)
+    await target.follow(source, 'orders')
+    await source.electUnclean('orders', 3)
+    await target.untilStopped('orders')
+    await target.commit('other', 'orders', 0)
+    const producer = { transactionalId: 'app', ...(await target.initProducer('app')) }
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 3 }] }]
+    await target.kafka.toBroker(1, 'AddOffsetsToTxn', { ...producer, groupId: 'app' })
+    await target.kafka.toBroker(1, 'TxnOffsetCommit', { ...producer, groupId: 'app', topics }, { versionMax: 4 })
+    const resolved = target.link('resolve', { choice })
+    await target.sleep(3_000)
+    await target.succeed('EndTxn', 4, { ...producer, committed: true })
+    const { warnings } = await resolved
+    expect(await target.committed('app', 'orders')).toBe(choice === 'rewind' ? 1 : -1)
+    expect(warnings.join().includes('app (offset 3 of orders-0)')).toBe(choice === 'recopy')
+  }),
+)
+
 test.each(['reversed', 'copied again'])('an older offset from the standby stays in range if the topic is %s', (how) =>
   withTwoClusters({}, async (original, standby) => {
     for (const name of ['orders', 'jobs']) await original.fill(name, 5)
