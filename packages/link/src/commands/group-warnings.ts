@@ -15,7 +15,7 @@ export function promotionWarnings(groups: readonly SyncedGroup[], promoted: read
   for (const { groupId, hasSourceMembers, topics, behind } of names.size === 0 ? [] : groups) {
     if (hasSourceMembers && topics.some((name) => names.has(name)))
       warnings.push(
-        `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again`,
+        `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again. It applies auto.offset.reset where it has no offset`,
       )
     // The application that writes a promoted topic can read one that stays linked.
     if (!hasSourceMembers && behind.length > 0)

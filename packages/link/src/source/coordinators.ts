@@ -36,7 +36,7 @@ export async function unloadedCoordinators(client: KafkaClient): Promise<string[
       ]
 }
 
-async function offsetsPartitions(client: KafkaClient) {
+export async function offsetsPartitions(client: KafkaClient) {
   return (await client.refresh([GROUP_METADATA_TOPIC])).topics.flatMap(({ partitions }) => partitions)
 }
 

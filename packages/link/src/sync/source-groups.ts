@@ -1,9 +1,10 @@
 /** Reads the source's groups with their offsets. */
-import type { LinkProblem, LinkRecord } from '@kavka/protocol'
+import type { LinkProblem, LinkRecord, TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { hasOfflineCoordinator, OFFLINE_COORDINATOR } from '../source/coordinators.ts'
 import { groupsOf, hasMembers, positionsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import { watchFirstCommits } from '../source/pending-offsets.ts'
 import type { Source } from '../source/source.ts'
 import { groupProblems } from './group-status.ts'
 import type { SourceGroup } from './group-status.ts'
@@ -15,7 +16,7 @@ export async function readSourceGroups(
   link: LinkRecord,
   source: Source,
   previous: Iterable<SourceGroup>,
-  promoting: ReadonlySet<string>,
+  promoting: readonly TopicPartition[],
 ): Promise<{ groups: SourceGroup[]; problems: LinkProblem[] }> {
   const { client } = source
   const scope = scopeOf(link)
@@ -27,15 +28,18 @@ export async function readSourceGroups(
   // The listing waits until the source has fenced a failed broker.
   if (wasOffline || (await hasOfflineCoordinator(client)))
     problems.push({ subject: 'groups', name: null, message: OFFLINE_COORDINATOR })
+  const topics = new Set(promoting.map(({ topic }) => topic))
+  const awaitFirstCommits = await watchFirstCommits(client, promoting)
   const results = await attemptEach(
     [...listed.keys()]
       .filter((id) => scope.group(id))
       .toSorted()
       .map((id) => listed.get(id)!),
     async (group) => {
+      await awaitFirstCommits(group)
       const hasSourceMembers = await hasMembers(client, group)
       const positions = await positionsOf(client, group, false)
-      const mustBeStable = !hasSourceMembers && positions.offsets.some(({ topic }) => promoting.has(topic))
+      const mustBeStable = !hasSourceMembers && positions.offsets.some(({ topic }) => topics.has(topic))
       return { ...group, hasSourceMembers, ...(mustBeStable ? await positionsOf(client, group, true) : positions) }
     },
   )

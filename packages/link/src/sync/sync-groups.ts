@@ -3,7 +3,7 @@ import type { CommittedOffset, ListedGroup } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
 import type { LinkProblem, LinkRecord, TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
-import { discardedTopicsOf, topicsOf } from '../link-metadata.ts'
+import { discardedTopicsOf, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { groupsOf, hasMembers, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
@@ -56,7 +56,8 @@ export class GroupSync {
   async run(link: LinkRecord, source: Source, promoting: ReadonlySet<string>): Promise<LinkProblem[]> {
     const ports = this.#ports
     const topics = new Map(topicsOf(ports.image(), link).map((topic) => [topic.name, topic]))
-    const { groups, problems } = await readSourceGroups(link, source, this.#previous.values(), promoting)
+    const promoted = [...promoting].flatMap((name) => topics.get(name) ?? []).flatMap(partitionsOf)
+    const { groups, problems } = await readSourceGroups(link, source, this.#previous.values(), promoted)
     const localGroups = await this.#localGroups(link)
     const begun = { ports, link, source, topics, localGroups, unused: new UnusedGroups(ports, link) }
     const [found, omitted] = await Promise.all([findDeletions(begun, groups), findOmissions(begun)])

@@ -1,0 +1,62 @@
+/** Scripted scenarios of a group whose first offset is in an open transaction. */
+import { nodeId } from '@kavka/protocol'
+import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
+
+/** Sends offset 3 of `orders` for group `app`, and returns the function that ends the transaction. */
+async function beginCommit(site: LinkedCluster): Promise<(committed: boolean) => Promise<unknown>> {
+  await site.commit('other', 'orders', 0)
+  const producer = { transactionalId: 'app', ...(await site.initProducer('app')) }
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 3 }] }]
+  await site.kafka.toBroker(1, 'AddOffsetsToTxn', { ...producer, groupId: 'app' })
+  await site.kafka.toBroker(1, 'TxnOffsetCommit', { ...producer, groupId: 'app', topics }, { versionMax: 4 })
+  return (committed) => site.succeed('EndTxn', 4, { ...producer, committed })
+}
+
+test.each([true, false])('a promotion waits for the transaction (committed: %s)', (committed) =>
+  withLinkedOrders(5, async (source, target) => {
+    const end = await beginCommit(source)
+    const promoted = target.link('promote')
+    await target.sleep(5_000)
+    await end(committed)
+    expect((await promoted).obstacles).toEqual([])
+    expect(await target.committed('app', 'orders')).toBe(committed ? 3 : -1)
+  }),
+)
+
+test('a transaction that stays open prevents only the promotion of its topic', () =>
+  withLinkedOrders(5, async (source, target) => {
+    await source.fill('jobs', 1)
+    await target.untilCopied(source, 'jobs')
+    await beginCommit(source)
+    expect((await target.link('promote', { topics: ['jobs'] })).obstacles).toEqual([])
+    expect((await target.link('promote')).obstacles).toEqual([expect.stringMatching(/^Group app: .*open transaction/)])
+  }))
+
+test("the source's lower offset does not replace a pending local commit", () =>
+  withLinkedOrders(5, async (source, target) => {
+    const end = await beginCommit(target)
+    await source.commit('app', 'orders', 1)
+    await target.sleep(SYNC_MS)
+    await end(true)
+    await target.sleep(SYNC_MS)
+    expect(await target.committed('app', 'orders')).toBe(3)
+  }))
+
+test.each(['rewind', 'recopy'])('%s waits for the transaction', (choice) =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, {}, [2, 3])
+    await source.hosts.stop(nodeId(3), 'clean')
+    await source.produce('orders', 2)
+    await target.follow(source, 'orders')
+    await source.electUnclean('orders', 3)
+    await target.untilStopped('orders')
+    const end = await beginCommit(target)
+    const resolved = target.link('resolve', { choice })
+    await target.sleep(3_000)
+    await end(true)
+    const { warnings } = await resolved
+    expect(await target.committed('app', 'orders')).toBe(choice === 'rewind' ? 1 : -1)
+    expect(warnings.join().includes('app (offset 3 of orders-0)')).toBe(choice === 'recopy')
+  }),
+)
