@@ -114,7 +114,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     const record = ports.image().links.topics.get(partition.topicId)?.partitions.get(partition.partition)
     return record !== undefined && record.cutOffset >= 0 ? record.cutOffset : (before.of(partition)?.endOffset ?? null)
   }
-  const stored = new StoredWarnings(command, link, linked[0]?.topicId)
+  const stored = new StoredWarnings(command, link, { topicId: linked[0]?.topicId })
   const isRepeated = isFailoverOf(topics, topicsOf(ports.image(), link))
   const transient = (): string[] => (isRepeat ? [] : [...groups.warnings(endOf), ...found])
   groups.plan(endOf)

@@ -19,6 +19,7 @@ import { refuseFullDisks } from './rewind-space.ts'
 import { activeReaders, localGroups, refuseReaders, rewindGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
+import type { Origin } from './stored-warnings.ts'
 
 /** A link can be resolved many times, and the advice of an old command no longer applies. */
 const REPEATED_WITHIN_MS = 15 * 60_000
@@ -28,17 +29,18 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const link = linkOf(command)
   const choice = LINK_CHOICES.find((one) => one === request.choice)
   if (choice === undefined) throw invalid(`The choice must be one of ${LINK_CHOICES.join(', ')}`)
-  const stored = new StoredWarnings(command, link)
+  const { hasEarlierAttempt } = new StoredWarnings(command, link)
   // An earlier attempt of `recopy` can have deleted a selected topic.
-  const topics = stored.hasEarlierAttempt
+  const topics = hasEarlierAttempt
     ? topicsOf(ports.image(), link).filter(({ name }) => request.topics.length === 0 || request.topics.includes(name))
     : selectedTopics(command, link)
   const stopped = stopsWith(command, topics, choice)
-  const sinceMs = stored.origin.timeMs - REPEATED_WITHIN_MS
-  const withEarlier = (warnings: readonly string[]): string[] =>
-    stored.withEarlier(warnings, ({ action, timeMs }) => action === 'resolve' && timeMs > sinceMs)
+  const names = [...new Set(stopped.map(({ topic }) => topic))]
+  const stored = new StoredWarnings(command, link, { topic: names.length === 1 ? names[0] : undefined })
+  const withEarlier = (warnings: readonly string[]) =>
+    stored.withEarlier(warnings, isRepeatedBy(command, stored.origin))
   if (stopped.length === 0) {
-    if (stored.hasEarlierAttempt) return { partitions: [], warnings: withEarlier([]) }
+    if (hasEarlierAttempt) return { partitions: [], warnings: withEarlier([]) }
     throw invalid(withEarlier([nothingSelected(command, choice)]).join('. '))
   }
   if ((choice === 'retry' || choice === 'recopy') && link.state === 'paused')
@@ -66,7 +68,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if (choice === 'recopy' || choice === 'retry')
     await withSource(ports, link, async (source) => {
       await source.reachFresh()
-      if (choice === 'recopy') await checkRecopy(link, source, [...new Set(stopped.map(({ topic }) => topic))])
+      if (choice === 'recopy') await checkRecopy(link, source, names)
     })
   const groups = choice === 'recopy' ? await refuseReaders(command, recopied) : []
   if (choice === 'skip') await refuseSkipWithReaders(command, stopped)
@@ -85,6 +87,13 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
     warnings: withEarlier([...effects, ...warnings, ...unchangedTopics(command, topics, stopped)]),
   }
+}
+
+function isRepeatedBy({ request: { topics } }: Command, current: Origin): (earlier: Origin) => boolean {
+  return ({ action, timeMs, topic }) =>
+    action === 'resolve' &&
+    timeMs > current.timeMs - REPEATED_WITHIN_MS &&
+    (topic === undefined || topics.length === 0 || topics.includes(topic))
 }
 
 async function prepareRewind(command: Command, rewinds: readonly Rewind[]): Promise<void> {

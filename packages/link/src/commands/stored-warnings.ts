@@ -14,6 +14,8 @@ export interface Origin {
   readonly timeMs: number
   /** One of the topics of a failover. */
   readonly topicId?: Uuid | undefined
+  /** The topic of a `resolve` that changes only one. A `recopy` replaces its ID. */
+  readonly topic?: string | undefined
 }
 
 /** A warning can name more groups than one metadata record holds. */
@@ -35,8 +37,12 @@ export class StoredWarnings {
   #stored = new Map<string, Part[]>()
   #count = 0
 
-  constructor({ ports, request: { commandId, action, validateOnly } }: Command, link: LinkRecord, topicId?: Uuid) {
-    this.origin = { commandId, action, timeMs: Math.floor(ports.calendar.wallMs()), topicId }
+  constructor(
+    { ports, request: { commandId, action, validateOnly } }: Command,
+    link: LinkRecord,
+    subject: Pick<Origin, 'topicId' | 'topic'> = {},
+  ) {
+    this.origin = { commandId, action, timeMs: Math.floor(ports.calendar.wallMs()), ...subject }
     this.#ledger = new Ledger(ports, link, 'warning')
     this.#isDryRun = validateOnly
     this.#earlier = this.#ledger.entries

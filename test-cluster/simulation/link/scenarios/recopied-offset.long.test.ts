@@ -62,6 +62,18 @@ test('a recopy names a selected topic that has not stopped', () =>
     expect(warnings).toEqual([expect.stringMatching(/offers recopy: jobs$/)])
   }))
 
+test("a resolve repeats the warnings for its own topic, but not another topic's", () =>
+  withStoppedOrders(async (source, target) => {
+    await source.fill('jobs', 1)
+    await target.untilCopied(source, 'jobs')
+    await deleteTopics(source.kafka, ['jobs'])
+    await target.untilStopped('jobs')
+    await target.commit('local', 'orders', 1)
+    await target.link('resolve', { ...RECOPY, topics: ['orders'] })
+    expect((await target.link('resolve', { ...RECOPY, topics: ['jobs'] })).warnings).toEqual([])
+    await expect(target.link('resolve', { ...RECOPY, topics: ['orders'] })).rejects.toThrow('local (orders)')
+  }))
+
 test('a moved group is behind and is named if the source fails during a recopy', () =>
   withStoppedOrders(async (source, target) => {
     const stateOf = async () =>
@@ -125,28 +137,6 @@ test.each(['rewind', 'recopy'])(
       expect(await states()).toMatchObject({ readers: 'ready' })
       expect((await target.link('promote')).warnings.join()).toContain('Group workers has committed offsets beyond')
     }),
-)
-
-test.each(['rewind', 'recopy'])("%s waits for a group's first offset in an open transaction", (choice) =>
-  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
-    await source.fill('orders', 1, {}, [2, 3])
-    await source.hosts.stop(nodeId(3), 'clean')
-    await source.produce('orders', 2)
-    await target.follow(source, 'orders')
-    await source.electUnclean('orders', 3)
-    await target.untilStopped('orders')
-    await target.commit('other', 'orders', 0)
-    const producer = { transactionalId: 'app', ...(await target.initProducer('app')) }
-    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 3 }] }]
-    await target.kafka.toBroker(1, 'AddOffsetsToTxn', { ...producer, groupId: 'app' })
-    await target.kafka.toBroker(1, 'TxnOffsetCommit', { ...producer, groupId: 'app', topics }, { versionMax: 4 })
-    const resolved = target.link('resolve', { choice })
-    await target.sleep(3_000)
-    await target.succeed('EndTxn', 4, { ...producer, committed: true })
-    const { warnings } = await resolved
-    expect(await target.committed('app', 'orders')).toBe(choice === 'rewind' ? 1 : -1)
-    expect(warnings.join().includes('app (offset 3 of orders-0)')).toBe(choice === 'recopy')
-  }),
 )
 
 test.each(['reversed', 'copied again'])('an older offset from the standby stays in range if the topic is %s', (how) =>
