@@ -99,7 +99,7 @@ function tombstoneWarnings(partitions: readonly NamedPartition[]): string[] {
   return unverified.length === 0
     ? []
     : [
-        `These compacted partitions are not verified, and can have deleted keys if the source removed a tombstone during their first copy: ${unverified.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` while the source is reachable`,
+        `These partitions with offset gaps are not verified, and can have deleted keys if the source removed a tombstone during their first copy: ${unverified.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` while the source is reachable`,
       ]
 }
 
