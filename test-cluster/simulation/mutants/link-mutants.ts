@@ -39,7 +39,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over with offsets below the log start offset',
-    seed: 10_000_000_063,
+    seed: 10_000_000_087,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
     find: 'groupStartOffset: view.records.startOffset',
@@ -85,7 +85,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link empties an idle replica in each leader epoch',
-    seed: 10_000_000_735,
+    seed: 10_000_000_774,
     takes: 'reverse',
     file: 'packages/storage/src/log/state/compaction-progress.ts',
     find: 'this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset',
