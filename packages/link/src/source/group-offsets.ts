@@ -70,14 +70,14 @@ export async function positionsOf(
   }
 }
 
-/** Waits for transactional commits. A request for all offsets omits a partition whose first commit is pending. */
+/** Waits for the transactional commits in these partitions, including first ones. A share group returns all offsets. */
 export async function stableOffsetsOf(
   client: KafkaClient,
   group: ListedGroup,
   partitions: readonly TopicPartition[],
 ): Promise<readonly GroupOffset[]> {
-  if (!isShareGroup(group) && partitions.length > 0) await fetchCommitted(client, group.groupId, partitions)
-  return offsetsOf(client, group, true)
+  if (partitions.length === 0) return []
+  return isShareGroup(group) ? offsetsOf(client, group, true) : fetchCommitted(client, group.groupId, partitions)
 }
 
 /** Kavka stores offset 0 for a group that has polled an empty partition, but reports it only after the first record. */
