@@ -94,6 +94,7 @@ export interface LinkGroupStatus {
    */
   readonly state: 'behind' | 'active' | 'ready' | 'review' | 'moved'
   readonly hasSourceMembers: boolean
+  /** The link's topics in which the group has offsets, or that its members in the source read. */
   readonly topics: readonly string[]
   /** The source topics with offsets of this group that the link does not have. */
   readonly unlinkedTopics: readonly string[]

@@ -13,7 +13,7 @@ export function promotionWarnings(groups: readonly SyncedGroup[], promoted: read
   const names = new Set(promoted.map(({ name }) => name))
   const warnings: string[] = []
   for (const { groupId, hasSourceMembers, topics, behind } of names.size === 0 ? [] : groups) {
-    if (hasSourceMembers && topics.some((name) => names.has(name)))
+    if (hasSourceMembers && (topics.length === 0 || topics.some((name) => names.has(name))))
       warnings.push(
         `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again. It applies auto.offset.reset where it has no offset`,
       )

@@ -1,4 +1,5 @@
 /** Derives the status of a group from one round. Pure. */
+import { BrokerError } from '@kavka/client'
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
 import type { Result } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
@@ -7,6 +8,8 @@ import type { GroupPositions } from '../source/group-offsets.ts'
 
 export interface SourceGroup extends ListedGroup, GroupPositions {
   readonly hasSourceMembers: boolean
+  /** The topics of its members. Null if they are unknown, as in a rebalance. */
+  readonly subscribedTopics: readonly string[] | null
 }
 
 export interface SyncedGroup extends LinkGroupStatus {
@@ -103,6 +106,23 @@ export function withLocalOffsets(
   return [...byId.values()]
 }
 
+/** Adds the linked topics that members in the source read, because their first commit can come after a cutover. */
+export function withSubscriptions(
+  statuses: readonly SyncedGroup[],
+  read: readonly SourceGroup[],
+  isLinked: (topic: string) => boolean,
+): SyncedGroup[] {
+  const byId = new Map(statuses.map((one) => [one.groupId, one]))
+  for (const { groupId, subscribedTopics, offsets } of read) {
+    const linked = (subscribedTopics ?? []).filter(isLinked)
+    const mayReadAnyTopic = subscribedTopics === null && offsets.length === 0
+    if (linked.length === 0 && !mayReadAnyTopic) continue
+    const status = byId.get(groupId) ?? { ...statusWithoutOffsets(groupId, true), state: 'active' }
+    byId.set(groupId, { ...status, topics: [...new Set([...status.topics, ...linked])].toSorted() })
+  }
+  return [...byId.values()]
+}
+
 /** A new local topic has no committed offsets, whatever the group had in the former one. */
 export function withoutOffsetsIn(group: SyncedGroup, newTopics: ReadonlySet<string>): SyncedGroup {
   const pending = [...group.topics, ...group.unlinkedTopics].filter((name) => newTopics.has(name))
@@ -130,6 +150,14 @@ export function groupProblems(
   failure: string,
 ): LinkProblem[] {
   return results.flatMap(([{ groupId: name }, result]): LinkProblem[] =>
-    result.ok ? [] : [{ subject: 'groups', name, message: `${failure}: ${result.error.message}` }],
+    result.ok
+      ? []
+      : [{ subject: 'groups', name, message: `${failure}: ${result.error.message}${adviceFor(result.error)}` }],
   )
+}
+
+function adviceFor({ cause }: Error): string {
+  return cause instanceof BrokerError && cause.errorName === 'UNSTABLE_OFFSET_COMMIT'
+    ? ". Stop the group's transactional producer cleanly, or wait for its transaction.timeout.ms"
+    : ''
 }

@@ -1,9 +1,11 @@
 /** Reads the source's groups with their offsets. */
+import type { KafkaClient, ListedGroup } from '@kavka/client'
 import type { LinkProblem, LinkRecord, TopicPartition } from '@kavka/protocol'
-import { attemptEach } from '../attempts.ts'
+import { attempt, attemptEach } from '../attempts.ts'
 import { hasOfflineCoordinator, OFFLINE_COORDINATOR } from '../source/coordinators.ts'
 import { groupsOf, hasMembers, positionsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import { memberTopics } from '../source/member-topics.ts'
 import { watchFirstCommits } from '../source/pending-offsets.ts'
 import type { Source } from '../source/source.ts'
 import { groupProblems } from './group-status.ts'
@@ -38,11 +40,24 @@ export async function readSourceGroups(
     async (group) => {
       await awaitFirstCommits(group)
       const hasSourceMembers = await hasMembers(client, group)
+      // A member that leaves after this request is known, and one that leaves before it has committed.
+      const subscribedTopics = hasSourceMembers ? await subscriptionsOf(client, group) : []
       const positions = await positionsOf(client, group, false)
       const mustBeStable = !hasSourceMembers && positions.offsets.some(({ topic }) => topics.has(topic))
-      return { ...group, hasSourceMembers, ...(mustBeStable ? await positionsOf(client, group, true) : positions) }
+      return {
+        ...group,
+        hasSourceMembers,
+        subscribedTopics,
+        ...(mustBeStable ? await positionsOf(client, group, true) : positions),
+      }
     },
   )
   problems.push(...groupProblems(results, UNREAD_OFFSETS))
   return { groups: results.flatMap(([, result]) => (result.ok ? [result.value] : [])), problems }
+}
+
+/** A subscription that cannot be read must not prevent the copy of the group's offsets. */
+async function subscriptionsOf(client: KafkaClient, group: ListedGroup): Promise<string[] | null> {
+  const topics = await attempt(() => memberTopics(client, group))
+  return topics.ok ? topics.value : null
 }

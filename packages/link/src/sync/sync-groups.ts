@@ -16,7 +16,7 @@ import { DeletionHistory } from './deletion-history.ts'
 import { FormerOffsets } from './former-offsets.ts'
 import { recordOf } from './group-round.ts'
 import type { ConfirmedRound } from './group-round.ts'
-import { groupProblems, groupStatus, withLocalOffsets, withoutOffsetsIn } from './group-status.ts'
+import { groupProblems, groupStatus, withLocalOffsets, withoutOffsetsIn, withSubscriptions } from './group-status.ts'
 import type { Comparison, SourceGroup, SyncedGroup } from './group-status.ts'
 import { isBeyondItsEpoch } from './offset-rule.ts'
 import { findOmissions } from './omitted-topics.ts'
@@ -64,12 +64,8 @@ export class GroupSync {
     const unread = new Set(problems.map(({ name }) => name))
     problems.push(...found.problems.filter(({ name }) => !unread.has(name)))
     const readMs = ports.scheduler.monotonicMs()
-    // The settings of a share group decide where it starts, so they matter before it has an offset.
-    const relevant = groups.filter(
-      (group) =>
-        [...group.offsets, ...group.unset].some(({ topic }) => topics.get(topic)?.state === 'linked') ||
-        (isShareGroup(group) && group.offsets.length === 0),
-    )
+    const isLinked = (name: string): boolean => topics.get(name)?.state === 'linked'
+    const relevant = groups.filter((group) => needsCopy(group, isLinked))
     const partitions = [...relevant, ...found.deletions]
       .flatMap(({ offsets }) => offsets)
       .filter((one) => recordOf(begun, one)?.stopReason === '')
@@ -120,7 +116,8 @@ export class GroupSync {
       }
       return groupStatus(group, findings, statuses.get(groupId))
     })
-    this.#last = { link, topics, groups: withLocalOffsets(compared, omitted.omissions, deleted.pending, groups) }
+    const listed = withSubscriptions(compared, groups, isLinked)
+    this.#last = { link, topics, groups: withLocalOffsets(listed, omitted.omissions, deleted.pending, groups) }
     this.readMs = readMs
     return problems
   }
@@ -137,6 +134,12 @@ export class GroupSync {
     const { local } = this.#ports
     return !(await hasMembers(local, group)) && (await offsetsOf(local, group, false)).length === 0
   }
+}
+
+/** The settings of a share group decide where it starts, so they matter before it has an offset. */
+function needsCopy(group: SourceGroup, isLinked: (topic: string) => boolean): boolean {
+  const { offsets, unset } = group
+  return [...offsets, ...unset].some(({ topic }) => isLinked(topic)) || (isShareGroup(group) && offsets.length === 0)
 }
 
 function offsetFindings(round: ConfirmedRound, truncated: TruncatedOffsets, group: SourceGroup) {

@@ -1,4 +1,4 @@
-/** Scripted scenarios of a group whose first offset is in an open transaction. */
+/** Scripted scenarios of a group whose first offset is not committed yet. */
 import { nodeId } from '@kavka/protocol'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
@@ -30,7 +30,9 @@ test('a transaction that stays open prevents only the promotion of its topic', (
     await target.untilCopied(source, 'jobs')
     await beginCommit(source)
     expect((await target.link('promote', { topics: ['jobs'] })).obstacles).toEqual([])
-    expect((await target.link('promote')).obstacles).toEqual([expect.stringMatching(/^Group app: .*open transaction/)])
+    expect((await target.link('promote')).obstacles).toEqual([
+      expect.stringMatching(/^Group app: .*transaction.timeout.ms/),
+    ])
   }))
 
 test("the source's lower offset does not replace a pending local commit", () =>
@@ -60,3 +62,26 @@ test.each(['rewind', 'recopy'])('%s waits for the transaction', (choice) =>
     expect(warnings.join().includes('app (offset 3 of orders-0)')).toBe(choice === 'recopy')
   }),
 )
+
+test('an open transaction with offsets in another topic does not prevent a reversal', () =>
+  withTwoClusters({}, async (original, standby) => {
+    for (const name of ['orders', 'jobs']) await original.fill(name, 5)
+    await standby.follow(original, 'jobs', { topicPattern: 'jobs' })
+    await standby.link('failover')
+    await original.commit('app', 'orders', 1)
+    await beginCommit(original)
+    const { partitions } = await original.link('reverse', { from: standby, topicPattern: 'jobs' })
+    expect(partitions).toMatchObject([{ topic: 'jobs', offset: 5 }])
+  }))
+
+test('the status and a promotion name a group whose members have not committed yet', () =>
+  withLinkedOrders(5, async (source, target) => {
+    await source.fill('jobs', 1)
+    await source.commit('other', 'jobs', 0)
+    await source.heartbeat('app', 0)
+    await target.sleep(SYNC_MS)
+    const group = (await target.linkStatus()).sync!.groups.find(({ groupId }) => groupId === 'app')
+    expect(group).toMatchObject({ state: 'active', hasSourceMembers: true, topics: ['orders'] })
+    expect((await target.link('promote', { topics: ['jobs'] })).warnings).toEqual([])
+    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('Group app still has members')])
+  }))
