@@ -70,14 +70,18 @@ export async function positionsOf(
   }
 }
 
-/** Waits for the transactional commits in these partitions, including first ones. A share group returns all offsets. */
+/**
+ * Waits for a group's transactional commits if it has offsets in these partitions. The first request names them,
+ * because a request for all offsets omits a partition whose first commit is pending.
+ */
 export async function stableOffsetsOf(
   client: KafkaClient,
   group: ListedGroup,
   partitions: readonly TopicPartition[],
 ): Promise<readonly GroupOffset[]> {
   if (partitions.length === 0) return []
-  return isShareGroup(group) ? offsetsOf(client, group, true) : fetchCommitted(client, group.groupId, partitions)
+  const mayHaveOffsets = isShareGroup(group) || (await fetchCommitted(client, group.groupId, partitions)).length > 0
+  return mayHaveOffsets ? offsetsOf(client, group, true) : []
 }
 
 /** Kavka stores offset 0 for a group that has polled an empty partition, but reports it only after the first record. */
