@@ -94,7 +94,6 @@ export interface LinkGroupStatus {
    */
   readonly state: 'behind' | 'active' | 'ready' | 'review' | 'moved'
   readonly hasSourceMembers: boolean
-  /** The link's topics in which the group has offsets, or that its members in the source read. */
   readonly topics: readonly string[]
   /** The source topics with offsets of this group that the link does not have. */
   readonly unlinkedTopics: readonly string[]
@@ -126,6 +125,11 @@ export interface LinkSync {
   readonly groups: readonly LinkGroupStatus[]
   /** The time since the offsets of `groups` were read. */
   readonly groupsAgeMs: number | null
+  /**
+   * The groups whose members in the source read linked topics in which they have no offset there. Such a group need
+   * not be in `groups`. `topics` is null if the subscriptions are unknown.
+   */
+  readonly uncommittedGroups: readonly { readonly groupId: string; readonly topics: readonly string[] | null }[]
   /** True if the link's principal lacks a permission that a complete list of the source's groups needs. */
   readonly mayHideGroups: boolean
   /** The settings of share groups that have another value in the source. Such a group need not be in `groups`. */

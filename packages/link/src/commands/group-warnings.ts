@@ -13,9 +13,9 @@ export function promotionWarnings(groups: readonly SyncedGroup[], promoted: read
   const names = new Set(promoted.map(({ name }) => name))
   const warnings: string[] = []
   for (const { groupId, hasSourceMembers, topics, behind } of names.size === 0 ? [] : groups) {
-    if (hasSourceMembers && (topics.length === 0 || topics.some((name) => names.has(name))))
+    if (hasSourceMembers && topics.some((name) => names.has(name)))
       warnings.push(
-        `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again. It applies auto.offset.reset where it has no offset`,
+        `Group ${groupId} still has members in the source. Their later commits are not copied, so the group may read some records again. Where it has no offset, auto.offset.reset can skip records`,
       )
     // The application that writes a promoted topic can read one that stays linked.
     if (!hasSourceMembers && behind.length > 0)
@@ -57,7 +57,7 @@ export function reversalWarnings(groups: readonly FormerGroup[]): string[] {
 
 /** For both kinds of cutover. */
 export function groupDifferences(
-  { groups, differentSettings, mayHideGroups }: LinkSync,
+  { groups, differentSettings, mayHideGroups, uncommittedGroups }: LinkSync,
   topics: readonly LinkedTopic[],
 ): string[] {
   const settings = (topics.length === 0 ? [] : differentSettings).map(
@@ -71,6 +71,7 @@ export function groupDifferences(
     ...expiryWarnings(groups, topics),
     ...unsetWarnings(groups, topics),
     ...omissionWarnings(groups, topics),
+    ...uncommittedWarnings(uncommittedGroups, topics),
     ...settings,
   ]
 }
@@ -96,6 +97,19 @@ function movedGroupWarnings(groups: LinkSync['groups'], topics: readonly LinkedT
       )
   }
   return warnings
+}
+
+function uncommittedWarnings(groups: LinkSync['uncommittedGroups'], topics: readonly LinkedTopic[]): string[] {
+  const names = new Set(topics.map(({ name }) => name))
+  const risk =
+    'It can skip records there, because it applies auto.offset.reset or continues at an offset that only this cluster has. Check its offsets before you start it'
+  return (names.size === 0 ? [] : groups).flatMap(({ groupId, topics: read }) => {
+    const subject = `Group ${groupId} had members in the source at the link's last check`
+    if (read === null)
+      return `${subject}. Their subscriptions are unknown, so it may read a topic in which it has not committed. ${risk}`
+    const affected = read.filter((name) => names.has(name))
+    return affected.length === 0 ? [] : `${subject}, but had not committed in ${listed(affected)}. ${risk}`
+  })
 }
 
 function omissionWarnings(groups: LinkSync['groups'], topics: readonly LinkedTopic[]): string[] {

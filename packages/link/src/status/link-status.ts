@@ -129,6 +129,9 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
         expiredPartitions: group.expiredPartitions.filter(({ topic }) => visible.topic(topic)),
         truncatedPartitions: group.truncatedPartitions.filter(({ topic }) => visible.topic(topic)),
       })),
+    uncommittedGroups: sync.uncommittedGroups
+      .map(({ groupId, topics }) => ({ groupId, topics: topics && shown(topics) }))
+      .filter(({ groupId, topics }) => visible.group(groupId) && topics?.length !== 0),
     differentSettings: sync.differentSettings.filter(({ groupId }) => visible.group(groupId)),
     problems: sync.problems.filter(
       ({ subject, name }) => name === null || (subject === 'groups' ? visible.group(name) : visible.topic(name)),

@@ -3,7 +3,7 @@ import { BrokerError } from '@kavka/client'
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
 import type { Result } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkGroupStatus, LinkProblem, TopicPartition } from '@kavka/protocol'
+import type { LinkGroupStatus, LinkProblem, LinkSync, TopicPartition } from '@kavka/protocol'
 import type { GroupPositions } from '../source/group-offsets.ts'
 
 export interface SourceGroup extends ListedGroup, GroupPositions {
@@ -27,6 +27,8 @@ export interface Omission extends Pick<SyncedGroup, 'groupId' | 'omittedTopics'>
 
 /** The topics in which a group still has copied offsets that the source lacks. */
 export type PendingDeletion = Pick<SyncedGroup, 'groupId' | 'topics'>
+
+export type UncommittedGroup = LinkSync['uncommittedGroups'][number]
 
 interface Findings {
   /** Absent if the round has not compared the offsets. */
@@ -106,21 +108,13 @@ export function withLocalOffsets(
   return [...byId.values()]
 }
 
-/** Adds the linked topics that members in the source read, because their first commit can come after a cutover. */
-export function withSubscriptions(
-  statuses: readonly SyncedGroup[],
-  read: readonly SourceGroup[],
-  isLinked: (topic: string) => boolean,
-): SyncedGroup[] {
-  const byId = new Map(statuses.map((one) => [one.groupId, one]))
-  for (const { groupId, subscribedTopics, offsets } of read) {
-    const linked = (subscribedTopics ?? []).filter(isLinked)
-    const mayReadAnyTopic = subscribedTopics === null && offsets.length === 0
-    if (linked.length === 0 && !mayReadAnyTopic) continue
-    const status = byId.get(groupId) ?? { ...statusWithoutOffsets(groupId, true), state: 'active' }
-    byId.set(groupId, { ...status, topics: [...new Set([...status.topics, ...linked])].toSorted() })
-  }
-  return [...byId.values()]
+/** The first commit of such a group can come after a cutover. */
+export function uncommittedGroups(read: readonly SourceGroup[], linked: ReadonlySet<string>): UncommittedGroup[] {
+  return read.flatMap(({ groupId, subscribedTopics, offsets }): UncommittedGroup[] => {
+    const committed = new Set(offsets.map(({ topic }) => topic))
+    const topics = [...new Set(subscribedTopics ?? linked)].filter((name) => linked.has(name) && !committed.has(name))
+    return topics.length === 0 ? [] : [{ groupId, topics: subscribedTopics === null ? null : topics.toSorted() }]
+  })
 }
 
 /** A new local topic has no committed offsets, whatever the group had in the former one. */

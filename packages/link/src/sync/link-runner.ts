@@ -64,6 +64,7 @@ export class LinkRunner {
     return {
       groups: groups.map(({ behind: _behind, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
+      uncommittedGroups: this.groups.uncommitted,
       mayHideGroups: this.#failed.has('groups'),
       differentSettings: Array.from(differentSettings, ([groupId, names]) => ({ groupId, names })),
       missingUsers: this.#missingUsers,

@@ -16,8 +16,8 @@ import { DeletionHistory } from './deletion-history.ts'
 import { FormerOffsets } from './former-offsets.ts'
 import { recordOf } from './group-round.ts'
 import type { ConfirmedRound } from './group-round.ts'
-import { groupProblems, groupStatus, withLocalOffsets, withoutOffsetsIn, withSubscriptions } from './group-status.ts'
-import type { Comparison, SourceGroup, SyncedGroup } from './group-status.ts'
+import { groupProblems, groupStatus, uncommittedGroups, withLocalOffsets, withoutOffsetsIn } from './group-status.ts'
+import type { Comparison, SourceGroup, SyncedGroup, UncommittedGroup } from './group-status.ts'
 import { isBeyondItsEpoch } from './offset-rule.ts'
 import { findOmissions } from './omitted-topics.ts'
 import { ShareSettings } from './share-settings.ts'
@@ -27,6 +27,7 @@ import { UnusedGroups } from './unused-groups.ts'
 
 export class GroupSync {
   differentSettings: ShareSettings['differences'] = new Map()
+  uncommitted: readonly UncommittedGroup[] = []
   readMs: number | null = null
   readonly #ports: LinkPorts
   readonly #confirmed = new ConfirmedOffsets()
@@ -64,8 +65,8 @@ export class GroupSync {
     const unread = new Set(problems.map(({ name }) => name))
     problems.push(...found.problems.filter(({ name }) => !unread.has(name)))
     const readMs = ports.scheduler.monotonicMs()
-    const isLinked = (name: string): boolean => topics.get(name)?.state === 'linked'
-    const relevant = groups.filter((group) => needsCopy(group, isLinked))
+    const linked = new Set([...topics.values()].flatMap(({ name, state }) => (state === 'linked' ? name : [])))
+    const relevant = groups.filter((group) => needsCopy(group, linked))
     const partitions = [...relevant, ...found.deletions]
       .flatMap(({ offsets }) => offsets)
       .filter((one) => recordOf(begun, one)?.stopReason === '')
@@ -116,8 +117,8 @@ export class GroupSync {
       }
       return groupStatus(group, findings, statuses.get(groupId))
     })
-    const listed = withSubscriptions(compared, groups, isLinked)
-    this.#last = { link, topics, groups: withLocalOffsets(listed, omitted.omissions, deleted.pending, groups) }
+    this.uncommitted = uncommittedGroups(groups, linked)
+    this.#last = { link, topics, groups: withLocalOffsets(compared, omitted.omissions, deleted.pending, groups) }
     this.readMs = readMs
     return problems
   }
@@ -137,9 +138,9 @@ export class GroupSync {
 }
 
 /** The settings of a share group decide where it starts, so they matter before it has an offset. */
-function needsCopy(group: SourceGroup, isLinked: (topic: string) => boolean): boolean {
+function needsCopy(group: SourceGroup, linked: ReadonlySet<string>): boolean {
   const { offsets, unset } = group
-  return [...offsets, ...unset].some(({ topic }) => isLinked(topic)) || (isShareGroup(group) && offsets.length === 0)
+  return [...offsets, ...unset].some(({ topic }) => linked.has(topic)) || (isShareGroup(group) && offsets.length === 0)
 }
 
 function offsetFindings(round: ConfirmedRound, truncated: TruncatedOffsets, group: SourceGroup) {

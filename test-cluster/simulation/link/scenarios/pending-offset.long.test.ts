@@ -1,4 +1,5 @@
 /** Scripted scenarios of a group whose first offset is not committed yet. */
+import { deleteGroup } from '@kavka/client'
 import { nodeId } from '@kavka/protocol'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
@@ -74,14 +75,44 @@ test('an open transaction with offsets in another topic does not prevent a rever
     expect(partitions).toMatchObject([{ topic: 'jobs', offset: 5 }])
   }))
 
-test('the status and a promotion name a group whose members have not committed yet', () =>
-  withLinkedOrders(5, async (source, target) => {
-    await source.fill('jobs', 1)
-    await source.commit('other', 'jobs', 0)
-    await source.heartbeat('app', 0)
-    await target.sleep(SYNC_MS)
-    const group = (await target.linkStatus()).sync!.groups.find(({ groupId }) => groupId === 'app')
-    expect(group).toMatchObject({ state: 'active', hasSourceMembers: true, topics: ['orders'] })
-    expect((await target.link('promote', { topics: ['jobs'] })).warnings).toEqual([])
-    expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('Group app still has members')])
+test('a reversal names a group of its topics that has pending offsets elsewhere', () =>
+  withTwoClusters({}, async (original, standby) => {
+    for (const name of ['orders', 'jobs']) {
+      await original.fill(name, 5)
+      await original.commit('app', name, 1)
+    }
+    await standby.follow(original, 'jobs', { topicPattern: 'jobs' })
+    await standby.link('failover')
+    await beginCommit(original)
+    await expect(original.link('reverse', { from: standby, topicPattern: 'jobs' })).rejects.toThrow('of group app')
   }))
+
+describe.each(['promote', 'failover'] as const)('%s', (action) => {
+  test('names a group whose members have not committed yet', () =>
+    withLinkedOrders(5, async (source, target) => {
+      await source.fill('jobs', 1)
+      await source.commit('other', 'jobs', 0)
+      await source.heartbeat('app', 0)
+      await target.sleep(SYNC_MS)
+      expect((await target.linkStatus()).sync).toMatchObject({
+        groups: [{ groupId: 'other' }],
+        uncommittedGroups: [{ groupId: 'app', topics: ['orders'] }],
+      })
+      expect((await target.link(action, { topics: ['jobs'] })).warnings.join()).not.toContain('Group app')
+      expect((await target.link(action)).warnings).toContainEqual(
+        expect.stringMatching(/^Group app .* not committed in orders/),
+      )
+    }))
+
+  test('names a group that keeps deleted offsets while it runs again in the source', () =>
+    withLinkedOrders(5, async (source, target) => {
+      await source.commit('app', 'orders', 5)
+      await target.sleep(SYNC_MS)
+      await target.fill('local', 1)
+      await target.commit('app', 'local', 1)
+      await deleteGroup(source.kafka, 'app')
+      await source.heartbeat('app', 0)
+      await target.sleep(SYNC_MS)
+      expect((await target.link(action)).warnings.join()).toContain(': app. If they were deleted there')
+    }))
+})

@@ -15,19 +15,29 @@ export function groupSteps({ sync, groupPattern }: LinkStatus): CutoverStep[] {
   if (sync === null || sync.groupsAgeMs === null) return steps(unknown("The state of the source's groups is unknown."))
   if (hasStaleGroups(sync))
     return steps(unknown(`The source's groups were last read ${durationText(sync.groupsAgeMs)} ago.`))
-  if (sync.groups.length === 0)
-    return steps(
-      unknown('The link has found no group with committed offsets for these topics yet. It checks every 5 s.'),
+  const hasGroups = sync.groups.length + sync.uncommittedGroups.length > 0
+  return [...steps(offsets(sync.groups)), ...(hasGroups ? [{ id: 'consumers' as const, ...consumers(sync) }] : [])]
+}
+
+function consumers({ groups, uncommittedGroups }: LinkSync): Finding {
+  const active = groups.filter(({ hasSourceMembers }) => hasSourceMembers)
+  const uncommitted = uncommittedGroups.filter(({ topics }) => topics !== null)
+  const tasks: string[] = []
+  if (active.length > 0)
+    tasks.push(`Stop the consumers of ${groupsText(active)} in the source, and start them here when they are ready.`)
+  if (uncommitted.length > 0)
+    tasks.push(
+      `The members of ${groupsText(uncommitted)} read ${namesText(uncommitted.flatMap(({ topics }) => topics!))} in the source without a committed offset. Let them commit and stop them, or set their offsets here, so that they skip no records.`,
     )
-  const active = sync.groups.filter(({ hasSourceMembers }) => hasSourceMembers)
-  const consumers =
-    active.length === 0
-      ? done('No group of the link has members in the source.')
-      : todo(`Stop the consumers of ${groupsText(active)} in the source, and start them here when they are ready.`)
-  return [...steps(offsets(sync.groups)), { id: 'consumers', ...consumers }]
+  if (tasks.length > 0) return todo(tasks.join(' '))
+  return uncommittedGroups.length === 0
+    ? done('No group of the link has members in the source.')
+    : unknown(`The link cannot see which topics the members of ${groupsText(uncommittedGroups)} read in the source.`)
 }
 
 function offsets(groups: readonly LinkGroupStatus[]): Finding {
+  if (groups.length === 0)
+    return unknown('The link has found no group with committed offsets for these topics yet. It checks every 5 s.')
   const behind = groups.filter(({ state }) => state === 'behind')
   if (behind.length > 0) return todo(`Wait for the committed offsets of ${groupsText(behind)}.`)
   const withheld = groups.filter(({ withheldTopics }) => withheldTopics.length > 0)

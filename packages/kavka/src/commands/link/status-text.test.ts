@@ -41,6 +41,7 @@ const GROUP: LinkGroupStatus = {
 const SYNC: LinkSync = {
   groups: [GROUP],
   groupsAgeMs: 1_000,
+  uncommittedGroups: [],
   mayHideGroups: false,
   differentSettings: [],
   missingUsers: [],
@@ -87,6 +88,16 @@ test.each<[string, Partial<LinkStatus>, string]>([
   ['a group in both clusters', group({ state: 'moved', hasSourceMembers: true }), '[ ] Stop the consumers'],
   ['a group with other topics', group({ unlinkedTopics: ['audit'] }), 'outside the link: audit'],
   ['withheld offsets', group({ state: 'moved', withheldTopics: ['orders'] }), '[ ] The source has later offsets'],
+  [
+    'members without offsets',
+    sync({ groups: [], uncommittedGroups: [{ groupId: 'app', topics: ['orders'] }] }),
+    '[ ] The members of 1 group (app) read orders',
+  ],
+  [
+    'unknown subscriptions',
+    sync({ groups: [], uncommittedGroups: [{ groupId: 'app', topics: null }] }),
+    '[?] The link cannot see which topics',
+  ],
   ['hidden groups', sync({ groups: [], mayHideGroups: true }), '[?] The link can miss groups'],
   [
     'a topic that the source omits',
