@@ -233,3 +233,20 @@ test('a cutover names a group that has lost the offset of only one partition', (
     await target.sleep(2 * SYNC_MS)
     expect((await target.link('promote')).warnings.join()).toContain('auto.offset.reset here too: shop.')
   }))
+
+test.each([
+  ['GROUP', 'app'],
+  ['TOPIC', 'orders'],
+] as const)('the status omits an uncommitted group if the user may not describe its %s', (resourceType, resourceName) =>
+  withTwoClusters({ target: UNPRIVILEGED }, async (source, target) => {
+    await source.fill('orders', 1)
+    await source.commit('other', 'orders', 0)
+    await source.heartbeat('app', 0)
+    await target.follow(source, 'orders', { copiesAcls: 0 })
+    await target.sleep(SYNC_MS)
+    expect((await target.linkStatus()).sync!.uncommittedGroups).toHaveLength(1)
+    const denial = { principal: 'User:*', host: '*', operation: 'ALL', permission: 'DENY' } as const
+    await createAcls(target.kafka, [{ ...denial, resourceType, resourceName, patternType: 'LITERAL' }])
+    expect((await target.linkStatus()).sync!.uncommittedGroups).toEqual([])
+  }),
+)
