@@ -1,5 +1,5 @@
-import { batchProducerId, buildBatch, sealBatchCrc, verifyBatchCrc } from '@kavka/protocol'
-import { stamped } from './fetched-run.ts'
+import { BATCH_HEADER_BYTES, batchProducerId, buildBatch, sealBatchCrc, verifyBatchCrc } from '@kavka/protocol'
+import { inspectFetched, stamped } from './fetched-run.ts'
 
 const PRODUCER_ID_AT = 43
 
@@ -24,4 +24,20 @@ test('a corrupt batch with a large producer ID keeps its wrong checksum', () => 
   const batch = batchOf(2n ** 62n)
   batch[batch.length - 2]! ^= 1
   expect(verifyBatchCrc(stamped(batch, 0, 7, false), 0)).toBe(false)
+})
+
+describe.each([true, false])('a fetch from the last copied batch (gaps allowed: %s)', (allowsGaps) => {
+  const records = [0, 1].map((timestamp) => ({ timestamp, key: null, value: Buffer.from('value') }))
+  const batches = [2, 4, 6, 8].map((baseOffset) => buildBatch(records, { baseOffset }))
+  const size = batches[0]!.length
+
+  test.each([1, 2, 3])('skips no new batch after any bit flip in the header of batch %d', (index) => {
+    const skipping = Array.from({ length: BATCH_HEADER_BYTES * 8 }, (_, bit) => bit).filter((bit) => {
+      const fetched = Buffer.concat(batches)
+      fetched[index * size + (bit >> 3)]! ^= 1 << (bit & 7)
+      const run = inspectFetched(fetched, 4, 10, [], allowsGaps)
+      return run.ok && run.value.batches.byteOffset !== fetched.byteOffset + size
+    })
+    expect(skipping).toEqual([])
+  })
 })

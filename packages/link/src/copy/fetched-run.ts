@@ -88,6 +88,8 @@ export function inspectFetched(
     }
     end = at + step.sizeBytes
     if (lastOffset < position) {
+      const fault = overlapFault(records, at, run.overlap)
+      if (fault !== null) return failure(fault)
       run.overlap = records.subarray(at, end)
       start = end
       continue
@@ -101,6 +103,15 @@ export function inspectFetched(
     run.lastTimestampMs = batchMaxTimestamp(records, at)
   }
   return success({ ...run, batches: records.subarray(start, end) })
+}
+
+/** No append checks a batch that the log seems to have, and a corrupt header can make a new batch look like one. */
+function overlapFault(records: Buffer, at: number, previous: Buffer | null): string | null {
+  const baseOffset = batchBaseOffset(records, at)
+  if (!verifyBatchCrc(records, at)) return `the batch at offset ${baseOffset} has a checksum mismatch`
+  if (batchLastOffset(records, at) < baseOffset) return `the batch at offset ${baseOffset} ends before it starts`
+  const previousOffset = previous === null ? -1 : batchLastOffset(previous, 0)
+  return baseOffset > previousOffset ? null : `offset ${baseOffset} follows offset ${previousOffset}`
 }
 
 /** Kavka fills lost offsets with an empty batch that has no timestamp. */
