@@ -22,6 +22,7 @@ const CHECKPOINT_MS_MIN = 5_000
 export async function appendFetched(led: LedPartition, route: Route, fetched: Fetched): Promise<void> {
   const { data, sentMs, sentWallMs } = fetched
   const { view, position } = led
+  if (data.highWatermark > position) led.lag.uncheckedEnd = data.highWatermark
   const mayHaveGaps = fetched.isKavka || allowsGaps(led, route)
   const records = data.records ?? NO_RECORDS
   const inspected = inspectFetched(records, position, data.highWatermark, led.record.sourceEpochs, mayHaveGaps)

@@ -14,6 +14,8 @@ export class LagTracker {
   /** The partition has everything that the source had at this time. */
   completeMs: number | null = null
   catchUpPerSecond = 0
+  /** The end in a later response whose records were not accepted. It never shows that the copy is complete. */
+  uncheckedEnd: number | null = null
   readonly #pending: Sample[] = []
   #trendStart: { readonly timeMs: number; readonly lag: number } | null = null
 
@@ -22,6 +24,7 @@ export class LagTracker {
     const { timeMs, endOffset } = sample
     this.advance(copiedOffset)
     this.latest = sample
+    this.uncheckedEnd = null
     const [first, last] = [this.#pending[0], this.#pending.at(-1)]
     if (first === undefined || (timeMs - last!.timeMs) * SAMPLES_PER_LAG > timeMs - first.timeMs)
       this.#pending.push(sample)

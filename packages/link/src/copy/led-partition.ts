@@ -269,7 +269,9 @@ export class LedPartition {
     const { view, lag, ports, route } = this
     const endOffset = view.highWatermark
     lag.advance(endOffset)
-    const sourceEndOffset = lag.latest?.endOffset ?? null
+    // After other stops, that response can describe other records.
+    const uncheckedEnd = ['', 'unreadable'].includes(this.record.stopReason) ? lag.uncheckedEnd : null
+    const sourceEndOffset = uncheckedEnd ?? lag.latest?.endOffset ?? null
     const emptyOffsets = Math.max(0, (route?.emptyEnd ?? 0) - this.position)
     const lagRecords = sourceEndOffset === null ? null : Math.max(0, sourceEndOffset - endOffset - emptyOffsets)
     const lastFetchAgeMs = this.fetchedMs === null ? null : Math.ceil(ports.scheduler.monotonicMs() - this.fetchedMs)
