@@ -47,12 +47,13 @@ test('a client over its quota gets a throttle time and is muted until it ends', 
     expect((await produce(client)).throttleTimeMs).toBe(0)
 
     await limit(client, { producer_byte_rate: LIMIT })
+    // The broker mutes the connection before the response arrives.
+    const sentMs = performance.now()
     const written = await produce(client)
-    const toldMs = performance.now()
     expect(written.responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE)
     expect(written.throttleTimeMs).toBeGreaterThan(150)
     await limit(client, { producer_byte_rate: null, consumer_byte_rate: LIMIT })
-    expect(performance.now() - toldMs).toBeGreaterThan(written.throttleTimeMs - 5)
+    expect(performance.now() - sentMs).toBeGreaterThan(written.throttleTimeMs - 1)
     expect((await produce(client)).throttleTimeMs).toBe(0)
 
     // The response is capped at the burst quota, and its records are returned despite the throttling.
