@@ -150,8 +150,13 @@ export function groupProblems(
   )
 }
 
-function adviceFor({ cause }: Error): string {
-  return cause instanceof BrokerError && cause.errorName === 'UNSTABLE_OFFSET_COMMIT'
-    ? ". Stop the group's transactional producer cleanly, or wait for its transaction.timeout.ms"
+/** Returns a further sentence for the message of a group's error, or nothing. */
+export function adviceFor(error: Error): string {
+  const cause = error instanceof BrokerError ? error : error.cause
+  const errorName = cause instanceof BrokerError ? cause.errorName : null
+  if (errorName === 'UNSTABLE_OFFSET_COMMIT')
+    return ". Stop the group's transactional producer cleanly, or wait for its transaction.timeout.ms"
+  return errorName === 'GROUP_ID_NOT_FOUND'
+    ? '. If it is a share group in only one of the clusters, delete the local group, or exclude it with --groups'
     : ''
 }
