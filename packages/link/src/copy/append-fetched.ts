@@ -12,7 +12,7 @@ import { followStart, storeStart } from './log-start.ts'
 import { needsVerification, passesGap } from './missed-tombstones.ts'
 import { findConflict, hasOtherEpoch, hidesEpochEnd, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
-import { allowsGaps, checkGap } from './source-gaps.ts'
+import { allowsGaps, isContiguous } from './source-gaps.ts'
 import { followReplica } from './source-replica.ts'
 import { successorsOf } from './successors.ts'
 
@@ -25,7 +25,14 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (data.highWatermark > position) led.lag.uncheckedEnd = data.highWatermark
   const mayHaveGaps = fetched.isKavka || allowsGaps(led, route)
   const records = data.records ?? NO_RECORDS
-  const inspected = inspectFetched(records, position, data.highWatermark, led.record.sourceEpochs, mayHaveGaps)
+  const inspected = inspectFetched(records, {
+    position,
+    sourceEnd: data.highWatermark,
+    epochs: led.record.sourceEpochs,
+    leaderEpoch: route.leaderEpoch,
+    continuesEpochs: position > Math.max(led.startOffset, led.record.formerEndOffset),
+    allowsGaps: mayHaveGaps,
+  })
   if (!inspected.ok) return unreadable(led, inspected.error)
   const run = inspected.value
   const isUnchecked = route.check === 'overlap' && position > Math.max(led.startOffset, data.logStartOffset)
@@ -50,10 +57,10 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
   if (isUnchecked && !isInformative) return checkEnd(led, data.highWatermark)
   if (led.fullDirectory !== null) return awaitSpace(led, led.fullDirectory, data.logStartOffset)
-  const firstOffset = run.batches.length > 0 ? batchBaseOffset(run.batches, 0) : position
-  if (firstOffset > position && !mayHaveGaps) return checkGap(led, route, fetched.client, firstOffset)
+  if (run.batches.length > 0 && !mayHaveGaps && !(await isContiguous(led, route, run, fetched))) return
   if (run.batches.length > 0 && !(await append(led, route, run, fetched))) return
   if (!led.isCopying) return
+  route.lastCrc = run.lastCrc ?? route.lastCrc
   if (isInformative) route.check = 'passed'
   if (!(await noteEmptiness(led, route, fetched, records.length === 0))) return
   const orphanOffset = orphanedTransaction(led, data)
@@ -141,7 +148,7 @@ async function hasSameHistory(
   if (conflict !== null)
     await led.stop(
       'recreated',
-      `The source has a different record at offset ${conflict}. It has recreated the topic or lost records`,
+      `The source has a different record at offset ${conflict}. It has recreated the topic or lost records, or its leader has a batch with a corrupt base offset`,
     )
   else if (isKavka && overlap !== null && hasOtherEpoch(led, overlap))
     await led.stop(
@@ -180,7 +187,7 @@ async function append(led: LedPartition, route: Route, run: FetchedRun, fetched:
 function unreadable(led: LedPartition, problem: string): Promise<void> {
   return led.suspect(
     'unreadable',
-    `The source returns corrupt records from offset ${led.position} on: ${problem.replace(/\.$/, '')}`,
+    `The copy cannot continue at offset ${led.position}, because the source returns corrupt records: ${problem.replace(/\.$/, '')}. Make another replica the leader there and retry`,
     PATIENCE_MS,
   )
 }

@@ -30,12 +30,13 @@ describe.each([true, false])('a fetch from the last copied batch (gaps allowed: 
   const records = [0, 1].map((timestamp) => ({ timestamp, key: null, value: Buffer.from('value') }))
   const batches = [2, 4, 6, 8].map((baseOffset) => buildBatch(records, { baseOffset }))
   const size = batches[0]!.length
+  const expected = { position: 4, sourceEnd: 10, epochs: [], leaderEpoch: 0, continuesEpochs: true, allowsGaps }
 
   test.each([1, 2, 3])('skips no new batch after any bit flip in the header of batch %d', (index) => {
     const skipping = Array.from({ length: BATCH_HEADER_BYTES * 8 }, (_, bit) => bit).filter((bit) => {
       const fetched = Buffer.concat(batches)
       fetched[index * size + (bit >> 3)]! ^= 1 << (bit & 7)
-      const run = inspectFetched(fetched, 4, 10, [], allowsGaps)
+      const run = inspectFetched(fetched, expected)
       return run.ok && run.value.batches.byteOffset !== fetched.byteOffset + size
     })
     expect(skipping).toEqual([])

@@ -6,6 +6,7 @@ import {
   BATCH_HEADER_BYTES,
   batchAttributes,
   batchBaseOffset,
+  batchCrc,
   batchesIn,
   batchExactProducerId,
   batchLastOffset,
@@ -27,7 +28,7 @@ import {
 import type { FetchResponsePartitionData } from '@kavka/protocol'
 import { emptyBatches } from '@kavka/replication'
 import { withCurrentFormat } from '../source/legacy-messages.ts'
-import { withEpoch } from '../source/source-epochs.ts'
+import { epochBefore, plausibleEpoch, withEpoch } from '../source/source-epochs.ts'
 import type { SourceEpochs } from '../source/source-epochs.ts'
 
 export interface Fetched {
@@ -52,6 +53,20 @@ export interface FetchedRun {
   /** False if all those offsets are in the empty batches with which Kavka fills lost offsets. */
   readonly showsCompaction: boolean
   readonly lastTimestampMs: number
+  /** The source's checksum of the last batch, which can be the overlap. */
+  readonly lastCrc: number | null
+}
+
+export interface Expectation {
+  readonly position: number
+  readonly sourceEnd: number
+  readonly epochs: SourceEpochs
+  /** The current leader epoch in the source, or -1 if it is unknown. */
+  readonly leaderEpoch: number
+  /** The first new batch cannot have a lower epoch than `epochs` gives to the record before it. */
+  readonly continuesEpochs: boolean
+  /** If false, the run ends before a gap, so that only its first batch can follow one. */
+  readonly allowsGaps: boolean
 }
 
 /** A larger gap starts a segment, whose name vouches for its first batch. */
@@ -59,18 +74,14 @@ const FILLED_OFFSETS_MAX = 2 ** 31
 /** 2^53 divided by the golden ratio. It spreads the producer IDs that differ only in their highest bits. */
 const PRODUCER_ID_SPREAD = 0x13_c6ef_372f_e94fn
 
-/** Without `allowsGaps`, the run ends before a gap, so that only its first batch can follow one. */
-export function inspectFetched(
-  fetched: Buffer,
-  position: number,
-  sourceEnd: number,
-  known: SourceEpochs,
-  allowsGaps: boolean,
-): Result<FetchedRun, string> {
+export function inspectFetched(fetched: Buffer, expected: Expectation): Result<FetchedRun, string> {
   const converted = withCurrentFormat(fetched)
   if (!converted.ok) return converted
   const records = converted.value
-  const run = { overlap: null as Buffer | null, epochs: known, gapEnd: -1, showsCompaction: false, lastTimestampMs: -1 }
+  const { position, sourceEnd, epochs, allowsGaps } = expected
+  const run = { overlap: null as Buffer | null, epochs, gapEnd: -1, showsCompaction: false, lastTimestampMs: -1 }
+  let lastCrc: number | null = null
+  let epoch = expected.continuesEpochs ? epochBefore(epochs, position) : -1
   let [start, end, nextOffset] = [0, 0, position]
   for (const step of batchesIn(records)) {
     if (step.kind === 'truncated') break
@@ -87,6 +98,7 @@ export function inspectFetched(
       return failure(`offset ${lastOffset} is beyond the high watermark ${sourceEnd}`)
     }
     end = at + step.sizeBytes
+    lastCrc = batchCrc(records, at)
     if (lastOffset < position) {
       const fault = overlapFault(records, at, run.overlap)
       if (fault !== null) return failure(fault)
@@ -99,10 +111,11 @@ export function inspectFetched(
     nextOffset = lastOffset + 1
     if (followsGap || lacksRecords) run.gapEnd = lacksRecords ? nextOffset : baseOffset
     run.showsCompaction ||= followsGap || (lacksRecords && !isFiller(records, at))
-    run.epochs = withEpoch(run.epochs, batchLeaderEpoch(records, at), baseOffset)
+    epoch = plausibleEpoch(batchLeaderEpoch(records, at), epoch, expected.leaderEpoch)
+    run.epochs = withEpoch(run.epochs, epoch, baseOffset, lastOffset)
     run.lastTimestampMs = batchMaxTimestamp(records, at)
   }
-  return success({ ...run, batches: records.subarray(start, end) })
+  return success({ ...run, lastCrc, batches: records.subarray(start, end) })
 }
 
 /** No append checks a batch that the log seems to have, and a corrupt header can make a new batch look like one. */

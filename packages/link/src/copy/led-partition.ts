@@ -24,6 +24,8 @@ export interface Route {
   hasEpochEnd: boolean
   /** Fetches by topic name have paused since the last comparison, so the source may have recreated the topic. */
   wasInterrupted: boolean
+  /** The source's checksum of the last copied batch. */
+  lastCrc: number | null
   /** This leader has reported that it compacts the topic. It is asked only about a gap. */
   isCompacted: boolean
   /** On the monotonic clock: when the source last reported its `delete.retention.ms`. It is asked only about a gap. */

@@ -53,6 +53,7 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
     check: firstCheck(led),
     hasEpochEnd: false,
     wasInterrupted: false,
+    lastCrc: null,
     isCompacted: false,
     retentionReadMs: -Infinity,
     emptySinceMs: null,
@@ -183,7 +184,7 @@ export function stopTruncated(led: LedPartition, offset: number): Promise<void> 
   const cause = led.topic.sourceTopicId === ZERO_UUID ? 'a recreated topic' : 'a reversal'
   return led.stop(
     'truncated',
-    `The source no longer has the records that were copied at offsets ${offset} to ${led.position - 1}. An unclean leader election, a restore (which changes the leader epochs of all records) or ${cause} can cause this`,
+    `The source no longer has the records that were copied at offsets ${offset} to ${led.position - 1}. An unclean leader election, a restore (which changes the leader epochs of all records), a corrupt batch header on its leader or ${cause} can cause this`,
     offset,
   )
 }

@@ -20,11 +20,28 @@ export function epochBefore(epochs: SourceEpochs, offset: number): number {
   return epochs.findLast(({ startOffset }) => startOffset < offset)?.epoch ?? -1
 }
 
-/** Returns the same list if it already gives this epoch to the batch at `baseOffset`. */
-export function withEpoch(epochs: SourceEpochs, epoch: number, baseOffset: number): SourceEpochs {
-  if (epochBefore(epochs, baseOffset + 1) === epoch) return epochs
+/**
+ * No checksum covers the leader epoch of a batch. A value above the leader's would make a later election look like the
+ * continuation of the copy, and one below that of the previous batch would erase the known epochs.
+ */
+export function plausibleEpoch(epoch: number, previousEpoch: number, leaderEpoch: number): number {
+  // The old message formats have no epoch.
+  if (epoch === -1) return epoch
+  return Math.max(previousEpoch, leaderEpoch < 0 ? epoch : Math.min(epoch, leaderEpoch))
+}
+
+/** Returns the same list if it already gives this epoch to all offsets of the batch. */
+export function withEpoch(
+  epochs: SourceEpochs,
+  epoch: number,
+  baseOffset: number,
+  lastOffset = baseOffset,
+): SourceEpochs {
+  const known = epochs.findLast(({ startOffset }) => startOffset <= lastOffset)
+  if (known === undefined ? epoch === -1 : known.epoch === epoch && known.startOffset <= baseOffset) return epochs
   // A log that a rewind has emptied receives lower epochs again, and not always from offset 0.
-  const earlier = epochs.filter((one) => one.startOffset < baseOffset && one.epoch < epoch)
+  const earlier = epochs.filter((one) => one.startOffset < baseOffset && one.epoch <= epoch)
+  if (earlier.at(-1)?.epoch === epoch) return earlier
   return [...earlier, { epoch, startOffset: baseOffset }].slice(-EPOCHS_MAX)
 }
 

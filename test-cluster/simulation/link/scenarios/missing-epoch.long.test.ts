@@ -1,6 +1,6 @@
 /** A source whose leader epochs the link cannot check. */
 import { BrokerConnection, cutoverChecklist } from '@kavka/client'
-import { batchBaseOffset, batchesIn, ErrorCode, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
+import { batchBaseOffset, batchesIn, batchLeaderEpoch, ErrorCode, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { FetchResponse, NodeId, OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { TIERED } from '../../tiering/tiered-cluster.ts'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
@@ -20,12 +20,18 @@ function changeResponses<Response>(api: string, change: (response: Response) => 
   })
 }
 
-function eraseEpochs(): void {
+function changeEpochs(epochOf: (epoch: number, baseOffset: number) => number): void {
   changeResponses('Fetch', ({ responses }: FetchResponse) => {
     for (const records of responses.flatMap(({ partitions }) => partitions).flatMap((one) => one.records ?? []))
-      for (const { at } of batchesIn(records))
-        setBaseOffsetAndLeaderEpoch(records, at, batchBaseOffset(records, at), -1)
+      for (const { at } of batchesIn(records)) {
+        const baseOffset = batchBaseOffset(records, at)
+        setBaseOffsetAndLeaderEpoch(records, at, baseOffset, epochOf(batchLeaderEpoch(records, at), baseOffset))
+      }
   })
+}
+
+function eraseEpochs(): void {
+  changeEpochs(() => -1)
 }
 
 function denyEpochs(): void {
@@ -80,6 +86,23 @@ test('a source with leader epochs needs no verification, also after a reversal',
     await source.untilCopied(target, 'orders')
     expect((await source.link('promote')).warnings).toEqual([])
   }))
+
+test.each([1, 2, 256, -(2 ** 31)])('an epoch that corruption has changed by %i hides no unclean election', (change) =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    const timestamp = Math.floor(source.client.process.wallMs())
+    await source.fill('orders', 1, {}, [2, 3])
+    await source.hosts.stop(3 as NodeId, 'clean')
+    for (const key of ['old', 'last']) await source.produce('orders', 1, { key, timestamp })
+    changeEpochs((epoch, baseOffset) => (baseOffset === 2 ? epoch + change : epoch))
+    await target.follow(source, 'orders')
+    await target.link('pause')
+    jest.restoreAllMocks()
+    await source.electUnclean('orders', 3)
+    for (const key of ['new', 'last']) await source.produce('orders', 1, { key, timestamp })
+    await target.link('resume')
+    expect((await target.untilStopped('orders')).message).toContain('copied at offsets 1 to 2')
+  }),
+)
 
 /** The link is paused. The source has replaced offset 1, has an equal record at offset 2, and has uploaded both. */
 function withUploadedElection(

@@ -1,8 +1,9 @@
 /** A Kafka leader skips offsets, because of corruption or compaction. */
 import { BrokerConnection, cutoverChecklist, KafkaClient, linkProblemsOf } from '@kavka/client'
-import { batchBaseOffset, batchesIn } from '@kavka/protocol'
+import { batchBaseOffset } from '@kavka/protocol'
 import type { FetchResponse, NodeId } from '@kavka/protocol'
 import { Position } from '../../tiering/tiered-cluster.ts'
+import { changeReads } from '../kafka-leader.ts'
 import { LINK_NAME, SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
@@ -13,26 +14,12 @@ afterEach(() => jest.restoreAllMocks())
  * Returns a function that repairs it.
  */
 function skipOffsets(source: LinkedCluster, offsets: readonly number[], emptyOffset = -1): () => void {
-  const { connectTo } = KafkaClient.prototype
-  jest.spyOn(KafkaClient.prototype, 'connectTo').mockImplementation(async function (this: KafkaClient, ...args) {
-    const connection = await connectTo.apply(this, args)
-    if (args[1]?.lane === 'fetch') Object.assign(connection.versions, { hasExtensions: false })
-    return connection
-  })
-  const { log } = source.cluster.node(1 as NodeId)!.replicas!.partition({ topic: 'orders', partition: 0 })!
-  const read = log.read.bind(log)
-  const corruption = jest.spyOn(log, 'read').mockImplementation(async (request) => {
-    const outcome = await read(request)
-    if (outcome.kind !== 'read') return outcome
-    const bytes = Buffer.concat(outcome.records)
-    const records = [...batchesIn(bytes)]
-      .map(({ at }, index, all) => bytes.subarray(at, all[index + 1]?.at))
-      .filter((batch) => request.startOffset !== emptyOffset && !offsets.includes(batchBaseOffset(batch, 0)))
+  return changeReads(source, (batches, startOffset) =>
+    batches
+      .filter((batch) => startOffset !== emptyOffset && !offsets.includes(batchBaseOffset(batch, 0)))
       // A segment ends before the first gap.
-      .filter((batch) => request.startOffset >= offsets[0]! || batchBaseOffset(batch, 0) < offsets[0]!)
-    return { ...outcome, records, sizeBytes: Buffer.concat(records).length }
-  })
-  return () => corruption.mockRestore()
+      .filter((batch) => startOffset >= offsets[0]! || batchBaseOffset(batch, 0) < offsets[0]!),
+  )
 }
 
 const ONE_SEGMENT = { 'segment.bytes': '1048576', 'segment.ms': '86400000' }
