@@ -36,8 +36,8 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (!inspected.ok) return unreadable(led, inspected.error)
   const run = inspected.value
   const isUnchecked = route.check === 'overlap' && position > Math.max(led.startOffset, data.logStartOffset)
-  if (isUnchecked && (!route.hasEpochEnd || hidesEpochEnd(led, run)) && !led.record.lacksEpochCheck)
-    return void (await led.update({ lacksEpochCheck: true }))
+  const lacksEpochCheck = run.hasCorruptEpoch || (isUnchecked && (!route.hasEpochEnd || hidesEpochEnd(led, run)))
+  if (lacksEpochCheck && !led.record.lacksEpochCheck) return void (await led.update({ lacksEpochCheck: true }))
   // Other partitions can fill the response. This one then has nothing to compare, and confirms nothing.
   const isInformative =
     run.overlap !== null || run.batches.length > 0 || (fetched.isExhaustive && position <= data.highWatermark)

@@ -1,4 +1,11 @@
-import { BATCH_HEADER_BYTES, batchProducerId, buildBatch, sealBatchCrc, verifyBatchCrc } from '@kavka/protocol'
+import {
+  BATCH_HEADER_BYTES,
+  batchProducerId,
+  buildBatch,
+  sealBatchCrc,
+  setBaseOffsetAndLeaderEpoch,
+  verifyBatchCrc,
+} from '@kavka/protocol'
 import { inspectFetched, stamped } from './fetched-run.ts'
 
 const PRODUCER_ID_AT = 43
@@ -41,4 +48,20 @@ describe.each([true, false])('a fetch from the last copied batch (gaps allowed: 
     })
     expect(skipping).toEqual([])
   })
+})
+
+test.each([
+  [[2, 3, 4], 4, false],
+  [[2, -1, 2], 2, false],
+  [[2, 2, 258], 2, true],
+  [[2, 2, -(2 ** 31)], 2, true],
+  [[2, 3, 2], 2, true],
+  [[0, 2, 2], 2, true],
+])('the epochs %j from a leader in epoch 4 end with epoch %i (corrupt: %s)', (ownEpochs, lastEpoch, isCorrupt) => {
+  const batches = ownEpochs.map(() => batchOf(1n))
+  for (const [index, epoch] of ownEpochs.entries()) setBaseOffsetAndLeaderEpoch(batches[index]!, 0, index + 1, epoch)
+  const epochs = [{ epoch: 2, startOffset: 0 }]
+  const expected = { position: 1, sourceEnd: 4, epochs, leaderEpoch: 4, continuesEpochs: true, allowsGaps: false }
+  const run = inspectFetched(Buffer.concat(batches), expected)
+  expect(run.ok && [run.value.epochs.at(-1)!.epoch, run.value.hasCorruptEpoch]).toEqual([lastEpoch, isCorrupt])
 })

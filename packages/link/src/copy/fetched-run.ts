@@ -28,7 +28,7 @@ import {
 import type { FetchResponsePartitionData } from '@kavka/protocol'
 import { emptyBatches } from '@kavka/replication'
 import { withCurrentFormat } from '../source/legacy-messages.ts'
-import { epochBefore, plausibleEpoch, withEpoch } from '../source/source-epochs.ts'
+import { epochBefore, isPossibleEpoch, withEpoch } from '../source/source-epochs.ts'
 import type { SourceEpochs } from '../source/source-epochs.ts'
 
 export interface Fetched {
@@ -38,6 +38,8 @@ export interface Fetched {
   readonly sentWallMs: number
   /** The source would have returned a batch of this partition if it had one (KIP-74). */
   readonly isExhaustive: boolean
+  /** The request's size limits had this much room after the partition's records. */
+  readonly spareBytes: number
   /** Kavka verifies the batches that it reads, so its gaps hide no corruption. */
   readonly isKavka: boolean
 }
@@ -48,6 +50,8 @@ export interface FetchedRun {
   /** The new batches. The first can start below the position. */
   readonly batches: Buffer
   readonly epochs: SourceEpochs
+  /** An epoch is impossible or lower than the previous one, so `epochs` can be wrong. */
+  readonly hasCorruptEpoch: boolean
   /** The offsets from the position up to here include some that have no record. -1 if all have one. */
   readonly gapEnd: number
   /** False if all those offsets are in the empty batches with which Kavka fills lost offsets. */
@@ -81,6 +85,7 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
   const { position, sourceEnd, epochs, allowsGaps } = expected
   const run = { overlap: null as Buffer | null, epochs, gapEnd: -1, showsCompaction: false, lastTimestampMs: -1 }
   let lastCrc: number | null = null
+  let hasCorruptEpoch = false
   let epoch = expected.continuesEpochs ? epochBefore(epochs, position) : -1
   let [start, end, nextOffset] = [0, 0, position]
   for (const step of batchesIn(records)) {
@@ -111,11 +116,14 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
     nextOffset = lastOffset + 1
     if (followsGap || lacksRecords) run.gapEnd = lacksRecords ? nextOffset : baseOffset
     run.showsCompaction ||= followsGap || (lacksRecords && !isFiller(records, at))
-    epoch = plausibleEpoch(batchLeaderEpoch(records, at), epoch, expected.leaderEpoch)
+    const ownEpoch = batchLeaderEpoch(records, at)
+    const isPossible = isPossibleEpoch(ownEpoch, expected.leaderEpoch)
+    hasCorruptEpoch ||= !isPossible || (ownEpoch >= 0 && ownEpoch < epoch)
+    if (isPossible) epoch = ownEpoch
     run.epochs = withEpoch(run.epochs, epoch, baseOffset, lastOffset)
     run.lastTimestampMs = batchMaxTimestamp(records, at)
   }
-  return success({ ...run, lastCrc, batches: records.subarray(start, end) })
+  return success({ ...run, lastCrc, hasCorruptEpoch, batches: records.subarray(start, end) })
 }
 
 /** No append checks a batch that the log seems to have, and a corrupt header can make a new batch look like one. */

@@ -123,7 +123,9 @@ export class SourceFetcher {
       if (!isCurrent(routed)) continue
       if (isByName && receivedMs - (led.fetchedMs ?? receivedMs) > INTERRUPTION_MS) route.wasInterrupted = true
       if ((data.records?.length ?? 0) > 0 && this.partitions.delete(led)) this.partitions.set(led, route)
-      if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, { ...sent, data, isExhaustive }))
+      const spareBytes = Math.min(request.maxBytes - sizeBytes, PARTITION_BYTES_MAX - (data.records?.length ?? 0))
+      const fetched = { ...sent, data, isExhaustive, spareBytes }
+      if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, fetched))
       else if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) led.run(() => checkRange(led, route, this.#source))
       else led.run(() => checkError(led, route, data.errorCode))
     }

@@ -3,11 +3,11 @@
  * corrupt length or base offset: it continues at a later offset.
  */
 import type { KafkaClient } from '@kavka/client'
-import { batchBaseOffset, batchCrc, batchLastOffset, batchSizeBytes, LOG_OVERHEAD_BYTES } from '@kavka/protocol'
+import { batchBaseOffset } from '@kavka/protocol'
 import { settingOn } from '../source/broker-setting.ts'
 import type { Fetched, FetchedRun } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
-import { lastCopiedInSource } from './shared-history.ts'
+import { skipsLastCopied } from './moved-batch.ts'
 import { PATIENCE_MS } from './source-checks.ts'
 
 export function allowsGaps({ view, record }: LedPartition, route: Route): boolean {
@@ -29,26 +29,6 @@ export async function isContiguous(
   if (baseOffset <= startOffset) return true
   await checkGap(led, route, fetched.client, [startOffset, baseOffset])
   return false
-}
-
-/** A corrupt base offset can move a copied batch exactly to the position. The gap is then below the position. */
-async function skipsLastCopied(
-  led: LedPartition,
-  route: Route,
-  run: FetchedRun,
-  { client, data }: Fetched,
-): Promise<boolean> {
-  if (run.overlap !== null || led.position <= Math.max(led.startOffset, data.logStartOffset)) return false
-  if (route.check === 'overlap') return true
-  // Producers can also send equal batches, so only the source's log can decide.
-  return mayBeMoved(run, data.records!, route) && (await lastCopiedInSource(led, client, data.logStartOffset)) === null
-}
-
-/** A second batch confirms the offsets of the first, and so does the header of a truncated one. */
-function mayBeMoved({ batches }: FetchedRun, fetched: Buffer, { lastCrc }: Route): boolean {
-  const next = batchSizeBytes(fetched, 0)
-  if (fetched.length >= next + LOG_OVERHEAD_BYTES) return batchBaseOffset(fetched, next) <= batchLastOffset(batches, 0)
-  return batchCrc(batches, 0) === lastCrc
 }
 
 /** The source's leader has no batch in this range. The copy may not have its policy yet. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { commonEnd, plausibleEpoch, withEpoch } from './source-epochs.ts'
+import { commonEnd, withEpoch } from './source-epochs.ts'
 
 const epochs = [
   { epoch: 2, startOffset: 0 },
@@ -18,11 +18,6 @@ test('a lower epoch replaces the higher ones, also after an offset gap', () => {
 test('an epoch keeps its start offset if the batches of a later one were never appended', () => {
   expect(withEpoch(epochs, 2, 12)).toEqual([epochs[0]])
   expect(withEpoch(epochs, 2, 8, 12)).toEqual([epochs[0]])
-})
-
-test("the epoch of a batch stays between the previous one and the leader's, unless it has none", () => {
-  expect([-(2 ** 31), -1, 0, 3, 260].map((epoch) => plausibleEpoch(epoch, 2, 4))).toEqual([2, -1, 2, 3, 4])
-  expect(plausibleEpoch(260, 2, -1)).toBe(260)
 })
 
 test.each([

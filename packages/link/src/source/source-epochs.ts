@@ -22,12 +22,10 @@ export function epochBefore(epochs: SourceEpochs, offset: number): number {
 
 /**
  * No checksum covers the leader epoch of a batch. A value above the leader's would make a later election look like the
- * continuation of the copy, and one below that of the previous batch would erase the known epochs.
+ * continuation of the copy. Both epochs are -1 if they are unknown.
  */
-export function plausibleEpoch(epoch: number, previousEpoch: number, leaderEpoch: number): number {
-  // The old message formats have no epoch.
-  if (epoch === -1) return epoch
-  return Math.max(previousEpoch, leaderEpoch < 0 ? epoch : Math.min(epoch, leaderEpoch))
+export function isPossibleEpoch(epoch: number, leaderEpoch: number): boolean {
+  return epoch >= -1 && (leaderEpoch < 0 || epoch <= leaderEpoch)
 }
 
 /** Returns the same list if it already gives this epoch to all offsets of the batch. */

@@ -59,6 +59,7 @@ async function adviceAfterPause(source: LinkedCluster, target: LinkedCluster) {
 
 test.each([
   ['has records without leader epochs', eraseEpochs],
+  ['has a batch with a corrupt leader epoch', () => changeEpochs((epoch, offset) => (offset === 1 ? 256 : epoch))],
   ['denies OffsetForLeaderEpoch', denyEpochs],
 ])('the checklist and the promotion advise a verification if the source %s', (_, hideEpochs) =>
   withTwoClusters({}, async (source, target) => {

@@ -7,11 +7,12 @@ afterEach(() => jest.restoreAllMocks())
 
 const END = 4
 
-test.each([
-  ['the last batch of a segment, during a pause', 3, true],
-  ['the last batch of a segment, during the copy', 3, false],
-  ['an earlier batch, which a truncated one follows', 2, false],
-])('the copy stops at %s, and retry continues from an intact log', (_, offset, pauses) =>
+test.each<[string, { offset: number; pauses?: true; hasTail?: true; fillsResponse?: true }]>([
+  ['the last batch of a segment, during a pause', { offset: 3, pauses: true }],
+  ['the last batch of a segment, during the copy', { offset: 3 }],
+  ['an earlier batch, which a truncated one follows', { offset: 2, hasTail: true }],
+  ['an earlier batch, which fills the response', { offset: 2, fillsResponse: true }],
+])('the copy stops at %s, and retry continues from an intact log', (_, { offset, pauses, hasTail, fillsResponse }) =>
   withTwoClusters({}, async (source, target) => {
     await source.fill('orders', END)
     const seen = new Map<number, Buffer>()
@@ -20,13 +21,13 @@ test.each([
       for (const batch of batches) seen.set(batchBaseOffset(batch, 0), Buffer.from(batch))
       return corrupt !== null && batches.length > 0 && startOffset >= offset && startOffset <= END ? corrupt : batches
     })
-    await target.follow(source, 'orders')
+    await target.follow(source, 'orders', fillsResponse ? { throttle: 4_096 } : {})
     if (pauses) await target.link('pause')
     await target.sleep(SYNC_MS)
     const moved = seen.get(offset)!
     setBaseOffsetAndLeaderEpoch(moved, 0, END, batchLeaderEpoch(moved, 0))
-    corrupt = offset + 1 < END ? [moved, seen.get(offset + 1)!.subarray(0, 20)] : [moved]
-    await source.produce('orders', 2)
+    corrupt = hasTail ? [moved, seen.get(offset + 1)!.subarray(0, 20)] : [moved]
+    await source.produce('orders', 1)
     if (pauses) await target.link('resume')
     const message = expect.stringContaining('skips offset 3,')
     expect(await target.untilStopped('orders')).toMatchObject({ reason: 'gap', message })
