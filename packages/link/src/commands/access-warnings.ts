@@ -46,8 +46,8 @@ function otherLinkWarnings({ image }: LinkPorts, link: LinkRecord): string[] {
   return [...image().links.byId.values()]
     .filter(({ copiesAcls, sourceClusterId }) => copiesAcls && sourceClusterId === link.sourceClusterId)
     .map(
-      ({ name }) =>
-        `The ACLs come from link ${name}, so this command does not check them, and revoked access may remain. Compare \`kavka acl list\` with the source`,
+      ({ name, state }) =>
+        `The ACLs come from link ${name}${state === 'ended' ? ', which has ended' : ''}, so this command does not check them, and revoked access may remain. Compare \`kavka acl list\` with the source`,
     )
 }
 

@@ -32,7 +32,7 @@ export function failoverWarnings(groups: readonly SyncedGroup[], topics: readonl
   return affected.length === 0
     ? []
     : [
-        `The last offsets of these groups were not completely copied, so their copies can be lower or higher. Check them before you start the groups: ${affected.map(({ groupId }) => groupId).join(', ')}`,
+        `The last offsets of these groups were not completely copied, so their copies can be lower, higher or missing. A group without an offset applies auto.offset.reset or share.auto.offset.reset. Check them before you start the groups: ${affected.map(({ groupId }) => groupId).join(', ')}`,
       ]
 }
 

@@ -122,7 +122,7 @@ export async function offsetsOnlyHere(
   })
   if (absent.length > 0)
     warnings.push(
-      `The source has no offsets for these groups, so they keep their offsets: ${absent.join(', ')}. If they were deleted there, delete them here too`,
+      `The source has no offsets for these groups, so they keep their offsets: ${absent.map((groupId) => groupId || '""').join(', ')}. If they were deleted there, delete them here too`,
     )
   const failures = results.flatMap(([{ group }, theirs]) =>
     theirs.ok ? [] : `Failed to read the offsets of group ${group.groupId} in the source: ${theirs.error.message}`,
