@@ -13,7 +13,7 @@ import type { ReplicaLog } from './replica-log.ts'
 export const GRACE_MS = 2_000
 
 export interface RecoveryFacts {
-  /** The logs of the replicas that can lead now. Of equal logs, the first is elected. */
+  /** The logs of the replicas that can lead now. Their order decides if nothing else does. */
   readonly logs: readonly ReplicaLog[]
   /** Replicas that can lead now, but whose brokers run a release that does not report logs. */
   readonly legacy: readonly NodeId[]
@@ -48,7 +48,10 @@ export type Choice =
 export function chooseLeader(facts: RecoveryFacts): Choice {
   const { logs, pending, absent, eligible, lastKnownElr, consent, waitedMs, timeoutMs } = facts
   const proof = proofOf(facts)
-  const best = bestOf(logs.filter((log) => proof === null || (log.isIntact && !divergesFrom(log, proof))))
+  // An equal log that left the ISR earlier can have missed a DeleteRecords request.
+  const best = bestOf(
+    proof === null ? logs : [proof, ...logs.filter((log) => log.isIntact && !divergesFrom(log, proof))],
+  )
   const legacy = proof === null ? legacyLeaderOf(facts, best) : null
   const leader = legacy ?? best!.replica
   const isLegacyLastKnown = legacy !== null && lastKnownElr.includes(legacy)

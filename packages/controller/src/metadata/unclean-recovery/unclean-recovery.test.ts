@@ -84,6 +84,11 @@ describe('after a restart of all brokers', () => {
     expect(new Cluster().crash(3, 2, 1).restart([1, 2, 3]).after(0, logs)).toBe(leader)
   })
 
+  test('a complete log is preferred to an equal one, which can have missed a deletion', () => {
+    const cluster = new Cluster({ 'min.insync.replicas': '2' }).crash(1, 2, 3).restart([1, 2, 3])
+    expect(cluster.after(0, { 1: {}, 2: {}, 3: {} })).toBe(2)
+  })
+
   test('a complete log is preferred to a later epoch that diverges from it', () => {
     const logs = { 1: {}, 2: { lastEpoch: 1, lastEpochStartOffset: 99 }, 3: { endOffset: 50 } }
     expect(new Cluster().crash(3, 2, 1).restart([1, 2, 3]).after(0, logs)).toBe(1)
@@ -109,7 +114,7 @@ describe('after a restart of all brokers', () => {
     cluster.nowMs += 10_000
     cluster.restart([2, 3]).crash(1)
     expect(cluster.after(0, { 2: {}, 3: {} })).toBeNull()
-    expect(cluster.after(GRACE_MS)).toBe(2)
+    expect(cluster.after(GRACE_MS)).toBe(3)
     expect(cluster.isComplete).toBe(true)
   })
 
