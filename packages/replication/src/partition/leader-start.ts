@@ -38,8 +38,10 @@ export function startLeading(
   if (linkOrigin?.readOnlyReason != null) return
   const nextOffset = linkOrigin?.nextOffset ?? -1
   const tierState = tier?.state ?? null
-  if (log.logEndOffset < nextOffset)
-    return continueAfterCutover(log, stamp, nextOffset, closingMarkers(log, tierState), logger)
+  const isBehind = log.logEndOffset < nextOffset
+  if (isBehind) continueAfterCutover(log, stamp, nextOffset, closingMarkers(log, tierState), logger)
+  if (linkOrigin !== null && tierState === null) repeatDeletion(log, linkOrigin)
+  if (isBehind) return
   const orphans = linkOrigin === null ? [] : sourceTransactions(log, nextOffset)
   // An open transaction of a diverged log is not the uploaded one, so its coordinator decides the outcome.
   const isLocal = ({ producerId, producerEpoch }: Marker): boolean =>
@@ -48,6 +50,13 @@ export function startLeading(
     !orphans.some((one) => one.producerId === producerId)
   const markers = closingMarkers(log, tierState, orphans).filter((marker) => !isLocal(marker))
   if (markers.length > 0) log.appendAsFollower(gapAndMarkers(log, log.logEndOffset, stamp, markers), epoch)
+}
+
+/** A replica that was down can have every copied record, and so win an election, without the last deletion. */
+function repeatDeletion(log: PartitionLog, { groupStartOffset, nextOffset }: LinkOrigin): void {
+  const startOffset = Math.min(groupStartOffset, nextOffset, log.logEndOffset)
+  if (startOffset > log.logStartOffset && log.advanceLogStartOffset(startOffset as Offset))
+    void log.syncLogStartOffset()
 }
 
 /**
