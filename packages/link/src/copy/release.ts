@@ -1,6 +1,6 @@
 /** Makes a partition writable after a promotion or failover. A new leader continues from the metadata and its log. */
 import { tierOf } from '@kavka/controller'
-import type { LinkedPartitionRecord, Offset } from '@kavka/protocol'
+import type { LinkedPartitionRecord } from '@kavka/protocol'
 import { closingMarkers, emptyBatches, gapAndMarkers } from '@kavka/replication'
 import type { LedPartition } from './led-partition.ts'
 
@@ -26,8 +26,6 @@ export async function advanceRelease(led: LedPartition): Promise<void> {
   }
   const timestamp = Math.floor(led.ports.calendar.wallMs())
   const tier = tierOf(led.ports.image(), record.topicId)?.partitions.get(record.partition) ?? null
-  // This leader can have missed a deletion, and no fetch will repeat it. A tier has its own start offset.
-  if (tier === null) view.deleteRecordsBefore(Math.min(record.groupStartOffset, position) as Offset)
   const markers = closingMarkers(view.log, tier)
   const gapEndOffset = gapEndOf(record, position)
   const markersOffset = Math.max(position, gapEndOffset)

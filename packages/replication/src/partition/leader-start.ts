@@ -34,13 +34,15 @@ export function startLeading(
   // An unclean election can choose an empty log. The next restart would delete new records below this offset.
   if (log.logEndOffset < restoredStartOffset)
     log.appendAsFollower(gapAndMarkers(log, restoredStartOffset, stamp, closingMarkers(log, null)), epoch)
-  // The link copies missing markers, or writes them at the cutover.
-  if (linkOrigin?.readOnlyReason != null) return
-  const nextOffset = linkOrigin?.nextOffset ?? -1
   const tierState = tier?.state ?? null
+  // A tier has its own start offset in the metadata.
+  const deletedEnd = tierState === null ? (linkOrigin?.groupStartOffset ?? 0) : 0
+  // The link copies missing markers, or writes them at the cutover.
+  if (linkOrigin?.readOnlyReason != null) return repeatDeletion(log, deletedEnd)
+  const nextOffset = linkOrigin?.nextOffset ?? -1
   const isBehind = log.logEndOffset < nextOffset
   if (isBehind) continueAfterCutover(log, stamp, nextOffset, closingMarkers(log, tierState), logger)
-  if (linkOrigin !== null && tierState === null) repeatDeletion(log, linkOrigin)
+  repeatDeletion(log, Math.min(deletedEnd, nextOffset))
   if (isBehind) return
   const orphans = linkOrigin === null ? [] : sourceTransactions(log, nextOffset)
   // An open transaction of a diverged log is not the uploaded one, so its coordinator decides the outcome.
@@ -53,8 +55,8 @@ export function startLeading(
 }
 
 /** A replica that was down can have every copied record, and so win an election, without the last deletion. */
-function repeatDeletion(log: PartitionLog, { groupStartOffset, nextOffset }: LinkOrigin): void {
-  const startOffset = Math.min(groupStartOffset, nextOffset, log.logEndOffset)
+function repeatDeletion(log: PartitionLog, deletedEnd: number): void {
+  const startOffset = Math.min(deletedEnd, log.logEndOffset)
   if (startOffset > log.logStartOffset && log.advanceLogStartOffset(startOffset as Offset))
     void log.syncLogStartOffset()
 }

@@ -16,6 +16,7 @@ test.each(['after a promotion', 'before a failover'])('an election %s returns no
     if (time === 'after a promotion') expect((await target.link('promote')).obstacles).toEqual([])
     else await target.link('pause')
     await target.electUnclean('orders', 3)
+    expect(await target.offsetAt('orders', Position.earliest)).toBe(2)
     if (time === 'before a failover') await target.link('failover')
     expect(target.leaderOf('orders')).toBe(3)
     expect(await target.offsetAt('orders', Position.earliest)).toBe(2)
