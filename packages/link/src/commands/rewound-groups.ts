@@ -9,7 +9,7 @@ import { groupsOf, hasMembers, isShareGroup, offsetsOf, stableOffsetsOf } from '
 import type { GroupOffset } from '../source/group-offsets.ts'
 import { memberTopics } from '../source/member-topics.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
-import { adviceFor } from '../sync/group-status.ts'
+import { withAdvice } from '../sync/group-status.ts'
 import { LocalOffsets } from '../sync/local-offsets.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
@@ -63,7 +63,7 @@ export async function localGroups<Partition extends TopicPartition>(
   return results.map(([group, result]) => {
     if (!result.ok)
       throw invalid(
-        `Failed to read the offsets of group ${group.groupId}: ${result.error.message}${adviceFor(result.error)}. Repeat the command`,
+        `Failed to read the offsets of group ${group.groupId}: ${withAdvice(result.error)}. Repeat the command`,
       )
     return { group, ...result.value }
   })

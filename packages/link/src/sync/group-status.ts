@@ -144,14 +144,16 @@ export function groupProblems(
   failure: string,
 ): LinkProblem[] {
   return results.flatMap(([{ groupId: name }, result]): LinkProblem[] =>
-    result.ok
-      ? []
-      : [{ subject: 'groups', name, message: `${failure}: ${result.error.message}${adviceFor(result.error)}` }],
+    result.ok ? [] : [{ subject: 'groups', name, message: `${failure}: ${withAdvice(result.error)}` }],
   )
 }
 
-/** Returns a further sentence for the message of a group's error, or nothing. */
-export function adviceFor(error: Error): string {
+/** Returns the message of a group's error without a final period, and with advice if there is any. */
+export function withAdvice(error: Error): string {
+  return error.message.replace(/\.$/, '') + adviceFor(error)
+}
+
+function adviceFor(error: Error): string {
   const cause = error instanceof BrokerError ? error : error.cause
   const errorName = cause instanceof BrokerError ? cause.errorName : null
   if (errorName === 'UNSTABLE_OFFSET_COMMIT')
