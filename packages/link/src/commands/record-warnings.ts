@@ -7,6 +7,7 @@ import { gapEndOf } from '../copy/release.ts'
 import { discardedTopicsOf, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { laterReplicas, uncheckedReplicas } from '../verify/later-replicas.ts'
 import type { Command } from './command.ts'
 
 export function formerCopies({ ports }: Command, link: LinkRecord, partitions: LinkCutover['partitions']): string[] {
@@ -51,6 +52,8 @@ export function copyWarnings(progress: ClusterProgress, partitions: readonly Nam
     ...tombstoneWarnings(partitions),
     ...sizeWarnings(progress, partitions),
     ...startWarnings(partitions),
+    ...laterReplicas(partitions),
+    ...uncheckedReplicas(partitions),
   ]
 }
 

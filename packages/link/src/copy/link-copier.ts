@@ -12,6 +12,7 @@ import { stopsForLocalLoss } from './local-loss.ts'
 import { followStart, hasSkippedUploads, hasUnstoredStart } from './log-start.ts'
 import { PartitionUpdates } from './partition-updates.ts'
 import { advanceRelease } from './release.ts'
+import { storeReplicaStarts } from './replica-starts.ts'
 import { findRoute } from './source-checks.ts'
 import { SourceFetcher } from './source-fetcher.ts'
 
@@ -54,6 +55,7 @@ export class LinkCopier {
       if (hasSkippedUploads(led)) led.run(() => followStart(led, led.record.startOffset))
       else if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
       else if (hasUnstoredStart(led)) led.run(() => led.update({ groupStartOffset: led.view.records.startOffset }))
+      else storeReplicaStarts(led)
       if (stopsForLocalLoss(led) || !led.isCopying) continue
       led.fullDirectory = this.#disks.directoryOf(led)
       if (led.route === null && led.isIdle) unrouted.push(led)

@@ -15,6 +15,7 @@ import { AbsentTopics } from '../sync/absent-topics.ts'
 import { LogComparison } from './compare-logs.ts'
 import type { ComparedLog } from './compare-logs.ts'
 import { openLog, readFrom } from './compared-log.ts'
+import { laterReplicas, uncheckedReplicas } from './later-replicas.ts'
 import { storeResults } from './store-results.ts'
 import type { Comparison } from './store-results.ts'
 import { isOfFollower, verifyFollowers } from './verify-followers.ts'
@@ -105,8 +106,10 @@ async function verifyPartition(
     throw new ClientError(
       `The earlier difference stays, because these brokers are out of the ISR or in maintenance, so their replicas were not compared: ${skippedIds.join(', ')}`,
     )
+  const ofReplicas = laterReplicas([record])[0] ?? null
+  const unchecked = isLinked ? uncheckedReplicas([record])[0] : undefined
   // Records that a running copy has yet to fetch are lag, and not a difference.
-  const message = difference ?? behind ?? trimmed ?? (isLinked ? record.stopMessage || null : ahead)
+  const message = difference ?? behind ?? trimmed ?? (isLinked ? record.stopMessage || ofReplicas : ahead)
   return {
     record,
     difference,
@@ -116,7 +119,7 @@ async function verifyPartition(
       startOffset,
       endOffset,
       records: comparison.records,
-      message: message ?? deleted ?? ahead,
+      message: message ?? deleted ?? unchecked ?? ahead,
     },
   }
 }

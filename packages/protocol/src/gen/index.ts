@@ -641,6 +641,7 @@ export type {
   LinkedPartitionRecordEarlierEnd,
   LinkedPartitionRecordReportedLoss,
   LinkedPartitionRecordRewoundEnd,
+  LinkedPartitionRecordReplicaStart,
   LinkedTopicRecord,
   NoOpRecord,
   PartitionChangeRecord,

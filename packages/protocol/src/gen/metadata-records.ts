@@ -1259,6 +1259,7 @@ export interface LinkedPartitionRecord {
   readonly differenceEnd: number
   readonly hasAcceptedDifference: boolean
   readonly hasChosenStart: boolean
+  readonly replicaStarts: readonly LinkedPartitionRecordReplicaStart[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1283,6 +1284,12 @@ export interface LinkedPartitionRecordReportedLoss {
 export interface LinkedPartitionRecordRewoundEnd {
   readonly epoch: number
   readonly endOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkedPartitionRecordReplicaStart {
+  readonly brokerId: number
+  readonly startOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1335,6 +1342,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         differenceEnd: 0,
         hasAcceptedDifference: false,
         hasChosenStart: false,
+        replicaStarts: [],
       }
     }
 
@@ -1380,6 +1388,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       let differenceEnd: number = 0
       let hasAcceptedDifference: boolean = false
       let hasChosenStart: boolean = false
+      let replicaStarts: readonly LinkedPartitionRecordReplicaStart[] = []
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1454,6 +1463,9 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           case 22:
             hasChosenStart = r.bool()
             break
+          case 23:
+            replicaStarts = readLinkedPartitionRecordReplicaStartList(r, v, r.compactArrayCount(13))
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1502,6 +1514,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
           differenceEnd,
           hasAcceptedDifference,
           hasChosenStart,
+          replicaStarts,
           unknownTags,
         }
       }
@@ -1547,6 +1560,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         differenceEnd,
         hasAcceptedDifference,
         hasChosenStart,
+        replicaStarts,
       }
     }
 
@@ -1611,6 +1625,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       const differenceEnd = x.differenceEnd ?? 0
       const hasAcceptedDifference = x.hasAcceptedDifference ?? false
       const hasChosenStart = x.hasChosenStart ?? false
+      const replicaStarts = x.replicaStarts ?? []
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (gapEndOffset !== -1) tags++
@@ -1636,6 +1651,7 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
       if (differenceEnd !== 0) tags++
       if (hasAcceptedDifference) tags++
       if (hasChosenStart) tags++
+      if (replicaStarts.length !== 0) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1779,6 +1795,13 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
         w.bool(hasChosenStart)
         w.endTag(start)
       }
+      next = w.unknownTags(unknown, next, 23)
+      if (replicaStarts.length !== 0) {
+        const start = w.beginTag(23)
+        w.unsignedVarint(replicaStarts.length + 1)
+        writeLinkedPartitionRecordReplicaStartList(w, replicaStarts, v)
+        w.endTag(start)
+      }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
@@ -1892,6 +1915,34 @@ export const linkedPartitionRecordCodec: MessageCodec<LinkedPartitionRecord> = d
 
     function writeLinkedPartitionRecordRewoundEndList(w: Writer, list: readonly Encodable<LinkedPartitionRecordRewoundEnd>[], v: number): void {
       for (const item of list) writeLinkedPartitionRecordRewoundEnd(w, item, v)
+    }
+
+    function readLinkedPartitionRecordReplicaStart(r: Reader, _v: number): LinkedPartitionRecordReplicaStart {
+      const brokerId: number = r.int32()
+      const startOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { brokerId, startOffset, unknownTags }
+      }
+      return { brokerId, startOffset }
+    }
+
+    function readLinkedPartitionRecordReplicaStartList(r: Reader, v: number, count: number): LinkedPartitionRecordReplicaStart[] {
+      const list: LinkedPartitionRecordReplicaStart[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkedPartitionRecordReplicaStart(r, v))
+      return list
+    }
+
+    function writeLinkedPartitionRecordReplicaStart(w: Writer, x: Encodable<LinkedPartitionRecordReplicaStart>, _v: number): void {
+      const brokerId = x.brokerId ?? 0
+      w.int32(brokerId)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkedPartitionRecordReplicaStartList(w: Writer, list: readonly Encodable<LinkedPartitionRecordReplicaStart>[], v: number): void {
+      for (const item of list) writeLinkedPartitionRecordReplicaStart(w, item, v)
     }
 
     return { read: readLinkedPartitionRecord, write: writeLinkedPartitionRecord, defaults: defaultLinkedPartitionRecord }

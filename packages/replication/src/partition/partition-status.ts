@@ -4,6 +4,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
 import type { LeaderEpoch, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CurrentLeader } from '../api.ts'
+import { UNKNOWN_POSITION } from '../core/follower-progress.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import { sourceEpochEnd } from './backup-origin.ts'
 import type { BackupOrigin } from './backup-origin.ts'
@@ -100,6 +101,11 @@ export abstract class PartitionStatus {
 
   get knowsCommitted(): boolean {
     return this.leaderState?.knowsCommitted === true
+  }
+
+  followerStartOffset(follower: NodeId): number | null {
+    const logStart = this.leaderState?.follower(follower)?.logStart ?? UNKNOWN_POSITION
+    return logStart === UNKNOWN_POSITION ? null : logStart
   }
 
   get isUnderReplicated(): boolean {

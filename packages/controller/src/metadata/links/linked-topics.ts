@@ -161,6 +161,8 @@ export function decideReversedTopic(
       const { leaderEpoch, offset, records, sourceEpoch, sharedEpoch, tombstonesMs, tombstonesOffset } = planned
       const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
       const previous = image.links.topics.get(topicId)?.partitions.get(partition) ?? newRecord(topicId, partition)
+      const { replicas, leader } = topic.partitions[partition]!
+      const followers = replicas.filter((id) => id !== leader)
       const fields = {
         firstEpoch,
         formerEpoch: leaderEpoch,
@@ -172,6 +174,7 @@ export function decideReversedTopic(
         replacedEpoch: firstEpoch,
         rewindOffset: offset,
         groupStartOffset: Math.min(previous.groupStartOffset, offset),
+        replicaStarts: followers.map((brokerId) => ({ brokerId, startOffset: -1 })),
         isRewinding: true,
         ...keptOffsets(sharedEpoch, offset),
         sourceEpochs: offset > 0 ? [{ epoch: sharedEpoch, startOffset: 0 }] : [],
@@ -233,6 +236,7 @@ function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
     ...NO_DIFFERENCE,
     hasAcceptedDifference: false,
     hasChosenStart: false,
+    replicaStarts: [],
     ...NOT_STOPPED,
     cutOffset: -1,
     nextOffset: -1,

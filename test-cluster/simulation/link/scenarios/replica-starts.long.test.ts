@@ -1,0 +1,83 @@
+/** Retention has deleted records on one follower of the former primary, and the standby still has them. */
+import { alterReassignments } from '@kavka/client'
+import { ApiKey, ConfigResourceType } from '@kavka/protocol'
+import type { NodeId } from '@kavka/protocol'
+import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
+
+const LATER = expect.stringContaining('before the reversal: orders-0 on broker 3 (log start offset 5)')
+const FOLLOWER = 3 as NodeId
+
+function withExpiredFollower(scenario: (east: LinkedCluster, west: LinkedCluster) => Promise<void>): Promise<void> {
+  return withTwoClusters({ source: { nodeCount: 3 } }, async (east, west) => {
+    await east.fill('orders', 5, { 'min.insync.replicas': '1' }, [2, 3])
+    await west.follow(east, 'orders')
+    await west.link('failover')
+    await west.produce('orders', 1)
+    for (const value of ['1', '-1']) {
+      const configs = [{ name: 'log.retention.ms', configOperation: 0, value }]
+      const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: '3', configs }]
+      await east.ask(FOLLOWER, ApiKey.IncrementalAlterConfigs, 1, { resources })
+      await east.sleep(SYNC_MS)
+    }
+    await scenario(east, west)
+  })
+}
+
+async function reverse(east: LinkedCluster, west: LinkedCluster): Promise<void> {
+  await east.link('reverse', { from: west })
+  await east.untilEqual(west, 'orders')
+  await east.sleep(SYNC_MS)
+}
+
+async function reassign(cluster: LinkedCluster, replicas: number[]): Promise<void> {
+  await alterReassignments(cluster.kafka, [{ topic: 'orders', partition: 0, replicas }])
+  await cluster.sleep(SYNC_MS)
+}
+
+test('a verification fails until the follower is re-replicated', () =>
+  withExpiredFollower(async (east, west) => {
+    await reverse(east, west)
+    expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'different', message: LATER }])
+    await reassign(east, [2])
+    await reassign(east, [2, 3])
+    expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'equal', message: null }])
+    expect((await east.link('promote')).warnings).toEqual([])
+    await reassign(east, [3])
+    expect(await east.records('orders')).toEqual(await west.records('orders'))
+  }))
+
+test('a promotion names the follower after it has stopped and the leader has changed', () =>
+  withExpiredFollower(async (east, west) => {
+    await reverse(east, west)
+    await east.hosts.stop(FOLLOWER, 'clean')
+    await reassign(east, [1, 2, 3])
+    await east.hosts.stop(2 as NodeId, 'clean')
+    await east.untilCopied(west, 'orders')
+    expect((await east.link('promote')).warnings).toEqual([LATER])
+  }))
+
+test('a failover names the replica if it leads and has not reached the source', () =>
+  withExpiredFollower(async (east, west) => {
+    await reverse(east, west)
+    east.disconnect(west)
+    await reassign(east, [3])
+    expect((await east.link('failover')).warnings).toContainEqual(LATER)
+  }))
+
+test('a promotion names a follower that has been down since before the reversal', () =>
+  withExpiredFollower(async (east, west) => {
+    await east.hosts.stop(FOLLOWER, 'clean')
+    await reverse(east, west)
+    expect((await east.link('promote')).warnings).toEqual([
+      expect.stringMatching(/have not fetched since the reversal.*orders-0 on broker 3\./),
+    ])
+  }))
+
+test('the difference ends when the source deletes the records too', () =>
+  withExpiredFollower(async (east, west) => {
+    await reverse(east, west)
+    await west.trim('orders', 5)
+    await east.sleep(SYNC_MS)
+    expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'equal', message: null }])
+  }))
