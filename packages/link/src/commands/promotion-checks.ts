@@ -37,15 +37,8 @@ export async function checkPromotion(
   const names = new Set(topics.map(({ name }) => name))
   const stops = [...stopsOf(command, topics), ...differencesOf(command, topics)]
   if (stops.length > 0) return { obstacles: stops }
-  const deleted = [...(await source.topics([...names])).values()].filter(
-    ({ errorCode }) => errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  )
-  if (deleted.length > 0)
-    return {
-      obstacles: [
-        `The source no longer has these topics: ${listed(deleted.map(({ name }) => name))}. See \`kavka link status ${link.name}\``,
-      ],
-    }
+  const absent = await absentTopics(link, source, [...names])
+  if (absent.length > 0) return { obstacles: absent }
   const ends = await sourceEnds(client, partitions)
   const sinceMs = ports.scheduler.monotonicMs()
   const [unloaded] = await Promise.all([
@@ -77,6 +70,18 @@ export async function checkPromotion(
     if (obstacles.length > 0) return { obstacles }
   }
   return { obstacles: [], emptyEnds }
+}
+
+async function absentTopics(link: LinkRecord, source: Source, names: readonly string[]): Promise<string[]> {
+  const topics = await source.topics(names)
+  const causes = [
+    [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'The source no longer has these topics'],
+    [ErrorCode.TOPIC_AUTHORIZATION_FAILED, "The link's principal lacks Describe on these topics in the source"],
+  ] as const
+  return causes.flatMap(([errorCode, cause]) => {
+    const affected = names.filter((name) => topics.get(name)?.errorCode === errorCode)
+    return affected.length === 0 ? [] : `${cause}: ${listed(affected)}. See \`kavka link status ${link.name}\``
+  })
 }
 
 /** Copies the topics with their settings, the ACLs and the quotas. `obstacles` concern the selected topics. */

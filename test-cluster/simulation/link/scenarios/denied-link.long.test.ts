@@ -106,3 +106,13 @@ test.each(['paused', 'throttled'])('a %s copy stops at a gap if delete.retention
     },
   ),
 )
+
+test('a promotion names the permission that the link has lost on a copied topic', () =>
+  withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
+    await source.fill('orders', 2)
+    await target.follow(source, 'orders', NO_ACLS)
+    await deny(source, 'ALL')
+    expect((await target.link('promote')).obstacles).toEqual([
+      expect.stringContaining("The link's principal lacks Describe on these topics in the source: orders"),
+    ])
+  }))
