@@ -16,14 +16,22 @@ export function storeReplicaStarts(led: LedPartition): void {
 }
 
 function currentStarts({ view, record, ports, fetchedMs }: LedPartition): ReplicaStarts {
-  const uploadedEnd = tierOf(ports.image(), record.topicId)?.partitions.get(record.partition)?.endOffset ?? 0
-  const neededOffset = Math.max(view.log.logStartOffset, record.groupStartOffset, uploadedEnd)
-  return view.replicas.flatMap((brokerId) => {
-    const stored = record.replicaStarts.find((one) => one.brokerId === brokerId)
-    // After its first fetch, `deletedOffsets` describes a new leader.
-    if (brokerId === view.leaderId) return (fetchedMs === null ? stored : undefined) ?? []
-    const startOffset = view.followerStartOffset(brokerId) ?? stored?.startOffset ?? 0
+  const { topicId, partition, replicaStarts: stored } = record
+  const { logStartOffset } = view.log
+  const uploadedEnd = tierOf(ports.image(), topicId)?.partitions.get(partition)?.endOffset ?? 0
+  const neededOffset = Math.max(logStartOffset, record.groupStartOffset, uploadedEnd)
+  const adding = ports.image().topics.byId.get(topicId)?.partitions[partition]?.addingReplicas ?? []
+  // Once such a replica has led, all logs start at its offset. `deletedOffsets` shows that loss only after a fetch.
+  const elected = (fetchedMs === null ? stored : []).filter(
+    ({ brokerId, startOffset }) => brokerId === view.leaderId || (startOffset >= 0 && startOffset <= logStartOffset),
+  )
+  const later = view.replicas.flatMap((brokerId) => {
+    const own = stored.find((one) => one.brokerId === brokerId)
+    if (brokerId === view.leaderId || (own !== undefined && elected.includes(own))) return []
+    // A broker that is down during its removal and its new assignment keeps its log.
+    const startOffset = view.followerStartOffset(brokerId) ?? own?.startOffset ?? (adding.includes(brokerId) ? -1 : 0)
     const lacksUpTo = Math.min(startOffset < 0 ? Infinity : startOffset, record.formerEndOffset)
     return lacksUpTo > neededOffset ? { brokerId, startOffset } : []
   })
+  return [...elected, ...later]
 }

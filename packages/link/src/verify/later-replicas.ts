@@ -3,7 +3,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { NamedPartition } from '../link-metadata.ts'
 
 const ADVICE =
-  'The partition loses those records when such a replica becomes its leader. To keep them, remove the replica with a reassignment before that, and add it again'
+  'The partition loses those records when such a replica becomes its leader. To keep them, remove the replica with a reassignment before that, and add it again while its broker is running'
 
 export function laterReplicas(partitions: readonly NamedPartition[]): string[] {
   const names = replicaNames(partitions, (startOffset) => startOffset >= 0)
@@ -15,7 +15,7 @@ export function uncheckedReplicas(partitions: readonly NamedPartition[]): string
   return names === ''
     ? []
     : [
-        `These replicas have not fetched since the reversal, and may have deleted old records before it: ${names}. ${ADVICE}`,
+        `These replicas have not reported their log start offset, and may have deleted old records before the reversal: ${names}. ${ADVICE}`,
       ]
 }
 

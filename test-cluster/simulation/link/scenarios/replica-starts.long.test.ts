@@ -6,6 +6,7 @@ import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
 const LATER = expect.stringContaining('before the reversal: orders-0 on broker 3 (log start offset 5)')
+const UNCHECKED = expect.stringMatching(/have not reported their log start offset.*orders-0 on broker 3\./)
 const FOLLOWER = 3 as NodeId
 
 function withExpiredFollower(scenario: (east: LinkedCluster, west: LinkedCluster) => Promise<void>): Promise<void> {
@@ -57,21 +58,32 @@ test('a promotion names the follower after it has stopped and the leader has cha
     expect((await east.link('promote')).warnings).toEqual([LATER])
   }))
 
-test('a failover names the replica if it leads and has not reached the source', () =>
+test.each([
+  ['leads', [[3]]],
+  ['has led', [[3], [2]]],
+])('a failover names the replica if it %s while the source is unreachable', (_, assignments) =>
   withExpiredFollower(async (east, west) => {
     await reverse(east, west)
     east.disconnect(west)
-    await reassign(east, [3])
+    for (const replicas of assignments) await reassign(east, replicas)
     expect((await east.link('failover')).warnings).toContainEqual(LATER)
-  }))
+  }),
+)
 
 test('a promotion names a follower that has been down since before the reversal', () =>
   withExpiredFollower(async (east, west) => {
     await east.hosts.stop(FOLLOWER, 'clean')
     await reverse(east, west)
-    expect((await east.link('promote')).warnings).toEqual([
-      expect.stringMatching(/have not fetched since the reversal.*orders-0 on broker 3\./),
-    ])
+    expect((await east.link('promote')).warnings).toEqual([UNCHECKED])
+  }))
+
+test('a promotion names a follower that was down during its removal and its new assignment', () =>
+  withExpiredFollower(async (east, west) => {
+    await reverse(east, west)
+    await east.hosts.stop(FOLLOWER, 'clean')
+    await reassign(east, [2])
+    await reassign(east, [2, 3])
+    expect((await east.link('promote')).warnings).toEqual([UNCHECKED])
   }))
 
 test('the difference ends when the source deletes the records too', () =>
