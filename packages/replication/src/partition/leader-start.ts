@@ -22,6 +22,7 @@ export function startLeading(
   epoch: LeaderEpoch,
   { logger, scheduler }: { readonly logger: Logger; readonly scheduler: Scheduler },
 ): void {
+  if (linkOrigin !== null && tier?.state == null) repeatRewind(log, linkOrigin)
   log.assignEpochStart(epoch)
   log.repair?.skipMissingTail(epoch)
   tier?.elected()
@@ -52,6 +53,14 @@ export function startLeading(
     !orphans.some((one) => one.producerId === producerId)
   const markers = closingMarkers(log, tierState, orphans).filter((marker) => !isLocal(marker))
   if (markers.length > 0) log.appendAsFollower(gapAndMarkers(log, log.logEndOffset, stamp, markers), epoch)
+}
+
+/** An empty log has no epoch that shows a missed rewind. Only its start does, because each deletion is stored first. */
+function repeatRewind(log: PartitionLog, origin: LinkOrigin): void {
+  if (origin.replacedEpoch < 0 || origin.cutOffset >= 0 || log.logStartOffset < log.logEndOffset) return
+  const startOffset = Math.max(origin.startOffset, origin.groupStartOffset)
+  if (log.logStartOffset > Math.max(startOffset, origin.rewindOffset))
+    log.truncateFullyAndStartAt(startOffset as Offset, 'link-rewind')
 }
 
 /** A replica that was down can have every copied record, and so win an election, without the last deletion. */
