@@ -113,7 +113,7 @@ function startWarnings(partitions: readonly NamedPartition[]): string[] {
   return later.length === 0
     ? []
     : [
-        `The source has older records than the copy of ${later.join(', ')}. This is harmless if a former leader of the source had deleted them. Otherwise keep the source until you have saved them`,
+        `The source has older records than the copy of ${later.join(', ')}. They can be deleted records that an election has brought back, or records that this cluster needs. Keep the source until you have checked them`,
       ]
 }
 

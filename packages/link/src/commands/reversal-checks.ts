@@ -47,20 +47,30 @@ export async function refuseWriters({ ports: { local }, request }: Command, rewi
     )
 }
 
-export async function laterStarts(
+export async function differentStarts(
   local: KafkaClient,
   source: KafkaClient,
   partitions: readonly (TopicPartition & { readonly offset: number })[],
 ): Promise<string[]> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time: OffsetTime.EARLIEST }))
   const [ours, theirs] = await Promise.all([listOffsets(local, queries), listOffsets(source, queries)])
-  const later = partitions.filter(
-    ({ offset }, index) =>
-      Math.min(offset, ours[index]!.value?.offset ?? 0) > (theirs[index]!.value?.offset ?? Infinity),
-  )
-  return later.length === 0
-    ? []
-    : [
-        `This cluster has deleted old records of ${later.map(topicPartitionName).join(', ')} that the source still has. They are copied back only if you delete the topic here before the reversal, which also deletes its diverged records`,
-      ]
+  const startingLater = (later: typeof ours, earlier: typeof ours): string =>
+    partitions
+      .filter(
+        ({ offset }, index) =>
+          Math.min(offset, later[index]!.value?.offset ?? 0) > (earlier[index]!.value?.offset ?? Infinity),
+      )
+      .map(topicPartitionName)
+      .join(', ')
+  const [here, there] = [startingLater(ours, theirs), startingLater(theirs, ours)]
+  const warnings: string[] = []
+  if (here !== '')
+    warnings.push(
+      `This cluster has deleted old records of ${here} that the source still has. They are copied back only if you delete the topic here before the reversal, which also deletes its diverged records`,
+    )
+  if (there !== '')
+    warnings.push(
+      `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, so save them before the reversal if you need them`,
+    )
+  return warnings
 }

@@ -33,7 +33,7 @@ import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { entriesDeletedInSource } from './reversal-access.ts'
 import {
-  laterStarts,
+  differentStarts,
   refuseAbsentTopics,
   refuseDeniedTopics,
   refuseHiddenTopics,
@@ -76,7 +76,7 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   const names = plans.map(({ name }) => name)
   await refuseDeniedTopics(source, names)
   const entries = await entriesDeletedInSource(ports, link, source, names)
-  const warnings = [...(await laterStarts(ports.local, source.client, rewinds)), ...ofCompaction]
+  const warnings = [...(await differentStarts(ports.local, source.client, rewinds)), ...ofCompaction]
   if (different.length > 0)
     warnings.push(
       `These topics failed a verification before their cutover, and a reversal does not copy the older records: ${different.join(', ')}. Run \`kavka link verify ${link.name}\` before you promote them here`,

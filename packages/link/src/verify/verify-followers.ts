@@ -30,12 +30,13 @@ export async function verifyFollowers(
     const leader = await openLog('the leader', local, record, checkAwaited)
     const replica = followerSource(local, record, id, FETCH_TIMEOUT)
     const follower = await openLog(`the follower on broker ${id}`, local, record, checkAwaited, replica)
-    const range = { startOffset: follower.startOffset, endOffset, isCompacted: true }
+    const ownStart = record.replicaStarts.find(({ brokerId }) => brokerId === id)?.startOffset ?? 0
+    const range = { startOffset: Math.max(follower.startOffset, ownStart), endOffset, isCompacted: true }
     const difference = await new LogComparison(leader, follower, range).run()
     if (difference !== null)
       return {
         skippedIds,
-        difference: `${REPLICA} ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again`,
+        difference: `${REPLICA} ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again when its broker has deleted the log`,
       }
   }
   return { skippedIds, difference: null }

@@ -94,6 +94,10 @@ async function verifyPartition(
       : null
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
   const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
+  const skipped =
+    isLinked && source.startOffset < record.startOffset
+      ? `The copy began at offset ${record.startOffset}, but the source now starts at ${source.startOffset}. After an unclean election or a reversal there, the offsets between them can have new records. To get them, fail the topic over, delete it, and copy it with a new link`
+      : null
   const ofLeaders =
     (await comparison.run()) ??
     (isLinked ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark }) : null)
@@ -109,7 +113,7 @@ async function verifyPartition(
   const ofReplicas = laterReplicas([record])[0] ?? null
   const unchecked = isLinked ? uncheckedReplicas([record])[0] : undefined
   // Records that a running copy has yet to fetch are lag, and not a difference.
-  const message = difference ?? behind ?? trimmed ?? (isLinked ? record.stopMessage || ofReplicas : ahead)
+  const message = difference ?? behind ?? trimmed ?? skipped ?? (isLinked ? record.stopMessage || ofReplicas : ahead)
   return {
     record,
     difference,

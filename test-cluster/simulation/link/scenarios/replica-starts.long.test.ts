@@ -93,3 +93,20 @@ test('the difference ends when the source deletes the records too', () =>
     await east.sleep(SYNC_MS)
     expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'equal', message: null }])
   }))
+
+test('a verification also names the follower of a compacted topic', () =>
+  withExpiredFollower(async (east, west) => {
+    await west.configure('orders', { 'cleanup.policy': 'compact,delete' })
+    await reverse(east, west)
+    expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'different', message: LATER }])
+  }))
+
+test('the next reversal warns before it deletes the last replica of the records', () =>
+  withExpiredFollower(async (east, west) => {
+    await reverse(east, west)
+    await east.link('promote')
+    await reassign(east, [3])
+    expect((await west.link('reverse', { name: 'again', from: east, validateOnly: true })).warnings).toContainEqual(
+      expect.stringContaining('The source has deleted old records of orders-0 that this cluster still has'),
+    )
+  }))

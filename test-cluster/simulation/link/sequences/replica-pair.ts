@@ -39,6 +39,10 @@ export class ReplicaPair {
     return nodeId(REPLICAS.find((id) => id !== this.#leader)!)
   }
 
+  get isFollowerDown(): boolean {
+    return this.cluster.cluster.node(this.#follower) == null
+  }
+
   get isTiered(): boolean {
     return this.exists && this.view!.log.config.remoteStorageEnable === true
   }

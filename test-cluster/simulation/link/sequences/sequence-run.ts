@@ -257,7 +257,11 @@ class SequenceRun {
     if (this.#isOver) return
     await standby.group.read(standby, this.#wasCompacted)
     const { message } = (await standby.cluster.link('verify')).partitions[0]!
-    assert(message?.includes('on broker') !== true, `The verification of a follower fails: ${message}`)
+    const namesDownFollower = standby.isFollowerDown && message?.startsWith('These replicas have not reported') === true
+    assert(
+      namesDownFollower || message?.includes('on broker') !== true,
+      `The verification of a follower fails: ${message}`,
+    )
     if (standby.linkedTopic!.partitions.get(0)!.difference === '') return
     // Each cluster can have compacted other records before compaction was turned off.
     assert(this.#wasCompacted, `The verification finds a false difference: ${message}`)
