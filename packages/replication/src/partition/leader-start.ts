@@ -22,7 +22,7 @@ export function startLeading(
   epoch: LeaderEpoch,
   { logger, scheduler }: { readonly logger: Logger; readonly scheduler: Scheduler },
 ): void {
-  if (linkOrigin !== null && tier?.state == null) repeatRewind(log, linkOrigin)
+  if (linkOrigin !== null) repeatRewind(log, linkOrigin, tier?.state ?? null)
   log.assignEpochStart(epoch)
   log.repair?.skipMissingTail(epoch)
   tier?.elected()
@@ -56,10 +56,10 @@ export function startLeading(
 }
 
 /** An empty log has no epoch that shows a missed rewind. Only its start does, because each deletion is stored first. */
-function repeatRewind(log: PartitionLog, origin: LinkOrigin): void {
+function repeatRewind(log: PartitionLog, origin: LinkOrigin, tier: TierPartition | null): void {
   if (origin.replacedEpoch < 0 || origin.cutOffset >= 0 || log.logStartOffset < log.logEndOffset) return
   const startOffset = Math.max(origin.startOffset, origin.groupStartOffset)
-  if (log.logStartOffset > Math.max(startOffset, origin.rewindOffset))
+  if (log.logStartOffset > Math.max(startOffset, origin.rewindOffset, tier?.startOffset ?? 0, tier?.endOffset ?? 0))
     log.truncateFullyAndStartAt(startOffset as Offset, 'link-rewind')
 }
 

@@ -36,12 +36,13 @@ test('a verification fails if the source has records at the skipped offsets', ()
     ])
   }))
 
-test('an empty replica that has missed the rewind copies the new records after an unclean election', () =>
+test.each(['local', 'tiered'])('an empty new leader of a %s topic repeats the rewind that it has missed', (kind) =>
   withSkippedOffsets(async (source, target) => {
     await target.link('resume')
     await target.untilStopped('orders')
     await target.link('resolve', { choice: 'rewind' })
-    await source.produce('orders', 8)
+    if (kind === 'tiered') await target.configure('orders', { 'remote.storage.enable': 'true' })
+    await source.produce('orders', 8, { valueBytes: 10 })
     await target.untilCopied(source, 'orders')
     await target.sleep(SYNC_MS)
     const copied = await target.records('orders')
@@ -49,4 +50,5 @@ test('an empty replica that has missed the rewind copies the new records after a
     await target.electUnclean('orders', 3)
     await target.untilCopied(source, 'orders')
     expect(await target.records('orders')).toEqual(copied)
-  }))
+  }),
+)
