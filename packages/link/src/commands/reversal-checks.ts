@@ -1,5 +1,5 @@
 /** Finds the differences between the clusters that a reversal cannot resolve by itself. */
-import { listed, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
+import { describeTopicSetting, listed, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
@@ -72,5 +72,26 @@ export async function differentStarts(
     warnings.push(
       `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, so save them before the reversal if you need them`,
     )
+  const unknown = partitions.filter((_, index) => ours[index]!.value === null || theirs[index]!.value === null)
+  if (unknown.length > 0)
+    warnings.push(
+      `Failed to compare the log start offsets of ${unknown.map(topicPartitionName).join(', ')}. If the source has deleted old records there, the link deletes them here too`,
+    )
   return warnings
+}
+
+export async function shorterCompactionLags(
+  { ports }: Command,
+  source: Source,
+  names: readonly string[],
+): Promise<string[]> {
+  const compacted = names.filter((name) => ports.topicConfig(name).cleanupPolicy.includes('compact'))
+  if (compacted.length === 0) return []
+  const theirs = await describeTopicSetting(source.client, compacted, 'min.compaction.lag.ms')
+  const shorter = compacted.filter((name) => ports.topicConfig(name).minCompactionLagMs < Number(theirs.get(name)))
+  return shorter.length === 0
+    ? []
+    : [
+        `These topics have a shorter min.compaction.lag.ms here, so they can lack records that the source keeps: ${shorter.join(', ')}. Run \`kavka link verify\` before you promote them`,
+      ]
 }

@@ -38,6 +38,7 @@ import {
   refuseDeniedTopics,
   refuseHiddenTopics,
   refuseWriters,
+  shorterCompactionLags,
 } from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
@@ -76,7 +77,11 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   const names = plans.map(({ name }) => name)
   await refuseDeniedTopics(source, names)
   const entries = await entriesDeletedInSource(ports, link, source, names)
-  const warnings = [...(await differentStarts(ports.local, source.client, rewinds)), ...ofCompaction]
+  const warnings = [
+    ...(await differentStarts(ports.local, source.client, rewinds)),
+    ...ofCompaction,
+    ...(await shorterCompactionLags(command, source, names)),
+  ]
   if (different.length > 0)
     warnings.push(
       `These topics failed a verification before their cutover, and a reversal does not copy the older records: ${different.join(', ')}. Run \`kavka link verify ${link.name}\` before you promote them here`,

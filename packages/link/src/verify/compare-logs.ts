@@ -23,6 +23,8 @@ export interface ComparedRange {
   readonly startOffset: number
   readonly endOffset: number
   readonly isCompacted: boolean
+  /** True if `min.compaction.lag.ms` protects a record with this timestamp, so that the second log must have it. */
+  readonly isProtected?: (timestampMs: number) => boolean
 }
 
 type Side = 0 | 1
@@ -108,6 +110,8 @@ export class LogComparison {
       } else {
         const side = theirs === undefined ? 1 : 0
         if (!this.#range.isCompacted) return this.#onlyIn(side, offset)
+        if (theirs !== undefined && this.#range.isProtected?.(theirs.timestamp) === true)
+          return `${this.#onlyIn(side, offset)}, which is younger than min.compaction.lag.ms`
         this.#noteUnmatched((theirs ?? ours)!, side)
       }
     } while (source.records.length > 0 && local.records.length > 0)

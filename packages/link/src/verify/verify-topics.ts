@@ -76,11 +76,13 @@ async function verifyPartition(
   const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, record.cutOffset)
   const endOffset = Math.min(copiedEnd, source.endOffset)
   const startOffset = Math.min(endOffset, Math.max(local.startOffset, source.startOffset))
-  const isCompacted = ports.topicConfig(record.topic).cleanupPolicy.includes('compact')
+  const { cleanupPolicy, minCompactionLagMs: lagMs } = ports.topicConfig(record.topic)
+  const isCompacted = cleanupPolicy.includes('compact')
+  const isProtected = (timestampMs: number): boolean => lagMs > 0 && timestampMs > ports.calendar.wallMs() - lagMs
   const comparison = new LogComparison(
     source,
     { ...local, name: 'this cluster' },
-    { startOffset, endOffset, isCompacted },
+    { startOffset, endOffset, isCompacted, isProtected },
   )
   const ahead =
     source.endOffset > copiedEnd ? `Only the source has offsets ${copiedEnd} to ${source.endOffset - 1}` : null

@@ -176,3 +176,20 @@ describe('a tiered copy without local records', () => {
       expect((await standby.untilStopped('orders')).message).toContain('may have replaced records')
     }))
 })
+
+test('a reversal and a verification report records that a shorter compaction lag has removed', () =>
+  withTwoClusters({ source }, async (original, standby) => {
+    await createOrders(original, { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '86400000' })
+    await original.produce('orders', 6, { key: 'account' })
+    await standby.follow(original, 'orders')
+    await standby.link('promote')
+    await original.configure('orders', { 'min.compaction.lag.ms': '0' })
+    await original.until(async () => !(await original.consume('orders')).includes(0))
+    expect((await original.link('reverse', { from: standby })).warnings.join()).toContain('shorter min.compaction.lag')
+    await original.sleep(SYNC_MS)
+    expect((await original.link('verify')).partitions).toMatchObject([
+      { verdict: 'different', message: expect.stringContaining('offset 0, which is younger than') },
+    ])
+    await original.link('resolve', { choice: 'recopy', topics: ['orders'] })
+    await original.untilEqual(standby, 'orders')
+  }))
