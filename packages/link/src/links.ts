@@ -3,7 +3,7 @@ import { groupBy } from '@kavka/client'
 import { isReadOnlyCopy, runnerOf } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
-import type { LinkOrigin, LinkProgress, LinkRecord, LinkStatus, Uuid } from '@kavka/protocol'
+import type { LinkOrigin, LinkProgress, LinkRecord, LinkStatus, LinkUpstream, Uuid } from '@kavka/protocol'
 import { LinkCommands } from './commands/link-commands.ts'
 import { LinkCopier } from './copy/link-copier.ts'
 import { ReleasedStarts } from './copy/released-starts.ts'
@@ -13,6 +13,7 @@ import { clusterProgress } from './status/cluster-progress.ts'
 import { compactionGaps } from './status/compaction-gaps.ts'
 import { linkOrigins, linkStatus } from './status/link-status.ts'
 import { LinkRunner } from './sync/link-runner.ts'
+import { localUpstreams } from './sync/upstreams.ts'
 
 const TICK_MS = 100
 
@@ -58,6 +59,10 @@ export class Links {
 
   origins(visible: LinkScope): LinkOrigin[] {
     return linkOrigins(this.#ports.image(), visible)
+  }
+
+  upstreams(visible: LinkScope): LinkUpstream[] {
+    return localUpstreams(this.#ports, visible)
   }
 
   #tick(): void {

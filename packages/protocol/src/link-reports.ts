@@ -196,6 +196,16 @@ export interface LinkOrigin {
   }[]
 }
 
+/** One path by which a cluster gets its ACLs, quotas or group settings. */
+export interface LinkUpstream {
+  readonly link: string
+  readonly subject: 'acls' | 'quotas' | 'groups'
+  /** The link's source, the source of that cluster, and so on. */
+  readonly clusterIds: readonly string[]
+  /** For `groups`: the share groups whose settings the link follows. */
+  readonly groupIds: readonly string[]
+}
+
 export interface LinkFinding {
   /** An `error` keeps something from being copied. */
   readonly level: 'error' | 'warning' | 'note'

@@ -37,7 +37,7 @@ const describeLinks: Handler<'DescribeLinks'> = {
   versions: [0, 0],
   // A redrive needs the origins of its topic. They name no link and no address.
   access: { needs: ({ name, origins }) => (origins && name === null ? [] : [['Describe Cluster', CLUSTER]]), refused },
-  async handle({ name, origins }, _context, services, may) {
+  async handle({ name, origins, upstreams }, _context, services, may) {
     const { byId, topics } = services.image().links
     const named = [...byId.values()].filter((link) => name === null || link.name === name)
     if (name !== null && named.length === 0)
@@ -52,7 +52,11 @@ const describeLinks: Handler<'DescribeLinks'> = {
       group: (group: string) => may('Describe Group', group),
     }
     return resultOf(
-      origins ? links.origins(visible) : await Promise.all(named.map((link) => links.status(link, visible))),
+      origins
+        ? links.origins(visible)
+        : upstreams
+          ? links.upstreams(visible)
+          : await Promise.all(named.map((link) => links.status(link, visible))),
     )
   },
 }

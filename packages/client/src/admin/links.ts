@@ -1,7 +1,7 @@
 /** Commands for cluster links, and their status. */
 import { systemRandom } from '@kavka/kernel'
 import { ErrorCode, uuidFromBytes } from '@kavka/protocol'
-import type { AlterLinkRequest, Encodable, LinkOrigin, LinkResults, LinkStatus } from '@kavka/protocol'
+import type { AlterLinkRequest, Encodable, LinkOrigin, LinkResults, LinkStatus, LinkUpstream } from '@kavka/protocol'
 import type { KafkaClient } from '../cluster/kafka-client.ts'
 import { isRetriable } from '../cluster/retriable.ts'
 import { BrokerError, throwUnlessNone, UnsupportedVersionError } from '../errors.ts'
@@ -58,6 +58,11 @@ export async function describeLinks(client: KafkaClient, name: string | null = n
 export async function describeLinkOrigins(client: KafkaClient): Promise<LinkOrigin[]> {
   const { result } = await explainingVersion(client.toAnyBroker('DescribeLinks', { origins: true }))
   return JSON.parse(result!.toString()) as LinkOrigin[]
+}
+
+export async function describeLinkUpstreams(client: KafkaClient): Promise<LinkUpstream[]> {
+  const { result } = await explainingVersion(client.toAnyBroker('DescribeLinks', { upstreams: true }))
+  return JSON.parse(result!.toString()) as LinkUpstream[]
 }
 
 function denialOf(errorCode: number, operation: string): string | null {

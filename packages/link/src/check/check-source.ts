@@ -16,6 +16,7 @@ import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
 import { isUnsupported, SHARE_GROUPS_DISABLED } from '../sync/local-offsets.ts'
+import { accessLoop } from '../sync/upstreams.ts'
 import { diskFinding, partitionSizes } from './disk-usage.ts'
 import { existingCopyFinding } from './existing-copy.ts'
 import { mergedAccessFindings } from './merged-access.ts'
@@ -189,7 +190,8 @@ async function checkGroups(ports: LinkPorts, link: LinkRecord, client: KafkaClie
   }
 }
 
-async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkRecord, client: KafkaClient) {
+async function checkAccess(ports: LinkPorts, link: LinkRecord, client: KafkaClient) {
+  const { copiesAcls, copiesQuotas } = link
   const [acls, quotas, users] = await Promise.all([
     attempt(() => aclsOf(client)),
     attempt(() => quotasOf(client)),
@@ -217,6 +219,8 @@ async function checkAccess(ports: LinkPorts, { copiesAcls, copiesQuotas }: LinkR
     )
   if (quotas.ok && counts.quotas === null)
     add('warning', 'quotas', 'The source cannot list quotas (Kafka before 2.6). Create them with `kavka quota set`')
+  const loop = await accessLoop(ports, link, client)
+  if (loop !== null) add('error', 'acls', loop)
   findings.push(...userFindings(users.ok ? users.value : null))
   const permissions = [
     {

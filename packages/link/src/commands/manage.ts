@@ -5,9 +5,10 @@ import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { changeLink, topicsOf } from '../link-metadata.ts'
-import { aclsOf, NO_AUTHORIZER, oppositeLinks } from '../source/access-entries.ts'
+import { aclsOf, NO_AUTHORIZER } from '../source/access-entries.ts'
 import { isClusterDenial } from '../source/permissions.ts'
 import { propertiesOf, withSource } from '../source/source.ts'
+import { accessLoop } from '../sync/upstreams.ts'
 import { refuseSecondAclSource } from './acl-sources.ts'
 import { findLink, invalid, linkOf } from './command.ts'
 import type { Command } from './command.ts'
@@ -107,16 +108,8 @@ function tested({ ports }: Command, link: LinkRecord): Promise<LinkRecord> {
       if (!acls.ok && !isDenied) throw acls.error
       if (!acls.ok || (acls.value?.length ?? 0) > 0) throw invalid(NO_AUTHORIZER)
     }
-    // Without Describe on the source cluster, the link cannot copy ACLs either.
-    const opposite = await attempt(() => oppositeLinks(ports, source.client))
-    const loop = (opposite.ok ? opposite.value : []).find(
-      ({ state, copiesAcls, copiesQuotas }) =>
-        state !== 'ended' && ((copiesAcls && link.copiesAcls) || (copiesQuotas && link.copiesQuotas)),
-    )
-    if (loop !== undefined)
-      throw invalid(
-        `Link ${loop.name} of the source still copies the ACLs or quotas of this cluster, so each side would restore what the other deletes. Promote or fail over that link, or use --no-acls and --no-quotas`,
-      )
+    const loop = await accessLoop(ports, link, source.client)
+    if (loop !== null) throw invalid(loop)
     return { ...link, sourceClusterId: source.client.cluster.clusterId ?? '' }
   })
 }

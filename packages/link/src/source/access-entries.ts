@@ -3,6 +3,7 @@ import {
   BrokerError,
   describeCredentials,
   describeLinks,
+  describeLinkUpstreams,
   describeQuotas,
   listAcls,
   listUsers,
@@ -11,7 +12,7 @@ import {
 } from '@kavka/client'
 import type { Acl, KafkaClient, QuotaEntity } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
-import type { LinkStatus } from '@kavka/protocol'
+import type { LinkStatus, LinkUpstream } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 
 export interface QuotaValue {
@@ -100,6 +101,10 @@ export async function oppositeLinks({ clusterId }: LinkPorts, client: KafkaClien
 
 export async function linksOf(client: KafkaClient): Promise<readonly LinkStatus[]> {
   return (await ifSupported(describeLinks(client))) ?? []
+}
+
+export async function upstreamsOf(client: KafkaClient): Promise<readonly LinkUpstream[]> {
+  return (await ifSupported(describeLinkUpstreams(client))) ?? []
 }
 
 async function ifSupported<Value>(call: Promise<Value>): Promise<Value | null> {

@@ -24,6 +24,7 @@ type EntryKind =
   | 'failure'
   | 'emptied-topic'
   | 'warning'
+  | 'upstream'
 
 export class Ledger<Entry> {
   readonly #ports: LinkPorts

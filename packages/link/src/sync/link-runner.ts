@@ -15,6 +15,7 @@ import { PROBLEMS_MAX, StoredFailures } from './stored-failures.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
 import { GroupSync } from './sync-groups.ts'
 import { syncTopics } from './sync-topics.ts'
+import { refuseLoop, storeUpstreams } from './upstreams.ts'
 
 const SUBJECTS = ['topics', 'groups', 'acls', 'quotas'] as const
 type Subject = (typeof SUBJECTS)[number]
@@ -163,10 +164,17 @@ export class LinkRunner {
         syncTopics(this.#ports, link, source, (joining) => this.sync('acls', joining)),
       )
     if (subject === 'groups') return this.groups.run(link, source, topics)
-    if (subject === 'quotas') return syncQuotas(this.#ports, link, source)
+    if (subject === 'quotas') {
+      await refuseLoop(this.#ports, link, source.client, subject)
+      return syncQuotas(this.#ports, link, source)
+    }
+    await attempt(() => storeUpstreams(this.#ports, link, source.client))
     const users = await attempt(() => missingUsersOf(this.#ports, source.client))
     this.#missingUsers = users.ok ? users.value : null
-    const result = await attempt(() => syncAcls(this.#ports, link, source, [...topics]))
+    const result = await attempt(async () => {
+      await refuseLoop(this.#ports, link, source.client, subject)
+      return syncAcls(this.#ports, link, source, [...topics])
+    })
     const failed: Subject[] = result.ok && result.value.length === 0 ? [] : ['acls']
     const hidesGroups = await mayHideGroups(link, source.client, link.copiesAcls && result.ok)
     if (hidesGroups ?? this.#failed.has('groups')) failed.push('groups')

@@ -22,6 +22,7 @@ import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { Ledger } from './ledger.ts'
 import { lostTopics } from './lost-topics.ts'
+import { loopingGroups } from './upstreams.ts'
 
 /** The last value that the link has seen in the source. */
 type Setting = readonly [groupId: string, name: string, value: string]
@@ -41,6 +42,7 @@ export class ShareSettings {
   readonly #ledger: Ledger<Setting>
   readonly #known: ReadonlyMap<string, readonly Setting[]>
   #isDoubted = false
+  #looping: Promise<ReadonlySet<string>> | null = null
   #localGroups: Promise<readonly ListedGroup[]> | null = null
 
   constructor(ports: LinkPorts, link: LinkRecord, source: Source) {
@@ -110,9 +112,11 @@ export class ShareSettings {
   }
 
   /** A setting that a user has changed in this cluster stays. Returns false if the source denies the request. */
-  async #copy(groupId: string, isFollowed: boolean): Promise<boolean> {
+  async #copy(groupId: string, mayFollow: boolean): Promise<boolean> {
     const theirs = await overridesOf(this.#source.client, groupId)
     if (theirs === null) return false
+    const isFollowed =
+      mayFollow && !(await (this.#looping ??= loopingGroups(this.#ports, this.#source.client))).has(groupId)
     const known = this.#known.get(groupId) ?? []
     const before = new Map(known.map(([, name, value]) => [name, value]))
     const own = this.#ownOf(groupId)

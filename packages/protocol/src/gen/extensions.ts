@@ -2965,6 +2965,7 @@ export const describeBackupResponseCodec: MessageCodec<DescribeBackupResponse> =
 export interface DescribeLinksRequest {
   readonly name: string | null
   readonly origins: boolean
+  readonly upstreams: boolean
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -2978,17 +2979,31 @@ export const describeLinksRequestCodec: MessageCodec<DescribeLinksRequest> = def
       return {
         name: null,
         origins: false,
+        upstreams: false,
       }
     }
 
     function readDescribeLinksRequest(r: Reader, _v: number): DescribeLinksRequest {
       const name: string | null = r.compactNullableString()
       const origins: boolean = r.bool()
-      const unknownTags = r.unknownTags()
-      if (unknownTags !== undefined) {
-        return { name, origins, unknownTags }
+      let upstreams: boolean = false
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            upstreams = r.bool()
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
       }
-      return { name, origins }
+      if (unknownTags !== undefined) {
+        return { name, origins, upstreams, unknownTags }
+      }
+      return { name, origins, upstreams }
     }
 
     function writeDescribeLinksRequest(w: Writer, x: Encodable<DescribeLinksRequest>, _v: number): void {
@@ -2996,7 +3011,19 @@ export const describeLinksRequestCodec: MessageCodec<DescribeLinksRequest> = def
       w.compactNullableString(name)
       const origins = x.origins ?? false
       w.bool(origins)
-      w.unknownTagsOnly(x.unknownTags)
+      const upstreams = x.upstreams ?? false
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (upstreams) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (upstreams) {
+        const start = w.beginTag(0)
+        w.bool(upstreams)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     return { read: readDescribeLinksRequest, write: writeDescribeLinksRequest, defaults: defaultDescribeLinksRequest }

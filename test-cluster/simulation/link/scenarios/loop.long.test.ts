@@ -1,0 +1,65 @@
+/** Scripted scenarios of links that would copy ACLs, quotas or group settings back to their origin. */
+import { alterConfigs, describeConfigs } from '@kavka/client'
+import { ConfigResourceType } from '@kavka/protocol'
+import { joinNetworks } from '../cluster-pair.ts'
+import { SYNC_MS, withTwoClusters, withTwoSources } from '../linked-cluster.ts'
+import type { LinkedCluster } from '../linked-cluster.ts'
+
+const NO_ACCESS = { copiesAcls: 0, copiesQuotas: 0 }
+const LOOP = 'still copies the ACLs or quotas of this cluster through cluster'
+
+async function problemsOf(cluster: LinkedCluster): Promise<string[]> {
+  return (await cluster.linkStatus()).sync!.problems.map(({ subject }) => subject)
+}
+
+test('the link that closes a ring cannot copy ACLs and quotas', () =>
+  withTwoSources(async (first, second, third) => {
+    joinNetworks(first.cluster, second.cluster)
+    await second.link('create', { from: first })
+    await third.link('create', { from: second })
+    expect((await first.link('check', { from: third })).findings).toContainEqual({
+      level: 'error',
+      subject: 'acls',
+      message: expect.stringContaining(LOOP),
+    })
+    await expect(first.link('create', { from: third })).rejects.toThrow(LOOP)
+    await first.link('create', { from: third, ...NO_ACCESS })
+    await first.sleep(2 * SYNC_MS)
+    for (const cluster of [first, second, third]) expect(await problemsOf(cluster)).toEqual([])
+  }))
+
+test('a ring that passes the checks is reported until one link leaves it', () =>
+  withTwoSources(async (first, second, third) => {
+    joinNetworks(first.cluster, second.cluster)
+    await third.link('create', { from: second })
+    await second.link('create', { from: first })
+    await first.link('create', { from: third })
+    await first.sleep(SYNC_MS)
+    for (const cluster of [first, second, third]) expect(await problemsOf(cluster)).toEqual(['acls', 'quotas'])
+    await first.link('set', NO_ACCESS)
+    await first.sleep(2 * SYNC_MS)
+    for (const cluster of [first, second, third]) expect(await problemsOf(cluster)).toEqual([])
+  }))
+
+test('an opposite link does not bring back the former setting of a share group', () =>
+  withTwoClusters({}, async (east, west) => {
+    const [group, key] = [{ type: ConfigResourceType.GROUP, name: 'workers' }, 'share.auto.offset.reset']
+    const valueIn = async ({ kafka }: LinkedCluster) =>
+      (await describeConfigs(kafka, group)).find(({ name }) => name === key)?.value
+    await east.fill('orders', 1)
+    await west.fill('refunds', 1)
+    await alterConfigs(east.kafka, group, [[key, 'earliest']])
+    await west.follow(east, 'orders', { topicPattern: 'orders', ...NO_ACCESS })
+    await east.follow(west, 'refunds', { topicPattern: 'refunds', ...NO_ACCESS })
+    await east.sleep(SYNC_MS)
+    await east.link('pause')
+    await alterConfigs(east.kafka, group, [[key, 'latest']])
+    await west.until(async () => (await valueIn(west)) === 'latest')
+    await west.link('pause')
+    await alterConfigs(east.kafka, group, [[key, 'earliest']])
+    for (const cluster of [east, west]) {
+      await cluster.link('resume')
+      await cluster.sleep(SYNC_MS)
+      expect(await valueIn(cluster)).toBe('earliest')
+    }
+  }))
