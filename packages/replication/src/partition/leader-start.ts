@@ -59,7 +59,7 @@ export function startLeading(
 function repeatRewind(log: PartitionLog, origin: LinkOrigin, tier: TierPartition | null): void {
   if (origin.replacedEpoch < 0 || origin.cutOffset >= 0 || log.logStartOffset < log.logEndOffset) return
   const startOffset = Math.max(origin.startOffset, origin.groupStartOffset)
-  if (log.logStartOffset > Math.max(startOffset, origin.rewindOffset, tier?.startOffset ?? 0, tier?.endOffset ?? 0))
+  if (log.logStartOffset > Math.max(startOffset, origin.formerEndOffset, tier?.startOffset ?? 0, tier?.endOffset ?? 0))
     log.truncateFullyAndStartAt(startOffset as Offset, 'link-rewind')
 }
 
