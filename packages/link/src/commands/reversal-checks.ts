@@ -9,6 +9,21 @@ import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 import type { Rewind } from './rewound-groups.ts'
 
+const COMPACTION_DELAYS = [
+  {
+    key: 'min.compaction.lag.ms',
+    field: 'minCompactionLagMs',
+    lacking: 'records',
+    advice: 'Run `kavka link verify` before you promote them',
+  },
+  {
+    key: 'delete.retention.ms',
+    field: 'deleteRetentionMs',
+    lacking: 'tombstones',
+    advice: 'Let their consumers catch up in the source before you move them here',
+  },
+] as const
+
 /** The advice for an absent topic is to delete it here, which must not follow from a missing permission. */
 export async function refuseHiddenTopics(source: Source, absent: readonly string[]): Promise<void> {
   const hidden = await hiddenAmong(source, absent)
@@ -70,7 +85,7 @@ export async function differentStarts(
     )
   if (there !== '')
     warnings.push(
-      `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, so save them before the reversal if you need them`,
+      `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, or stops as expired. Save them before the reversal if you need them`,
     )
   const unknown = partitions.filter((_, index) => ours[index]!.value === null || theirs[index]!.value === null)
   if (unknown.length > 0)
@@ -80,18 +95,20 @@ export async function differentStarts(
   return warnings
 }
 
-export async function shorterCompactionLags(
+export async function earlierCompaction(
   { ports }: Command,
   source: Source,
   names: readonly string[],
 ): Promise<string[]> {
   const compacted = names.filter((name) => ports.topicConfig(name).cleanupPolicy.includes('compact'))
-  if (compacted.length === 0) return []
-  const theirs = await describeTopicSetting(source.client, compacted, 'min.compaction.lag.ms')
-  const shorter = compacted.filter((name) => ports.topicConfig(name).minCompactionLagMs < Number(theirs.get(name)))
-  return shorter.length === 0
-    ? []
-    : [
-        `These topics have a shorter min.compaction.lag.ms here, so they can lack records that the source keeps: ${shorter.join(', ')}. Run \`kavka link verify\` before you promote them`,
-      ]
+  const warnings: string[] = []
+  for (const { key, field, lacking, advice } of compacted.length === 0 ? [] : COMPACTION_DELAYS) {
+    const theirs = await describeTopicSetting(source.client, compacted, key)
+    const shorter = compacted.filter((name) => ports.topicConfig(name)[field] < Number(theirs.get(name)))
+    if (shorter.length > 0)
+      warnings.push(
+        `These topics have a shorter ${key} here, so they can lack ${lacking} that the source keeps: ${shorter.join(', ')}. ${advice}`,
+      )
+  }
+  return warnings
 }

@@ -34,11 +34,11 @@ import { prepareLink, storeNewLink } from './manage.ts'
 import { entriesDeletedInSource } from './reversal-access.ts'
 import {
   differentStarts,
+  earlierCompaction,
   refuseAbsentTopics,
   refuseDeniedTopics,
   refuseHiddenTopics,
   refuseWriters,
-  shorterCompactionLags,
 } from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
@@ -80,7 +80,7 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   const warnings = [
     ...(await differentStarts(ports.local, source.client, rewinds)),
     ...ofCompaction,
-    ...(await shorterCompactionLags(command, source, names)),
+    ...(await earlierCompaction(command, source, names)),
   ]
   if (different.length > 0)
     warnings.push(

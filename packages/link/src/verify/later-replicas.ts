@@ -3,7 +3,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { NamedPartition } from '../link-metadata.ts'
 
 const ADVICE =
-  'The partition loses those records when such a replica becomes its leader. To keep them, remove the replica with a reassignment first. Add it again only when its broker is running and has deleted the log'
+  'The partition loses those records when such a replica becomes its leader. If it has not led yet, you can keep them by removing it with a reassignment. Add it again only when its broker is running and has deleted the log'
 
 export function laterReplicas(partitions: readonly NamedPartition[]): string[] {
   const names = replicaNames(partitions, (startOffset) => startOffset >= 0)

@@ -97,7 +97,7 @@ async function verifyPartition(
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
   const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
   const skipped =
-    isLinked && source.startOffset < record.startOffset
+    isLinked && record.stopReason === '' && source.startOffset < record.startOffset
       ? `The copy began at offset ${record.startOffset}, but the source now starts at ${source.startOffset}. After an unclean election or a reversal there, the offsets between them can have new records. To get them, fail the topic over, delete it, and copy it with a new link`
       : null
   const ofLeaders =

@@ -193,3 +193,14 @@ test('a reversal and a verification report records that a shorter compaction lag
     await original.link('resolve', { choice: 'recopy', topics: ['orders'] })
     await original.untilEqual(standby, 'orders')
   }))
+
+test('a reversal names a topic that keeps its tombstones longer in the source', () =>
+  withTwoClusters({}, async (original, standby) => {
+    await original.fill('orders', 1, { 'cleanup.policy': 'compact' })
+    await standby.follow(original, 'orders')
+    await standby.link('promote')
+    await standby.configure('orders', { 'delete.retention.ms': '864000000' })
+    expect((await original.link('reverse', { from: standby })).warnings).toEqual([
+      expect.stringContaining('can lack tombstones that the source keeps: orders'),
+    ])
+  }))
