@@ -62,7 +62,7 @@ export function groupDifferences(
 ): string[] {
   const settings = (topics.length === 0 ? [] : differentSettings).map(
     ({ groupId, names }) =>
-      `Share group ${groupId} has other values for ${names.join(', ')} here than in the source. Check them before you start the group. The link replaces no value that was set here, and none of a group that has moved or has offsets in a topic that is writable or from another source`,
+      `Share group ${groupId} has other values for ${names.join(', ')} here than in the source. Check them before you start the group. The link replaces no value that was set here, and none of a group that has moved or has offsets in a topic that is writable or from another source. It also skips a group whose settings the source copies from this cluster`,
   )
   return [
     ...(mayHideGroups ? [HIDDEN_GROUPS] : []),

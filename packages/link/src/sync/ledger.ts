@@ -15,6 +15,7 @@ type EntryKind =
   | 'used-group'
   | 'group-topic'
   | 'group-setting'
+  | 'followed-group'
   | 'former-offset'
   | 'truncated-offset'
   | 'deleted-offsets'

@@ -20,9 +20,9 @@ import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
+import { FollowedGroups } from './followed-groups.ts'
 import { Ledger } from './ledger.ts'
 import { lostTopics } from './lost-topics.ts'
-import { loopingGroups } from './upstreams.ts'
 
 /** The last value that the link has seen in the source. */
 type Setting = readonly [groupId: string, name: string, value: string]
@@ -41,8 +41,8 @@ export class ShareSettings {
   readonly #isSelected: (groupId: string) => boolean
   readonly #ledger: Ledger<Setting>
   readonly #known: ReadonlyMap<string, readonly Setting[]>
+  readonly #followed: FollowedGroups
   #isDoubted = false
-  #looping: Promise<ReadonlySet<string>> | null = null
   #localGroups: Promise<readonly ListedGroup[]> | null = null
 
   constructor(ports: LinkPorts, link: LinkRecord, source: Source) {
@@ -52,6 +52,7 @@ export class ShareSettings {
     this.#source = source
     this.#isSelected = (groupId) => scope.group(groupId)
     this.#ledger = new Ledger(ports, link, 'group-setting')
+    this.#followed = new FollowedGroups(ports, link, source.client)
     this.#known = groupBy(this.#ledger.entries, ([groupId]) => groupId)
   }
 
@@ -81,7 +82,7 @@ export class ShareSettings {
     // The source may have deleted all settings of a group before the reversal, or may never have got them.
     const own = this.#link.isReversed ? await configuredGroups(this.#ports.local) : []
     const results = await attemptEach(
-      [...new Set([...groupIds.value, ...own, ...this.#known.keys()])].filter(
+      [...new Set([...groupIds.value, ...own, ...this.#known.keys(), ...this.#followed.ids])].filter(
         (id) => this.#isSelected(id) && !skipped.has(id),
       ),
       async (id) => this.#copy(id, await isFollowed(id)),
@@ -105,19 +106,22 @@ export class ShareSettings {
       if (!this.#isSelected(id) || this.#known.has(id) || own.size === 0) continue
       if (await this.#readsOtherTopic(id, reversed)) continue
       settings.push(...Array.from(own, ([name, value]): Setting => [id, name, value]))
+      const delay = (await this.#followed.isLooping(id)) ? ', once the source stops copying it from this cluster' : ''
       for (const [name, value] of (await overridesOf(client, id)) ?? [])
-        if (own.has(name) && own.get(name) !== value) replaced.push(`${id} (${name}=${own.get(name)})`)
+        if (own.has(name) && own.get(name) !== value) replaced.push(`${id} (${name}=${own.get(name)}${delay})`)
     }
     return { replaced, adopt: () => this.#ledger.add(settings) }
   }
 
   /** A setting that a user has changed in this cluster stays. Returns false if the source denies the request. */
   async #copy(groupId: string, mayFollow: boolean): Promise<boolean> {
+    const isLooping = await this.#followed.isLooping(groupId)
     const theirs = await overridesOf(this.#source.client, groupId)
     if (theirs === null) return false
-    const isFollowed =
-      mayFollow && !(await (this.#looping ??= loopingGroups(this.#ports, this.#source.client))).has(groupId)
     const known = this.#known.get(groupId) ?? []
+    const isWanted = mayFollow && (known.length > 0 || theirs.some(([, value]) => value !== null))
+    if (!isWanted) await this.#followed.release(groupId)
+    const isFollowed = isWanted && !isLooping && (await this.#followed.claim(groupId))
     const before = new Map(known.map(([, name, value]) => [name, value]))
     const own = this.#ownOf(groupId)
     const differing = theirs.filter(([name, value]) => (own.get(name) ?? null) !== value)

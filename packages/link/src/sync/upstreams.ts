@@ -8,6 +8,7 @@ import type { LinkRecord, LinkUpstream } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { upstreamsOf } from '../source/access-entries.ts'
+import { scopeOf } from '../source/link-scope.ts'
 import type { LinkScope } from '../source/link-scope.ts'
 import { isClusterDenial } from '../source/permissions.ts'
 import { Ledger } from './ledger.ts'
@@ -19,8 +20,9 @@ const SUBJECTS = ['acls', 'quotas', 'groups'] as const
 
 export function localUpstreams(ports: LinkPorts, visible: LinkScope): LinkUpstream[] {
   return [...ports.image().links.byId.values()].flatMap((link) => {
-    const settings = new Ledger<readonly [groupId: string]>(ports, link, 'group-setting').entries
-    const groupIds = [...new Set(settings.map(([groupId]) => groupId))].filter((groupId) => visible.group(groupId))
+    const scope = scopeOf(link)
+    const followed = new Ledger<string>(ports, link, 'followed-group').entries
+    const groupIds = followed.filter((groupId) => scope.group(groupId) && visible.group(groupId))
     const direct = SUBJECTS.map((subject): Path => ({ subject, clusterIds: [] }))
     return [...direct, ...new Ledger<Path>(ports, link, 'upstream').entries]
       .filter(({ subject }) => copies(link, subject))
@@ -52,7 +54,7 @@ export async function accessLoop(
   if (loop === undefined) return null
   const [next] = loop.clusterIds
   const route = next === ports.clusterId ? '' : ` through cluster ${next}`
-  return `Link ${loop.link} of the source still copies the ACLs or quotas of this cluster${route}, so each side would restore what the other deletes. Promote or fail over that link, or use --no-acls and --no-quotas`
+  return `Link ${loop.link} of the source still copies the ACLs or quotas of this cluster${route}, so each side would restore what the other deletes. Give one of the links --no-acls and --no-quotas, with \`kavka link set\` if it exists, or end one with a cutover`
 }
 
 /** Links that are created at about the same time pass each other's check, so each round repeats it. */

@@ -1,5 +1,5 @@
 /** Scripted scenarios of links that would copy ACLs, quotas or group settings back to their origin. */
-import { alterConfigs, describeConfigs } from '@kavka/client'
+import { alterConfigs, alterShareGroupOffsets, describeConfigs } from '@kavka/client'
 import { ConfigResourceType } from '@kavka/protocol'
 import { joinNetworks } from '../cluster-pair.ts'
 import { SYNC_MS, withTwoClusters, withTwoSources } from '../linked-cluster.ts'
@@ -7,6 +7,12 @@ import type { LinkedCluster } from '../linked-cluster.ts'
 
 const NO_ACCESS = { copiesAcls: 0, copiesQuotas: 0 }
 const LOOP = 'still copies the ACLs or quotas of this cluster through cluster'
+const group = { type: ConfigResourceType.GROUP, name: 'workers' }
+const key = 'share.auto.offset.reset'
+
+async function valueIn({ kafka }: LinkedCluster): Promise<string | null | undefined> {
+  return (await describeConfigs(kafka, group)).find(({ name }) => name === key)?.value
+}
 
 async function problemsOf(cluster: LinkedCluster): Promise<string[]> {
   return (await cluster.linkStatus()).sync!.problems.map(({ subject }) => subject)
@@ -43,9 +49,6 @@ test('a ring that passes the checks is reported until one link leaves it', () =>
 
 test('an opposite link does not bring back the former setting of a share group', () =>
   withTwoClusters({}, async (east, west) => {
-    const [group, key] = [{ type: ConfigResourceType.GROUP, name: 'workers' }, 'share.auto.offset.reset']
-    const valueIn = async ({ kafka }: LinkedCluster) =>
-      (await describeConfigs(kafka, group)).find(({ name }) => name === key)?.value
     await east.fill('orders', 1)
     await west.fill('refunds', 1)
     await alterConfigs(east.kafka, group, [[key, 'earliest']])
@@ -63,3 +66,38 @@ test('an opposite link does not bring back the former setting of a share group',
       expect(await valueIn(cluster)).toBe('earliest')
     }
   }))
+
+describe('after the reversal of one of two topics', () => {
+  async function reverseOrders(east: LinkedCluster, west: LinkedCluster): Promise<void> {
+    await east.fill('refunds', 1)
+    await alterConfigs(east.kafka, group, [[key, 'earliest']])
+    await west.follow(east, 'orders')
+    await west.link('promote', { topics: ['orders'] })
+    await east.link('reverse', { from: west, topicPattern: 'orders', ...NO_ACCESS })
+    await east.sleep(SYNC_MS)
+  }
+
+  async function copiedValue(from: LinkedCluster, to: LinkedCluster, value: string) {
+    await alterConfigs(from.kafka, group, [[key, value]])
+    await from.sleep(SYNC_MS)
+    return valueIn(to)
+  }
+
+  test('the settings of its share group follow the reversed link', () =>
+    withTwoClusters({}, async (east, west) => {
+      await east.fill('orders', 1)
+      await alterShareGroupOffsets(east.kafka, group.name, [{ topic: 'orders', partition: 0, offset: 1 }])
+      await reverseOrders(east, west)
+      expect(await copiedValue(west, east, 'latest')).toBe('latest')
+    }))
+
+  test('the settings of another share group follow the first link while it selects the group', () =>
+    withTwoClusters({}, async (east, west) => {
+      await east.fill('orders', 1)
+      await reverseOrders(east, west)
+      expect(await copiedValue(east, west, 'latest')).toBe('latest')
+      await west.link('set', { groupPattern: 'other' })
+      await west.sleep(SYNC_MS)
+      expect(await copiedValue(west, east, 'earliest')).toBe('earliest')
+    }))
+})

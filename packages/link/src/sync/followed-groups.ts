@@ -1,0 +1,44 @@
+/**
+ * The share groups whose settings a link follows. The links of other clusters read this list (`upstreams.ts`), so that
+ * they do not copy those settings back.
+ */
+import type { KafkaClient } from '@kavka/client'
+import type { LinkRecord } from '@kavka/protocol'
+import type { LinkPorts } from '../link-ports.ts'
+import { Ledger } from './ledger.ts'
+import { loopingGroups } from './upstreams.ts'
+
+/** Use one instance for one round. */
+export class FollowedGroups {
+  readonly #ports: LinkPorts
+  readonly #source: KafkaClient
+  readonly #ledger: Ledger<string>
+  #looping: Promise<ReadonlySet<string>> | null = null
+
+  constructor(ports: LinkPorts, link: LinkRecord, source: KafkaClient) {
+    this.#ports = ports
+    this.#source = source
+    this.#ledger = new Ledger(ports, link, 'followed-group')
+  }
+
+  get ids(): string[] {
+    return this.#ledger.entries
+  }
+
+  /** Call it before reading the group's settings, because the source releases a group after its last change. */
+  async isLooping(groupId: string): Promise<boolean> {
+    return (await (this.#looping ??= loopingGroups(this.#ports, this.#source))).has(groupId)
+  }
+
+  /** Call it after reading the settings and before copying them. Returns false if the source has claimed the group. */
+  async claim(groupId: string): Promise<boolean> {
+    if (this.#ledger.has(groupId)) return true
+    if ((await loopingGroups(this.#ports, this.#source)).has(groupId)) return false
+    await this.#ledger.add([groupId])
+    return true
+  }
+
+  async release(groupId: string): Promise<void> {
+    if (this.#ledger.has(groupId)) await this.#ledger.remove([groupId])
+  }
+}
