@@ -52,8 +52,10 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly isOverSizeLimit?: true
   /** Present if the copy has continued without the source's leader epochs, and so may have missed a truncation. */
   readonly lacksEpochCheck?: true
-  /** Present if the first copy may have missed a tombstone, until a verification finds both clusters equal. */
+  /** Present if compaction may have caused a difference, until a verification finds both clusters equal. */
   readonly hasUnverifiedGaps?: true
+  /** Present if a replica lacks old records that the leader had at the reversal. */
+  readonly hasLaterReplica?: true
   /** Present from a verification that has found a difference, until one finds none or the operator accepts it. */
   readonly difference?: string
   /** The number of offsets at the source's end for which it returns no records, if there are any. */

@@ -49,7 +49,7 @@ export function copyWarnings(progress: ClusterProgress, partitions: readonly Nam
   return [
     ...differenceWarnings(partitions),
     ...epochWarnings(partitions),
-    ...tombstoneWarnings(partitions),
+    ...compactionWarnings(partitions),
     ...sizeWarnings(progress, partitions),
     ...startWarnings(partitions),
     ...laterReplicas(partitions),
@@ -97,12 +97,12 @@ function epochWarnings(partitions: readonly NamedPartition[]): string[] {
       ]
 }
 
-function tombstoneWarnings(partitions: readonly NamedPartition[]): string[] {
+function compactionWarnings(partitions: readonly NamedPartition[]): string[] {
   const unverified = partitions.filter(({ unverifiedVersion }) => unverifiedVersion >= 0)
   return unverified.length === 0
     ? []
     : [
-        `These partitions with offset gaps are not verified, and can have deleted keys if the source removed a tombstone during their first copy: ${unverified.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` while the source is reachable`,
+        `These partitions are not verified. They can have deleted keys if the source removed a tombstone during their first copy, or lack records if it has delayed compaction or turned it off: ${unverified.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` while the source is reachable and all local replicas are in the ISR`,
       ]
 }
 

@@ -303,6 +303,7 @@ export class LedPartition {
       ...(emptyOffsets > 0 && { emptyEndOffsets: emptyOffsets }),
       ...(this.record.lacksEpochCheck && { lacksEpochCheck: true }),
       ...(this.record.unverifiedVersion >= 0 && { hasUnverifiedGaps: true }),
+      ...(this.record.replicaStarts.some(({ startOffset }) => startOffset >= 0) && { hasLaterReplica: true }),
       ...(this.record.difference !== '' && { difference: this.record.difference }),
     }
   }

@@ -25,6 +25,11 @@ export function cautiousCleanup(current: Overrides, wanted: Overrides, defaults:
   return { 'cleanup.policy': before.policy, ...retention, ...(after.lagMs < before.lagMs && lags) }
 }
 
+/** True if `wanted` turns compaction off or delays it. */
+export function compactsLess(current: Overrides, wanted: Overrides, defaults: Defaults): boolean {
+  return limitsOf(wanted, defaults).lagMs > limitsOf(current, defaults).lagMs
+}
+
 function limitsOf(overrides: Overrides, defaults: Defaults) {
   const policy = overrides['cleanup.policy'] ?? defaults.cleanupPolicy.join()
   const limit = (part: string, name: string, fallback: number): number => {

@@ -23,8 +23,8 @@ export interface ComparedRange {
   readonly startOffset: number
   readonly endOffset: number
   readonly isCompacted: boolean
-  /** True if `min.compaction.lag.ms` protects a record with this timestamp, so that the second log must have it. */
-  readonly isProtected?: (timestampMs: number) => boolean
+  /** Gives the reason why the second log must have a record with this timestamp, or null if it may have compacted it. */
+  readonly protectionOf?: (timestampMs: number) => string | null
 }
 
 type Side = 0 | 1
@@ -110,8 +110,8 @@ export class LogComparison {
       } else {
         const side = theirs === undefined ? 1 : 0
         if (!this.#range.isCompacted) return this.#onlyIn(side, offset)
-        if (theirs !== undefined && this.#range.isProtected?.(theirs.timestamp) === true)
-          return `${this.#onlyIn(side, offset)}, which is younger than min.compaction.lag.ms`
+        const protection = (theirs && this.#range.protectionOf?.(theirs.timestamp)) ?? null
+        if (protection !== null) return `${this.#onlyIn(side, offset)}, ${protection}`
         this.#noteUnmatched((theirs ?? ours)!, side)
       }
     } while (source.records.length > 0 && local.records.length > 0)

@@ -17,6 +17,7 @@ export interface Comparison {
   readonly difference: string | null
   /** One cluster has committed records after the compared offsets. */
   readonly isPartial: boolean
+  readonly hasSkippedReplicas: boolean
 }
 
 const PARTITIONS_PER_CHANGE = 1_000
@@ -64,7 +65,7 @@ function changedDifference({
 }
 
 /** A running first copy can pass further gaps. A missed marker ends the comparison before the gap that hides it. */
-function coversGaps({ record, verdict: { verdict, endOffset } }: Comparison): boolean {
-  if (record.unverifiedVersion < 0 || verdict !== 'equal') return false
+function coversGaps({ record, hasSkippedReplicas, verdict: { verdict, endOffset } }: Comparison): boolean {
+  if (record.unverifiedVersion < 0 || verdict !== 'equal' || hasSkippedReplicas) return false
   return record.cutOffset >= 0 || (!isFirstCopy(record) && endOffset >= record.tombstonesOffset)
 }

@@ -1,6 +1,6 @@
 /**
- * Each replica compacts its own log, and copies the gaps of its leader. After an unclean election, an in-sync follower
- * can therefore have other keys than its leader, which only the next leader change would show.
+ * Each replica compacts its own log, and copies the gaps of its leader. After an unclean election or a change of the
+ * settings, an in-sync follower can therefore lack records of its leader, which only the next leader change would show.
  */
 import { followerSource } from '@kavka/client'
 import { modeOf } from '@kavka/controller'
@@ -8,20 +8,16 @@ import type { NodeId } from '@kavka/protocol'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { LogComparison } from './compare-logs.ts'
+import type { ComparedRange } from './compare-logs.ts'
 import { openLog } from './compared-log.ts'
 
 const FETCH_TIMEOUT = { timeoutMs: 15_000 }
-const REPLICA = 'The replica on broker'
-
-export function isOfFollower(difference: string): boolean {
-  return difference.startsWith(REPLICA)
-}
 
 /** Finds the first difference between the local leader and its followers below `endOffset`. */
 export async function verifyFollowers(
   ports: LinkPorts,
   record: NamedPartition,
-  endOffset: number,
+  range: Pick<ComparedRange, 'endOffset' | 'protectionOf'>,
   checkAwaited: () => void,
 ): Promise<{ difference: string | null; skippedIds: NodeId[] }> {
   const { local } = ports
@@ -31,12 +27,13 @@ export async function verifyFollowers(
     const replica = followerSource(local, record, id, FETCH_TIMEOUT)
     const follower = await openLog(`the follower on broker ${id}`, local, record, checkAwaited, replica)
     const ownStart = record.replicaStarts.find(({ brokerId }) => brokerId === id)?.startOffset ?? 0
-    const range = { startOffset: Math.max(follower.startOffset, ownStart), endOffset, isCompacted: true }
-    const difference = await new LogComparison(leader, follower, range).run()
+    const startOffset = Math.max(follower.startOffset, ownStart)
+    // Under any policy, a follower may keep the older values that its leader has compacted.
+    const difference = await new LogComparison(leader, follower, { ...range, startOffset, isCompacted: true }).run()
     if (difference !== null)
       return {
         skippedIds,
-        difference: `${REPLICA} ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again when its broker has deleted the log`,
+        difference: `The replica on broker ${id} differs from its leader in this cluster. ${difference}. Remove that replica with a reassignment, and add it again when its broker has deleted the log`,
       }
   }
   return { skippedIds, difference: null }

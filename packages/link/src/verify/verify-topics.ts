@@ -18,7 +18,7 @@ import { openLog, readFrom } from './compared-log.ts'
 import { laterReplicas, uncheckedReplicas } from './later-replicas.ts'
 import { storeResults } from './store-results.ts'
 import type { Comparison } from './store-results.ts'
-import { isOfFollower, verifyFollowers } from './verify-followers.ts'
+import { verifyFollowers } from './verify-followers.ts'
 
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
@@ -78,11 +78,15 @@ async function verifyPartition(
   const startOffset = Math.min(endOffset, Math.max(local.startOffset, source.startOffset))
   const { cleanupPolicy, minCompactionLagMs: lagMs } = ports.topicConfig(record.topic)
   const isCompacted = cleanupPolicy.includes('compact')
-  const isProtected = (timestampMs: number): boolean => lagMs > 0 && timestampMs > ports.calendar.wallMs() - lagMs
+  const protectionOf = (timestampMs: number): string | null => {
+    if (!isCompacted) return 'although the topic is not compacted'
+    const isYoung = lagMs > 0 && timestampMs > ports.calendar.wallMs() - lagMs
+    return isYoung ? 'which is younger than min.compaction.lag.ms' : null
+  }
   const comparison = new LogComparison(
     source,
     { ...local, name: 'this cluster' },
-    { startOffset, endOffset, isCompacted, isProtected },
+    { startOffset, endOffset, isCompacted, protectionOf },
   )
   const ahead =
     source.endOffset > copiedEnd ? `Only the source has offsets ${copiedEnd} to ${source.endOffset - 1}` : null
@@ -103,9 +107,11 @@ async function verifyPartition(
   const ofLeaders =
     (await comparison.run()) ??
     (isLinked ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark }) : null)
+  // The replica with a stored difference can have become a follower since.
+  const mayDiffer = isCompacted || wasCompacted || record.unverifiedVersion >= 0 || record.difference !== ''
   const { difference, skippedIds } =
-    ofLeaders === null && (isCompacted || wasCompacted || isOfFollower(record.difference))
-      ? await verifyFollowers(ports, record, endOffset, checkAwaited)
+    ofLeaders === null && mayDiffer
+      ? await verifyFollowers(ports, record, { endOffset, protectionOf }, checkAwaited)
       : { difference: ofLeaders, skippedIds: [] }
   // The stored difference can be that of a skipped replica, which a later election can make the leader.
   if (isLinked && record.difference !== '' && difference === null && skippedIds.length > 0)
@@ -114,18 +120,24 @@ async function verifyPartition(
     )
   const ofReplicas = laterReplicas([record])[0] ?? null
   const unchecked = isLinked ? uncheckedReplicas([record])[0] : undefined
+  const uncompared =
+    skippedIds.length === 0
+      ? null
+      : `The replicas of these brokers were not compared, because they are out of the ISR or in maintenance: ${skippedIds.join(', ')}`
+  const notes = [deleted, unchecked, uncompared, ahead].filter((note) => note != null)
   // Records that a running copy has yet to fetch are lag, and not a difference.
   const message = difference ?? behind ?? trimmed ?? skipped ?? (isLinked ? record.stopMessage || ofReplicas : ahead)
   return {
     record,
     difference,
     isPartial: source.endOffset !== copiedEnd,
+    hasSkippedReplicas: skippedIds.length > 0,
     verdict: {
       verdict: message === null ? 'equal' : 'different',
       startOffset,
       endOffset,
       records: comparison.records,
-      message: message ?? deleted ?? unchecked ?? ahead,
+      message: message ?? (notes.join('. ') || null),
     },
   }
 }

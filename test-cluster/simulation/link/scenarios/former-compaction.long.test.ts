@@ -204,3 +204,45 @@ test('a reversal names a topic that keeps its tombstones longer in the source', 
       expect.stringContaining('can lack tombstones that the source keeps: orders'),
     ])
   }))
+
+test.each<Record<string, string>>([{ 'cleanup.policy': 'delete' }, { 'min.compaction.lag.ms': '86400000' }])(
+  'a replica that compacts before the link copies %j is reported until it is replaced',
+  (settings) =>
+    withTwoClusters({ source, target: source }, async (original, standby) => {
+      const { hosts } = standby
+      const assign = async (...replicas: number[]): Promise<void> => {
+        await alterReassignments(standby.kafka, [{ topic: 'orders', partition: 0, replicas }])
+        await standby.sleep(SYNC_MS)
+      }
+      const start = (id: number): Promise<void> => {
+        hosts.start(nodeId(id))
+        return standby.sleep(SYNC_MS)
+      }
+      const verdict = async () => (await standby.link('verify')).partitions[0]!
+      const warnings = async () => (await standby.link('promote', { validateOnly: true })).warnings
+      await createOrders(original, { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '60000' })
+      await original.produce('orders', 6, { key: 'account' })
+      await standby.follow(original, 'orders', { replicationFactor: 1 })
+      await standby.configure('orders', { 'min.insync.replicas': '1' })
+      await assign(2, 3)
+      await standby.link('pause')
+      await original.configure('orders', settings)
+      await hosts.stop(nodeId(2), 'clean')
+      await standby.sleep(60_000)
+      expect(await standby.consume('orders')).not.toContain(0)
+      await standby.link('resume')
+      await start(2)
+      await hosts.stop(nodeId(3), 'clean')
+      expect(await verdict()).toMatchObject({ verdict: 'equal', message: expect.stringMatching(/not compared.*: 3/) })
+      expect(await warnings()).toEqual([expect.stringMatching(/not verified.*: orders-0/)])
+      await start(3)
+      expect(await verdict()).toMatchObject({
+        verdict: 'different',
+        message: expect.stringContaining('broker 3 differs'),
+      })
+      await assign(2)
+      await assign(2, 3)
+      expect(await verdict()).toMatchObject({ verdict: 'equal', message: null })
+      expect(await warnings()).toEqual([])
+    }),
+)

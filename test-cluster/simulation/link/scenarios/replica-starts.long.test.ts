@@ -1,5 +1,5 @@
 /** Retention has deleted records on one follower of the former primary, and the standby still has them. */
-import { alterReassignments } from '@kavka/client'
+import { alterReassignments, cutoverChecklist } from '@kavka/client'
 import { ApiKey, ConfigResourceType } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
@@ -40,6 +40,7 @@ test('a verification fails until the follower is re-replicated', () =>
   withExpiredFollower(async (east, west) => {
     await reverse(east, west)
     expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'different', message: LATER }])
+    expect(cutoverChecklist(await east.linkStatus())[0]!.text).toContain('a replica that deleted old records')
     await reassign(east, [2])
     await reassign(east, [2, 3])
     expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'equal', message: null }])

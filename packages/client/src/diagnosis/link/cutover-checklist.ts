@@ -39,6 +39,12 @@ function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Find
   const unreported = linked.filter(({ progress }) => progress === null || progress.lastFetchAgeMs === null).length
   if (unreported > 0)
     return unknown(`No leader has reported a fetch for ${counted(unreported, 'partition')}.`, 'kavka cluster health')
+  const incomplete = linked.filter(({ progress }) => progress?.hasLaterReplica === true).length
+  if (incomplete > 0)
+    return todo(
+      `Check ${counted(incomplete, 'partition')} with a replica that deleted old records before the reversal.`,
+      `kavka link verify ${link.name}`,
+    )
   const unchecked = linked.filter(({ progress }) => progress?.lacksEpochCheck === true).length
   if (unchecked > 0)
     return unknown(
@@ -48,7 +54,7 @@ function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Find
   const unverified = linked.filter(({ progress }) => progress?.hasUnverifiedGaps === true).length
   return unverified > 0
     ? todo(
-        `Verify ${counted(unverified, 'compacted partition')} when the link has caught up. The source can remove a tombstone during the first copy.`,
+        `Verify ${counted(unverified, 'partition')} when the link has caught up and all replicas are in the ISR. Compaction can cause differences during the first copy, or when its settings change.`,
         `kavka link verify ${link.name}`,
       )
     : done(`The link is copying ${counted(linked.length, 'partition')}.`)
@@ -71,7 +77,9 @@ function access({ state, sync, copiesAcls, copiesQuotas }: LinkStatus): Finding 
     return unknown(`The link does not copy ${omitted.join(' or ')}. Create those that your clients need.`)
   return state !== 'active' || sync === null || isSourceFailing(sync)
     ? unknown('ACLs and quotas may be out of date.')
-    : done('The link copies ACLs and quotas, and reports no problem with them.')
+    : done(
+        'The link copies ACLs and quotas, and reports no problem with them. Quotas need a source with Kafka 2.6 or later.',
+      )
 }
 
 function users({ sync }: LinkStatus): Finding {

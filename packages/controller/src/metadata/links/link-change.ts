@@ -51,6 +51,8 @@ export interface FollowedTopic {
   readonly sourceTopicId: Uuid
   readonly replicationFactor: number
   readonly configs: Readonly<Record<string, string>>
+  /** The settings turn compaction off or delay it, so a replica may have removed records that the source keeps. */
+  readonly compactsLess?: boolean
   readonly partitions: readonly { readonly sourceEpoch: number; readonly startOffset: number }[]
   /** For a new topic: the ledger entries that `foreignAclsOf` has returned, and the request that deletes their ACLs. */
   readonly foreignAcls?: { readonly entries: readonly string[]; readonly request: DeleteAclsRequest }

@@ -204,7 +204,7 @@ function rewound(image: MetadataImage, record: LinkedPartitionRecord, restarts: 
   )
 }
 
-function changed(record: LinkedPartitionRecord, fields: PartitionUpdate['fields']): MetadataRecord {
+export function changed(record: LinkedPartitionRecord, fields: PartitionUpdate['fields']): MetadataRecord {
   return { ...record, ...fields, kind: 'linked-partition', version: record.version + 1 }
 }
 

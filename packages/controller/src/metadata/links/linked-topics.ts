@@ -16,6 +16,7 @@ import { topicConfigs } from '../topics/create-topics.ts'
 import { foreignAclRemovals } from './foreign-acls.ts'
 import type { FollowedTopic, ReversedTopic, SourceIds } from './link-change.ts'
 import {
+  changed,
   changedInEpoch,
   EARLIER_ENDS_MAX,
   keptOffsets,
@@ -69,7 +70,7 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
   return updated([
     ...(linked === null ? created : raisedRetention(context, linked, after.value, wanted.nowMs)),
     ...partitions.flatMap(({ sourceEpoch, startOffset }, partition): MetadataRecord[] => {
-      if (partition < existing) return raisedAbove(image, linked!.partitions.get(partition)!, sourceEpoch)
+      if (partition < existing) return followedPartition(image, linked!.partitions.get(partition)!, wanted)
       const firstEpoch = (sourceEpoch + EPOCH_GAP) as LeaderEpoch
       return [
         {
@@ -126,11 +127,17 @@ function withCappedLocalRetention(settings: readonly (readonly [string, string])
   return [...capped]
 }
 
-function raisedAbove(image: MetadataImage, record: LinkedPartitionRecord, sourceEpoch: number): MetadataRecord[] {
-  if (sourceEpoch < record.firstEpoch) return []
+function followedPartition(
+  image: MetadataImage,
+  record: LinkedPartitionRecord,
+  wanted: FollowedTopic,
+): MetadataRecord[] {
+  const { sourceEpoch } = wanted.partitions[record.partition]!
+  const fields = wanted.compactsLess === true ? { unverifiedVersion: record.version } : null
+  if (sourceEpoch < record.firstEpoch) return fields === null ? [] : [changed(record, fields)]
   const { leaderEpoch } = image.topics.byId.get(record.topicId)!.partitions[record.partition]!
   const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
-  return changedInEpoch(image, record, { firstEpoch, copyEpoch: copyEpochOf(record) }, firstEpoch)
+  return changedInEpoch(image, record, { ...fields, firstEpoch, copyEpoch: copyEpochOf(record) }, firstEpoch)
 }
 
 export function decideReversedTopic(
