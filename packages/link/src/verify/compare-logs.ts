@@ -23,7 +23,7 @@ export interface ComparedRange {
   readonly startOffset: number
   readonly endOffset: number
   readonly isCompacted: boolean
-  /** Gives the reason why the second log must have a record with this timestamp, or null if it may have compacted it. */
+  /** Says why the second log must have a record with this timestamp, or null if it may have compacted it. */
   readonly protectionOf?: (timestampMs: number) => string | null
 }
 

@@ -39,6 +39,12 @@ export async function verifyFollowers(
   return { skippedIds, difference: null }
 }
 
+export function skippedNote(skippedIds: readonly NodeId[]): string | null {
+  return skippedIds.length === 0
+    ? null
+    : `The replicas of these brokers were not compared, because they are out of the ISR or in maintenance: ${skippedIds.join(', ')}`
+}
+
 function unreadableFollowers(ports: LinkPorts, record: NamedPartition): NodeId[] {
   const { replicas = [], leader } = ports.image().topics.byId.get(record.topicId)?.partitions[record.partition] ?? {}
   const readable = readableFollowers(ports, record)

@@ -18,7 +18,7 @@ import { openLog, readFrom } from './compared-log.ts'
 import { laterReplicas, uncheckedReplicas } from './later-replicas.ts'
 import { storeResults } from './store-results.ts'
 import type { Comparison } from './store-results.ts'
-import { verifyFollowers } from './verify-followers.ts'
+import { skippedNote, verifyFollowers } from './verify-followers.ts'
 
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
@@ -76,13 +76,7 @@ async function verifyPartition(
   const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, record.cutOffset)
   const endOffset = Math.min(copiedEnd, source.endOffset)
   const startOffset = Math.min(endOffset, Math.max(local.startOffset, source.startOffset))
-  const { cleanupPolicy, minCompactionLagMs: lagMs } = ports.topicConfig(record.topic)
-  const isCompacted = cleanupPolicy.includes('compact')
-  const protectionOf = (timestampMs: number): string | null => {
-    if (!isCompacted) return 'although the topic is not compacted'
-    const isYoung = lagMs > 0 && timestampMs > ports.calendar.wallMs() - lagMs
-    return isYoung ? 'which is younger than min.compaction.lag.ms' : null
-  }
+  const { isCompacted, protectionOf } = compactionOf(ports, record.topic)
   const comparison = new LogComparison(
     source,
     { ...local, name: 'this cluster' },
@@ -120,11 +114,7 @@ async function verifyPartition(
     )
   const ofReplicas = laterReplicas([record])[0] ?? null
   const unchecked = isLinked ? uncheckedReplicas([record])[0] : undefined
-  const uncompared =
-    skippedIds.length === 0
-      ? null
-      : `The replicas of these brokers were not compared, because they are out of the ISR or in maintenance: ${skippedIds.join(', ')}`
-  const notes = [deleted, unchecked, uncompared, ahead].filter((note) => note != null)
+  const notes = [deleted, unchecked, skippedNote(skippedIds), ahead].filter((note) => note != null)
   // Records that a running copy has yet to fetch are lag, and not a difference.
   const message = difference ?? behind ?? trimmed ?? skipped ?? (isLinked ? record.stopMessage || ofReplicas : ahead)
   return {
@@ -140,6 +130,17 @@ async function verifyPartition(
       message: message ?? (notes.join('. ') || null),
     },
   }
+}
+
+function compactionOf(ports: LinkPorts, topic: string) {
+  const { cleanupPolicy, minCompactionLagMs: lagMs } = ports.topicConfig(topic)
+  const isCompacted = cleanupPolicy.includes('compact')
+  const protectionOf = (timestampMs: number): string | null => {
+    if (!isCompacted) return 'although the topic is not compacted'
+    const isYoung = lagMs > 0 && timestampMs > ports.calendar.wallMs() - lagMs
+    return isYoung ? 'which is younger than min.compaction.lag.ms' : null
+  }
+  return { isCompacted, protectionOf }
 }
 
 /** The marker of a transaction that has ended in the source can be anywhere below the source's high watermark. */

@@ -52,3 +52,27 @@ test.each(['local', 'tiered'])('an empty new leader of a %s topic repeats the re
     expect(await target.records('orders')).toEqual(copied)
   }),
 )
+
+test('an empty new leader repeats the lower of two rewinds that it has missed', () =>
+  withSkippedOffsets(async (source, target) => {
+    const rewind = async (): Promise<void> => {
+      await target.untilStopped('orders')
+      await target.link('resolve', { choice: 'rewind' })
+      await source.produce('orders', 8)
+      await target.untilCopied(source, 'orders')
+    }
+    await target.link('resume')
+    await rewind()
+    source.hosts.start(2 as NodeId)
+    await source.sleep(SYNC_MS)
+    await source.hosts.stop(2 as NodeId, 'clean')
+    await source.produce('orders', 2)
+    await target.untilCopied(source, 'orders')
+    await source.electUnclean('orders', 2)
+    await rewind()
+    const copied = await target.records('orders')
+    expect(copied.length).toBeGreaterThanOrEqual(16)
+    await target.electUnclean('orders', 3)
+    await target.untilCopied(source, 'orders')
+    expect(await target.records('orders')).toEqual(copied)
+  }))
