@@ -27,6 +27,8 @@ export class CleanedLog implements LogCompaction {
   readonly #log: LogState
   /** The segments of the running pass that have not been replaced yet. */
   #segments: readonly Segment[] = []
+  /** The settings with which the running pass has chosen the records to remove. */
+  #passConfig = { minCompactionLagMs: 0, deleteRetentionMs: 0 }
   #setAside: { readonly problem: string; readonly untilMs: number } | null = null
   #heldOffset: number | null = null
   #cleanedListener: () => void = () => {}
@@ -164,6 +166,7 @@ export class CleanedLog implements LogCompaction {
     const jobSegments = log.guarded(() => segments.map((segment, index) => jobSegment(segment, all[index + 1]!)))
     if (aborted === null || jobSegments === null) return null
     this.#segments = segments
+    this.#passConfig = config
     log.access.beginPass({ endOffset: range.endOffset, segmentsEndOffset: all[segments.length]!.baseOffset })
     log.compaction.passStarted(range.endOffset)
     return {
@@ -213,9 +216,12 @@ export class CleanedLog implements LogCompaction {
     return swap.deletedPaths
   }
 
-  /** True if the data that the pass has read is still current and the log can still be compacted. */
+  /** True if the data that the pass has read is still current, and the settings still allow its result. */
   get isValid(): boolean {
     const log = this.#log
+    const { minCompactionLagMs, deleteRetentionMs } = this.#passConfig
+    if (log.config.minCompactionLagMs > minCompactionLagMs || log.config.deleteRetentionMs > deleteRetentionMs)
+      return false
     return this.isCompacted && log.access.validPass !== null && log.corruption === null && log.unavailable() === null
   }
 

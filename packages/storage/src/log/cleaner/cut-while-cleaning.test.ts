@@ -57,7 +57,10 @@ test.each([13, 14])(
   },
 )
 
-test('a running compaction removes nothing once cleanup.policy drops compact', async () => {
+test.each([
+  ['cleanup.policy drops compact', { cleanupPolicy: ['delete'] as const, retentionMs: -1 }],
+  ['min.compaction.lag.ms rises', { minCompactionLagMs: Number.MAX_SAFE_INTEGER }],
+])('a running compaction removes nothing once %s', async (_, change) => {
   const compacted = { cleanupPolicy: ['compact'] as const, minCleanableDirtyRatio: 0, segmentBytes: 1_000 }
   const fixture = new LogFixture({
     config: compacted,
@@ -72,7 +75,7 @@ test('a running compaction removes nothing once cleanup.policy drops compact', a
   while (!fixture.fs.list(`${LOG_DIR}/golden-0`).some((name) => name.endsWith('.log.cleaned')))
     await fixture.scheduler.advance(1)
 
-  log.reconfigure({ ...fixture.config, cleanupPolicy: ['delete'], retentionMs: -1 })
+  log.reconfigure({ ...fixture.config, ...change })
   await fixture.scheduler.advance(100)
   expect(await valuesOf(log)).toHaveLength(BATCHES)
   await fixture.close()
