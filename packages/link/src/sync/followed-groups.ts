@@ -25,6 +25,10 @@ export class FollowedGroups {
     return this.#ledger.entries
   }
 
+  has(groupId: string): boolean {
+    return this.#ledger.has(groupId)
+  }
+
   /** Call it before reading the group's settings, because the source releases a group after its last change. */
   async isLooping(groupId: string): Promise<boolean> {
     return (await (this.#looping ??= loopingGroups(this.#ports, this.#source))).has(groupId)
@@ -32,13 +36,13 @@ export class FollowedGroups {
 
   /** Call it after reading the settings and before copying them. Returns false if the source has claimed the group. */
   async claim(groupId: string): Promise<boolean> {
-    if (this.#ledger.has(groupId)) return true
+    if (this.has(groupId)) return true
     if ((await loopingGroups(this.#ports, this.#source)).has(groupId)) return false
     await this.#ledger.add([groupId])
     return true
   }
 
-  async release(groupId: string): Promise<void> {
-    if (this.#ledger.has(groupId)) await this.#ledger.remove([groupId])
+  release(groupId: string): Promise<void> {
+    return this.#ledger.remove([groupId])
   }
 }

@@ -119,9 +119,11 @@ export class ShareSettings {
     const theirs = await overridesOf(this.#source.client, groupId)
     if (theirs === null) return false
     const known = this.#known.get(groupId) ?? []
-    const isWanted = mayFollow && (known.length > 0 || theirs.some(([, value]) => value !== null))
-    if (!isWanted) await this.#followed.release(groupId)
-    const isFollowed = isWanted && !isLooping && (await this.#followed.claim(groupId))
+    const hasSettings = known.length > 0 || theirs.some(([, value]) => value !== null)
+    // A group that reads only copies keeps its claim, because its values here can be outdated ones of the source.
+    if (this.#followed.has(groupId) && (!hasSettings || (!mayFollow && (await this.#readsOtherTopic(groupId)))))
+      await this.#followed.release(groupId)
+    const isFollowed = mayFollow && hasSettings && !isLooping && (await this.#followed.claim(groupId))
     const before = new Map(known.map(([, name, value]) => [name, value]))
     const own = this.#ownOf(groupId)
     const differing = theirs.filter(([name, value]) => (own.get(name) ?? null) !== value)

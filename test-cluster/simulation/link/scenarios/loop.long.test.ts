@@ -1,5 +1,5 @@
 /** Scripted scenarios of links that would copy ACLs, quotas or group settings back to their origin. */
-import { alterConfigs, alterShareGroupOffsets, describeConfigs } from '@kavka/client'
+import { alterConfigs, alterShareGroupOffsets, deleteGroup, deleteTopics, describeConfigs } from '@kavka/client'
 import { ConfigResourceType } from '@kavka/protocol'
 import { joinNetworks } from '../cluster-pair.ts'
 import { SYNC_MS, withTwoClusters, withTwoSources } from '../linked-cluster.ts'
@@ -65,6 +65,22 @@ test('an opposite link does not bring back the former setting of a share group',
       await cluster.sleep(SYNC_MS)
       expect(await valueIn(cluster)).toBe('earliest')
     }
+  }))
+
+test('a deleted setting does not return from a copy that keeps the offsets of a deleted topic', () =>
+  withTwoClusters({}, async (east, west) => {
+    await east.fill('orders', 1)
+    await west.fill('refunds', 1)
+    await alterConfigs(east.kafka, group, [[key, 'earliest']])
+    await alterShareGroupOffsets(east.kafka, group.name, [{ topic: 'orders', partition: 0, offset: 1 }])
+    await west.follow(east, 'orders', { topicPattern: 'orders', ...NO_ACCESS })
+    await east.follow(west, 'refunds', { topicPattern: 'refunds', ...NO_ACCESS })
+    await east.sleep(SYNC_MS)
+    await deleteTopics(east.kafka, ['orders'])
+    await deleteGroup(east.kafka, group.name)
+    await alterConfigs(east.kafka, group, [[key, null]])
+    await east.sleep(2 * SYNC_MS)
+    expect([await valueIn(east), await valueIn(west)]).toEqual(['latest', 'earliest'])
   }))
 
 describe('after the reversal of one of two topics', () => {
