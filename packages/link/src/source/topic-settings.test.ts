@@ -21,6 +21,11 @@ test('the defaults of the source are kept if they protect records, or differ in 
   expect(settingsOf({}, { ...kept, ...dropped })).toEqual({ configs: { ...UNLIMITED, ...kept }, omitted: [] })
 })
 
+test('a compacted topic keeps its delays, because other local brokers can have other defaults', () => {
+  const kept = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '0', 'delete.retention.ms': '86400000' }
+  expect(settingsOf({}, kept).configs).toEqual({ ...UNLIMITED, ...kept })
+})
+
 test('the source cannot weaken durability', () => {
   const { configs, omitted } = settingsOf(
     { 'flush.messages': '1000', 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '1' },

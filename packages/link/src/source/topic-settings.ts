@@ -16,6 +16,7 @@ const TOMBSTONES = 'delete.retention.ms'
 const MIN_ISR = 'min.insync.replicas'
 /** Always stored on the topic, so that no later change of a local default deletes records that the source keeps. */
 const PINNED = /^(cleanup\.policy|retention\.(ms|bytes))$/
+const PINNED_IF_COMPACTED = /^(min\.compaction\.lag|delete\.retention)\.ms$/
 /** Applications can depend on these, also if they come from the source's broker defaults. */
 const OBSERVABLE =
   /^(delete\.retention\.ms|m..\.compaction\.lag\.ms|max\.message\.bytes|message\.timestamp\.(type|before|after).*|compression\.type|min\.insync\.replicas)$/
@@ -28,6 +29,7 @@ export function topicSettingsOf(
   const configs: Record<string, string> = {}
   const omitted: string[] = []
   const hasBounds = entries.some(({ name }) => name === 'message.timestamp.after.max.ms')
+  const isCompacted = entries.some(({ name, value }) => name === 'cleanup.policy' && value?.includes('compact'))
   // Kafka 3.6 split this setting in two (KIP-937).
   const current = entries.flatMap((entry) =>
     entry.name === 'message.timestamp.difference.max.ms' && !hasBounds
@@ -35,7 +37,8 @@ export function topicSettingsOf(
       : [entry],
   )
   for (const { name, value, configSource } of current) {
-    const isKept = configSource === TOPIC_OVERRIDE || PINNED.test(name)
+    const isKept =
+      configSource === TOPIC_OVERRIDE || PINNED.test(name) || (isCompacted && PINNED_IF_COMPACTED.test(name))
     if (value === null || !(isKept || OBSERVABLE.test(name))) continue
     const problem = validateTopicConfig(name, value)
     if (problem !== null) omitted.push(`${name}=${value} is not copied (${problem})`)
