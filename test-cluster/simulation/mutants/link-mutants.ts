@@ -39,7 +39,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over with offsets below the log start offset',
-    seed: 10_000_000_132,
+    seed: 10_000_000_136,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
     find: 'groupStartOffset: view.records.startOffset',

@@ -12,7 +12,7 @@ import type { MetadataImage } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
-import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
+import { changeLink, hasKnownDifference, partitionsOf, topicsOf } from '../link-metadata.ts'
 import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
@@ -42,6 +42,7 @@ import {
 } from './reversal-checks.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
+import { cleanupObstacles } from './reversal-settings.ts'
 import { refuseFullDisks } from './rewind-space.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
@@ -178,14 +179,24 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
     )
   refuseAbsentTopics(absent)
   const copies = copiesOf(image, link, sources)
+  const obstacleOf = await cleanupObstacles(
+    ports,
+    source,
+    selected.flatMap(({ id, name }) => (byTopicId.has(id) ? name : [])),
+  )
   const planned = await attemptEach(selected, async (topic) => {
     if (copies.has(topic.name))
       throw invalid(`Link ${link.name} has already made it writable. To reverse it again, use a new link name`)
-    if (sources.has(topic.name))
-      return planOf(ports, source.client, topic, sources.get(topic.name)!, byTopicId.get(topic.id))
-    throw invalid('The source does not have it, so it stays writable here')
+    if (!sources.has(topic.name)) throw invalid('The source does not have it, so it stays writable here')
+    const plan = await planOf(ports, source.client, topic, sources.get(topic.name)!, byTopicId.get(topic.id))
+    const obstacle = obstacleOf(topic.name)
+    if (obstacle !== null) throw invalid(obstacle)
+    return plan
   })
-  const different = selected.filter(({ id }) => byTopicId.get(id)?.hasKnownDifference).map(({ name }) => name)
+  const different = selected.flatMap(({ id, name }) => {
+    const former = image.links.topics.get(id)
+    return byTopicId.get(id)?.hasKnownDifference || (former !== undefined && hasKnownDifference(former)) ? name : []
+  })
   return { isFirst: own.length === 0, done, earlier: earlierRewinds(image, link), planned, different }
 }
 

@@ -27,7 +27,12 @@ export function cautiousCleanup(current: Overrides, wanted: Overrides, defaults:
 
 /** True if `wanted` turns compaction off or delays it. */
 export function compactsLess(current: Overrides, wanted: Overrides, defaults: Defaults): boolean {
-  return limitsOf(wanted, defaults).lagMs > limitsOf(current, defaults).lagMs
+  return compactionLagOf(wanted, defaults) > compactionLagOf(current, defaults)
+}
+
+/** Returns Infinity for a topic without compaction. */
+export function compactionLagOf(overrides: Overrides, defaults: Defaults): number {
+  return limitsOf(overrides, defaults).lagMs
 }
 
 function limitsOf(overrides: Overrides, defaults: Defaults) {

@@ -1,12 +1,15 @@
 /** Reads the source's topic settings. A broker fills in its own defaults, which apply only to its replicas. */
-import { groupBy } from '@kavka/client'
+import { BrokerError, groupBy } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { failure, success } from '@kavka/kernel'
+import type { Result, TopicConfig } from '@kavka/kernel'
 import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import type { DescribeConfigsResponse } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 import { digestOf } from './broker-agreement.ts'
-import type { SourceTopic } from './source.ts'
-import { TOPIC_OVERRIDE } from './topic-settings.ts'
+import type { Source, SourceTopic } from './source.ts'
+import { mergedSettings, TOPIC_OVERRIDE, topicSettingsOf } from './topic-settings.ts'
+import type { TopicSettings } from './topic-settings.ts'
 
 type Described = DescribeConfigsResponse['results'][number]
 
@@ -31,6 +34,25 @@ export async function describeReplicas(
     ({ resourceName }) => resourceName,
   )
   return new Map(first.map((one) => [one.resourceName, byName.get(one.resourceName) ?? [one]]))
+}
+
+export type SettingsLookup = (topic: string) => Result<TopicSettings, BrokerError>
+
+/** Reads the settings that copies of these topics would get now. */
+export async function currentSettings(
+  source: Source,
+  names: readonly string[],
+  defaults: TopicConfig,
+): Promise<SettingsLookup> {
+  const topics = names.length === 0 ? [] : [...(await source.topics(names)).values()]
+  const described = await describeReplicas(source.client, source.brokerIds, topics)
+  return (topic) => {
+    const replicas = described.get(topic) ?? []
+    const errorCode = replicas[0]?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    if (errorCode !== ErrorCode.NONE) return failure(new BrokerError(errorCode))
+    const settings = replicas.map(({ configs }) => topicSettingsOf(configs, defaults))
+    return success(mergedSettings(settings, defaults))
+  }
 }
 
 /** A few topics that together inherit every default that any topic inherits. */

@@ -12,6 +12,8 @@ import { withSource } from '../source/source.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
 import { AbsentTopics } from '../sync/absent-topics.ts'
+import { compactionRules } from './compaction-rules.ts'
+import type { CompactionRule } from './compaction-rules.ts'
 import { LogComparison } from './compare-logs.ts'
 import type { ComparedLog } from './compare-logs.ts'
 import { openLog, readFrom } from './compared-log.ts'
@@ -19,6 +21,11 @@ import { laterReplicas, uncheckedReplicas } from './later-replicas.ts'
 import { storeResults } from './store-results.ts'
 import type { Comparison } from './store-results.ts'
 import { skippedNote, verifyFollowers } from './verify-followers.ts'
+
+interface PartitionOptions extends CompactionRule {
+  readonly checkAwaited: () => void
+  readonly wasCompacted: boolean
+}
 
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
@@ -36,10 +43,19 @@ export function verifyTopics(
     const uncopied = await uncopiedPartitions(ports, link, source, names)
     const hidden = names.length === 0 ? await new AbsentTopics(ports, link).hidden(source) : []
     const progress = await clusterProgress(ports, ZERO_UUID)
+    const ruleOf = await compactionRules(
+      ports,
+      source,
+      topics.map(({ name }) => name),
+    )
     const results = await attemptEach(
       topics.flatMap(partitionsOf),
       (record) =>
-        verifyPartition(ports, source.client, record, { checkAwaited, wasCompacted: progress.gapsEndOf(record) > 0 }),
+        verifyPartition(ports, source.client, record, {
+          ...ruleOf(record.topic),
+          checkAwaited,
+          wasCompacted: progress.gapsEndOf(record) > 0,
+        }),
       PARTITIONS_AT_ONCE,
     )
     const verdicts = await storeResults(
@@ -66,8 +82,9 @@ async function verifyPartition(
   ports: LinkPorts,
   client: KafkaClient,
   record: NamedPartition,
-  { checkAwaited, wasCompacted }: { readonly checkAwaited: () => void; readonly wasCompacted: boolean },
+  { checkAwaited, wasCompacted, isCompacted, protectionOf }: PartitionOptions,
 ): Promise<Comparison> {
+  const leaderEpoch = leaderEpochOf(ports, record)
   // In this order, the source cannot end before the copy unless it has lost records.
   const local = await openLog('the copy', ports.local, record, checkAwaited)
   const source = await openLog('the source', client, record, checkAwaited)
@@ -76,7 +93,6 @@ async function verifyPartition(
   const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, record.cutOffset)
   const endOffset = Math.min(copiedEnd, source.endOffset)
   const startOffset = Math.min(endOffset, Math.max(local.startOffset, source.startOffset))
-  const { isCompacted, protectionOf } = compactionOf(ports, record.topic)
   const comparison = new LogComparison(
     source,
     { ...local, name: 'this cluster' },
@@ -107,11 +123,8 @@ async function verifyPartition(
     ofLeaders === null && mayDiffer
       ? await verifyFollowers(ports, record, { endOffset, protectionOf }, checkAwaited)
       : { difference: ofLeaders, skippedIds: [] }
-  // The stored difference can be that of a skipped replica, which a later election can make the leader.
-  if (isLinked && record.difference !== '' && difference === null && skippedIds.length > 0)
-    throw new ClientError(
-      `The earlier difference stays, because these brokers are out of the ISR or in maintenance, so their replicas were not compared: ${skippedIds.join(', ')}`,
-    )
+  if (mayDiffer && difference === null)
+    checkConclusive(record, skippedIds, leaderEpochOf(ports, record) !== leaderEpoch)
   const ofReplicas = laterReplicas([record])[0] ?? null
   const unchecked = isLinked ? uncheckedReplicas([record])[0] : undefined
   const notes = [deleted, unchecked, skippedNote(skippedIds), ahead].filter((note) => note != null)
@@ -132,15 +145,19 @@ async function verifyPartition(
   }
 }
 
-function compactionOf(ports: LinkPorts, topic: string) {
-  const { cleanupPolicy, minCompactionLagMs: lagMs } = ports.topicConfig(topic)
-  const isCompacted = cleanupPolicy.includes('compact')
-  const protectionOf = (timestampMs: number): string | null => {
-    if (!isCompacted) return 'although the topic is not compacted'
-    const isYoung = lagMs > 0 && timestampMs > ports.calendar.wallMs() - lagMs
-    return isYoung ? 'which is younger than min.compaction.lag.ms' : null
-  }
-  return { isCompacted, protectionOf }
+/** Throws if a replica can differ although the comparisons have found nothing. */
+function checkConclusive(record: NamedPartition, skippedIds: readonly number[], hasNewEpoch: boolean): void {
+  // The followers must be compared with the same replica as the source.
+  if (hasNewEpoch) throw new ClientError('The leader epoch has changed during the comparison. Repeat the command')
+  // The stored difference can be that of a skipped replica, which a later election can make the leader.
+  if (record.cutOffset < 0 && record.difference !== '' && skippedIds.length > 0)
+    throw new ClientError(
+      `The earlier difference stays, because these brokers are out of the ISR or in maintenance, so their replicas were not compared: ${skippedIds.join(', ')}`,
+    )
+}
+
+function leaderEpochOf({ image }: LinkPorts, { topicId, partition }: NamedPartition): number | undefined {
+  return image().topics.byId.get(topicId)?.partitions[partition]?.leaderEpoch
 }
 
 /** The marker of a transaction that has ended in the source can be anywhere below the source's high watermark. */

@@ -183,6 +183,7 @@ describe('a replica that has copied a compacted log', () => {
       await standby.link('failover')
       await replaceFirstRecord(original)
       await moveTo(original, 3)
+      await standby.configure('orders', { 'min.compaction.lag.ms': '86400000' })
       await original.link('reverse', { from: standby })
       await original.untilCopied(standby, 'orders')
       expect(await original.consume('orders')).toEqual([0, 1])

@@ -15,6 +15,7 @@ function withExpiredFollower(scenario: (east: LinkedCluster, west: LinkedCluster
     await west.follow(east, 'orders')
     await west.link('failover')
     await west.produce('orders', 1)
+    await west.configure('orders', { 'retention.ms': '-1' })
     for (const value of ['1', '-1']) {
       const configs = [{ name: 'log.retention.ms', configOperation: 0, value }]
       const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: '3', configs }]
@@ -97,7 +98,7 @@ test('the difference ends when the source deletes the records too', () =>
 
 test('a verification also names the follower of a compacted topic', () =>
   withExpiredFollower(async (east, west) => {
-    await west.configure('orders', { 'cleanup.policy': 'compact,delete' })
+    for (const cluster of [east, west]) await cluster.configure('orders', { 'cleanup.policy': 'compact,delete' })
     await reverse(east, west)
     expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'different', message: LATER }])
   }))

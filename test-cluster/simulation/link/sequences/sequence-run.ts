@@ -188,7 +188,13 @@ class SequenceRun {
       // A topic that only this cluster compacts cannot be reversed.
       if (!this.#primary.view!.log.cleaner.isCompacted) await cluster.configure(TOPIC, POLICIES[1]!)
       await repeated(cluster, async () => {
-        const { warnings } = await cluster.link('reverse', { ...fields, quietMs: 0 })
+        const reverse = async () => (await cluster.link('reverse', { ...fields, quietMs: 0 })).warnings
+        let warnings = await reverse()
+        if (warnings[0]?.includes('Set the intended values in both clusters') === true) {
+          const { minCompactionLagMs } = this.#primary.view!.log.config
+          await cluster.configure(TOPIC, { ...COMPACT, 'min.compaction.lag.ms': String(minCompactionLagMs) })
+          warnings = await reverse()
+        }
         this.#note(warnings)
         if (warnings[0]?.includes('Then delete the topic here') === true) await deleteTopics(cluster.kafka, [TOPIC])
         else assert(this.#standby.isLinked, `The reversal fails: ${warnings[0]}`)

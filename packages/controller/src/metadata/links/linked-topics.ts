@@ -177,6 +177,7 @@ export function decideReversedTopic(
         divergedEndOffset: offset + records,
         earlierEnds: earlierEndsOf(previous, offset),
         rewoundEnds: previous.rewoundEnds,
+        unverifiedVersion: previous.unverifiedVersion,
         rewindEpoch: firstEpoch,
         replacedEpoch: firstEpoch,
         rewindOffset: offset,
