@@ -85,7 +85,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link empties an idle replica in each leader epoch',
-    seed: 10_000_000_774,
+    seed: 10_000_001_085,
     takes: 'reverse',
     file: 'packages/storage/src/log/state/compaction-progress.ts',
     find: 'this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset',
@@ -101,7 +101,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link leaves a share group beyond the rewound records',
-    seed: 10_000_000_551,
+    seed: 10_000_000_726,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',

@@ -84,10 +84,10 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (!(await storeStart(led, data.logStartOffset, startOffset))) return
   led.succeed(sentMs)
   const { record } = led
-  if (record.isRewinding && view.highWatermark > Math.max(record.rewindOffset, record.startOffset))
-    await led.update({ isRewinding: false })
-  else if (startOffset > view.records.startOffset) await followStart(led, startOffset)
-  else if (isCheckpointDue(led)) await led.update(led.tombstonesUpdate)
+  const hasRewound = record.isRewinding && view.highWatermark > Math.max(record.rewindOffset, record.startOffset)
+  if (hasRewound && !(await led.update({ isRewinding: false }))) return
+  if (startOffset > view.records.startOffset) await followStart(led, startOffset)
+  else if (!hasRewound && isCheckpointDue(led)) await led.update(led.tombstonesUpdate)
 }
 
 async function awaitSpace(led: LedPartition, directory: string, sourceStartOffset: number): Promise<void> {
