@@ -1,6 +1,5 @@
 /** A client of a link's source. */
 import {
-  BrokerConnection,
   ClientClosedError,
   ClientError,
   ConnectionLostError,
@@ -13,6 +12,7 @@ import { SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { pollBrokers } from './broker-poll.ts'
+import { ForeignClusterError, openChecked } from './checked-connection.ts'
 
 export type SourceTopic = MetadataResponse['topics'][number] & { readonly name: string }
 
@@ -39,7 +39,7 @@ export class Source {
 
   /** Throws ClientConfigError. */
   constructor(ports: LinkPorts, link: LinkRecord) {
-    const { scheduler, random, dial, stopped } = ports
+    const { scheduler, random, stopped } = ports
     this.#ports = ports
     this.#link = link
     this.client = new KafkaClient(
@@ -50,7 +50,7 @@ export class Source {
         // A Kavka source recognizes a link by this ID, and shows it the losses and copies that it hides from consumers.
         'client.id': SOURCE_CLIENT_ID_PREFIX + link.name,
       },
-      { scheduler, random, connect: (address, options) => BrokerConnection.open(address, options, scheduler, dial) },
+      { scheduler, random, connect: (address, options) => openChecked(ports, link.sourceClusterId, address, options) },
     )
     this.#unsubscribe = stopped.subscribe(() => this.close())
     if (stopped.count > 0) this.close()
@@ -127,6 +127,7 @@ export class Source {
     let disconnects = 0
     const isRejected = (): boolean => advice !== undefined && disconnects >= DISCONNECTS_MAX
     const shouldGiveUp = (reason: unknown): boolean => {
+      if (reason instanceof ForeignClusterError) return true
       const isDisconnect = reason instanceof ConnectionLostError && !(reason instanceof RequestTimeoutError)
       disconnects = isDisconnect ? disconnects + 1 : 0
       // An existing link has reached its source before, so it waits for the end of an outage.
@@ -149,10 +150,7 @@ export class Source {
       brokers.some(({ host, port }) => own.some((at) => at.host === host && at.port === port))
     )
       return `${address} is this cluster, not the source`
-    const expected = this.#link.sourceClusterId
-    return expected === '' || expected === clusterId
-      ? null
-      : `${address} belongs to cluster ${clusterId}, but the source of the link is cluster ${expected}`
+    return null
   }
 }
 
