@@ -40,7 +40,7 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     for (const { topic, partition } of await deletedOnlyInSource(ports, source, appended))
       obstacles.set(
         topic,
-        `has unexpired records in partition ${partition} that the source has deleted. Delete them here too, or make a full copy. ${FULL_COPY}`,
+        `has unexpired records in partition ${partition} that the source has deleted on at least one replica. Delete them here too, or make a full copy. ${FULL_COPY}`,
       )
     const found = obstacleTexts(obstacles)
     if (found.length > 0) return { obstacles: found, warnings: [], partitions: [] }

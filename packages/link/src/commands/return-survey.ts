@@ -6,6 +6,7 @@ import { ErrorCode, errorName } from '@kavka/protocol'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from '../source/link-scope.ts'
+import { followerStarts } from '../source/follower-starts.ts'
 import { describeReplicas } from '../source/replica-settings.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
 import { topicSettingsOf } from '../source/topic-settings.ts'
@@ -60,12 +61,9 @@ export function returnPartitionsOf(of: ReturnTopic): ReturnPartition[] {
 }
 
 /** Each cluster deletes whole segments at its own time, so records past the local `retention.ms` do not count. */
-export async function deletedOnlyInSource(
-  ports: LinkPorts,
-  { client }: Source,
-  partitions: readonly ReturnPartition[],
-) {
-  const theirs = await offsetsAt(client, partitions, OffsetTime.EARLIEST)
+export async function deletedOnlyInSource(ports: LinkPorts, source: Source, partitions: readonly ReturnPartition[]) {
+  const leaders = await offsetsAt(source.client, partitions, OffsetTime.EARLIEST)
+  const theirs = (await followerStarts(source, partitions)).map((start, index) => Math.max(start, leaders[index]!))
   const ours = await offsetsAt(ports.local, partitions, OffsetTime.EARLIEST)
   const later = partitions.flatMap((partition, index) => {
     if (theirs[index]! <= ours[index]!) return []

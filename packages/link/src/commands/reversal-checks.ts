@@ -3,6 +3,7 @@ import { describeTopicSetting, listed, listOffsets, offsetsAt, OffsetTime } from
 import type { KafkaClient } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
+import { followerStarts } from '../source/follower-starts.ts'
 import { hiddenAmong, uncopyableAmong } from '../source/hidden-topics.ts'
 import type { Source } from '../source/source.ts'
 import { invalid } from './command.ts'
@@ -64,11 +65,11 @@ export async function refuseWriters({ ports: { local }, request }: Command, rewi
 
 export async function differentStarts(
   local: KafkaClient,
-  source: KafkaClient,
+  source: Source,
   partitions: readonly (TopicPartition & { readonly offset: number })[],
 ): Promise<string[]> {
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time: OffsetTime.EARLIEST }))
-  const [ours, theirs] = await Promise.all([listOffsets(local, queries), listOffsets(source, queries)])
+  const [ours, theirs] = await Promise.all([listOffsets(local, queries), listOffsets(source.client, queries)])
   const startingLater = (later: typeof ours, earlier: typeof ours): string =>
     partitions
       .filter(
@@ -86,6 +87,16 @@ export async function differentStarts(
   if (there !== '')
     warnings.push(
       `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, or stops as expired. Save them before the reversal if you need them`,
+    )
+  const followers = await followerStarts(source, partitions)
+  const endangered = partitions.filter(
+    ({ offset }, index) =>
+      Math.min(offset, followers[index]!) >
+      Math.max(ours[index]!.value?.offset ?? 0, theirs[index]!.value?.offset ?? 0),
+  )
+  if (endangered.length > 0)
+    warnings.push(
+      `A follower in the source has deleted old records of ${endangered.map(topicPartitionName).join(', ')}. Both clusters lose them when it becomes the leader. If you need them, save them, or replace the followers there with a reassignment`,
     )
   const unknown = partitions.filter((_, index) => ours[index]!.value === null || theirs[index]!.value === null)
   if (unknown.length > 0)

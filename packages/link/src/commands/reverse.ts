@@ -79,7 +79,7 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   await refuseDeniedTopics(source, names)
   const entries = await entriesDeletedInSource(ports, link, source, names)
   const warnings = [
-    ...(await differentStarts(ports.local, source.client, rewinds)),
+    ...(await differentStarts(ports.local, source, rewinds)),
     ...ofCompaction,
     ...(await earlierCompaction(command, source, names)),
   ]

@@ -5,6 +5,7 @@ import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { followerStarts } from '../source/follower-starts.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
@@ -83,10 +84,12 @@ async function comparePartition(
   sharedEnd: number,
 ) {
   const { ours, theirs } = partition.of
-  const [local, remote] = await Promise.all([
+  const [local, leader, [followerStart = 0]] = await Promise.all([
     openLog('this cluster', ports.local, partition, checkAwaited),
     openLog('the source', source.client, partition, checkAwaited),
+    followerStarts(source, [partition]),
   ])
+  const remote = { ...leader, startOffset: Math.max(leader.startOffset, followerStart) }
   const isAligned =
     !isCompacted(ours) &&
     [local, remote].every(({ startOffset, endOffset }) => startOffset <= sharedEnd && sharedEnd <= endOffset) &&
@@ -106,8 +109,13 @@ async function comparePartition(
     isAligned && remote.startOffset < local.startOffset
       ? `This cluster has deleted offsets ${remote.startOffset} to ${local.startOffset - 1}, which the source still has`
       : null
+  const cause =
+    followerStart > leader.startOffset
+      ? `. A follower in the source has deleted the offsets below ${followerStart}`
+      : ''
+  const message = found.message === null ? deleted : found.message + cause
   const { startOffset, endOffset } = logs.local
-  return { partition, logs, result: { ...found, startOffset, endOffset, message: found.message ?? deleted } }
+  return { partition, logs, result: { ...found, startOffset, endOffset, message } }
 }
 
 /** The comparison ends at the last stable offsets. It does not cover open transactions or later records. */

@@ -6,14 +6,13 @@ import { leaderSource } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { BATCH_HEADER_BYTES, batchBaseOffset, DEBUGGING_REPLICA_ID } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
+import { FOLLOWER_FETCH } from '../source/follower-starts.ts'
 import type { Fetched } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { passesGap } from './missed-tombstones.ts'
 import { followReplica } from './source-replica.ts'
 
 const EMPTY_MS = 5_000
-/** Later versions need the topic ID. */
-const FOLLOWER_FETCH = { versionMax: 12, timeoutMs: 5_000 }
 
 /** Sets the route's `emptyEnd`. Returns false if the partition does not continue. */
 export async function noteEmptiness(

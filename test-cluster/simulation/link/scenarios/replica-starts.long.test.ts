@@ -9,6 +9,15 @@ const LATER = expect.stringContaining('before the reversal: orders-0 on broker 3
 const UNCHECKED = expect.stringMatching(/have not reported their log start offset.*orders-0 on broker 3\./)
 const FOLLOWER = 3 as NodeId
 
+async function expireFollower(cluster: LinkedCluster): Promise<void> {
+  for (const value of ['1', '-1']) {
+    const configs = [{ name: 'log.retention.ms', configOperation: 0, value }]
+    const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: '3', configs }]
+    await cluster.ask(FOLLOWER, ApiKey.IncrementalAlterConfigs, 1, { resources })
+    await cluster.sleep(SYNC_MS)
+  }
+}
+
 function withExpiredFollower(scenario: (east: LinkedCluster, west: LinkedCluster) => Promise<void>): Promise<void> {
   return withTwoClusters({ source: { nodeCount: 3 } }, async (east, west) => {
     await east.fill('orders', 5, { 'min.insync.replicas': '1' }, [2, 3])
@@ -16,12 +25,7 @@ function withExpiredFollower(scenario: (east: LinkedCluster, west: LinkedCluster
     await west.link('failover')
     await west.produce('orders', 1)
     await west.configure('orders', { 'retention.ms': '-1' })
-    for (const value of ['1', '-1']) {
-      const configs = [{ name: 'log.retention.ms', configOperation: 0, value }]
-      const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: '3', configs }]
-      await east.ask(FOLLOWER, ApiKey.IncrementalAlterConfigs, 1, { resources })
-      await east.sleep(SYNC_MS)
-    }
+    await expireFollower(east)
     await scenario(east, west)
   })
 }
@@ -111,4 +115,27 @@ test('the next reversal warns before it deletes the last replica of the records'
     expect((await west.link('reverse', { name: 'again', from: east, validateOnly: true })).warnings).toContainEqual(
       expect.stringContaining('The source has deleted old records of orders-0 that this cluster still has'),
     )
+  }))
+
+test('the next reversal warns while the replica is still a follower', () =>
+  withExpiredFollower(async (east, west) => {
+    await reverse(east, west)
+    await east.link('promote')
+    expect((await west.link('reverse', { name: 'again', from: east, validateOnly: true })).warnings).toEqual([
+      expect.stringContaining('A follower in the source has deleted old records of orders-0'),
+    ])
+  }))
+
+test('a return does not count the records that a follower of the source lacks', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 5, {}, [2, 3])
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    await expireFollower(source)
+    expect((await target.link('return', { topicPattern: 'orders' })).obstacles).toEqual([
+      expect.stringContaining('at least one replica'),
+    ])
+    const { verdict, message } = (await target.link('verify-return', { topicPattern: 'orders' })).partitions[0]!
+    expect(verdict).not.toBe('complete')
+    expect(message).toContain('A follower in the source has deleted the offsets below 5')
   }))
