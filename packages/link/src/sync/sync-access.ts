@@ -2,8 +2,16 @@
  * Copies ACLs and quotas. The metadata lists the entries that a link has created, so it deletes only those when the
  * source does. An entry is listed before it is created, and stays listed until it is deleted.
  */
-import { alterQuotasRequest, ClientError, createAclsRequest, deleteAclsRequest, listed } from '@kavka/client'
+import {
+  alterQuotasRequest,
+  BrokerError,
+  ClientError,
+  createAclsRequest,
+  deleteAclsRequest,
+  listed,
+} from '@kavka/client'
 import type { Acl } from '@kavka/client'
+import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach, chunksOf } from '../attempts.ts'
 import { topicsOf, topicsOfOtherSources } from '../link-metadata.ts'
@@ -124,8 +132,8 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   const { missing, obsolete } = await ledger.compare(theirs, ours ?? [])
   const create = (one: QuotaValue) =>
     ledger.apply('create', [one], alterQuotasRequest(one.entity, [[one.key, one.value]]))
+  const existing = new Set(ours?.map(quotaKeyOf))
   if (obsolete.length > 0 && !(await lostTopics(ports, link, source)).isIntact) {
-    const existing = new Set(ours?.map(quotaKeyOf))
     await attemptEach(
       missing.filter((one) => !existing.has(quotaKeyOf(one))),
       create,
@@ -137,8 +145,13 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   const results = [
     ...(await attemptEach(missing, create)),
     ...(await attemptEach(dropped, async (one) => {
-      await ledger.apply('delete', [one], alterQuotasRequest(one.entity, [[one.key, null]]))
-      logDeletions(ports, link, [one])
+      const deleted = await attempt(() =>
+        ledger.apply('delete', [one], alterQuotasRequest(one.entity, [[one.key, null]])),
+      )
+      if (deleted.ok) return logDeletions(ports, link, [one])
+      // This cluster has rejected the creation of an invalid quota too.
+      const isInvalid = deleted.error instanceof BrokerError && deleted.error.code === ErrorCode.INVALID_REQUEST
+      if (!isInvalid || existing.has(quotaKeyOf(one))) throw deleted.error
     })),
   ]
   const problems = results.flatMap(([{ key }, result]): LinkProblem[] =>
