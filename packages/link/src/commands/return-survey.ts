@@ -1,5 +1,5 @@
 /** Describes the topics of a return in both clusters, for the checks before and after MirrorMaker's copy. */
-import { listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
+import { leaderSource, listOffsets, offsetsAt, OffsetTime, readRecords } from '@kavka/client'
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { TopicImage } from '@kavka/controller'
 import { ErrorCode, errorName } from '@kavka/protocol'
@@ -71,11 +71,23 @@ export async function deletedOnlyInSource(ports: LinkPorts, source: Source, part
     return { ...partition, start: theirs[index]!, time: expiredMs > 0 ? Math.floor(expiredMs) : OffsetTime.EARLIEST }
   })
   const unexpired = await listOffsets(ports.local, later)
-  return later.filter(({ start }, index) => {
+  const deleted: ReturnPartition[] = []
+  for (const [index, one] of later.entries()) {
     const { value, error } = unexpired[index]!
     if (value === null) throw error!
-    return value.offset >= 0 && value.offset < start
+    if ((value.offset >= 0 && value.offset < one.start) || (await lacksTimestamp(ports, one, one.start - 1)))
+      deleted.push(one)
+  }
+  return deleted
+}
+
+/** A search by time skips such records. They count as expired only if an expired record follows them. */
+async function lacksTimestamp({ local }: LinkPorts, partition: TopicPartition, offset: number): Promise<boolean> {
+  const { records } = await readRecords(leaderSource(local, partition), offset, {
+    isolation: 'read_uncommitted',
+    bytesMax: 1,
   })
+  return (records[0]?.timestamp ?? 0) < 0
 }
 
 function obstacleOfTopic({ image }: LinkPorts, { id, partitions }: TopicImage, source: SourceTopic) {

@@ -77,19 +77,30 @@ function sharedEndOf(
     : (copy.partitions.get(partition.partition)?.cutOffset ?? 0)
 }
 
-async function comparePartition(
+/** The leader can have extra records below a follower's log start offset, and the follower can lack needed ones. */
+async function comparePartition(command: Command, source: Source, partition: ReturnPartition, sharedEnd: number) {
+  const ofLeader = await compareFrom(command, source, partition, sharedEnd, 0)
+  if (ofLeader.result.verdict !== 'equal') return ofLeader
+  const [followerStart = 0] = await followerStarts(source, [partition])
+  if (followerStart <= ofLeader.logs.source.startOffset) return ofLeader
+  const { result } = await compareFrom(command, source, partition, sharedEnd, followerStart)
+  const message = `${result.message}. A follower in the source has deleted the offsets below ${followerStart}`
+  return result.verdict === 'equal' ? ofLeader : { ...ofLeader, result: { ...result, message } }
+}
+
+async function compareFrom(
   { ports, checkAwaited }: Command,
   source: Source,
   partition: ReturnPartition,
   sharedEnd: number,
+  startOffsetMin: number,
 ) {
   const { ours, theirs } = partition.of
-  const [local, leader, [followerStart = 0]] = await Promise.all([
+  const [local, leader] = await Promise.all([
     openLog('this cluster', ports.local, partition, checkAwaited),
     openLog('the source', source.client, partition, checkAwaited),
-    followerStarts(source, [partition]),
   ])
-  const remote = { ...leader, startOffset: Math.max(leader.startOffset, followerStart) }
+  const remote = { ...leader, startOffset: Math.max(leader.startOffset, startOffsetMin) }
   const isAligned =
     !isCompacted(ours) &&
     [local, remote].every(({ startOffset, endOffset }) => startOffset <= sharedEnd && sharedEnd <= endOffset) &&
@@ -109,13 +120,8 @@ async function comparePartition(
     isAligned && remote.startOffset < local.startOffset
       ? `This cluster has deleted offsets ${remote.startOffset} to ${local.startOffset - 1}, which the source still has`
       : null
-  const cause =
-    followerStart > leader.startOffset
-      ? `. A follower in the source has deleted the offsets below ${followerStart}`
-      : ''
-  const message = found.message === null ? deleted : found.message + cause
   const { startOffset, endOffset } = logs.local
-  return { partition, logs, result: { ...found, startOffset, endOffset, message } }
+  return { partition, logs, result: { ...found, startOffset, endOffset, message: found.message ?? deleted } }
 }
 
 /** The comparison ends at the last stable offsets. It does not cover open transactions or later records. */

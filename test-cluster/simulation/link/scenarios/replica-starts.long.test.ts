@@ -136,6 +136,18 @@ test('a return does not count the records that a follower of the source lacks', 
       expect.stringContaining('at least one replica'),
     ])
     const { verdict, message } = (await target.link('verify-return', { topicPattern: 'orders' })).partitions[0]!
-    expect(verdict).not.toBe('complete')
+    expect(verdict).toBe('different')
     expect(message).toContain('A follower in the source has deleted the offsets below 5')
+  }))
+
+test("a return finds a deleted key that only the source's leader still has", () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, { 'cleanup.policy': 'compact,delete' }, [2, 3])
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    await expireFollower(source)
+    await target.trim('orders', 1)
+    expect((await target.link('verify-return', { topicPattern: 'orders' })).partitions).toMatchObject([
+      { verdict: 'different', message: expect.stringContaining('Only the source has a value') },
+    ])
   }))

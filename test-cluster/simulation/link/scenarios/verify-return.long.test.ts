@@ -86,3 +86,15 @@ test('open transactions and a new size limit are obstacles, and a later topic ge
       warnings: [expect.stringMatching(/does not copy.*: jobs$/)],
     })
   }))
+
+test('records without timestamps do not count as expired if the source has deleted them', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.createTopic('orders', {})
+    await source.produce('orders', 2, { timestamp: -1 })
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    await source.trim('orders', 2)
+    expect((await target.link('verify-return', { topicPattern: 'orders' })).partitions).toMatchObject([
+      { verdict: 'different' },
+    ])
+  }))
