@@ -68,6 +68,8 @@ export { describeConsumerGroup, requestClassicGroup } from './admin/describe-con
 export type { DescribedGroup, DescribedMember } from './admin/describe-consumer-group.ts'
 export { listGroups } from './admin/list-groups.ts'
 export type { ListedGroup } from './admin/list-groups.ts'
+export { requestFromLeaders } from './admin/leader-requests.ts'
+export type { LeaderResult } from './admin/leader-requests.ts'
 export { listOffsets, offsetsAt, OffsetTime } from './admin/list-offsets.ts'
 export type { OffsetQuery } from './admin/list-offsets.ts'
 export {

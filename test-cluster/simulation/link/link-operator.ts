@@ -20,6 +20,7 @@ const ABORTED = /aborts the open transactions/
 const REVOKED = /^The link deletes \d+/
 /** X2 checks that a difference has a cause. */
 const DIFFERENT = /^These topics failed a verification/
+const UNCHECKED = /^These followers in the source are out of sync/
 const REPEATED = /^From an earlier attempt/
 const MOVED_SHARE_GROUP = new RegExp(`may keep their own offsets and settings: [^.]*${SHARE_GROUP}`)
 const WAIT_MS = 6_000
@@ -127,7 +128,7 @@ export class LinkOperator {
         this.#error = result?.warnings.join() ?? this.#error
         this.hasMovedShareGroup ||= result?.warnings.some((text) => MOVED_SHARE_GROUP.test(text)) ?? false
         isDone = (result?.warnings ?? [this.#error]).every((text) =>
-          [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED].some((one) => one.test(text)),
+          [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED, UNCHECKED].some((one) => one.test(text)),
         )
       },
     )

@@ -6,6 +6,7 @@ import type { LinkCutover, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
+import { replacedBelowCut } from '../source/replaced-records.ts'
 import { readReturns } from '../source/returned-topics.ts'
 import type { Source } from '../source/source.ts'
 import { copiesOf } from '../source/topic-identity.ts'
@@ -64,18 +65,23 @@ async function recordsAfterCut(
     const cutOffset = record.cutOffset < 0 ? pendingCuts.get(topicPartitionName(record)) : record.cutOffset
     return cutOffset == null ? [] : [{ ...record, cutOffset, time: OffsetTime.LATEST }]
   })
-  const ends = await listOffsets(source.client, records, { isLogEnd: true })
+  const [ends, replaced] = await Promise.all([
+    listOffsets(source.client, records, { isLogEnd: true }),
+    replacedBelowCut(source.client, records),
+  ])
+  const outcomes = ends.map(({ item, error }, index) => ({ item, error: error ?? replaced[index]!.error }))
   const failures = Array.from(
     groupBy(
-      ends.filter(({ error }) => error !== null),
+      outcomes.filter(({ error }) => error !== null),
       ({ error }) => error!.message,
     ),
     ([cause, failed]) => `${failed.map(({ item }) => topicPartitionName(item)).join(', ')}: ${cause}`,
   )
   const checked = records.flatMap(({ topic, partition, cutOffset, nextOffset, stopReason }, index) => {
-    const end = ends[index]!.value?.offset
-    if (end === undefined) return []
-    const isReplaced = end < cutOffset || stopReason === 'truncated' || stopReason === 'recreated'
+    if (outcomes[index]!.error !== null) return []
+    const end = ends[index]!.value!.offset
+    const isReplaced =
+      replaced[index]!.value! || end < cutOffset || stopReason === 'truncated' || stopReason === 'recreated'
     const missingRecords = isReplaced ? null : end - cutOffset
     return {
       topic,
@@ -108,7 +114,7 @@ async function formerCopies({ ports, request }: Command, link: LinkRecord, sourc
     partitionsOf(topic).flatMap((record) => {
       const cutOffset = returnOffsetOf(topic, record.partition)
       if (cutOffset === null) return record
-      return cutOffset === Infinity ? [] : { ...record, cutOffset, stopReason: '' }
+      return cutOffset === Infinity ? [] : { ...record, cutOffset, stopReason: '', sourceEpochs: [] }
     }),
   )
 }

@@ -4,6 +4,8 @@ import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkReturn } from '@kavka/protocol'
 import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { followerStarts } from '../source/follower-starts.ts'
+import { replacedBelowCut } from '../source/replaced-records.ts'
 import { withSource } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
@@ -11,7 +13,14 @@ import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { expiredTombstones, obstacleOfSettings } from './return-settings.ts'
-import { deletedOnlyInSource, obstacleTexts, omittedTopics, returnPartitionsOf, surveyReturn } from './return-survey.ts'
+import {
+  cutOf,
+  deletedOnlyInSource,
+  obstacleTexts,
+  omittedTopics,
+  returnPartitionsOf,
+  surveyReturn,
+} from './return-survey.ts'
 import type { ReturnTopic } from './return-survey.ts'
 
 const FULL_COPY =
@@ -37,7 +46,17 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     const appended = partitions.filter(
       ({ topic }, index) => obstacles.get(topic) === null && ends[index]!.value!.offset > 0,
     )
-    for (const { topic, partition } of await deletedOnlyInSource(ports, source, appended))
+    const cuts = appended.map((one) => cutOf(ports, one))
+    for (const { item, value: isReplaced, error } of await replacedBelowCut(source.client, cuts)) {
+      if (error !== null) throw error
+      if (isReplaced === true)
+        obstacles.set(
+          item.topic,
+          `has lost copied records in partition ${item.partition} of the source, and has other records at their offsets. ${FULL_COPY}`,
+        )
+    }
+    const followers = await followerStarts(source, appended)
+    for (const { topic, partition } of await deletedOnlyInSource(ports, source, appended, followers))
       obstacles.set(
         topic,
         `has unexpired records in partition ${partition} that the source has deleted on at least one replica. Delete them here too, or make a full copy. ${FULL_COPY}`,
@@ -46,7 +65,7 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     if (found.length > 0) return { obstacles: found, warnings: [], partitions: [] }
     return {
       obstacles: [],
-      warnings: omittedTopics(ports, new Set(obstacles.keys())),
+      warnings: [...omittedTopics(ports, new Set(obstacles.keys())), ...followers.warnings],
       partitions: ends.map(({ item: { topic, partition }, value }) => ({ topic, partition, offset: value!.offset })),
     }
   })

@@ -6,7 +6,8 @@ import { ErrorCode, errorName } from '@kavka/protocol'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from '../source/link-scope.ts'
-import { followerStarts } from '../source/follower-starts.ts'
+import type { FollowerStarts } from '../source/follower-starts.ts'
+import type { Cut } from '../source/replaced-records.ts'
 import { describeReplicas } from '../source/replica-settings.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
 import { topicSettingsOf } from '../source/topic-settings.ts'
@@ -60,10 +61,20 @@ export function returnPartitionsOf(of: ReturnTopic): ReturnPartition[] {
   return of.topic.partitions.map(({ partition }) => ({ topic: of.topic.name, partition, of }))
 }
 
+export function cutOf({ image }: LinkPorts, { topic, partition, of }: ReturnPartition): Cut {
+  const { cutOffset = 0, sourceEpochs = [] } = image().links.topics.get(of.topic.id)?.partitions.get(partition) ?? {}
+  return { topic, partition, cutOffset, sourceEpochs }
+}
+
 /** Each cluster deletes whole segments at its own time, so records past the local `retention.ms` do not count. */
-export async function deletedOnlyInSource(ports: LinkPorts, source: Source, partitions: readonly ReturnPartition[]) {
+export async function deletedOnlyInSource(
+  ports: LinkPorts,
+  source: Source,
+  partitions: readonly ReturnPartition[],
+  followers: FollowerStarts,
+) {
   const leaders = await offsetsAt(source.client, partitions, OffsetTime.EARLIEST)
-  const theirs = (await followerStarts(source, partitions)).map((start, index) => Math.max(start, leaders[index]!))
+  const theirs = partitions.map((one, index) => Math.max(followers.of(one), leaders[index]!))
   const ours = await offsetsAt(ports.local, partitions, OffsetTime.EARLIEST)
   const later = partitions.flatMap((partition, index) => {
     if (theirs[index]! <= ours[index]!) return []

@@ -90,8 +90,8 @@ export async function differentStarts(
     )
   const followers = await followerStarts(source, partitions)
   const endangered = partitions.filter(
-    ({ offset }, index) =>
-      Math.min(offset, followers[index]!) >
+    (one, index) =>
+      Math.min(one.offset, followers.of(one)) >
       Math.max(ours[index]!.value?.offset ?? 0, theirs[index]!.value?.offset ?? 0),
   )
   if (endangered.length > 0)
@@ -103,7 +103,7 @@ export async function differentStarts(
     warnings.push(
       `Failed to compare the log start offsets of ${unknown.map(topicPartitionName).join(', ')}. If the source has deleted old records there, the link deletes them here too`,
     )
-  return warnings
+  return [...warnings, ...followers.warnings]
 }
 
 export async function earlierCompaction(

@@ -6,6 +6,8 @@ import { attemptEach } from '../attempts.ts'
 import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { followerStarts } from '../source/follower-starts.ts'
+import type { FollowerStarts } from '../source/follower-starts.ts'
+import { replacedBelowCut } from '../source/replaced-records.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
@@ -16,10 +18,22 @@ import { compareRecords } from '../verify/returned-records.ts'
 import { linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { isCompacted, longestRetentionMs, obstacleOfSettings } from './return-settings.ts'
-import { deletedOnlyInSource, obstacleTexts, omittedTopics, returnPartitionsOf, surveyReturn } from './return-survey.ts'
+import {
+  cutOf,
+  deletedOnlyInSource,
+  obstacleTexts,
+  omittedTopics,
+  returnPartitionsOf,
+  surveyReturn,
+} from './return-survey.ts'
 import type { ReturnPartition } from './return-survey.ts'
 
 type Compared = Awaited<ReturnType<typeof comparePartition>>
+
+interface Bounds {
+  readonly sharedEnd: number
+  readonly followers: FollowerStarts
+}
 
 const UNKNOWN = { verdict: 'unknown', startOffset: 0, endOffset: 0, records: 0 } as const
 /** Each comparison of keys has its own memory limit. */
@@ -31,9 +45,12 @@ export function verifyReturn(command: Command): Promise<LinkResults['verify-retu
   return withSource(ports, link, async (source) => {
     const { topics, obstacles } = await surveyReturn(command, link, source)
     const progress = await clusterProgress(ports, ZERO_UUID)
+    const selected = topics.flatMap(returnPartitionsOf)
+    const followers = await followerStarts(source, selected)
     const results = await attemptEach(
-      topics.flatMap(returnPartitionsOf),
-      (partition) => comparePartition(command, source, partition, sharedEndOf(ports, link, partition, progress)),
+      selected,
+      (one) =>
+        comparePartition(command, source, one, { sharedEnd: sharedEndOf(ports, link, one, progress), followers }),
       PARTITIONS_AT_ONCE,
     )
     const writers = await activeWriters(
@@ -56,7 +73,7 @@ export function verifyReturn(command: Command): Promise<LinkResults['verify-retu
         ...(result.ok ? result.value.result : { ...UNKNOWN, message: result.error.message }),
       })),
       obstacles: [...obstacleTexts(obstacles), ...writers],
-      warnings: omittedTopics(ports, new Set(obstacles.keys())),
+      warnings: [...omittedTopics(ports, new Set(obstacles.keys())), ...followers.warnings],
     }
   })
 }
@@ -78,13 +95,13 @@ function sharedEndOf(
 }
 
 /** The leader can have extra records below a follower's log start offset, and the follower can lack needed ones. */
-async function comparePartition(command: Command, source: Source, partition: ReturnPartition, sharedEnd: number) {
-  const ofLeader = await compareFrom(command, source, partition, sharedEnd, 0)
+async function comparePartition(command: Command, source: Source, partition: ReturnPartition, bounds: Bounds) {
+  const ofLeader = await compareFrom(command, source, partition, bounds, 0)
   if (ofLeader.result.verdict !== 'equal') return ofLeader
-  const [followerStart = 0] = await followerStarts(source, [partition])
+  const followerStart = bounds.followers.of(partition)
   if (followerStart <= ofLeader.logs.source.startOffset) return ofLeader
-  const { result } = await compareFrom(command, source, partition, sharedEnd, followerStart)
-  const message = `${result.message}. A follower in the source has deleted the offsets below ${followerStart}`
+  const { result } = await compareFrom(command, source, partition, bounds, followerStart)
+  const message = `A follower in the source has deleted the offsets below ${followerStart}. This would be the result after its election: ${result.message}`
   return result.verdict === 'equal' ? ofLeader : { ...ofLeader, result: { ...result, message } }
 }
 
@@ -92,7 +109,7 @@ async function compareFrom(
   { ports, checkAwaited }: Command,
   source: Source,
   partition: ReturnPartition,
-  sharedEnd: number,
+  { sharedEnd, followers }: Bounds,
   startOffsetMin: number,
 ) {
   const { ours, theirs } = partition.of
@@ -104,7 +121,8 @@ async function compareFrom(
   const isAligned =
     !isCompacted(ours) &&
     [local, remote].every(({ startOffset, endOffset }) => startOffset <= sharedEnd && sharedEnd <= endOffset) &&
-    (await deletedOnlyInSource(ports, source, [partition])).length === 0
+    (await deletedOnlyInSource(ports, source, [partition], followers)).length === 0 &&
+    (sharedEnd === 0 || (await replacedBelowCut(source.client, [cutOf(ports, partition)]))[0]!.value === false)
   const start = isAligned && { startOffset: sharedEnd }
   const nowMs = ports.calendar.wallMs()
   const logs = {

@@ -1,5 +1,5 @@
 /** Each replica applies retention itself, so a clean election can raise a partition's log start offset. */
-import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
+import { groupBy, listed, listOffsets, OffsetTime } from '@kavka/client'
 import { DEBUGGING_REPLICA_ID, ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { FetchResponse, TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
@@ -8,8 +8,14 @@ import type { Source } from './source.ts'
 /** Later versions need the topic ID. */
 export const FOLLOWER_FETCH = { versionMax: 12, timeoutMs: 5_000 }
 
-/** Returns the highest log start offset of each partition's in-sync followers, or 0 if none reports it. */
-export async function followerStarts(source: Source, partitions: readonly TopicPartition[]): Promise<number[]> {
+export interface FollowerStarts {
+  /** The highest log start offset of the partition's followers, or 0 if none has reported it. */
+  readonly of: (partition: TopicPartition) => number
+  /** Names the followers that have not reported it. */
+  readonly warnings: readonly string[]
+}
+
+export async function followerStarts(source: Source, partitions: readonly TopicPartition[]): Promise<FollowerStarts> {
   const { client } = source
   const known = await source.topics([...new Set(partitions.map(({ topic }) => topic))])
   const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time: OffsetTime.LATEST }))
@@ -31,12 +37,25 @@ export async function followerStarts(source: Source, partitions: readonly TopicP
     return client.toBroker(id, 'Fetch', request, { ...FOLLOWER_FETCH, errorOf })
   })
   const starts = new Map<string, number>()
-  for (const { topic, partitions: fetched } of results.flatMap(([, one]) => (one.ok ? one.value.responses : [])))
-    for (const { partitionIndex: partition, logStartOffset } of fetched) {
-      const name = topicPartitionName({ topic, partition })
-      starts.set(name, Math.max(logStartOffset, starts.get(name) ?? 0))
-    }
-  return partitions.map((one) => starts.get(topicPartitionName(one)) ?? 0)
+  for (const [[id], result] of results)
+    for (const { topic, partitions: fetched } of result.ok ? result.value.responses : [])
+      for (const { partitionIndex: partition, errorCode, logStartOffset } of fetched)
+        if (errorCode === ErrorCode.NONE ? logStartOffset >= 0 : logStartOffset > 0)
+          starts.set(replicaName({ topic, partition }, id), logStartOffset)
+  const followersOf = (one: TopicPartition): string[] => {
+    const { replicaNodes = [], leaderId } = known.get(one.topic)?.partitions[one.partition] ?? {}
+    return replicaNodes.filter((id) => id !== leaderId).map((id) => replicaName(one, id))
+  }
+  const unknown = partitions.flatMap(followersOf).filter((name) => !starts.has(name))
+  const warning = `These followers in the source are out of sync or did not report their log start offset: ${listed(unknown)}. If retention has deleted more records there than on the leader, their election loses those records`
+  return {
+    of: (partition) => Math.max(0, ...followersOf(partition).map((name) => starts.get(name) ?? 0)),
+    warnings: unknown.length === 0 ? [] : [warning],
+  }
+}
+
+function replicaName(partition: TopicPartition, brokerId: number): string {
+  return `${topicPartitionName(partition)} on broker ${brokerId}`
 }
 
 /** The client repeats a fetch that is throttled, or that is ahead of the follower's high watermark. */

@@ -151,3 +151,16 @@ test("a return finds a deleted key that only the source's leader still has", () 
       { verdict: 'different', message: expect.stringContaining('Only the source has a value') },
     ])
   }))
+
+test('verify-return and reverse name a follower of the source that is down', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (east, west) => {
+    await east.fill('orders', 5, { 'min.insync.replicas': '1' }, [2, 3])
+    await west.follow(east, 'orders')
+    await west.link('promote')
+    await east.hosts.stop(FOLLOWER, 'clean')
+    const warnings = [expect.stringContaining('did not report their log start offset: orders-0 on broker 3')]
+    expect(await west.link('verify-return', { topicPattern: 'orders' })).toMatchObject({ warnings })
+    await reverse(east, west)
+    await east.link('promote')
+    expect(await west.link('reverse', { name: 'again', from: east, validateOnly: true })).toMatchObject({ warnings })
+  }))
