@@ -37,6 +37,7 @@ export async function followerStarts(source: Source, partitions: readonly TopicP
     return client.toBroker(id, 'Fetch', request, { ...FOLLOWER_FETCH, errorOf })
   })
   const starts = new Map<string, number>()
+  // A partition with an error can have 0 as a placeholder.
   for (const [[id], result] of results)
     for (const { topic, partitions: fetched } of result.ok ? result.value.responses : [])
       for (const { partitionIndex: partition, errorCode, logStartOffset } of fetched)
