@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const linkMutants: readonly Mutant[] = [
   {
     name: 'a link overlooks a truncation of its source',
-    seed: 10_000_000_113,
+    seed: 10_000_000_118,
     takes: 'source-unclean',
     file: 'packages/link/src/copy/source-checks.ts',
     find: '  if (common < led.position) return stopShorter(led, route, source, common)\n',
@@ -39,7 +39,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over with offsets below the log start offset',
-    seed: 10_000_000_136,
+    seed: 10_000_000_153,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
     find: 'groupStartOffset: view.records.startOffset',
@@ -101,7 +101,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link leaves a share group beyond the rewound records',
-    seed: 10_000_000_726,
+    seed: 10_000_000_786,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
