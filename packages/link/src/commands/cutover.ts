@@ -46,7 +46,7 @@ export function promote(command: Command): Promise<LinkCutover> {
     if (link.state === 'paused') return refused([`Link ${link.name} is paused. Run \`kavka link resume ${link.name}\``])
     const disagreements = await awaitAgreement(command, link, source)
     if (disagreements.length > 0) return refused(disagreements)
-    return withLateWrites(command, link, source, await promoteTopics(command, link, source))
+    return withLateWrites(command, link, source, () => promoteTopics(command, link, source))
   })
 }
 

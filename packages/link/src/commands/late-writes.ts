@@ -1,11 +1,11 @@
 /** A link only reads the source, so it cannot keep a producer from writing there after a cutover. */
 import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
 import type { LinkedTopic } from '@kavka/controller'
+import { success } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { LinkCutover, LinkRecord } from '@kavka/protocol'
+import type { LinkCutover, LinkRecord, Uuid } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
-import { partitionsOf } from '../link-metadata.ts'
-import type { NamedPartition } from '../link-metadata.ts'
+import { partitionsOf, topicsOf } from '../link-metadata.ts'
 import { replacedBelowCut } from '../source/replaced-records.ts'
 import { readReturns } from '../source/returned-topics.ts'
 import type { Source } from '../source/source.ts'
@@ -17,9 +17,14 @@ export async function withLateWrites(
   command: Command,
   link: LinkRecord,
   source: Source,
-  { obstacles, warnings, partitions }: LinkCutover,
+  promote: () => Promise<LinkCutover>,
 ): Promise<LinkCutover> {
-  const result = await attempt(() => recordsAfterCut(command, link, source, partitions))
+  // The copy has just checked the history of these topics, and their producers wait for this command.
+  const copied = new Set(
+    topicsOf(command.ports.image(), link).flatMap(({ state, topicId }) => (state === 'linked' ? topicId : [])),
+  )
+  const { obstacles, warnings, partitions } = await promote()
+  const result = await attempt(() => recordsAfterCut(command, link, source, partitions, copied))
   const { checked, failures } = result.ok ? result.value : { checked: [], failures: [result.error.message] }
   const counts = new Map(checked.map((one) => [topicPartitionName(one), one.missingRecords]))
   const reported = new Set(partitions.map(({ topic }) => topic))
@@ -59,17 +64,23 @@ async function recordsAfterCut(
   link: LinkRecord,
   source: Source,
   reported: LinkCutover['partitions'],
+  copied: ReadonlySet<Uuid>,
 ): Promise<{ checked: LinkCutover['partitions']; failures: string[] }> {
   const pendingCuts = new Map(reported.map((one) => [topicPartitionName(one), one.cutOffset]))
   const records = (await formerCopies(command, link, source)).flatMap((record) => {
     const cutOffset = record.cutOffset < 0 ? pendingCuts.get(topicPartitionName(record)) : record.cutOffset
     return cutOffset == null ? [] : [{ ...record, cutOffset, time: OffsetTime.LATEST }]
   })
-  const [ends, replaced] = await Promise.all([
-    listOffsets(source.client, records, { isLogEnd: true }),
-    replacedBelowCut(source.client, records),
-  ])
-  const outcomes = ends.map(({ item, error }, index) => ({ item, error: error ?? replaced[index]!.error }))
+  const ends = await listOffsets(source.client, records, { isLogEnd: true })
+  const comparable = records.filter(
+    ({ topicId, cutOffset, hasLaterCut }, index) =>
+      !hasLaterCut && !copied.has(topicId) && (ends[index]!.value?.offset ?? -1) >= cutOffset,
+  )
+  const replaced = await replacedBelowCut(command.ports, source.client, comparable)
+  const outcomes = records.map((item, index) => {
+    const result = replaced.get(item) ?? success(false)
+    return { item, error: result.ok ? ends[index]!.error : result.error, hasOtherRecords: result.ok && result.value }
+  })
   const failures = Array.from(
     groupBy(
       outcomes.filter(({ error }) => error !== null),
@@ -78,10 +89,10 @@ async function recordsAfterCut(
     ([cause, failed]) => `${failed.map(({ item }) => topicPartitionName(item)).join(', ')}: ${cause}`,
   )
   const checked = records.flatMap(({ topic, partition, cutOffset, nextOffset, stopReason }, index) => {
-    if (outcomes[index]!.error !== null) return []
-    const end = ends[index]!.value!.offset
-    const isReplaced =
-      replaced[index]!.value! || end < cutOffset || stopReason === 'truncated' || stopReason === 'recreated'
+    const end = ends[index]!.value?.offset
+    const { error, hasOtherRecords } = outcomes[index]!
+    if (end === undefined || (error !== null && end === cutOffset)) return []
+    const isReplaced = hasOtherRecords || end < cutOffset || stopReason === 'truncated' || stopReason === 'recreated'
     const missingRecords = isReplaced ? null : end - cutOffset
     return {
       topic,
@@ -100,7 +111,7 @@ async function recordsAfterCut(
  * The selected partitions past their cutover, except those that the source has deleted or copies back. If a topic has
  * returned to the source, that later cutover counts.
  */
-async function formerCopies({ ports, request }: Command, link: LinkRecord, source: Source): Promise<NamedPartition[]> {
+async function formerCopies({ ports, request }: Command, link: LinkRecord, source: Source) {
   const names = new Set(request.topics)
   const isSelected = ({ linkId, state, name }: LinkedTopic): boolean =>
     linkId === link.linkId && state !== 'linked' && (names.size === 0 || names.has(name))
@@ -113,8 +124,8 @@ async function formerCopies({ ports, request }: Command, link: LinkRecord, sourc
   return [...copiesOf(ports.image(), link, sources).values()].filter(isSelected).flatMap((topic) =>
     partitionsOf(topic).flatMap((record) => {
       const cutOffset = returnOffsetOf(topic, record.partition)
-      if (cutOffset === null) return record
-      return cutOffset === Infinity ? [] : { ...record, cutOffset, stopReason: '', sourceEpochs: [] }
+      if (cutOffset === null) return { ...record, hasLaterCut: false }
+      return cutOffset === Infinity ? [] : { ...record, cutOffset, stopReason: '', hasLaterCut: true }
     }),
   )
 }

@@ -5,7 +5,6 @@ import type { LinkRecord, LinkReturn } from '@kavka/protocol'
 import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { followerStarts } from '../source/follower-starts.ts'
-import { replacedBelowCut } from '../source/replaced-records.ts'
 import { withSource } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
@@ -14,10 +13,10 @@ import { linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { expiredTombstones, obstacleOfSettings } from './return-settings.ts'
 import {
-  cutOf,
   deletedOnlyInSource,
   obstacleTexts,
   omittedTopics,
+  replacedInSource,
   returnPartitionsOf,
   surveyReturn,
 } from './return-survey.ts'
@@ -46,15 +45,11 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     const appended = partitions.filter(
       ({ topic }, index) => obstacles.get(topic) === null && ends[index]!.value!.offset > 0,
     )
-    const cuts = appended.map((one) => cutOf(ports, one))
-    for (const { item, value: isReplaced, error } of await replacedBelowCut(source.client, cuts)) {
-      if (error !== null) throw error
-      if (isReplaced === true)
-        obstacles.set(
-          item.topic,
-          `has lost copied records in partition ${item.partition} of the source, and has other records at their offsets. ${FULL_COPY}`,
-        )
-    }
+    for (const { topic, partition } of await replacedInSource(ports, source, appended))
+      obstacles.set(
+        topic,
+        `has lost copied records in partition ${partition} of the source, which has reused their offsets. ${FULL_COPY}`,
+      )
     const followers = await followerStarts(source, appended)
     for (const { topic, partition } of await deletedOnlyInSource(ports, source, appended, followers))
       obstacles.set(

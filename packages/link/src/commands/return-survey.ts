@@ -7,7 +7,7 @@ import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { FollowerStarts } from '../source/follower-starts.ts'
-import type { Cut } from '../source/replaced-records.ts'
+import { replacedBelowCut } from '../source/replaced-records.ts'
 import { describeReplicas } from '../source/replica-settings.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
 import { topicSettingsOf } from '../source/topic-settings.ts'
@@ -61,9 +61,16 @@ export function returnPartitionsOf(of: ReturnTopic): ReturnPartition[] {
   return of.topic.partitions.map(({ partition }) => ({ topic: of.topic.name, partition, of }))
 }
 
-export function cutOf({ image }: LinkPorts, { topic, partition, of }: ReturnPartition): Cut {
-  const { cutOffset = 0, sourceEpochs = [] } = image().links.topics.get(of.topic.id)?.partitions.get(partition) ?? {}
-  return { topic, partition, cutOffset, sourceEpochs }
+/** Returns the promoted partitions whose copied records the source has replaced. Throws if it cannot check one. */
+export async function replacedInSource(ports: LinkPorts, source: Source, partitions: readonly ReturnPartition[]) {
+  const cuts = partitions.flatMap(({ topic, partition, of }) => {
+    const record = ports.image().links.topics.get(of.topic.id)?.partitions.get(partition)
+    return record === undefined ? [] : { ...record, topic }
+  })
+  return [...(await replacedBelowCut(ports, source.client, cuts))].flatMap(([cut, isReplaced]) => {
+    if (!isReplaced.ok) throw isReplaced.error
+    return isReplaced.value ? cut : []
+  })
 }
 
 /** Each cluster deletes whole segments at its own time, so records past the local `retention.ms` do not count. */

@@ -7,7 +7,6 @@ import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { followerStarts } from '../source/follower-starts.ts'
 import type { FollowerStarts } from '../source/follower-starts.ts'
-import { replacedBelowCut } from '../source/replaced-records.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
@@ -19,10 +18,10 @@ import { linkOf } from './command.ts'
 import type { Command } from './command.ts'
 import { isCompacted, longestRetentionMs, obstacleOfSettings } from './return-settings.ts'
 import {
-  cutOf,
   deletedOnlyInSource,
   obstacleTexts,
   omittedTopics,
+  replacedInSource,
   returnPartitionsOf,
   surveyReturn,
 } from './return-survey.ts'
@@ -122,7 +121,7 @@ async function compareFrom(
     !isCompacted(ours) &&
     [local, remote].every(({ startOffset, endOffset }) => startOffset <= sharedEnd && sharedEnd <= endOffset) &&
     (await deletedOnlyInSource(ports, source, [partition], followers)).length === 0 &&
-    (sharedEnd === 0 || (await replacedBelowCut(source.client, [cutOf(ports, partition)]))[0]!.value === false)
+    (sharedEnd === 0 || (await replacedInSource(ports, source, [partition])).length === 0)
   const start = isAligned && { startOffset: sharedEnd }
   const nowMs = ports.calendar.wallMs()
   const logs = {

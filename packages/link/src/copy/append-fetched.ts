@@ -2,7 +2,7 @@
 import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
 import type { FetchResponsePartitionData } from '@kavka/protocol'
 import { openTransactionsOf } from '@kavka/replication'
-import { epochBefore } from '../source/source-epochs.ts'
+import { epochBefore, hasOtherEpoch } from '../source/source-epochs.ts'
 import { noteEmptiness } from './empty-end.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'
 import type { Fetched, FetchedRun } from './fetched-run.ts'
@@ -10,7 +10,7 @@ import { ANY_REPLICA } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { followStart, storeStart } from './log-start.ts'
 import { needsVerification, passesGap } from './missed-tombstones.ts'
-import { findConflict, hasOtherEpoch, hidesEpochEnd, lastCopiedInSource, replacesRecords } from './shared-history.ts'
+import { findConflict, hidesEpochEnd, lastCopiedInSource, replacesRecords } from './shared-history.ts'
 import { expired, PATIENCE_MS, stopTruncated } from './source-checks.ts'
 import { allowsGaps, isContiguous } from './source-gaps.ts'
 import { followReplica } from './source-replica.ts'
@@ -150,7 +150,7 @@ async function hasSameHistory(
       'recreated',
       `The source has a different record at offset ${conflict}. It has recreated the topic or lost records, or its leader has a batch with a corrupt base offset`,
     )
-  else if (isKavka && overlap !== null && hasOtherEpoch(led, overlap))
+  else if (isKavka && overlap !== null && hasOtherEpoch(led.record, overlap))
     await led.stop(
       'recreated',
       `The source's record at offset ${batchBaseOffset(overlap, 0)} has another leader epoch than the copied one. An unclean leader election can have replaced it and earlier records`,

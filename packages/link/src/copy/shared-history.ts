@@ -63,16 +63,6 @@ export async function replacesRecords(led: LedPartition, overlap: Buffer): Promi
 }
 
 /**
- * Kavka's OffsetForLeaderEpoch does not know where an epoch ended in tiered storage, but the batches there still have
- * their epochs. The shared records of a reversal have an epoch that no batch has.
- */
-export function hasOtherEpoch({ record }: LedPartition, overlap: Buffer): boolean {
-  const offset = batchBaseOffset(overlap, 0)
-  const copiedEpoch = epochBefore(record.sourceEpochs, offset + 1)
-  return offset >= record.formerEndOffset && copiedEpoch >= 0 && copiedEpoch !== batchLeaderEpoch(overlap, 0)
-}
-
-/**
  * A replica that has copied a compacted log starts each leader epoch at its first remaining batch. If one gap has both
  * the last copied offset and the start of a later epoch, the source can therefore report too late an end.
  */

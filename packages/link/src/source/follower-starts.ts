@@ -1,5 +1,5 @@
 /** Each replica applies retention itself, so a clean election can raise a partition's log start offset. */
-import { groupBy, listed, listOffsets, OffsetTime } from '@kavka/client'
+import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
 import { DEBUGGING_REPLICA_ID, ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { FetchResponse, TopicPartition } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
@@ -48,7 +48,7 @@ export async function followerStarts(source: Source, partitions: readonly TopicP
     return replicaNodes.filter((id) => id !== leaderId).map((id) => replicaName(one, id))
   }
   const unknown = partitions.flatMap(followersOf).filter((name) => !starts.has(name))
-  const warning = `These followers in the source are out of sync or did not report their log start offset: ${listed(unknown)}. If retention has deleted more records there than on the leader, their election loses those records`
+  const warning = `These followers in the source are out of sync or did not report their log start offset: ${unknown.join(', ')}. If retention has deleted more records there than on the leader, their election loses those records`
   return {
     of: (partition) => Math.max(0, ...followersOf(partition).map((name) => starts.get(name) ?? 0)),
     warnings: unknown.length === 0 ? [] : [warning],

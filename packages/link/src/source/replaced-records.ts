@@ -1,22 +1,39 @@
 /** After a cutover, the source can lose copied records and reuse their offsets. Its log end offset hides that. */
-import { requestFromLeaders, UnsupportedVersionError } from '@kavka/client'
+import {
+  ClientError,
+  leaderSource,
+  offsetsAt,
+  OffsetTime,
+  readBatches,
+  requestFromLeaders,
+  UnsupportedVersionError,
+} from '@kavka/client'
 import type { KafkaClient, LeaderResult } from '@kavka/client'
-import { ErrorCode, topicPartitionName } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
-import { attempt } from '../attempts.ts'
-import { commonEnd, epochBefore, epochEnds } from './source-epochs.ts'
-import type { SourceEpochs } from './source-epochs.ts'
+import { currentTopicId } from '@kavka/controller'
+import { batchBaseOffset, ErrorCode, recordsOf, topicPartitionName } from '@kavka/protocol'
+import type { LogRecord, TopicPartition } from '@kavka/protocol'
+import { attempt, attemptEach } from '../attempts.ts'
+import type { NamedPartition } from '../link-metadata.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import { compareBatch, compareNewest } from './shared-records.ts'
+import { commonEnd, epochBefore, epochEnds, hasOtherEpoch } from './source-epochs.ts'
 
-export interface Cut extends TopicPartition {
-  readonly cutOffset: number
-  readonly sourceEpochs: SourceEpochs
+const ONE_BATCH = { isolation: 'read_uncommitted', bytesMax: 1 } as const
+
+/** Compares the leader epochs and the newest records below each cut. The source's logs must reach the cuts. */
+export async function replacedBelowCut(ports: LinkPorts, source: KafkaClient, cuts: readonly NamedPartition[]) {
+  const results = await attemptEach(await endsEpochEarlier(source, cuts), async ({ item, value, error }) => {
+    if (value === null) throw error!
+    return value || hasOtherRecords(ports, source, item)
+  })
+  return new Map(results.map(([{ item }, result]) => [item, result]))
 }
 
 /** The value is false if the records have no leader epoch, or if the source does not serve OffsetForLeaderEpoch. */
-export function replacedBelowCut(
+function endsEpochEarlier(
   client: KafkaClient,
-  cuts: readonly Cut[],
-): Promise<readonly LeaderResult<Cut, boolean>[]> {
+  cuts: readonly NamedPartition[],
+): Promise<readonly LeaderResult<NamedPartition, boolean>[]> {
   return requestFromLeaders(client, cuts, {
     ask: async (connection, topics) => {
       const items = topics.flatMap((one) => one.items)
@@ -35,4 +52,43 @@ export function replacedBelowCut(
       })
     },
   })
+}
+
+async function hasOtherRecords(
+  { local, image }: LinkPorts,
+  client: KafkaClient,
+  cut: NamedPartition,
+): Promise<boolean> {
+  const { topic, partition, cutOffset } = cut
+  // A fetch never returns a batch from the empty end of a log.
+  const endOffset = cut.emptyEndOffset >= cutOffset ? cut.emptyStartOffset : cutOffset
+  const [sourceStart = 0] = await offsetsAt(client, [cut], OffsetTime.EARLIEST)
+  if (endOffset <= Math.max(sourceStart, cut.startOffset)) return false
+  const source = leaderSource(client, { topic, partition })
+  const { batches } = await readBatches(source, endOffset - 1, ONE_BATCH)
+  const last = batches.find(({ bytes }) => batchBaseOffset(bytes, 0) < endOffset)?.bytes
+  if (last !== undefined && hasOtherEpoch(cut, last)) return true
+  const live = image().topics.byId.get(currentTopicId(image(), cut.topicId))
+  if (live === undefined) return false
+  const own = { topic: live.name, partition }
+  const [localStart = 0] = await offsetsAt(local, [own], OffsetTime.EARLIEST)
+  const range = { startOffset: Math.max(sourceStart, localStart), endOffset }
+  if (range.startOffset >= endOffset) return false
+  const copy = { batchAt: (offset: number) => recordsAt(local, own, offset, endOffset), isCurrent: () => true }
+  const verdict = last === undefined ? 'unknown' : await compareBatch(copy, last)
+  return typeof (verdict === 'unknown' ? await compareNewest(source, copy, range) : verdict) === 'number'
+}
+
+/** A new batch of the source can reach past the cut, where this cluster has records of its own. */
+async function recordsAt(
+  local: KafkaClient,
+  partition: TopicPartition,
+  offset: number,
+  endOffset: number,
+): Promise<readonly LogRecord[]> {
+  const { batches } = await readBatches(leaderSource(local, partition), Math.min(offset, endOffset - 1), ONE_BATCH)
+  if (batches.length === 0) return []
+  const records = recordsOf(batches[0]!.bytes, 0)
+  if (!records.ok) throw new ClientError(`Failed to read the local log: ${records.error.message}`)
+  return records.value.filter((record) => record.offset < endOffset)
 }

@@ -1,7 +1,7 @@
 /** The leader epochs that the copied batches had in the source. */
 import { groupBy } from '@kavka/client'
 import type { BrokerConnection } from '@kavka/client'
-import { topicPartitionName } from '@kavka/protocol'
+import { batchBaseOffset, batchLeaderEpoch, topicPartitionName } from '@kavka/protocol'
 import type { LinkedPartitionRecord, TopicPartition } from '@kavka/protocol'
 
 export type SourceEpochs = LinkedPartitionRecord['sourceEpochs']
@@ -47,6 +47,16 @@ export function withEpoch(
 export function commonEnd(epochs: SourceEpochs, endOffset: number, inSource: EpochEnd): number {
   const laterEpoch = epochs.find(({ epoch }) => epoch > inSource.leaderEpoch)
   return Math.min(endOffset, inSource.endOffset, laterEpoch?.startOffset ?? endOffset)
+}
+
+/**
+ * Kavka's OffsetForLeaderEpoch does not know where an epoch ended in tiered storage, but the batches there still have
+ * their epochs. The shared records of a reversal have an epoch that no batch has.
+ */
+export function hasOtherEpoch(record: LinkedPartitionRecord, sourceBatch: Buffer): boolean {
+  const offset = batchBaseOffset(sourceBatch, 0)
+  const copiedEpoch = epochBefore(record.sourceEpochs, offset + 1)
+  return offset >= record.formerEndOffset && copiedEpoch >= 0 && copiedEpoch !== batchLeaderEpoch(sourceBatch, 0)
 }
 
 /** Sends OffsetForLeaderEpoch as a consumer. The results are by partition name. */

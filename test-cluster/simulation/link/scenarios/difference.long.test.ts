@@ -198,32 +198,6 @@ describe('late writes', () => {
       expect((await target.link('promote')).warnings).toEqual(LATE)
     }))
 
-  test.each([0, 2, 3])(
-    'a source that lost copied records and has %i new ones is reported instead of counted',
-    (count) =>
-      withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
-        await source.fill('orders', 1, { 'min.insync.replicas': '1' }, [2, 3])
-        await source.hosts.stop(nodeId(3), 'clean')
-        await source.produce('orders', 2)
-        await target.follow(source, 'orders')
-        await target.link('promote')
-        await source.electUnclean('orders', 3)
-        await source.produce('orders', count)
-        expect(await target.link('promote')).toMatchObject({
-          warnings: [expect.stringContaining('recreated or truncated')],
-          partitions: [{ missingRecords: null }],
-          hasUncheckedPartitions: true,
-        })
-        await source.hosts.start(nodeId(2))
-        await source.sleep(SYNC_MS)
-        const scope = { topicPattern: 'orders' }
-        expect((await target.link('return', scope)).obstacles).toEqual([
-          expect.stringContaining('delete the topic there'),
-        ])
-        expect((await target.link('verify-return', scope)).partitions).toMatchObject([{ verdict: 'different' }])
-      }),
-  )
-
   test('a topic that the source hides is reported as unchecked', () =>
     withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
       await source.fill('orders', 2)

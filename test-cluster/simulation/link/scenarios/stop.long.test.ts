@@ -225,6 +225,17 @@ describe('a source without topic IDs', () => {
 
   afterEach(() => jest.restoreAllMocks())
 
+  test('a repeated promotion and a return notice a recreation with equal offsets', () =>
+    withOldSource(async (source, target) => {
+      await target.link('promote')
+      await deleteTopics(source.kafka, ['orders'])
+      await source.fill('orders', 2)
+      expect((await target.link('promote')).warnings).toEqual([expect.stringContaining('recreated or truncated')])
+      expect((await target.link('return', { topicPattern: 'orders' })).obstacles).toEqual([
+        expect.stringContaining('reused their offsets'),
+      ])
+    }))
+
   test('the link stores the ID after an upgrade, and notices a later recreation with equal offsets', () =>
     withOldSource(async (source, target) => {
       jest.restoreAllMocks()
