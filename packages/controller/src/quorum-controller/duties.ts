@@ -17,7 +17,7 @@ import {
   overdueElections,
   preferredElections,
 } from '../metadata/partitions/maintenance.ts'
-import type { PartitionChangeRecord } from '../metadata/records.ts'
+import type { MetadataRecord } from '../metadata/records.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { isTierUpkeepDue, tierUpkeep } from '../metadata/tiers/tier-upkeep.ts'
 import { trashUpkeep } from '../metadata/trash/trash-upkeep.ts'
@@ -134,7 +134,7 @@ function linkDuty(): Operation {
   )
 }
 
-function passOf(records: readonly PartitionChangeRecord[], again: () => void): Decision<unknown> {
+function passOf(records: readonly MetadataRecord[], again: () => void): Decision<unknown> {
   return {
     records,
     respond: () => {

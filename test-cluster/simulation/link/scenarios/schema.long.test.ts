@@ -1,6 +1,7 @@
 /** The schema registries of all brokers follow a topic whose committed records are replaced. */
 import { ok } from 'node:assert/strict'
-import { nodeId } from '@kavka/protocol'
+import { alterConfigs } from '@kavka/client'
+import { ConfigResourceType, nodeId } from '@kavka/protocol'
 import type { BackedUpCluster } from '../../backup/backed-up-cluster.ts'
 import { blockRoutes } from '../cluster-pair.ts'
 import { withTwoClusters } from '../linked-cluster.ts'
@@ -105,4 +106,20 @@ test('the cutover of one topic warns if the schemas are not copied', () =>
       const { warnings } = await target.link(action, { topics: ['orders'], validateOnly: true })
       expect(warnings).toContainEqual(expect.stringMatching(/^Topic _schemas has a problem.* another topic/))
     }
+  }))
+
+test('an unclean election reuses no schema ID, and a crash without a loss skips none', () =>
+  withTwoClusters(CLUSTERS, async (cluster) => {
+    await cluster.createTopic(TOPIC, SETTINGS, [2, 3])
+    await register(cluster, 'shared')
+    await cluster.restart('kill')
+    await cluster.hosts.stop(nodeId(3), 'clean')
+    expect(await register(cluster, 'lost')).toBe(2)
+    await cluster.electUnclean(TOPIC, 3)
+    const topicId = (await cluster.kafka.refresh([TOPIC])).topics[0]!.topicId
+    const lateReservation = alterConfigs(cluster.kafka, { type: ConfigResourceType.BROKER, name: '' }, [
+      ['kavka.schema.registry.reserved.ids', `${topicId}:0:2000`],
+    ])
+    await expect(lateReservation).rejects.toThrow('has skipped the schema IDs up to 1000')
+    expect(await register(cluster, 'later')).toBe(1_001)
   }))

@@ -5,6 +5,7 @@ import type { ApiError, DecisionContext } from '../decision.ts'
 import { clusterOverrides } from '../effective-configs.ts'
 import type { MetadataRecord } from '../records.ts'
 
+const SETTING = brokerConfigKeys.kavkaSchemaRegistryReservedIds.name
 const SCHEMA_ID_GAP = 10_000
 const BLOCK_SIZE = 1_000
 const RANDOM_BLOCKS_MAX = 1_000
@@ -17,20 +18,17 @@ const RANDOM_BLOCKS_MAX = 1_000
  */
 export function schemaIdGap({ image, settings, random }: DecisionContext, topic: string): MetadataRecord[] {
   if (topic !== settings.config.kavkaSchemaRegistryTopic) return []
-  const { name } = brokerConfigKeys.kavkaSchemaRegistryReservedIds
   // The source may have skipped IDs in the same way, which its topic does not show.
   const gap = SCHEMA_ID_GAP + random.below(RANDOM_BLOCKS_MAX) * BLOCK_SIZE
-  const reservation = clusterOverrides(image).get(name) ?? ''
-  const ceiling = Number(/\d+$/.exec(reservation)?.[0] ?? 0) + gap
-  return [
-    {
-      kind: 'config',
-      resourceType: ConfigResourceType.BROKER,
-      resourceName: '',
-      name,
-      value: `linked+${gap}:${ceiling}:${ceiling}`,
-    },
-  ]
+  const ceiling = reservationIn(clusterOverrides(image)).ceiling + gap
+  return [reservationRecord(`linked+${gap}:${ceiling}:${ceiling}`)]
+}
+
+/** An unclean election can lose registrations too. Their IDs are at most the ceiling, which becomes the floor. */
+export function lostSchemasGap({ image, settings }: DecisionContext, topic: string): MetadataRecord[] {
+  if (topic !== settings.config.kavkaSchemaRegistryTopic) return []
+  const { owner, floor, ceiling } = reservationIn(clusterOverrides(image))
+  return floor < ceiling ? [reservationRecord(`${owner}:${ceiling}:${ceiling}`)] : []
 }
 
 /**
@@ -40,22 +38,30 @@ export function schemaIdGap({ image, settings, random }: DecisionContext, topic:
 export function absentSchemasGap(context: DecisionContext): MetadataRecord[] {
   const { image, settings } = context
   const topic = settings.config.kavkaSchemaRegistryTopic
-  const reservation = clusterOverrides(image).get(brokerConfigKeys.kavkaSchemaRegistryReservedIds.name) ?? ''
-  return image.topics.byName.has(topic) || reservation.startsWith('linked+') ? [] : schemaIdGap(context, topic)
+  const { owner } = reservationIn(clusterOverrides(image))
+  return image.topics.byName.has(topic) || owner.startsWith('linked+') ? [] : schemaIdGap(context, topic)
 }
 
-/** A reservation that the registry has sent before a cutover must not replace the gap. */
+/** A reservation that the registry has sent before a cutover or an unclean election must not replace the gap. */
 export function checkSchemaIdGap(
   before: ReadonlyMap<string, string>,
   after: ReadonlyMap<string, string>,
 ): ApiError | null {
-  const { name } = brokerConfigKeys.kavkaSchemaRegistryReservedIds
-  const gapEnd = Number(/^linked\+.*:(\d+):\d+$/.exec(before.get(name) ?? '')?.[1] ?? 0)
-  const floor = Number(/:(\d+):\d+$/.exec(after.get(name) ?? '')?.[1] ?? gapEnd)
-  return floor >= gapEnd
-    ? null
-    : apiError(
+  const [current, next] = [reservationIn(before), reservationIn(after)]
+  const isGuarded = next.owner !== '' && (current.owner.startsWith('linked+') || current.owner === next.owner)
+  return isGuarded && next.floor < current.floor
+    ? apiError(
         ErrorCode.INVALID_CONFIG,
-        `A cluster link has skipped the schema IDs up to ${gapEnd}, so ${name} cannot start below that ID`,
+        `The cluster has skipped the schema IDs up to ${current.floor}, so ${SETTING} cannot start below that ID`,
       )
+    : null
+}
+
+function reservationIn(overrides: ReadonlyMap<string, string>) {
+  const [, owner = '', floor = 0, ceiling = 0] = /^(.*):(\d+):(\d+)$/.exec(overrides.get(SETTING) ?? '') ?? []
+  return { owner, floor: Number(floor), ceiling: Number(ceiling) }
+}
+
+function reservationRecord(value: string): MetadataRecord {
+  return { kind: 'config', resourceType: ConfigResourceType.BROKER, resourceName: '', name: SETTING, value }
 }

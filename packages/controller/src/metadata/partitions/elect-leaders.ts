@@ -10,7 +10,7 @@ import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decisi
 import { apiError, decided, decidedInParts } from '../decision.ts'
 import type { LocatedPartition } from '../partition-index.ts'
 import { partitionsIn } from '../partition-index.ts'
-import type { PartitionChangeRecord } from '../records.ts'
+import type { MetadataRecord } from '../records.ts'
 import { decidePartition } from './election.ts'
 import { partitionDecision } from './partition-changes.ts'
 
@@ -24,7 +24,7 @@ const NOT_NEEDED = apiError(ErrorCode.ELECTION_NOT_NEEDED, 'Leader election not 
 
 /** See `../unclean-recovery`. */
 interface UncleanRecovery {
-  electOnRequest(context: DecisionContext, located: LocatedPartition): readonly PartitionChangeRecord[]
+  electOnRequest(context: DecisionContext, located: LocatedPartition): readonly MetadataRecord[]
 }
 
 interface Outcome extends PartOutcome {

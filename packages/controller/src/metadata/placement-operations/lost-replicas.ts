@@ -1,5 +1,6 @@
 /** The two decisions that give up a replica before another one has replaced it. */
 import type { NodeId, PlacementCommand, Uuid } from '@kavka/protocol'
+import { lostSchemasGap } from '../configs/schema-id-gap.ts'
 import type { DecisionContext } from '../decision.ts'
 import { directoriesFor, directoryOf, LOST_DIRECTORY } from '../directories.ts'
 import { supportsReplicaRebuild } from '../features/replica-rebuild.ts'
@@ -10,7 +11,7 @@ import { decidePartition } from '../partitions/election.ts'
 import { canServe, isActive, partitionDecision } from '../partitions/partition-changes.ts'
 import { problemOfReplicas } from '../partitions/replica-assignment.ts'
 import { modeOf } from '../placement-part.ts'
-import type { PartitionChangeRecord } from '../records.ts'
+import type { MetadataRecord, PartitionChangeRecord } from '../records.ts'
 import { accepted, rejected } from './outcome.ts'
 import type { Outcome } from './outcome.ts'
 
@@ -59,7 +60,7 @@ export function abandonPartitions(
   { partitions }: PlacementCommand & { readonly kind: 'abandon' },
 ): Outcome {
   const { image } = context
-  const records = new Map<PartitionRegistration, PartitionChangeRecord>()
+  const records = new Map<PartitionRegistration, MetadataRecord[]>()
   for (const { topicId, partition, from, to } of partitions) {
     const topic = image.topics.byId.get(topicId)
     const registration = topic?.partitions[partition]
@@ -80,7 +81,7 @@ export function abandonPartitions(
       directories: directoriesFor(image, replicas, null),
       uncleanLeader,
     })
-    records.set(registration, change!)
+    records.set(registration, [...lostSchemasGap(context, topic!.name), change!])
   }
-  return accepted([...records.values()])
+  return accepted([...records.values()].flat())
 }

@@ -9,6 +9,7 @@
 import { assertPresent } from '@kavka/kernel'
 import type { LogEvent } from '@kavka/kernel'
 import type { AssignReplicasToDirsRequest, ElectLeadersRequest, NodeId, Uuid } from '@kavka/protocol'
+import { lostSchemasGap } from '../configs/schema-id-gap.ts'
 import type { DecisionContext } from '../decision.ts'
 import { UNASSIGNED_DIRECTORY } from '../directories.ts'
 import { allowsUncleanElection } from '../effective-configs.ts'
@@ -92,9 +93,9 @@ export class UncleanRecovery {
   }
 
   /** Returns the elections that are due. If they reach `ELECTIONS_PER_PASS_MAX`, more may be due. */
-  elections(context: DecisionContext): PartitionChangeRecord[] {
+  elections(context: DecisionContext): MetadataRecord[] {
     const { image, settings } = context
-    const records: PartitionChangeRecord[] = []
+    const records: MetadataRecord[] = []
     for (const located of partitionsIn(image, image.index.leaderless)) {
       if (!needsRecovery(image, located.registration)) continue
       const consent = allowsUncleanElection(image, settings, located.topic.name) ? 'setting' : 'none'
@@ -104,7 +105,7 @@ export class UncleanRecovery {
   }
 
   /** Elects the best replica that is online. Returns no records if there is none, or if a report is still pending. */
-  electOnRequest(context: DecisionContext, located: LocatedPartition): PartitionChangeRecord[] {
+  electOnRequest(context: DecisionContext, located: LocatedPartition): MetadataRecord[] {
     return this.#recover(context, located, 'request')
   }
 
@@ -125,11 +126,7 @@ export class UncleanRecovery {
     return this.#verdicts.get(record) ?? null
   }
 
-  #recover(
-    context: DecisionContext,
-    located: LocatedPartition,
-    consent: RecoveryFacts['consent'],
-  ): PartitionChangeRecord[] {
+  #recover(context: DecisionContext, located: LocatedPartition, consent: RecoveryFacts['consent']): MetadataRecord[] {
     const { image, settings } = context
     const attempt = this.#attemptOf(located.topic.id, located.registration)
     const replicas = replicaFacts(context, located, (id) => reportOf(image, attempt, id), attempt.lostDisks)
@@ -145,7 +142,7 @@ export class UncleanRecovery {
       const records = electionOf(context, located, choice.leader, (id) => reportOf(image, attempt, id))
       const description = `${choice.why} (${describeReplicas(facts)})`
       this.#verdicts.set(records.at(-1)!, { isComplete: choice.isComplete, description })
-      return records
+      return choice.isComplete ? records : [...lostSchemasGap(context, located.topic.name), ...records]
     }
     if (choice.until !== 'grace' && consent !== 'request' && waitedMs >= GRACE_MS) {
       const wait = [choice.until, ...facts.pending, ...facts.absent].join()
