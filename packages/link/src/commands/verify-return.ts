@@ -97,6 +97,12 @@ function sharedEndOf(
 async function comparePartition(command: Command, source: Source, partition: ReturnPartition, bounds: Bounds) {
   const ofLeader = await compareFrom(command, source, partition, bounds, 0)
   if (ofLeader.result.verdict !== 'equal') return ofLeader
+  const { startOffset, endOffset } = ofLeader.leader
+  const hasSharedOffsets = startOffset < bounds.sharedEnd && bounds.sharedEnd <= endOffset
+  if (hasSharedOffsets && (await replacedInSource(command.ports, source, [partition])).length > 0) {
+    const message = `The source has lost records below offset ${bounds.sharedEnd} since the promotion, and has reused their offsets`
+    return { ...ofLeader, result: { ...ofLeader.result, verdict: 'different' as const, message } }
+  }
   const followerStart = bounds.followers.of(partition)
   if (followerStart <= ofLeader.logs.source.startOffset) return ofLeader
   const { result } = await compareFrom(command, source, partition, bounds, followerStart)
@@ -120,8 +126,7 @@ async function compareFrom(
   const isAligned =
     !isCompacted(ours) &&
     [local, remote].every(({ startOffset, endOffset }) => startOffset <= sharedEnd && sharedEnd <= endOffset) &&
-    (await deletedOnlyInSource(ports, source, [partition], followers)).length === 0 &&
-    (sharedEnd === 0 || (await replacedInSource(ports, source, [partition])).length === 0)
+    (await deletedOnlyInSource(ports, source, [partition], followers)).length === 0
   const start = isAligned && { startOffset: sharedEnd }
   const nowMs = ports.calendar.wallMs()
   const logs = {
@@ -138,7 +143,7 @@ async function compareFrom(
       ? `This cluster has deleted offsets ${remote.startOffset} to ${local.startOffset - 1}, which the source still has`
       : null
   const { startOffset, endOffset } = logs.local
-  return { partition, logs, result: { ...found, startOffset, endOffset, message: found.message ?? deleted } }
+  return { partition, leader, logs, result: { ...found, startOffset, endOffset, message: found.message ?? deleted } }
 }
 
 /** The comparison ends at the last stable offsets. It does not cover open transactions or later records. */

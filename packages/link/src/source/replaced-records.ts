@@ -63,7 +63,9 @@ async function hasOtherRecords(
   // A fetch never returns a batch from the empty end of a log.
   const endOffset = cut.emptyEndOffset >= cutOffset ? cut.emptyStartOffset : cutOffset
   const [sourceStart = 0] = await offsetsAt(client, [cut], OffsetTime.EARLIEST)
-  if (endOffset <= Math.max(sourceStart, cut.startOffset)) return false
+  if (endOffset <= sourceStart) return false
+  // The link has copied nothing, so only the lower log start offset shows that the source has gone back.
+  if (endOffset <= cut.startOffset) return cut.sourceEpochs.length === 0
   const source = leaderSource(client, { topic, partition })
   const { batches } = await readBatches(source, endOffset - 1, ONE_BATCH)
   const last = batches.find(({ bytes }) => batchBaseOffset(bytes, 0) < endOffset)?.bytes

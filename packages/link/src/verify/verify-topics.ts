@@ -110,9 +110,14 @@ async function verifyPartition(
       : null
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
   const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
+  const advice = isLinked
+    ? 'To get them, fail the topic over, delete it, and copy it with a new link'
+    : 'Check them, and send the new ones again'
   const skipped =
-    isLinked && record.stopReason === '' && source.startOffset < record.startOffset
-      ? `The copy began at offset ${record.startOffset}, but the source now starts at ${source.startOffset}. After an unclean election or a reversal there, the offsets between them can have new records. To get them, fail the topic over, delete it, and copy it with a new link`
+    (isLinked || record.cutOffset === record.startOffset) &&
+    record.stopReason === '' &&
+    source.startOffset < record.startOffset
+      ? `The copy began at offset ${record.startOffset}, but the source now starts at ${source.startOffset}. After an unclean election or a reversal there, the offsets between them can have new records. ${advice}`
       : null
   const ofLeaders =
     (await comparison.run()) ??

@@ -1,4 +1,5 @@
 /** After the promotion, the source loses copied records, and a late producer reuses their offsets. */
+import { deleteRecords } from '@kavka/client'
 import type { NodeId } from '@kavka/protocol'
 import { TIERED } from '../../tiering/tiered-cluster.ts'
 import { SYNC_MS, withLinkedOrders, withTwoClusters } from '../linked-cluster.ts'
@@ -49,4 +50,21 @@ test('records that either cluster has deleted are not reported as replaced', () 
       await cluster.trim('orders', offset)
       expect(await target.link('promote')).toMatchObject({ warnings: [], partitions: [{ missingRecords: 0 }] })
     }
+  }))
+
+test('reused offsets are reported in a partition that was empty when the link began', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, { 'min.insync.replicas': '1' }, [2, 3])
+    await source.hosts.stop(3 as NodeId, 'clean')
+    await source.produce('orders', 2)
+    await deleteRecords(source.kafka, [{ topic: 'orders', partition: 0, beforeOffset: 3 }])
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    expect((await target.link('promote')).warnings).toEqual([])
+    await source.electUnclean('orders', 3)
+    await source.produce('orders', 2)
+    await source.heal()
+    await source.sleep(SYNC_MS)
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different' }])
+    await expectReported(target)
   }))
