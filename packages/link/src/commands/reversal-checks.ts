@@ -86,7 +86,7 @@ export async function differentStarts(
     )
   if (there !== '')
     warnings.push(
-      `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, or stops as expired. Save them before the reversal if you need them`,
+      `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, or stops as expired. After an unclean election here, they can include new records that the source has never had. Save them before the reversal if you need them`,
     )
   const followers = await followerStarts(source, partitions)
   const endangered = partitions.filter(

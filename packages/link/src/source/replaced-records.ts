@@ -36,18 +36,18 @@ function endsEpochEarlier(
 ): Promise<readonly LeaderResult<NamedPartition, boolean>[]> {
   return requestFromLeaders(client, cuts, {
     ask: async (connection, topics) => {
-      const items = topics.flatMap((one) => one.items)
-      const queries = items.flatMap(({ topic, partition, cutOffset, sourceEpochs }) => {
-        const leaderEpoch = epochBefore(sourceEpochs, cutOffset)
+      const items = topics.flatMap((one) => one.items).map((cut) => ({ ...cut, endOffset: copiedEndOf(cut) }))
+      const queries = items.flatMap(({ topic, partition, endOffset, sourceEpochs }) => {
+        const leaderEpoch = epochBefore(sourceEpochs, endOffset)
         return leaderEpoch < 0 ? [] : { topic, partition, currentLeaderEpoch: -1, leaderEpoch }
       })
       const ends = await attempt(() => epochEnds(connection, queries))
       if (!ends.ok && !(ends.error instanceof UnsupportedVersionError)) throw ends.error
-      return items.map(({ topic, partition, cutOffset, sourceEpochs }) => {
+      return items.map(({ topic, partition, endOffset, sourceEpochs }) => {
         const end = ends.ok ? ends.value.get(topicPartitionName({ topic, partition })) : undefined
         if (end === undefined || end.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
           return { topic, partition, errorCode: ErrorCode.NONE, value: false }
-        const value = end.endOffset >= 0 && commonEnd(sourceEpochs, cutOffset, end) < cutOffset
+        const value = end.endOffset >= 0 && commonEnd(sourceEpochs, endOffset, end) < endOffset
         return { topic, partition, errorCode: end.errorCode, value }
       })
     },
@@ -59,9 +59,8 @@ async function hasOtherRecords(
   client: KafkaClient,
   cut: NamedPartition,
 ): Promise<boolean> {
-  const { topic, partition, cutOffset } = cut
-  // A fetch never returns a batch from the empty end of a log.
-  const endOffset = cut.emptyEndOffset >= cutOffset ? cut.emptyStartOffset : cutOffset
+  const { topic, partition } = cut
+  const endOffset = copiedEndOf(cut)
   const [sourceStart = 0] = await offsetsAt(client, [cut], OffsetTime.EARLIEST)
   if (endOffset <= sourceStart) return false
   // The link has copied nothing, so only the lower log start offset shows that the source has gone back.
@@ -93,4 +92,9 @@ async function recordsAt(
   const records = recordsOf(batches[0]!.bytes, 0)
   if (!records.ok) throw new ClientError(`Failed to read the local log: ${records.error.message}`)
   return records.value.filter((record) => record.offset < endOffset)
+}
+
+/** The empty end of a source's log has no batch to fetch, and its leader epochs are unknown. */
+function copiedEndOf({ cutOffset, emptyStartOffset, emptyEndOffset }: NamedPartition): number {
+  return emptyEndOffset >= cutOffset ? emptyStartOffset : cutOffset
 }
