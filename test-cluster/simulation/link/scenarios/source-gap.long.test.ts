@@ -85,6 +85,17 @@ describe('a compacted topic whose leader returns nothing below its high watermar
         expect(warnings).toEqual([expect.stringContaining('no records at the end of orders-0 (2 offsets)')])
     }))
 
+  test('is not reported as truncated if the empty offsets had a later leader epoch', () =>
+    withTwoClusters({}, async (source, target) => {
+      await source.fill('orders', 2, COMPACTED)
+      await source.restart('clean')
+      await source.produce('orders', 2)
+      skipOffsets(source, [2, 3])
+      await target.link('create', { from: source })
+      await target.link('promote')
+      expect((await target.link('promote')).partitions).toMatchObject([{ cutOffset: 4, missingRecords: 0 }])
+    }))
+
   test('gets those records from an intact log after a refused promotion', () =>
     withTwoClusters({}, async (source, target) => {
       await source.fill('orders', 4, COMPACTED)
