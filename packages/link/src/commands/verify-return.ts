@@ -98,8 +98,9 @@ async function comparePartition(command: Command, source: Source, partition: Ret
   const ofLeader = await compareFrom(command, source, partition, bounds, 0)
   if (ofLeader.result.verdict !== 'equal') return ofLeader
   const { startOffset, endOffset } = ofLeader.leader
-  const hasSharedOffsets = startOffset < bounds.sharedEnd && bounds.sharedEnd <= endOffset
-  if (hasSharedOffsets && (await replacedInSource(command.ports, source, [partition])).length > 0) {
+  // A compacted topic has been compared whole, and its replicas can lack the epochs of removed records.
+  const needsCheck = !isCompacted(partition.of.ours) && startOffset < bounds.sharedEnd && bounds.sharedEnd <= endOffset
+  if (needsCheck && (await replacedInSource(command.ports, source, [partition])).length > 0) {
     const message = `The source has lost records below offset ${bounds.sharedEnd} since the promotion, and has reused their offsets`
     return { ...ofLeader, result: { ...ofLeader.result, verdict: 'different' as const, message } }
   }

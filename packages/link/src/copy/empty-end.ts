@@ -4,9 +4,10 @@
  */
 import { leaderSource } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { BATCH_HEADER_BYTES, batchBaseOffset, DEBUGGING_REPLICA_ID } from '@kavka/protocol'
+import { DEBUGGING_REPLICA_ID } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { FOLLOWER_FETCH } from '../source/follower-starts.ts'
+import { hasBatchIn, startsBelow } from '../source/range-probe.ts'
 import type { Fetched } from './fetched-run.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { passesGap } from './missed-tombstones.ts'
@@ -30,9 +31,10 @@ export async function noteEmptiness(
   }
   if (!isExhaustive || sentMs - (route.emptySinceMs ??= sentMs) < EMPTY_MS || route.emptyEnd !== null) return true
   // A promotion uses up the empty offsets for good, so requests for this partition alone must confirm them.
-  const hasLater = await leaderHasRecords(led, client, endOffset - 1, endOffset)
+  const hasLater = await hasBatchIn(leaderSource(client, led.view.topicPartition), endOffset - 1, endOffset)
   const followerId = await followerWithRecords(led, route, client, endOffset)
-  const hasNext = led.isCopying && (await leaderHasRecords(led, client, led.position, endOffset))
+  const hasNext =
+    led.isCopying && (await hasBatchIn(leaderSource(client, led.view.topicPartition), led.position, endOffset))
   if (!led.isCopying) return false
   if (hasNext) {
     route.emptySinceMs = null
@@ -55,19 +57,6 @@ async function acceptEmptyEnd(led: LedPartition, route: Route, fetched: Fetched)
   return true
 }
 
-async function leaderHasRecords(
-  led: LedPartition,
-  client: KafkaClient,
-  offset: number,
-  endOffset: number,
-): Promise<boolean> {
-  const data = await leaderSource(client, led.view.topicPartition).fetch(offset, {
-    isolation: 'read_uncommitted',
-    bytesMax: 1,
-  })
-  return 'records' in data && startsBelow(data.records, endOffset)
-}
-
 /** Not every broker serves such a fetch, so an error counts as no evidence. The promotion still names the partition. */
 async function followerWithRecords(
   { view, position }: LedPartition,
@@ -85,8 +74,4 @@ async function followerWithRecords(
   return results.find(
     ([, result]) => result.ok && startsBelow(result.value.responses[0]?.partitions[0]?.records ?? null, endOffset),
   )?.[0]
-}
-
-function startsBelow(batches: Buffer | null, endOffset: number): boolean {
-  return batches !== null && batches.length >= BATCH_HEADER_BYTES && batchBaseOffset(batches, 0) < endOffset
 }

@@ -15,6 +15,7 @@ import type { LogRecord, TopicPartition } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { hasBatchIn } from './range-probe.ts'
 import { compareBatch, compareNewest } from './shared-records.ts'
 import { commonEnd, epochBefore, epochEnds, hasOtherEpoch } from './source-epochs.ts'
 
@@ -62,10 +63,11 @@ async function hasOtherRecords(
   const { topic, partition } = cut
   const endOffset = copiedEndOf(cut)
   const [sourceStart = 0] = await offsetsAt(client, [cut], OffsetTime.EARLIEST)
+  const source = leaderSource(client, { topic, partition })
+  if (await hasBatchIn(source, Math.max(endOffset, sourceStart), cut.cutOffset)) return true
   if (endOffset <= sourceStart) return false
   // The link has copied nothing, so only the lower log start offset shows that the source has gone back.
   if (endOffset <= cut.startOffset) return cut.sourceEpochs.length === 0
-  const source = leaderSource(client, { topic, partition })
   const { batches } = await readBatches(source, endOffset - 1, ONE_BATCH)
   const last = batches.find(({ bytes }) => batchBaseOffset(bytes, 0) < endOffset)?.bytes
   if (last !== undefined && hasOtherEpoch(cut, last)) return true

@@ -68,3 +68,15 @@ test('reused offsets are reported in a partition that was empty when the link be
     expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different' }])
     await expectReported(target)
   }))
+
+test('a compacted topic with equal keys passes verify-return whatever its leader epochs are', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 1, { 'cleanup.policy': 'compact', 'min.insync.replicas': '1' }, [2, 3])
+    await source.hosts.stop(3 as NodeId, 'clean')
+    await source.produce('orders', 1)
+    await target.follow(source, 'orders')
+    await target.link('promote')
+    await source.electUnclean('orders', 3)
+    for (const cluster of [source, target]) await cluster.produce('orders', 1, { valueBytes: 10 })
+    expect((await target.link('verify-return', SCOPE)).partitions).toMatchObject([{ verdict: 'equal' }])
+  }))

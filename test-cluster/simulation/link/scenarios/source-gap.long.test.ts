@@ -85,15 +85,17 @@ describe('a compacted topic whose leader returns nothing below its high watermar
         expect(warnings).toEqual([expect.stringContaining('no records at the end of orders-0 (2 offsets)')])
     }))
 
-  test('is not reported as truncated if the empty offsets had a later leader epoch', () =>
+  test('is reported as truncated only once its empty offsets have records', () =>
     withTwoClusters({}, async (source, target) => {
       await source.fill('orders', 2, COMPACTED)
       await source.restart('clean')
       await source.produce('orders', 2)
-      skipOffsets(source, [2, 3])
+      const repair = skipOffsets(source, [2, 3])
       await target.link('create', { from: source })
       await target.link('promote')
       expect((await target.link('promote')).partitions).toMatchObject([{ cutOffset: 4, missingRecords: 0 }])
+      repair()
+      expect((await target.link('promote')).partitions).toMatchObject([{ cutOffset: 4, missingRecords: null }])
     }))
 
   test('gets those records from an intact log after a refused promotion', () =>
