@@ -21,6 +21,7 @@ const REVOKED = /^The link deletes \d+/
 /** X2 checks that a difference has a cause. */
 const DIFFERENT = /^These topics failed a verification/
 const UNCHECKED = /^These followers in the source are out of sync/
+const IDLE = /^These groups may have been idle during an unclean election in this cluster/
 const REPEATED = /^From an earlier attempt/
 const MOVED_SHARE_GROUP = new RegExp(`may keep their own offsets and settings: [^.]*${SHARE_GROUP}`)
 const WAIT_MS = 6_000
@@ -128,7 +129,7 @@ export class LinkOperator {
         this.#error = result?.warnings.join() ?? this.#error
         this.hasMovedShareGroup ||= result?.warnings.some((text) => MOVED_SHARE_GROUP.test(text)) ?? false
         isDone = (result?.warnings ?? [this.#error]).every((text) =>
-          [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED, UNCHECKED].some((one) => one.test(text)),
+          [IRREVERSIBLE, ABORTED, REVOKED, DIFFERENT, REPEATED, UNCHECKED, IDLE].some((one) => one.test(text)),
         )
       },
     )

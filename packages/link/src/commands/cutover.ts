@@ -30,7 +30,7 @@ import { schemaWarnings, uncopiedSchemas } from './schema-warnings.ts'
 import { awaitAgreement } from './source-agreement.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 import type { Origin } from './stored-warnings.ts'
-import { upstreamWarnings } from './upstream-links.ts'
+import { chainWarnings, upstreamWarnings } from './upstream-links.ts'
 
 interface Release {
   readonly state: 'promoted' | 'failed-over'
@@ -150,6 +150,7 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
       ? 'The age of the copied committed offsets is unknown, because the link has not read the groups since its last pause, change or restart. It cannot name the groups whose offsets or settings differ from those in the source, so check them'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
     ...staleAclWarnings(command.ports, runner),
+    ...chainWarnings(command.ports, link, topics),
     ...groupDifferences(runner.report, topics),
     ...failoverWarnings(runner.groups.groups, topics),
     ...deletionWarnings(new DeletionHistory(command.ports, link), topics),

@@ -47,6 +47,7 @@ import { refuseFullDisks } from './rewind-space.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
+import { undetectedTruncations } from './undetected-truncations.ts'
 
 type Checked = Awaited<ReturnType<typeof checkReversal>>
 
@@ -91,7 +92,7 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   await refuseWriters(command, rewinds)
   const local = await refuseReaders(command, rewinds, false)
   const leftovers = await offsetsOnlyHere(link, source.client, local)
-  warnings.push(...leftovers.failures, ...leftovers.warnings)
+  warnings.push(...leftovers.failures, ...leftovers.warnings, ...(await undetectedTruncations(ports, local)))
   const settings =
     link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
   if (settings !== null && settings.replaced.length > 0)

@@ -26,6 +26,7 @@ type EntryKind =
   | 'emptied-topic'
   | 'warning'
   | 'upstream'
+  | 'chained-topic'
 
 export class Ledger<Entry> {
   readonly #ports: LinkPorts

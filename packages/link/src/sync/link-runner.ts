@@ -3,13 +3,14 @@ import { BrokerError, ClientClosedError } from '@kavka/client'
 import { isCurrentTerm, newTerm } from '@kavka/controller'
 import { ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
-import { attempt } from '../attempts.ts'
+import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
 import { isClusterDenial, mayHideGroups } from '../source/permissions.ts'
 import { Source } from '../source/source.ts'
 import { AbsentTopics } from './absent-topics.ts'
+import { storeChainedTopics } from './chained-topics.ts'
 import { Ledger } from './ledger.ts'
 import { PROBLEMS_MAX, StoredFailures } from './stored-failures.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
@@ -168,7 +169,7 @@ export class LinkRunner {
       await refuseLoop(this.#ports, link, source.client, subject)
       return syncQuotas(this.#ports, link, source)
     }
-    await attempt(() => storeUpstreams(this.#ports, link, source.client))
+    await attemptEach([storeUpstreams, storeChainedTopics], (store) => store(this.#ports, link, source.client))
     const users = await attempt(() => missingUsersOf(this.#ports, source.client))
     this.#missingUsers = users.ok ? users.value : null
     const result = await attempt(async () => {
