@@ -37,6 +37,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly lagRecords: number | null
   /** The partition has all records that the source had this long ago. It grows while the source is unreachable. */
   readonly lagMs: number | null
+  /** Like `lagMs`, but it also holds if the source has replaced its leader since the link last checked that. */
+  readonly confirmedLagMs?: number
   /** The time since the last successful fetch was sent. */
   readonly lastFetchAgeMs: number | null
   /** How fast the lag in records shrinks. Negative if it grows. */

@@ -138,9 +138,9 @@ export class LinkedCluster extends BackedUpCluster {
     return (await this.#untilStatus(topic, ({ state }) => state === 'stopped')).stop!
   }
 
-  /** Keeps this cluster's brokers from reaching `source`, until the returned function is called. */
-  disconnect(source: LinkedCluster): () => void {
-    const routes = routesBetween(source.cluster, this.cluster)
+  /** Keeps this cluster's brokers from reaching those of `source`, until the returned function is called. */
+  disconnect(source: LinkedCluster, nodeIds: readonly number[] = source.cluster.nodeIds): () => void {
+    const routes = routesBetween(source.cluster, this.cluster).filter((ends) => ends.some((id) => nodeIds.includes(id)))
     for (const [from, to] of routes) source.cluster.network.reset(from, to)
     return blockRoutes(source.cluster, routes, 'cut')
   }

@@ -1,7 +1,7 @@
 /** Promotion and failover. Both can be repeated: topics that are no longer linked are only reported. */
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
-import type { LinkCutover, LinkProblem, LinkRecord } from '@kavka/protocol'
+import type { LinkCutover, LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
@@ -149,6 +149,9 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
     groupsAgeMs === null
       ? 'The age of the copied committed offsets is unknown, because the link has not read the groups since its last pause, change or restart. It cannot name the groups whose offsets or settings differ from those in the source, so check them'
       : `The copied committed offsets are at least ${Math.floor(groupsAgeMs / 1_000)} s old. Groups read the records after them again, and apply auto.offset.reset where they have none`,
+    ...problems
+      .filter(({ subject }) => subject === 'source')
+      .map(({ message }) => `The source can have newer records, topics, settings, ACLs and quotas. ${message}`),
     ...staleAclWarnings(command.ports, runner),
     ...chainWarnings(command.ports, link, topics),
     ...groupDifferences(runner.report, topics),
@@ -220,13 +223,18 @@ async function release(
       isWritable: isWritable(after, record),
       cutOffset,
       missingRecords: known?.sourceEndOffset == null ? null : Math.max(0, known.sourceEndOffset - cutOffset!),
-      lagMs: state === 'promoted' ? 0 : known?.lagMs == null ? null : Math.max(known.lagMs, known.lastFetchAgeMs ?? 0),
+      lagMs: state === 'promoted' ? 0 : longestLagMs(known),
       abortedTransactions:
         record.nextOffset < 0
           ? (known?.openTransactions ?? null)
           : record.nextOffset - Math.max(record.cutOffset, record.gapEndOffset),
     }
   })
+}
+
+function longestLagMs(progress: LinkPartitionProgress | null): number | null {
+  if (progress?.lagMs == null) return null
+  return Math.max(progress.lagMs, progress.lastFetchAgeMs ?? 0, progress.confirmedLagMs ?? 0)
 }
 
 function refused(obstacles: readonly string[]): LinkCutover {

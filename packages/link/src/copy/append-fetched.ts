@@ -6,6 +6,7 @@ import { epochBefore, hasOtherEpoch } from '../source/source-epochs.ts'
 import { noteEmptiness } from './empty-end.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'
 import type { Fetched, FetchedRun } from './fetched-run.ts'
+import { confirmedMsOf } from './leader-audit.ts'
 import { ANY_REPLICA } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 import { followStart, storeStart } from './log-start.ts'
@@ -54,7 +55,8 @@ export async function appendFetched(led: LedPartition, route: Route, fetched: Fe
   if (led.sourceBrokerId !== route.brokerId) led.transactionFreeMs = -1
   led.sourceBrokerId = route.brokerId
   if (!led.hasOpenTransaction) led.transactionFreeMs = sentWallMs
-  led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark }, view.highWatermark)
+  const confirmedMs = confirmedMsOf(led, route)
+  led.lag.observe({ timeMs: sentWallMs, endOffset: data.highWatermark, confirmedMs }, view.highWatermark)
   if (isUnchecked && !isInformative) return checkEnd(led, data.highWatermark)
   if (led.fullDirectory !== null) return awaitSpace(led, led.fullDirectory, data.logStartOffset)
   if (run.batches.length > 0 && !mayHaveGaps && !(await isContiguous(led, route, run, fetched))) return

@@ -52,6 +52,8 @@ export class LedPartition {
   readonly leaderEpoch: number
   readonly lag = new LagTracker()
   route: Route | null = null
+  /** The leader in the source's last fresh metadata, and the time just before that was read. */
+  confirmedLeader: { readonly brokerId: number; readonly epoch: number; readonly timeMs: number } | null = null
   problem: string | null = null
   /** A replica's nearly full log directory. Fetches then only follow the log start offset, which frees space. */
   fullDirectory: string | null = null
@@ -205,7 +207,8 @@ export class LedPartition {
   }
 
   get #observedMs(): number {
-    return Math.floor(Math.max(this.emptyMs, this.lag.completeMs ?? -1))
+    // The time of a complete log must hold for every replica of the source.
+    return Math.floor(Math.max(this.hasBeenComplete ? -1 : this.emptyMs, this.lag.confirmedMs))
   }
 
   /** Runs one step at a time, so that two updates never have the same version. A step that finds another is dropped. */
@@ -277,11 +280,14 @@ export class LedPartition {
     const emptyOffsets = Math.max(0, (route?.emptyEnd ?? 0) - this.position)
     const lagRecords = sourceEndOffset === null ? null : Math.max(0, sourceEndOffset - endOffset - emptyOffsets)
     const lastFetchAgeMs = this.fetchedMs === null ? null : Math.ceil(ports.scheduler.monotonicMs() - this.fetchedMs)
-    const isCurrent = lagRecords === 0 && lastFetchAgeMs !== null && lastFetchAgeMs < CURRENT_MS
+    const nowMs = ports.calendar.wallMs()
+    const isCurrent =
+      lag.isLatestConfirmed && lagRecords === 0 && lastFetchAgeMs !== null && lastFetchAgeMs < CURRENT_MS
     // Before the partition first catches up, only the timestamps of its records show how far it is.
-    const completeMs = lag.completeMs ?? this.lastAppend.timestampMs
+    const completeMs = lag.reportedMs ?? this.lastAppend.timestampMs
     // Timestamps can be in the future.
-    const lagMs = Math.max(lastFetchAgeMs ?? 0, Math.round(ports.calendar.wallMs() - completeMs))
+    const lagMs = Math.max(lastFetchAgeMs ?? 0, Math.round(nowMs - completeMs))
+    const { confirmedMs } = isCurrent ? lag.latest! : lag
     const corruption = view.records.knownCorruption()
     return {
       ...view.topicPartition,
@@ -295,6 +301,7 @@ export class LedPartition {
       catchUpPerSecond: route === null || lagRecords === 0 ? 0 : lag.catchUpPerSecond,
       openTransactions: this.hasOpenTransaction ? openTransactionsOf(view.log).length : 0,
       problem: this.problem,
+      ...(confirmedMs >= 0 && { confirmedLagMs: Math.ceil(nowMs - confirmedMs) }),
       ...(corruption === null ? {} : { corruption }),
       ...(ports.scheduler.monotonicMs() < this.throttledUntilMs + CURRENT_MS && { isThrottledBySource: true }),
       ...(endOffset < this.position && { awaitsReplication: true }),

@@ -7,6 +7,7 @@ import type { LinkPorts } from '../link-ports.ts'
 import { Source } from '../source/source.ts'
 import { CopyRate } from './copy-rate.ts'
 import { FullDisks } from './full-disks.ts'
+import { LeaderAudit } from './leader-audit.ts'
 import { LedPartition } from './led-partition.ts'
 import { stopsForLocalLoss } from './local-loss.ts'
 import { followStart, hasSkippedUploads, hasUnstoredStart } from './log-start.ts'
@@ -16,15 +17,13 @@ import { storeReplicaStarts } from './replica-starts.ts'
 import { findRoute } from './source-checks.ts'
 import { SourceFetcher } from './source-fetcher.ts'
 
-const AUDIT_INTERVAL_MS = 5_000
-
 /** The connections for one version of the link's settings. */
 interface Session {
   readonly version: number
   readonly source: Source
   readonly fetchers: Map<number, SourceFetcher>
+  readonly audit: LeaderAudit
   isRouting: boolean
-  auditDueMs: number
 }
 
 export class LinkCopier {
@@ -45,8 +44,11 @@ export class LinkCopier {
   /** `views` are the link's read-only partitions that this broker leads. */
   tick(link: LinkRecord, views: readonly PartitionView[]): void {
     for (const [view, led] of this.#led) if (!led.isLeading) this.#led.delete(view)
-    for (const view of views)
-      if (!this.#led.has(view)) this.#led.set(view, new LedPartition(this.#ports, view, this.#updates))
+    for (const view of views) {
+      if (this.#led.has(view)) continue
+      this.#led.set(view, new LedPartition(this.#ports, view, this.#updates))
+      this.#session?.audit.expedite()
+    }
     this.#rate.throttle = link.throttle
     if (this.#session !== null && (this.#session.version !== link.version || views.length === 0)) this.disconnect()
     this.#disks.beginTick(this.#rate.totalBytes)
@@ -60,17 +62,9 @@ export class LinkCopier {
       led.fullDirectory = this.#disks.directoryOf(led)
       if (led.route === null && led.isIdle) unrouted.push(led)
     }
-    if (this.#session !== null && this.#ports.scheduler.monotonicMs() >= this.#session.auditDueMs)
-      void this.#audit(this.#session)
-    if (unrouted.length === 0) return
-    this.#session ??= {
-      version: link.version,
-      source: new Source(this.#ports, link),
-      fetchers: new Map(),
-      isRouting: false,
-      auditDueMs: -Infinity,
-    }
-    if (!this.#session.isRouting) void this.#route(this.#session, unrouted)
+    if (unrouted.length > 0) this.#session ??= this.#connect(link)
+    this.#session?.audit.tick(this.#led.values())
+    if (unrouted.length > 0 && this.#session?.isRouting === false) void this.#route(this.#session, unrouted)
   }
 
   progress(): Omit<LinkProgress, 'sync'> {
@@ -91,26 +85,10 @@ export class LinkCopier {
     this.#session = null
   }
 
-  /** A leader that the source has replaced without its knowledge returns no error, and its log seems idle. */
-  async #audit(session: Session): Promise<void> {
-    const { source } = session
-    session.auditDueMs = Infinity
-    const routed = [...this.#led.values()].flatMap((led) => (led.route === null ? [] : [{ led, route: led.route }]))
-    const topics = await attempt(async () => {
-      await source.reachFresh()
-      return source.topics([...new Set(routed.map(({ led }) => led.topic.name))])
-    })
-    session.auditDueMs = this.#ports.scheduler.monotonicMs() + AUDIT_INTERVAL_MS
-    // The committed records of a stale broker are valid, and a failing source may have no other broker.
-    if (!topics.ok) return source.client.restrictTo([])
-    for (const { led, route } of routed) {
-      const { topic, partition } = led.view.topicPartition
-      const leaderId = topics.value.get(topic)?.partitions[partition]?.leaderId
-      if (led.route === route && leaderId !== route.brokerId)
-        led.fail(`Broker ${route.brokerId} of the source is not the leader of the partition`)
-      // Kafka 2.8 and 3.0 list topic IDs, but fetch by name.
-      else if (led.route === route && topics.value.get(topic)?.topicId !== route.topicId) led.route = null
-    }
+  #connect(link: LinkRecord): Session {
+    const source = new Source(this.#ports, link)
+    const audit = new LeaderAudit(this.#ports, source)
+    return { version: link.version, source, audit, fetchers: new Map(), isRouting: false }
   }
 
   async #route(session: Session, unrouted: readonly LedPartition[]): Promise<void> {

@@ -169,7 +169,8 @@ async function stopShorter(led: LedPartition, route: Route, { client }: Source, 
 export async function expired(led: LedPartition, startOffset: number, endOffset: number): Promise<void> {
   const { position, record, topic } = led
   // The status and a failover count the missing records up to this end.
-  if (endOffset > position) led.lag.observe({ timeMs: led.ports.calendar.wallMs(), endOffset }, led.view.highWatermark)
+  if (endOffset > position)
+    led.lag.observe({ timeMs: led.ports.calendar.wallMs(), endOffset, confirmedMs: -1 }, led.view.highWatermark)
   const message = `The source deleted offsets ${position} to ${startOffset - 1} before they were copied`
   const isNew = led.isUnstarted && led.ports.calendar.wallMs() - record.tombstonesMs < PATIENCE_MS
   if (!isNew && !topic.name.endsWith('-repartition')) return led.stop('expired', message, startOffset)

@@ -35,7 +35,7 @@ export async function followReplica(led: LedPartition, route: Route): Promise<bo
 
 /** The source appended all uncopied records after the copy was last complete, and after the last copied batch. */
 async function timeForAllReplicas(led: LedPartition): Promise<PartitionUpdate['fields']> {
-  if (led.hasBeenComplete) return { tombstonesMs: Math.floor(led.lag.completeMs!), tombstonesBrokerId: ANY_REPLICA }
+  if (led.hasBeenComplete) return { tombstonesMs: Math.floor(led.lag.confirmedMs), tombstonesBrokerId: ANY_REPLICA }
   const { tombstonesMs } = led
   const writtenMs = (await lateTimestampOf(led)) - CLOCK_SKEW_MS_MAX
   // A value above the default may have been set only after the new leader had removed tombstones.

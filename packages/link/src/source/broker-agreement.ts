@@ -8,10 +8,7 @@ import type { Source } from './source.ts'
 const AGREEMENT_MS = 2_000
 const RETRY_MS = 100
 
-/**
- * Accepts changed entries only when all fresh brokers have them. Two majorities share a broker, so the result never
- * goes back to an older state.
- */
+/** Accepts changed entries only when all fresh brokers have them, so that a lagging one cannot undo a change. */
 export async function readAgreed<Entry>(
   source: Source,
   subject: 'ACLs' | 'quotas',

@@ -11,7 +11,7 @@ import type { BrokerView } from '@kavka/client'
 import { SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
-import { pollBrokers } from './broker-poll.ts'
+import { PartialSourceError, pollBrokers } from './broker-poll.ts'
 import { ForeignClusterError, openChecked } from './checked-connection.ts'
 
 export type SourceTopic = MetadataResponse['topics'][number] & { readonly name: string }
@@ -34,7 +34,8 @@ export class Source {
   /** Polls the brokers. It is not restricted to those that were fresh, because they may all be gone. */
   #poller: Source | null = null
   #fresh: readonly BrokerView[] | null = null
-  #hadMajority = false
+  #wasComplete = false
+  #wasReached = false
   #isClosed = false
 
   /** Throws ClientConfigError. */
@@ -71,14 +72,14 @@ export class Source {
     if (this.#isClosed) throw new ClientClosedError()
     const poller = (this.#poller ??= new Source(this.#ports, this.#link))
     // `reach` asks one broker, so an unresponsive one would delay each poll.
-    let fresh = this.#hadMajority ? await pollBrokers(poller.client) : null
-    if (fresh?.ok !== true) {
-      this.#hadMajority = false
+    let fresh = this.#wasComplete ? await pollBrokers(poller.client) : null
+    this.#wasComplete = fresh?.ok === true
+    if (fresh === null || !(fresh.ok || fresh.error instanceof PartialSourceError)) {
       await poller.reach()
       fresh = await pollBrokers(poller.client)
     }
     if (!fresh.ok) throw fresh.error
-    this.#hadMajority = true
+    this.#wasComplete = true
     this.#fresh = fresh.value
     this.client.restrictTo(fresh.value)
     await this.reach()
@@ -96,6 +97,7 @@ export class Source {
   async topics(names: readonly string[] | 'all'): Promise<Map<string, SourceTopic>> {
     const { cluster } = this.client
     const response = await this.#metadata(names)
+    this.#wasReached = true
     const problem = this.#problemOfIdentity(response)
     if (problem !== null) {
       cluster.forgetBrokers()
@@ -123,7 +125,7 @@ export class Source {
   }
 
   #metadata(names: readonly string[] | 'all'): Promise<MetadataResponse> {
-    const advice = DISCONNECT_ADVICE[this.client.config.securityProtocol]
+    const advice = this.#wasReached ? undefined : DISCONNECT_ADVICE[this.client.config.securityProtocol]
     let disconnects = 0
     const isRejected = (): boolean => advice !== undefined && disconnects >= DISCONNECTS_MAX
     const shouldGiveUp = (reason: unknown): boolean => {

@@ -1,0 +1,79 @@
+/** A leader that the source has replaced without its knowledge returns no error, and its log seems idle. */
+import { topicPartitionName } from '@kavka/protocol'
+import type { MetadataResponse } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
+import type { LinkPorts } from '../link-ports.ts'
+import type { Source } from '../source/source.ts'
+import type { LedPartition, Route } from './led-partition.ts'
+
+const INTERVAL_MS = 5_000
+
+export class LeaderAudit {
+  readonly #ports: LinkPorts
+  readonly #source: Source
+  #dueMs = -Infinity
+  #isRunning = false
+  #rounds = 0
+
+  constructor(ports: LinkPorts, source: Source) {
+    this.#ports = ports
+    this.#source = source
+  }
+
+  /** The lag of a new partition is unknown until its first audit. */
+  expedite(): void {
+    this.#dueMs = -Infinity
+  }
+
+  tick(partitions: Iterable<LedPartition>): void {
+    if (this.#isRunning || this.#ports.scheduler.monotonicMs() < this.#dueMs) return
+    this.#isRunning = true
+    this.#dueMs = this.#ports.scheduler.monotonicMs() + INTERVAL_MS
+    void attempt(() => this.#audit([...partitions].filter(({ isCopying }) => isCopying))).then(({ ok }) => {
+      this.#isRunning = false
+      // The committed records of a stale broker are valid, and a failing source may have no other broker.
+      if (!ok) this.#source.client.restrictTo([])
+    })
+  }
+
+  async #audit(partitions: readonly LedPartition[]): Promise<void> {
+    const timeMs = this.#ports.calendar.wallMs()
+    const routes = partitions.map(({ route }) => route)
+    const names = new Set(partitions.map(({ view }) => view.topicPartition.topic))
+    const brokers = await this.#source.reachFresh()
+    // The metadata of a broker can stall although it is not fenced, so each round asks another one.
+    const connection = await this.#source.client.connectTo(brokers[this.#rounds++ % brokers.length]!.nodeId)
+    const request = { topics: Array.from(names, (name) => ({ name })), allowAutoTopicCreation: false }
+    const listed = leadersOf(await connection.request('Metadata', request, { timeoutMs: INTERVAL_MS }))
+    for (const [index, led] of partitions.entries()) {
+      const leader = listed.get(led.name)
+      const { route, confirmedLeader: known } = led
+      if (leader !== undefined && leader.brokerId >= 0) {
+        if (known !== null && leader.brokerId !== known.brokerId && leader.epoch < known.epoch) continue
+        led.confirmedLeader = { ...leader, timeMs }
+      }
+      if (route === null || route !== routes[index]) continue
+      if (leader?.brokerId !== route.brokerId)
+        led.fail(`Broker ${route.brokerId} of the source is not the leader of the partition`)
+      // Kafka 2.8 and 3.0 list topic IDs, but fetch by name.
+      else if (leader.topicId !== route.topicId) led.route = null
+    }
+  }
+}
+
+/** The route's broker has all records that the source had committed at this time. -1 if that is unknown. */
+export function confirmedMsOf({ confirmedLeader: known }: LedPartition, route: Route): number {
+  if (known === null) return -1
+  return route.brokerId === known.brokerId || route.listedEpoch > known.epoch ? known.timeMs : -1
+}
+
+function leadersOf({ topics }: MetadataResponse) {
+  return new Map(
+    topics.flatMap(({ name, topicId, partitions }) =>
+      partitions.map(({ partitionIndex, leaderId, leaderEpoch }) => [
+        topicPartitionName({ topic: name!, partition: partitionIndex }),
+        { topicId, brokerId: leaderId, epoch: leaderEpoch },
+      ]),
+    ),
+  )
+}
