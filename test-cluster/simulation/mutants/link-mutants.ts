@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const linkMutants: readonly Mutant[] = [
   {
     name: 'a link overlooks a truncation of its source',
-    seed: 10_000_000_118,
+    seed: 10_000_000_136,
     takes: 'source-unclean',
     file: 'packages/link/src/copy/source-checks.ts',
     find: '  if (common < led.position) return stopShorter(led, route, source, common)\n',
@@ -39,7 +39,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over with offsets below the log start offset',
-    seed: 10_000_000_153,
+    seed: 10_000_000_231,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
     find: 'groupStartOffset: view.records.startOffset',
@@ -85,7 +85,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link empties an idle replica in each leader epoch',
-    seed: 10_000_001_085,
+    seed: 10_000_001_273,
     takes: 'reverse',
     file: 'packages/storage/src/log/state/compaction-progress.ts',
     find: 'this.#inheritedEndOffset >= UNKNOWN_END ? 0 : this.#inheritedEndOffset',
