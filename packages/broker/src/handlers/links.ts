@@ -23,12 +23,12 @@ const alterLink: Handler<'AlterLink'> = {
   apiKey: ApiKey.AlterLink,
   versions: [0, 0],
   access: { needs: () => [['Alter Cluster', CLUSTER]], refused },
-  async handle(request, context, { links, audit }) {
+  async handle(request, context, { links, audit, metadata }) {
+    const { commands } = await links.load()
+    if (!commands.hasBegun(request.commandId) && (await metadata.catchUp()) === 'behind')
+      return { kind: 'response', body: commands.redirect() }
     const audited = auditedRequest(context)
-    return {
-      kind: 'response',
-      body: await (await links.load()).commands.serve(request, (change) => audit.changed(audited, [change])),
-    }
+    return { kind: 'response', body: await commands.serve(request, (change) => audit.changed(audited, [change])) }
   },
 }
 

@@ -80,6 +80,21 @@ export class LinkCommands {
     )
   }
 
+  hasBegun(commandId: Uuid): boolean {
+    return this.#jobs.has(commandId)
+  }
+
+  /** A broker with stale metadata can have missed a change of the runner, so it sends the client to another broker. */
+  redirect(): Response {
+    const { image, nodeId, random } = this.#ports
+    const others = [...image().brokers.values()].filter(({ id, fenced }) => id !== nodeId && !fenced)
+    return {
+      errorCode: ErrorCode.NOT_COORDINATOR,
+      errorMessage: `Broker ${nodeId} has stale metadata or cannot reach the active controller. Run \`kavka cluster health\``,
+      runnerId: others.length === 0 ? -1 : others[random.below(others.length)]!.id,
+    }
+  }
+
   async serve(request: AlterLinkRequest, audit: (change: string) => void): Promise<Response> {
     const { scheduler, image, nodeId } = this.#ports
     const { commandId, action, name } = request

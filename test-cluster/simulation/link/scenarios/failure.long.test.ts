@@ -4,6 +4,7 @@ import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType, nodeId } from '@kavka/protocol'
 import { filesIn } from '../../operator/disk-copies.ts'
 import { Position, TIERED } from '../../tiering/tiered-cluster.ts'
+import { blockRoutes } from '../cluster-pair.ts'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
@@ -321,4 +322,18 @@ test('an old empty partition does not skip expired records as a new one does', (
     await source.trim('orders', 1)
     await target.link('resume')
     expect((await target.untilStopped('orders')).reason).toBe('expired')
+  }))
+
+test('a failover succeeds through a runner that has lost its cluster', () =>
+  withTwoClusters({ target: { nodeCount: 3, voterCount: 3 } }, async (source, target) => {
+    await source.fill('orders', 2)
+    await target.follow(source, 'orders', { replicationFactor: 3 })
+    blockRoutes(
+      target.cluster,
+      [2, 3].flatMap((id) => [[1, id] as const, [id, 1] as const]),
+      'cut',
+    )
+    await target.sleep(SYNC_MS)
+    target.kafka.restrictTo(target.kafka.cluster.brokers.filter(({ nodeId }) => nodeId === 1))
+    expect((await target.link('failover')).partitions).toMatchObject([{ isWritable: true, cutOffset: 2 }])
   }))
