@@ -118,7 +118,8 @@ export interface LinkGroupStatus {
 }
 
 export interface LinkProblem {
-  readonly subject: 'source' | 'topics' | 'groups' | 'acls' | 'quotas'
+  /** `metadata` is the comparison of the source's brokers. */
+  readonly subject: 'source' | 'topics' | 'groups' | 'acls' | 'quotas' | 'metadata'
   /** The topic or group, if the problem concerns only one. */
   readonly name: string | null
   readonly message: string

@@ -2,10 +2,12 @@
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import type { LinkCutover, LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
+import { reachAgreed } from '../source/stalled-metadata.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { DeletionHistory } from '../sync/deletion-history.ts'
@@ -27,7 +29,6 @@ import {
   unfinishedRecopies,
 } from './record-warnings.ts'
 import { schemaWarnings, uncopiedSchemas } from './schema-warnings.ts'
-import { awaitAgreement } from './source-agreement.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 import type { Origin } from './stored-warnings.ts'
 import { chainWarnings, upstreamWarnings } from './upstream-links.ts'
@@ -44,8 +45,9 @@ export function promote(command: Command): Promise<LinkCutover> {
   const link = linkOf(command)
   return withSource(command.ports, link, async (source) => {
     if (link.state === 'paused') return refused([`Link ${link.name} is paused. Run \`kavka link resume ${link.name}\``])
-    const disagreements = await awaitAgreement(command, link, source)
-    if (disagreements.length > 0) return refused(disagreements)
+    const { ports, request } = command
+    const agreed = await attempt(() => reachAgreed(source, { ports, link, names: request.topics }, request.timeoutMs))
+    if (!agreed.ok) return refused([agreed.error.message])
     return withLateWrites(command, link, source, () => promoteTopics(command, link, source))
   })
 }

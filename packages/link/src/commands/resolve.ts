@@ -7,6 +7,7 @@ import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
+import { reachAgreed } from '../source/stalled-metadata.ts'
 import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
@@ -67,7 +68,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   // Without the source, the stopped copy may be the only one, and a failover must still report the stop.
   if (choice === 'recopy' || choice === 'retry')
     await withSource(ports, link, async (source) => {
-      await source.reachFresh()
+      await reachAgreed(source, { ports, link, names: [...names] })
       if (choice === 'recopy') await checkRecopy(link, source, names)
     })
   const groups = choice === 'recopy' ? await refuseReaders(command, recopied) : []

@@ -10,6 +10,7 @@ import type { FollowerStarts } from '../source/follower-starts.ts'
 import { replacedBelowCut } from '../source/replaced-records.ts'
 import { describeReplicas } from '../source/replica-settings.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
+import { reachAgreed } from '../source/stalled-metadata.ts'
 import { topicSettingsOf } from '../source/topic-settings.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
@@ -32,7 +33,7 @@ export async function surveyReturn({ ports, request }: Command, link: LinkRecord
   const selected = [...ports.image().topics.byName.values()].filter(({ name }) => scope.topic(name))
   if (selected.length === 0) throw invalid('No topic of this cluster matches the patterns')
   const names = selected.map(({ name }) => name)
-  await source.reachFresh()
+  await reachAgreed(source, { ports, link, names })
   const sources = await source.topics(names)
   const ours = await localSettings(ports, names)
   const existing = [...sources.values()].filter(({ errorCode }) => errorCode === ErrorCode.NONE)

@@ -17,6 +17,7 @@ import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
+import { reachAgreed } from '../source/stalled-metadata.ts'
 import { copiesOf } from '../source/topic-identity.ts'
 import { FormerOffsets } from '../sync/former-offsets.ts'
 import type { FormerGroup } from '../sync/former-offsets.ts'
@@ -158,7 +159,7 @@ async function reverseTopics(
 /** `done` and `earlier` describe the topics that the link already copies. */
 async function planTopics(command: Command, link: LinkRecord, source: Source) {
   const { ports } = command
-  await source.reachFresh()
+  await reachAgreed(source, { ports, link, names: [] })
   const sources = await source.topics('all')
   const origins = await describeLinkOrigins(source.client)
   const scope = scopeOf(link)

@@ -19,7 +19,7 @@ export async function readAgreed<Entry>(
   if (first === null || digestOf(first) === agreedDigests.get(subject)) return first
   for (const untilMs = client.scheduler.monotonicMs() + AGREEMENT_MS; ; await client.pause(RETRY_MS)) {
     const brokers = await source.reachFresh()
-    const results = await attemptEach(brokers, (broker) => source.withBroker(broker, (one) => read(one.client)))
+    const results = await attemptEach(brokers, (broker) => read(source.through(broker).client))
     const lists = results.map(([, result]) => {
       if (!result.ok) throw result.error
       return result.value

@@ -22,13 +22,15 @@ export async function describeReplicas(
   topics: readonly SourceTopic[],
 ): Promise<Map<string, Described[]>> {
   const namesOf = (some: readonly SourceTopic[]): string[] => some.map(({ name }) => name)
-  const first = await describe(client, null, namesOf(topics))
+  const first = await describeSettings(client, null, namesOf(topics))
   const samples = brokerIds.length > 1 ? samplesOf(first) : []
-  const compared = await Promise.all(brokerIds.map((nodeId) => describe(client, nodeId, samples)))
+  const compared = await Promise.all(brokerIds.map((nodeId) => describeSettings(client, nodeId, samples)))
   const hostedBy = (nodeId: number): SourceTopic[] =>
     topics.filter(({ partitions }) => partitions.some(({ replicaNodes }) => replicaNodes.includes(nodeId)))
   const differing = new Set(compared.map(digestOfValues)).size > 1 ? brokerIds : []
-  const replicas = await Promise.all(differing.map((nodeId) => describe(client, nodeId, namesOf(hostedBy(nodeId)))))
+  const replicas = await Promise.all(
+    differing.map((nodeId) => describeSettings(client, nodeId, namesOf(hostedBy(nodeId)))),
+  )
   const byName = groupBy(
     replicas.flat().filter(({ errorCode }) => errorCode === ErrorCode.NONE),
     ({ resourceName }) => resourceName,
@@ -67,7 +69,11 @@ function digestOfValues(described: readonly Described[]): string {
   return digestOf(described.flatMap((one) => one.configs.map(({ name, value }) => [one.resourceName, name, value])))
 }
 
-async function describe(client: KafkaClient, nodeId: number | null, names: readonly string[]): Promise<Described[]> {
+export async function describeSettings(
+  client: KafkaClient,
+  nodeId: number | null,
+  names: readonly string[],
+): Promise<Described[]> {
   const described: Described[] = []
   for (const chunk of chunksOf(names, TOPICS_PER_REQUEST)) {
     const resourceType = ConfigResourceType.TOPIC

@@ -31,6 +31,7 @@ export class Source {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
   readonly #unsubscribe: () => void
+  readonly #byBroker = new Map<number, Source>()
   /** Polls the brokers. It is not restricted to those that were fresh, because they may all be gone. */
   #poller: Source | null = null
   #fresh: readonly BrokerView[] | null = null
@@ -86,12 +87,13 @@ export class Source {
     return fresh.value
   }
 
-  /** Uses another client, which reads metadata only from this broker. */
-  withBroker<Value>(broker: BrokerView, use: (source: Source) => Promise<Value>): Promise<Value> {
-    return withSource(this.#ports, this.#link, (source) => {
-      source.client.restrictTo([broker])
-      return use(source)
-    })
+  /** Returns a source that reads metadata only from this broker, and closes with this one. */
+  through(broker: BrokerView): Source {
+    if (this.#isClosed) throw new ClientClosedError()
+    const source = this.#byBroker.get(broker.nodeId) ?? new Source(this.#ports, this.#link)
+    this.#byBroker.set(broker.nodeId, source)
+    source.client.restrictTo([broker])
+    return source
   }
 
   async topics(names: readonly string[] | 'all'): Promise<Map<string, SourceTopic>> {
@@ -121,6 +123,7 @@ export class Source {
     this.#isClosed = true
     this.#unsubscribe()
     this.#poller?.close()
+    for (const source of this.#byBroker.values()) source.close()
     this.client.close()
   }
 

@@ -9,6 +9,7 @@ import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
 import { isClusterDenial, mayHideGroups } from '../source/permissions.ts'
 import { Source } from '../source/source.ts'
+import { StallDetector } from '../source/stalled-metadata.ts'
 import { AbsentTopics } from './absent-topics.ts'
 import { storeChainedTopics } from './chained-topics.ts'
 import { Ledger } from './ledger.ts'
@@ -18,11 +19,13 @@ import { GroupSync } from './sync-groups.ts'
 import { syncTopics } from './sync-topics.ts'
 import { refuseLoop, storeUpstreams } from './upstreams.ts'
 
-const SUBJECTS = ['topics', 'groups', 'acls', 'quotas'] as const
+const SUBJECTS = ['topics', 'groups', 'acls', 'quotas', 'metadata'] as const
 type Subject = (typeof SUBJECTS)[number]
 
 const INTERVAL_MS = 5_000
-const DENIED: Record<Subject, string> = {
+const STALLED =
+  'The copy can lack topics, partitions and their records, and can have outdated settings, ACLs and quotas'
+const DENIED: Record<Exclude<Subject, 'metadata'>, string> = {
   topics: 'Describe on the topics in the source',
   groups: 'Describe on the source cluster',
   acls: 'Describe on the source cluster. Grant it, or use --no-acls',
@@ -37,6 +40,7 @@ export class LinkRunner {
   readonly #absent: AbsentTopics
   readonly #failed: Ledger<Subject>
   readonly #failures: StoredFailures
+  readonly #stalls = new StallDetector()
   readonly #tasks = new Map(
     SUBJECTS.map((subject) => [
       subject,
@@ -165,6 +169,10 @@ export class LinkRunner {
         syncTopics(this.#ports, link, source, (joining) => this.sync('acls', joining)),
       )
     if (subject === 'groups') return this.groups.run(link, source, topics)
+    if (subject === 'metadata') {
+      const difference = await this.#stalls.difference(source, { ports: this.#ports, link, names: [] })
+      return difference === null ? [] : [{ subject, name: null, message: `${STALLED}. ${difference}` }]
+    }
     if (subject === 'quotas') {
       await refuseLoop(this.#ports, link, source.client, subject)
       return syncQuotas(this.#ports, link, source)
@@ -186,6 +194,8 @@ export class LinkRunner {
 }
 
 function roundFailure(subject: Subject, error: Error): LinkProblem {
+  if (subject === 'metadata')
+    return { subject, name: null, message: `Failed to compare the source's brokers: ${error.message}` }
   const cause = isClusterDenial(error) ? `the link's principal lacks ${DENIED[subject]}` : error.message
   return { subject, name: null, message: `Failed to copy the ${subject === 'acls' ? 'ACLs' : subject}: ${cause}` }
 }

@@ -1,21 +1,15 @@
 /** Copies the settings of a share group, which decide on its isolation level and its dead-letter queue. */
-import {
-  alterConfigs,
-  BrokerError,
-  ClientError,
-  describeConfigs,
-  groupBy,
-  UnsupportedVersionError,
-} from '@kavka/client'
-import type { KafkaClient, ListedGroup } from '@kavka/client'
+import { alterConfigs, ClientError, groupBy } from '@kavka/client'
+import type { ListedGroup } from '@kavka/client'
 import { readOnlyReason, resourceKey } from '@kavka/controller'
-import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import { ConfigResourceType } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { isClusterDenial } from '../source/permissions.ts'
 import { groupsOf, isShareGroup, offsetsOf } from '../source/group-offsets.ts'
+import { configuredGroups, overridesOf } from '../source/group-settings.ts'
+import type { Override } from '../source/group-settings.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
 import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
@@ -26,10 +20,6 @@ import { lostTopics } from './lost-topics.ts'
 
 /** The last value that the link has seen in the source. */
 type Setting = readonly [groupId: string, name: string, value: string]
-type Override = readonly [name: string, value: string | null]
-
-const GROUP_OVERRIDE = 8
-const OF_OTHER_GROUP_TYPES = /^(consumer|streams)\./
 
 /** Use one instance for one round. */
 export class ShareSettings {
@@ -197,30 +187,4 @@ export class ShareSettings {
   #ownOf(groupId: string): ReadonlyMap<string, string> {
     return this.#ports.image().configs.get(resourceKey(ConfigResourceType.GROUP, groupId)) ?? new Map()
   }
-}
-
-async function configuredGroups(source: KafkaClient): Promise<string[]> {
-  // Version 0 lists only the subscriptions to client metrics.
-  const listed = await attempt(() =>
-    source.toAnyBroker('ListConfigResources', (version) =>
-      version === 0 ? {} : { resourceTypes: [ConfigResourceType.GROUP] },
-    ),
-  )
-  // A link without quotas does not need DescribeConfigs on the cluster.
-  if (!listed.ok && (listed.error instanceof UnsupportedVersionError || isClusterDenial(listed.error))) return []
-  if (!listed.ok) throw listed.error
-  return listed.value.configResources.flatMap((one) =>
-    one.resourceType === ConfigResourceType.GROUP ? one.resourceName : [],
-  )
-}
-
-/** Returns null if the source denies the request. */
-async function overridesOf(source: KafkaClient, groupId: string): Promise<Override[] | null> {
-  const read = await attempt(() => describeConfigs(source, { type: ConfigResourceType.GROUP, name: groupId }))
-  if (read.ok)
-    return read.value
-      .filter(({ name }) => !OF_OTHER_GROUP_TYPES.test(name))
-      .map(({ name, value, configSource }) => [name, configSource === GROUP_OVERRIDE ? value : null])
-  if (read.error instanceof BrokerError && read.error.code === ErrorCode.GROUP_AUTHORIZATION_FAILED) return null
-  throw read.error
 }

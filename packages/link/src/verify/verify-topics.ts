@@ -9,6 +9,7 @@ import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { withSource } from '../source/source.ts'
+import { reachAgreed } from '../source/stalled-metadata.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
 import { AbsentTopics } from '../sync/absent-topics.ts'
@@ -39,7 +40,7 @@ export function verifyTopics(
   checkAwaited: () => void,
 ): Promise<LinkVerification> {
   return withSource(ports, link, async (source) => {
-    await source.reachFresh()
+    await reachAgreed(source, { ports, link, names })
     const uncopied = await uncopiedPartitions(ports, link, source, names)
     const hidden = names.length === 0 ? await new AbsentTopics(ports, link).hidden(source) : []
     const progress = await clusterProgress(ports, ZERO_UUID)

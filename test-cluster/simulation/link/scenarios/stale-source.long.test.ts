@@ -102,17 +102,36 @@ test('the records of the last reachable broker are copied, but only a failover e
 test.each([
   ['topics', addPayments],
   ['ACLs', (_: LinkedCluster, admin: KafkaClient) => deleteAcls(admin, [ALLOWANCE])],
-])('a promotion is refused while a broker that is not fenced yet has other %s', (subject, change) =>
-  withThreeBrokers(
-    [2, 3],
-    async (source, target) => {
-      await change(source, await isolate(source))
-      expect((await target.link('promote')).obstacles).toEqual([
-        expect.stringContaining(`Brokers 1 and 2 of the source report different ${subject}`),
-      ])
-    },
-    SLOW_FENCING,
-  ),
+  [
+    'topic settings',
+    (_: LinkedCluster, admin: KafkaClient) =>
+      alterConfigs(admin, { type: ConfigResourceType.TOPIC, name: 'orders' }, [['retention.ms', '-1']]),
+  ],
+  [
+    'group settings',
+    (_: LinkedCluster, admin: KafkaClient) =>
+      alterConfigs(admin, { type: ConfigResourceType.GROUP, name: 'workers' }, [
+        ['share.isolation.level', 'read_committed'],
+      ]),
+  ],
+])(
+  'promote and verify refuse, and failover warns, while a broker that is not fenced yet has other %s',
+  (subject, change) =>
+    withThreeBrokers(
+      [2, 3],
+      async (source, target) => {
+        await change(source, await isolate(source))
+        const difference = `of the source report different ${subject}`
+        expect((await target.link('promote')).obstacles).toEqual([
+          expect.stringContaining(`Brokers 1 and 2 ${difference}`),
+        ])
+        await expect(target.link('verify')).rejects.toThrow(difference)
+        target.disconnect(source)
+        await target.restart('kill')
+        expect((await target.link('failover')).warnings).toContainEqual(expect.stringContaining(difference))
+      },
+      SLOW_FENCING,
+    ),
 )
 
 test('ACLs do not change while a broker that is not fenced yet has other ones, and the status says so', () =>
@@ -125,7 +144,8 @@ test('ACLs do not change while a broker that is not fenced yet has other ones, a
       await target.sleep(SYNC_MS)
       expect(await listAcls(target.kafka)).toEqual([])
       expect((await target.linkStatus()).sync?.problems).toMatchObject([
-        { message: expect.stringContaining('report different ACLs') },
+        { subject: 'acls', message: expect.stringContaining('report different ACLs') },
+        { subject: 'metadata', message: expect.stringContaining('report different ACLs') },
       ])
     },
     SLOW_FENCING,
@@ -158,3 +178,12 @@ test('a copied offset stays while a stale leader serves a deleted topic', () =>
     },
     SLOW_FENCING,
   ))
+
+test('a source that changes constantly is not taken for a stalled one', () =>
+  withThreeBrokers([1, 2, 3], async (source, target) => {
+    for (let count = 0; count < 100; count++) {
+      await createAcls(source.kafka, [{ ...ALLOWANCE, principal: `User:${count}` }])
+      await source.sleep(100)
+      expect((await target.linkStatus()).sync!.problems.filter(({ subject }) => subject === 'metadata')).toEqual([])
+    }
+  }))
