@@ -39,7 +39,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link fails over with offsets below the log start offset',
-    seed: 10_000_000_231,
+    seed: 10_000_000_278,
     takes: 'failover',
     file: 'packages/link/src/copy/release.ts',
     find: 'groupStartOffset: view.records.startOffset',
@@ -70,7 +70,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'an unclean election reuses the offsets that a link has copied',
-    seed: 10_000_000_159,
+    seed: 10_000_000_187,
     file: 'packages/replication/src/partition/leader-start.ts',
     find: 'log.logEndOffset < nextOffset',
     replace: 'false',
@@ -101,7 +101,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link leaves a share group beyond the rewound records',
-    seed: 10_000_000_786,
+    seed: 10_000_000_851,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',

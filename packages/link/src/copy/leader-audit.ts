@@ -4,9 +4,11 @@ import type { MetadataResponse } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import type { Source } from '../source/source.ts'
-import type { LedPartition, Route } from './led-partition.ts'
+import type { LedPartition, Route, SourceLeader } from './led-partition.ts'
 
 const INTERVAL_MS = 5_000
+/** Limits the load on a large source, while all partitions have a recent confirmation. */
+const BROKERS_PER_ROUND = 3
 
 export class LeaderAudit {
   readonly #ports: LinkPorts
@@ -41,24 +43,43 @@ export class LeaderAudit {
     const routes = partitions.map(({ route }) => route)
     const names = new Set(partitions.map(({ view }) => view.topicPartition.topic))
     const brokers = await this.#source.reachFresh()
-    // The metadata of a broker can stall although it is not fenced, so each round asks another one.
-    const connection = await this.#source.client.connectTo(brokers[this.#rounds++ % brokers.length]!.nodeId)
+    // The metadata of a broker can stall although it is not fenced, so one response confirms nothing.
+    const needsAll =
+      brokers.length <= BROKERS_PER_ROUND ||
+      partitions.some(({ confirmedLeader: known }) => known === null || timeMs - known.timeMs > 2 * INTERVAL_MS)
+    const start = (this.#rounds++ * BROKERS_PER_ROUND) % brokers.length
+    const asked = needsAll ? brokers : [...brokers, ...brokers].slice(start, start + BROKERS_PER_ROUND)
     const request = { topics: Array.from(names, (name) => ({ name })), allowAutoTopicCreation: false }
-    const listed = leadersOf(await connection.request('Metadata', request, { timeoutMs: INTERVAL_MS }))
+    const listings = await Promise.all(
+      asked.map(async ({ nodeId }) => {
+        const connection = await this.#source.client.connectTo(nodeId)
+        return leadersOf(await connection.request('Metadata', request, { timeoutMs: INTERVAL_MS }))
+      }),
+    )
     for (const [index, led] of partitions.entries()) {
-      const leader = listed.get(led.name)
+      const leader = newestOf(listings.map((leaders) => leaders.get(led.name)))
       const { route, confirmedLeader: known } = led
-      if (leader !== undefined && leader.brokerId >= 0) {
-        if (known !== null && leader.brokerId !== known.brokerId && leader.epoch < known.epoch) continue
-        led.confirmedLeader = { ...leader, timeMs }
-      }
+      if (leader !== null && !needsAll && leader.epoch < known!.epoch) continue
+      if (leader !== null && leader.brokerId >= 0) led.confirmedLeader = { ...leader, timeMs }
       if (route === null || route !== routes[index]) continue
-      if (leader?.brokerId !== route.brokerId)
-        led.fail(`Broker ${route.brokerId} of the source is not the leader of the partition`)
       // Kafka 2.8 and 3.0 list topic IDs, but fetch by name.
-      else if (leader.topicId !== route.topicId) led.route = null
+      if (leader?.topicId !== route.topicId) led.route = null
+      else if (leader.brokerId !== route.brokerId)
+        led.fail(`Broker ${route.brokerId} of the source is not the leader of the partition`)
     }
   }
+}
+
+/** Null if the brokers differ in a way that the leader epoch does not order. */
+function newestOf(listed: readonly (SourceLeader | undefined)[]): SourceLeader | null {
+  const leaders = listed.filter((one) => one !== undefined)
+  if (leaders.length < listed.length) return null
+  const newest = leaders.reduce((best, one) => (one.epoch > best.epoch ? one : best))
+  const isOrdered = leaders.every(
+    ({ topicId, brokerId, epoch }) =>
+      topicId === newest.topicId && (brokerId === newest.brokerId || epoch < newest.epoch),
+  )
+  return isOrdered ? newest : null
 }
 
 /** The route's broker has all records that the source had committed at this time. -1 if that is unknown. */
@@ -67,7 +88,7 @@ export function confirmedMsOf({ confirmedLeader: known }: LedPartition, route: R
   return route.brokerId === known.brokerId || route.listedEpoch > known.epoch ? known.timeMs : -1
 }
 
-function leadersOf({ topics }: MetadataResponse) {
+function leadersOf({ topics }: MetadataResponse): Map<string, SourceLeader> {
   return new Map(
     topics.flatMap(({ name, topicId, partitions }) =>
       partitions.map(({ partitionIndex, leaderId, leaderEpoch }) => [

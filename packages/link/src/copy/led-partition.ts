@@ -36,6 +36,12 @@ export interface Route {
   emptyEnd: number | null
 }
 
+export interface SourceLeader {
+  readonly topicId: Uuid
+  readonly brokerId: number
+  readonly epoch: number
+}
+
 /** Values of `tombstonesBrokerId`. */
 export const ANY_REPLICA = -1
 export const SEVERAL_REPLICAS = -2
@@ -53,7 +59,7 @@ export class LedPartition {
   readonly lag = new LagTracker()
   route: Route | null = null
   /** The leader in the source's last fresh metadata, and the time just before that was read. */
-  confirmedLeader: { readonly brokerId: number; readonly epoch: number; readonly timeMs: number } | null = null
+  confirmedLeader: (SourceLeader & { readonly timeMs: number }) | null = null
   problem: string | null = null
   /** A replica's nearly full log directory. Fetches then only follow the log start offset, which frees space. */
   fullDirectory: string | null = null

@@ -41,7 +41,13 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
   const partition = topic.partitions[index]
   if (partition?.partitionIndex !== index)
     return led.suspect('recreated', 'The partition no longer exists in the source', PATIENCE_MS)
-  const { leaderId, leaderEpoch } = partition
+  const known = led.confirmedLeader
+  // The listing can come from a broker whose metadata has stalled.
+  const isOutdated =
+    known?.topicId === topicId &&
+    known.epoch > partition.leaderEpoch &&
+    ![known.brokerId, -1].includes(partition.leaderId)
+  const { leaderId, leaderEpoch } = isOutdated ? { leaderId: known.brokerId, leaderEpoch: known.epoch } : partition
   if (leaderId < 0) return led.fail('The partition has no leader in the source')
   const lastEpoch = epochBefore(led.record.sourceEpochs, led.position)
   led.route = {

@@ -16,7 +16,7 @@ const RETRY_MS = 500
 /** The brokers that each responding broker lists, by its node ID. */
 type Listings = ReadonlyMap<number, Pick<MetadataResponse, 'brokers'>>
 
-/** Some brokers respond, but those that do not can have newer metadata. */
+/** Some brokers respond, but their metadata may be stale. */
 export class PartialSourceError extends ClientError {}
 
 /** Asks the brokers that `client` knows, and replaces them with those that a fresh broker lists. */
@@ -38,44 +38,54 @@ export async function pollBrokers(client: KafkaClient): Promise<Result<BrokerVie
     settled.notify()
   }
   const untilMs = scheduler.monotonicMs() + POLL_MS
+  const isDone = (): boolean => pending.size === 0 && (listings.size === 0 || freshBrokers(listings) !== null)
+  let round = 0
   do {
     for (const { nodeId } of cluster.brokers) if (!pending.has(nodeId)) void ask(nodeId)
-    const isDone = (): boolean => pending.size === 0 && (listings.size === 0 || tally(listings).isComplete)
     await settled.until(isDone, scheduler, RETRY_MS)
-    const { fresh, isComplete } = tally(listings)
-    // The longest listing has the brokers that have just joined.
-    const [longest] = fresh
-      .map(({ nodeId }) => listings.get(nodeId)!)
-      .toSorted((one, other) => other.brokers.length - one.brokers.length)
-    if (longest !== undefined) cluster.learn(longest)
-    if (isComplete) return success(fresh)
+    const fresh = freshBrokers(listings)
+    if (fresh !== null) {
+      cluster.learn(listings.get(fresh[0]!.nodeId)!)
+      return success(fresh)
+    }
+    if (listings.size > 0) cluster.learn(withAllBrokers(listings, round++))
   } while (listings.size + pending.size > 0 && scheduler.monotonicMs() < untilMs)
   const responding = cluster.brokers.filter(({ nodeId }) => listings.has(nodeId)).length
   const missing = cluster.brokers.flatMap(({ nodeId }) => (listings.has(nodeId) ? [] : `broker ${nodeId}`))
-  const message =
-    missing.length === 0
-      ? 'The responding brokers of the source do not list themselves, so they are fenced'
-      : `The link reaches ${responding} of ${counted(cluster.brokers.length, 'broker')} in the source, but needs all of them to rule out stale metadata. It has no response from ${missing.join(', ')}${cause}`
+  const views = Array.from(listings, ([nodeId, listing]) => `broker ${nodeId} lists [${idsOf(listing)}]`).toSorted()
+  const conflict = `The source's brokers are fenced or have stale metadata: ${views.join(', ')}`
+  const absence = `The link reaches ${responding} of ${counted(cluster.brokers.length, 'broker')} in the source, but needs all of them to rule out stale metadata. It has no response from ${missing.join(', ')}${cause}`
+  const hasConflict = new Set(Array.from(listings.values(), idsOf)).size > 1
+  const message = missing.length === 0 ? conflict : hasConflict ? `${conflict}. ${absence}` : absence
   return failure(responding === 0 ? new ClientError(message) : new PartialSourceError(message))
 }
 
 /**
- * `fresh` are the responding brokers that most listings name, in the order of their IDs. They count only if every
- * broker that they list has responded. A majority is not enough, because one broker and a dedicated controller can
- * continue without all the others.
+ * Returns the brokers that all list exactly each other, in the order of their IDs. A majority is not enough, because
+ * one broker and a dedicated controller can continue without all the others. Null if there are no such brokers, or if
+ * another listing has none of them, because the source may then have fenced them all.
  */
-export function tally(listings: Listings): { fresh: BrokerView[]; isComplete: boolean } {
-  const mentions = [...listings.values()].flatMap(({ brokers }) => brokers).filter(({ nodeId }) => listings.has(nodeId))
-  const votes = new Map<number, number>()
-  for (const { nodeId } of mentions) votes.set(nodeId, (votes.get(nodeId) ?? 0) + 1)
-  const most = Math.max(...votes.values())
-  const winners = [...votes.keys()].filter((nodeId) => votes.get(nodeId) === most)
-  const listed = listings.get(Math.min(...winners))?.brokers ?? []
-  const fresh = listed.filter(({ nodeId }) => winners.includes(nodeId))
-  return {
-    fresh: fresh.toSorted((one, other) => one.nodeId - other.nodeId),
-    isComplete:
-      fresh.length > 0 &&
-      fresh.every((one) => listings.get(one.nodeId)!.brokers.every(({ nodeId }) => listings.has(nodeId))),
-  }
+export function freshBrokers(listings: Listings): BrokerView[] | null {
+  const views = new Map(Array.from(listings, ([nodeId, listing]) => [nodeId, idsOf(listing)]))
+  const filled = [...listings].filter(([, { brokers }]) => brokers.length > 0)
+  const agreed = filled.find(([id, { brokers }]) => brokers.every(({ nodeId }) => views.get(nodeId) === views.get(id)))
+  if (agreed === undefined) return null
+  const ids = new Set(agreed[1].brokers.map(({ nodeId }) => nodeId))
+  if (filled.some(([, { brokers }]) => !brokers.some(({ nodeId }) => ids.has(nodeId)))) return null
+  return listings.get(Math.min(...ids))!.brokers.toSorted((one, other) => one.nodeId - other.nodeId)
+}
+
+/** A stale listing can have a former address, so each round prefers another one. */
+function withAllBrokers(listings: ReadonlyMap<number, MetadataResponse>, round: number): MetadataResponse {
+  const responses = [...listings].toSorted(([one], [other]) => one - other).map(([, response]) => response)
+  const preferred = responses[round % responses.length]!
+  const all = [...responses, preferred].flatMap(({ brokers }) => brokers)
+  return { ...preferred, brokers: [...new Map(all.map((one) => [one.nodeId, one])).values()] }
+}
+
+function idsOf({ brokers }: Pick<MetadataResponse, 'brokers'>): string {
+  return brokers
+    .map(({ nodeId }) => nodeId)
+    .toSorted((one, other) => one - other)
+    .join(', ')
 }

@@ -2,7 +2,7 @@
 import { BrokerError } from '@kavka/client'
 import { isFollowedSetting } from '@kavka/controller'
 import { topicConfigKey } from '@kavka/kernel'
-import { GROUP_METADATA_TOPIC } from '@kavka/protocol'
+import { GROUP_METADATA_TOPIC, SHARE_GROUP_STATE_TOPIC } from '@kavka/protocol'
 import type { LinkRecord } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { topicsOf } from '../link-metadata.ts'
@@ -44,7 +44,7 @@ async function topicFacts(source: Source, { ports, link, names }: Selection) {
   const scope = scopeOf(link)
   const own = new Set([...names, ...topicsOf(ports.image(), link).map(({ name }) => name)])
   // A replaced group coordinator serves old offsets.
-  const internal = link.groupPattern === '' ? [] : [GROUP_METADATA_TOPIC]
+  const internal = link.groupPattern === '' ? [] : [GROUP_METADATA_TOPIC, SHARE_GROUP_STATE_TOPIC]
   const listed = await source.topics(names.length === 0 ? 'all' : [...names, ...internal])
   const topics = [...listed.values()].filter(({ name }) => own.has(name) || scope.topic(name))
   const described = await describeSettings(

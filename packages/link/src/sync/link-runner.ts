@@ -24,7 +24,7 @@ type Subject = (typeof SUBJECTS)[number]
 
 const INTERVAL_MS = 5_000
 const STALLED =
-  'The copy can lack topics, partitions and their records, and can have outdated settings, ACLs and quotas'
+  'The copy can lack topics, partitions, records and groups, and can have outdated committed offsets, settings, ACLs and quotas'
 const DENIED: Record<Exclude<Subject, 'metadata'>, string> = {
   topics: 'Describe on the topics in the source',
   groups: 'Describe on the source cluster',

@@ -187,3 +187,17 @@ test('a source that changes constantly is not taken for a stalled one', () =>
       expect((await target.linkStatus()).sync!.problems.filter(({ subject }) => subject === 'metadata')).toEqual([])
     }
   }))
+
+test('a new leader of the copy leaves a replaced leader that is not fenced', () =>
+  withThreeBrokers(
+    [1, 2, 3],
+    async (source, target) => {
+      await alterReassignments(await isolate(source), [{ topic: 'orders', partition: 0, replicas: [2, 3] }])
+      await source.until(() => source.leaderOf('orders') !== 1)
+      await source.produce('orders', 3)
+      await target.restart('kill')
+      await target.sleep(SYNC_MS)
+      expect(await target.records('orders')).toHaveLength(5)
+    },
+    SLOW_FENCING,
+  ))
