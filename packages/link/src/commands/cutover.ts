@@ -2,12 +2,10 @@
 import { isReadOnlyCopy } from '@kavka/controller'
 import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import type { LinkCutover, LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
-import { attempt } from '../attempts.ts'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
-import { reachAgreed } from '../source/stalled-metadata.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { DeletionHistory } from '../sync/deletion-history.ts'
@@ -19,7 +17,15 @@ import { GroupsAhead } from './groups-ahead.ts'
 import type { EndOf } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { excludedGroups, leftoverOffsets, unmatchedOffsets } from './leftover-offsets.ts'
-import { checkPromotion, copyMetadata, currentPartitions, differencesOf, stopsOf, textOf } from './promotion-checks.ts'
+import {
+  checkPromotion,
+  copyMetadata,
+  currentPartitions,
+  differencesOf,
+  disagreements,
+  stopsOf,
+  textOf,
+} from './promotion-checks.ts'
 import {
   copyWarnings,
   emptyEndsOf,
@@ -45,9 +51,8 @@ export function promote(command: Command): Promise<LinkCutover> {
   const link = linkOf(command)
   return withSource(command.ports, link, async (source) => {
     if (link.state === 'paused') return refused([`Link ${link.name} is paused. Run \`kavka link resume ${link.name}\``])
-    const { ports, request } = command
-    const agreed = await attempt(() => reachAgreed(source, { ports, link, names: request.topics }, request.timeoutMs))
-    if (!agreed.ok) return refused([agreed.error.message])
+    const obstacles = await disagreements(command, link, source)
+    if (obstacles.length > 0) return refused(obstacles)
     return withLateWrites(command, link, source, () => promoteTopics(command, link, source))
   })
 }

@@ -9,6 +9,7 @@ import { partitionsOf, topicsOf } from '../link-metadata.ts'
 import { replacedBelowCut } from '../source/replaced-records.ts'
 import { readReturns } from '../source/returned-topics.ts'
 import type { Source } from '../source/source.ts'
+import { reachAgreed } from '../source/stalled-metadata.ts'
 import { copiesOf } from '../source/topic-identity.ts'
 import type { Command } from './command.ts'
 
@@ -117,7 +118,7 @@ async function formerCopies({ ports, request }: Command, link: LinkRecord, sourc
     linkId === link.linkId && state !== 'linked' && (names.size === 0 || names.has(name))
   const selected = new Set([...ports.image().links.topics.values()].filter(isSelected).map(({ name }) => name))
   if (selected.size === 0) return []
-  await source.reachFresh()
+  await reachAgreed(source, { ports, link, names: [...selected] })
   // A request for all topics would omit those that the link may no longer describe, as if they were deleted.
   const [described, returnOffsetOf] = await Promise.all([source.topics([...selected]), readReturns(ports, source)])
   const sources = new Map([...described].filter(([, one]) => one.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION))

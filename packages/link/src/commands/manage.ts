@@ -102,6 +102,8 @@ function isSameScope(one: LinkRecord, other: LinkRecord): boolean {
 function tested({ ports }: Command, link: LinkRecord): Promise<LinkRecord> {
   return withSource(ports, link, async (source) => {
     await source.reach()
+    // A fenced broker can list a link that has ended. Without fresh brokers, the link can still copy records.
+    await attempt(() => source.reachFresh())
     if (link.copiesAcls && (await aclsOf(ports.local)) === null) {
       const acls = await attempt(() => aclsOf(source.client))
       const isDenied = !acls.ok && isClusterDenial(acls.error)

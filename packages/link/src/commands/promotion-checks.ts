@@ -3,10 +3,12 @@ import { bytesText, linkDifferenceText, listed } from '@kavka/client'
 import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
+import { attempt } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import { unloadedCoordinators } from '../source/coordinators.ts'
 import type { Source } from '../source/source.ts'
+import { reachAgreed } from '../source/stalled-metadata.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
@@ -59,6 +61,8 @@ export async function checkPromotion(
       emptyEnds = emptyEndsOf(progress, partitions)
       return incomplete(runner.link, progress, ends, sinceMs)
     },
+    // A stalled broker differs only once the source has changed, which can happen while the command waits.
+    () => disagreements(command, link, source),
     () => copyLastChanges(command, runner, ends),
     () => uncopied(command, link, source),
     () => writersSince(client, ends),
@@ -70,6 +74,11 @@ export async function checkPromotion(
     if (obstacles.length > 0) return { obstacles }
   }
   return { obstacles: [], emptyEnds }
+}
+
+export async function disagreements({ ports, request }: Command, link: LinkRecord, source: Source): Promise<string[]> {
+  const agreed = await attempt(() => reachAgreed(source, { ports, link, names: request.topics }, request.timeoutMs))
+  return agreed.ok ? [] : [agreed.error.message]
 }
 
 async function absentTopics(link: LinkRecord, source: Source, names: readonly string[]): Promise<string[]> {

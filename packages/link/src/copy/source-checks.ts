@@ -43,10 +43,7 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
     return led.suspect('recreated', 'The partition no longer exists in the source', PATIENCE_MS)
   const known = led.confirmedLeader
   // The listing can come from a broker whose metadata has stalled.
-  const isOutdated =
-    known?.topicId === topicId &&
-    known.epoch > partition.leaderEpoch &&
-    ![known.brokerId, -1].includes(partition.leaderId)
+  const isOutdated = known?.topicId === topicId && known.epoch > partition.leaderEpoch && partition.leaderId >= 0
   const { leaderId, leaderEpoch } = isOutdated ? { leaderId: known.brokerId, leaderEpoch: known.epoch } : partition
   if (leaderId < 0) return led.fail('The partition has no leader in the source')
   const lastEpoch = epochBefore(led.record.sourceEpochs, led.position)

@@ -7,6 +7,7 @@ import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { missingUsersOf } from '../source/access-entries.ts'
+import { PartialSourceError } from '../source/broker-poll.ts'
 import { isClusterDenial, mayHideGroups } from '../source/permissions.ts'
 import { Source } from '../source/source.ts'
 import { StallDetector } from '../source/stalled-metadata.ts'
@@ -146,7 +147,7 @@ export class LinkRunner {
     const begun = await attempt(() => this.#beginTerm())
     if (!begun.ok) return [roundFailure(subject, begun.error)]
     const reached = await attempt(() => this.source.reachFresh())
-    if (!reached.ok) return [{ subject: 'source', name: null, message: reached.error.message }]
+    if (!reached.ok) return [{ subject: 'source', name: null, message: outageText(reached.error) }]
     const result = await attempt(() => this.#round(subject, topics))
     const problems = result.ok ? result.value : [roundFailure(subject, result.error)]
     // The next round repeats a failed write.
@@ -191,6 +192,12 @@ export class LinkRunner {
     if (!result.ok) throw result.error
     return result.value
   }
+}
+
+function outageText(error: Error): string {
+  return error instanceof PartialSourceError
+    ? `The link copies only records, and no changes of topics, committed offsets, ACLs or quotas. ${error.message}`
+    : error.message
 }
 
 function roundFailure(subject: Subject, error: Error): LinkProblem {

@@ -201,3 +201,16 @@ test('a new leader of the copy leaves a replaced leader that is not fenced', () 
     },
     SLOW_FENCING,
   ))
+
+test('a promotion is refused if a stalled broker misses a change during the quiet period', () =>
+  withThreeBrokers(
+    [2, 3],
+    async (source, target) => {
+      const admin = await isolate(source)
+      const promotion = target.link('promote', { quietMs: SYNC_MS })
+      await source.sleep(SYNC_MS / 2)
+      await deleteAcls(admin, [ALLOWANCE])
+      expect((await promotion).obstacles).toEqual([expect.stringContaining('report different ACLs')])
+    },
+    SLOW_FENCING,
+  ))
