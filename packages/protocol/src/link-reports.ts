@@ -135,6 +135,8 @@ export interface LinkSync {
    * not be in `groups`. `topics` is null if the subscriptions are unknown.
    */
   readonly uncommittedGroups: readonly { readonly groupId: string; readonly topics: readonly string[] | null }[]
+  /** The names under which the source can have topics that it hides from the link. A final `*` marks a prefix. */
+  readonly hiddenTopicNames: readonly string[]
   /** True if the link's principal lacks a permission that a complete list of the source's groups needs. */
   readonly mayHideGroups: boolean
   /** The settings of share groups that have another value in the source. Such a group need not be in `groups`. */

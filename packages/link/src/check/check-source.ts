@@ -10,6 +10,7 @@ import { aclsOf, NO_AUTHORIZER, quotasOf, sourceUsersOf } from '../source/access
 import { hasOfflineCoordinator, OFFLINE_COORDINATOR, unloadedCoordinators } from '../source/coordinators.ts'
 import { foreignSchemas } from '../source/foreign-schemas.ts'
 import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
+import { hiddenNames, hiddenNameWarnings, topicAclsOf } from '../source/hidden-names.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { HIDDEN_GROUPS, mayDescribeCluster, mayDescribeOffsetsTopic } from '../source/permissions.ts'
 import { withSource } from '../source/source.ts'
@@ -35,6 +36,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
   return withSource(ports, link, async (source) => {
     const { client } = source
     await source.reach()
+    const fresh = await attempt(() => source.reachFresh())
     for (const [{ nodeId }, result] of await attemptEach(client.cluster.brokers, (broker) =>
       client.connectTo(broker.nodeId),
     ))
@@ -42,6 +44,8 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
         throw new Error(
           `Broker ${ports.nodeId} failed to reach the advertised address of source broker ${nodeId}: ${result.error.message}`,
         )
+    if (!fresh.ok) throw fresh.error
+    const hidden = hiddenNameWarnings(await hiddenNames(link, source, await topicAclsOf(source)))
     const [{ topics, reads }, groups, access] = await Promise.all([
       checkTopics(ports, link, source),
       checkGroups(ports, link, client),
@@ -79,6 +83,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
       ],
       findings: [
         ...(topics.length === 0 ? [none] : topicFindings(topics, ports.image().brokers.size)),
+        ...hidden.map((message): LinkFinding => ({ level: 'warning', subject: 'topics', message })),
         ...groups.findings,
         ...access.findings,
         ...(await mergedAccessFindings(ports, link, client, copied)),

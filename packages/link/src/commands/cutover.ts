@@ -4,6 +4,7 @@ import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
 import type { LinkCutover, LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
+import { hiddenNameWarnings } from '../source/hidden-names.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { awaitProgress, clusterProgress } from '../status/cluster-progress.ts'
@@ -78,6 +79,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
     accessWarnings(command.ports, link, linked),
     schemaWarnings(command.ports, linked),
     upstreamWarnings(source.client, linked),
+    command.request.topics.length === 0 ? runner.unseen.probe(source).then(hiddenNameWarnings) : [],
   ])
   const late = [
     ...stopsOf(command, linked),
@@ -159,6 +161,7 @@ function syncWarnings(command: Command, link: LinkRecord, topics: readonly Linke
     ...problems
       .filter(({ subject }) => subject === 'source')
       .map(({ message }) => `The source can have newer records, topics, settings, ACLs and quotas. ${message}`),
+    ...hiddenNameWarnings(selected.length === 0 ? runner.unseen.names : []),
     ...staleAclWarnings(command.ports, runner),
     ...chainWarnings(command.ports, link, topics),
     ...groupDifferences(runner.report, topics),

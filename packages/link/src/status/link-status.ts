@@ -132,6 +132,7 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
     uncommittedGroups: sync.uncommittedGroups
       .map(({ groupId, topics }) => ({ groupId, topics: topics && shown(topics) }))
       .filter(({ groupId, topics }) => visible.group(groupId) && topics?.length !== 0),
+    hiddenTopicNames: [...new Set(sync.hiddenTopicNames.map((name) => (visible.topic(name) ? name : '*')))],
     differentSettings: sync.differentSettings.filter(({ groupId }) => visible.group(groupId)),
     problems: sync.problems.filter(
       ({ subject, name }) => name === null || (subject === 'groups' ? visible.group(name) : visible.topic(name)),

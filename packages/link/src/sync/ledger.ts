@@ -27,6 +27,7 @@ type EntryKind =
   | 'warning'
   | 'upstream'
   | 'chained-topic'
+  | 'hidden-name'
 
 export class Ledger<Entry> {
   readonly #ports: LinkPorts

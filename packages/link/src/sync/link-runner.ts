@@ -18,6 +18,7 @@ import { PROBLEMS_MAX, StoredFailures } from './stored-failures.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
 import { GroupSync } from './sync-groups.ts'
 import { syncTopics } from './sync-topics.ts'
+import { UnseenTopics } from './unseen-topics.ts'
 import { refuseLoop, storeUpstreams } from './upstreams.ts'
 
 const SUBJECTS = ['topics', 'groups', 'acls', 'quotas', 'metadata'] as const
@@ -37,6 +38,7 @@ export class LinkRunner {
   readonly link: LinkRecord
   readonly source: Source
   readonly groups: GroupSync
+  readonly unseen: UnseenTopics
   readonly #ports: Required<LinkPorts>
   readonly #absent: AbsentTopics
   readonly #failed: Ledger<Subject>
@@ -58,6 +60,7 @@ export class LinkRunner {
     this.link = link
     this.source = new Source(ports, link)
     this.groups = new GroupSync(ports)
+    this.unseen = new UnseenTopics(ports, link)
     this.#absent = new AbsentTopics(ports, link)
     this.#failed = new Ledger(ports, link, 'failed-subject')
     this.#failures = new StoredFailures(ports, link)
@@ -72,6 +75,7 @@ export class LinkRunner {
       groups: groups.map(({ behind: _behind, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
       uncommittedGroups: this.groups.uncommitted,
+      hiddenTopicNames: this.unseen.names,
       mayHideGroups: this.#failed.has('groups'),
       differentSettings: Array.from(differentSettings, ([groupId, names]) => ({ groupId, names })),
       missingUsers: this.#missingUsers,
@@ -171,6 +175,7 @@ export class LinkRunner {
       )
     if (subject === 'groups') return this.groups.run(link, source, topics)
     if (subject === 'metadata') {
+      await attempt(() => this.unseen.refresh(source))
       const difference = await this.#stalls.difference(source, { ports: this.#ports, link, names: [] })
       return difference === null ? [] : [{ subject, name: null, message: `${STALLED}. ${difference}` }]
     }

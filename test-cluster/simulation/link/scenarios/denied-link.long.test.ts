@@ -116,3 +116,28 @@ test('a promotion names the permission that the link has lost on a copied topic'
       expect.stringContaining("The link's principal lacks Describe on these topics in the source: orders"),
     ])
   }))
+
+test.each([
+  ['LITERAL', 'payments', 'payments'],
+  ['PREFIXED', 'pay', 'pay*'],
+] as const)('the commands warn of a topic that a %s ACL has always hidden', (patternType, resourceName, name) =>
+  withTwoClusters({ source: UNPRIVILEGED }, async (source, target) => {
+    await source.fill('orders', 1)
+    await target.follow(source, 'orders', NO_ACLS)
+    await target.sleep(SYNC_MS)
+    expect((await target.linkStatus()).sync?.hiddenTopicNames).toEqual([])
+    const reconnect = target.disconnect(source)
+    await source.fill('payments', 1)
+    await createAcls(source.kafka, [{ ...ALLOWANCE, patternType, resourceName, principal: 'User:ann' }])
+    reconnect()
+    await target.sleep(2 * SYNC_MS)
+    const message = expect.stringContaining(`any text: ${name}. `)
+    expect((await target.linkStatus()).sync?.hiddenTopicNames).toEqual([name])
+    const { findings } = await target.link('check', { ...NO_ACLS, from: source })
+    expect(findings).toContainEqual({ level: 'warning', subject: 'topics', message })
+    expect((await target.link('promote', { validateOnly: true })).warnings).toContainEqual(message)
+    target.disconnect(source)
+    await target.restart('kill')
+    expect((await target.link('failover')).warnings).toContainEqual(message)
+  }),
+)

@@ -59,7 +59,10 @@ test('a link without permissions on the source cluster can be promoted, with a w
     await target.link('create', fields)
     expect((await target.linkStatus()).sync?.mayHideGroups).toBe(true)
     expect((await target.link('failover', { validateOnly: true })).warnings.join()).toContain(hidden)
-    expect(await target.link('promote')).toMatchObject({ obstacles: [], warnings: [expect.stringContaining(hidden)] })
+    expect(await target.link('promote')).toMatchObject({
+      obstacles: [],
+      warnings: [expect.stringContaining(hidden), expect.stringContaining('can miss topics')],
+    })
   })
 })
 

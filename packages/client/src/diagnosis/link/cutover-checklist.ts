@@ -16,6 +16,7 @@ export function cutoverChecklist(link: LinkStatus): CutoverStep[] {
   if (linked.length === 0) return [{ id: 'writable', ...writable(link) }]
   return [
     { id: 'copying', ...copying(link, linked) },
+    ...hiddenTopics(link),
     { id: 'lag', ...lag(link) },
     { id: 'access', ...access(link) },
     { id: 'users', ...users(link) },
@@ -58,6 +59,13 @@ function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Find
         `kavka link verify ${link.name}`,
       )
     : done(`The link is copying ${counted(linked.length, 'partition')}.`)
+}
+
+function hiddenTopics({ sync }: LinkStatus): CutoverStep[] {
+  const names = sync?.hiddenTopicNames ?? []
+  if (names.length === 0) return []
+  const text = `The link can miss topics with these names, where * stands for any text: ${listed(names)}. Grant its principal Describe on them and on the source cluster, or compare its topics with your own list.`
+  return [{ id: 'hidden-topics', ...unknown(text) }]
 }
 
 function lag({ lagRecords, lagMs, remainingMs }: LinkStatus): Finding {

@@ -5,6 +5,7 @@ export interface CutoverStep {
     | 'access'
     | 'users'
     | 'offsets'
+    | 'hidden-topics'
     | 'hidden-groups'
     | 'truncated-offsets'
     | 'expired-offsets'

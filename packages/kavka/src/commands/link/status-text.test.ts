@@ -42,6 +42,7 @@ const SYNC: LinkSync = {
   groups: [GROUP],
   groupsAgeMs: 1_000,
   uncommittedGroups: [],
+  hiddenTopicNames: [],
   mayHideGroups: false,
   differentSettings: [],
   missingUsers: [],
@@ -98,6 +99,7 @@ test.each<[string, Partial<LinkStatus>, string]>([
     sync({ groups: [], uncommittedGroups: [{ groupId: 'app', topics: null }] }),
     '[?] The link cannot see which topics',
   ],
+  ['hidden topics', sync({ hiddenTopicNames: ['pay*'] }), '[?] The link can miss topics'],
   ['hidden groups', sync({ groups: [], mayHideGroups: true }), '[?] The link can miss groups'],
   [
     'a topic that the source omits',
