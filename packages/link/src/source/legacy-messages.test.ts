@@ -49,6 +49,16 @@ function wrapperOf(offsets: readonly number[]): Buffer {
 }
 
 describe('withCurrentFormat', () => {
+  test('keeps all digits of a timestamp above 2^53', () => {
+    const { bytes } = golden.find(({ format, codec, type }) => `${format} ${codec} ${type}` === 'v1 none CreateTime')!
+    const message = Buffer.from(bytes.subarray(0, batchSizeBytes(bytes, 0)))
+    message.writeBigInt64BE(2n ** 60n + 1n, 18)
+    message.writeUInt32BE(crc32(message.subarray(16)), 12)
+    const converted = valueOf(withCurrentFormat(message))
+    // The base timestamp, and the record's delta as a zigzag varlong.
+    expect([converted.readBigInt64BE(27), converted.toString('hex', 63, 72)]).toEqual([0n, '828080808080808020'])
+  })
+
   test.each(golden)('converts $format messages with codec $codec and $type', ({ format, codec, type, bytes }) => {
     const time = (created: number) => (format === 'v0' ? -1 : type === 'LogAppendTime' ? 9000 : created)
     const records = [

@@ -55,7 +55,7 @@ function convertMessage(buffer: Buffer, at: number): Result<Buffer, string> {
     return failure('Its offsets are too far apart for one batch')
   return success(
     buildBatch(
-      records.map(({ offset, timestamp, key, value }) => ({ offsetDelta: offset - baseOffset, timestamp, key, value })),
+      records.map((record) => ({ ...record, offsetDelta: record.offset - baseOffset })),
       {
         baseOffset,
         compression: codecOfId(message.value.codecId)!,

@@ -23,6 +23,8 @@ const NO_HEADER_BYTES = Buffer.alloc(BATCH_HEADER_BYTES)
 export interface RecordToWrite {
   readonly offsetDelta?: number
   readonly timestamp: number
+  /** Replaces a `timestamp` that is rounded. */
+  readonly exactTimestamp?: bigint
   readonly key: Buffer | null
   readonly value: Buffer | null
   readonly headers?: readonly RecordHeader[]
@@ -52,7 +54,7 @@ export interface BatchOptions {
 /** Builds a complete magic v2 batch, including its checksum. */
 export function buildBatch(records: readonly RecordToWrite[], options: BatchOptions = {}): Buffer {
   assert(records.length > 0 || options.lastOffsetDelta !== undefined, 'an empty batch needs its last offset delta')
-  const baseTimestamp = options.deleteHorizonMs ?? records[0]?.timestamp ?? NO_TIMESTAMP
+  const baseTimestamp = options.deleteHorizonMs ?? baseTimestampOf(records[0])
   const codec = options.compression ?? 'none'
   const batch = codec === 'none' ? plainBatch(records, baseTimestamp) : compressedBatch(records, baseTimestamp, options)
   writeBatchHeader(batch, 0, {
@@ -74,14 +76,14 @@ export function buildBatch(records: readonly RecordToWrite[], options: BatchOpti
 
 function plainBatch(records: readonly RecordToWrite[], baseTimestamp: number): Buffer {
   const bodies = records.map((record, index) =>
-    bodyBytes(record, deltaOf(records, index), record.timestamp - baseTimestamp),
+    bodyBytes(record, deltaOf(records, index), timestampDeltaOf(record, baseTimestamp)),
   )
   const size = bodies.reduce((sum, bytes) => sum + bytes + varintBytes(bytes), BATCH_HEADER_BYTES)
   const batch = Buffer.allocUnsafe(size)
   let at = BATCH_HEADER_BYTES
   for (const [index, record] of records.entries()) {
     at = putVarint(batch, at, bodies[index]!)
-    at = putRecord(batch, at, record, deltaOf(records, index), record.timestamp - baseTimestamp)
+    at = putRecord(batch, at, record, deltaOf(records, index), timestampDeltaOf(record, baseTimestamp))
   }
   assert(at === size, 'records do not have their computed size', { at, size })
   return batch
@@ -106,12 +108,21 @@ function deltaOf(records: readonly RecordToWrite[], index: number): number {
   return records[index]?.offsetDelta ?? index
 }
 
+/** A rounded base would shift the timestamps of the other records. */
+function baseTimestampOf(first: RecordToWrite | undefined): number {
+  return first?.exactTimestamp === undefined ? (first?.timestamp ?? NO_TIMESTAMP) : 0
+}
+
+function timestampDeltaOf({ timestamp, exactTimestamp }: RecordToWrite, base: number): number | bigint {
+  return exactTimestamp === undefined ? timestamp - base : BigInt.asIntN(64, exactTimestamp - BigInt(base))
+}
+
 function maxTimestampOf(records: readonly RecordToWrite[]): number {
   return records.reduce((max, record) => Math.max(max, record.timestamp), NO_TIMESTAMP)
 }
 
 /** Returns the size of a record, excluding its length prefix. */
-function bodyBytes(record: RecordToWrite, offsetDelta: number, timestampDelta: number): number {
+function bodyBytes(record: RecordToWrite, offsetDelta: number, timestampDelta: number | bigint): number {
   const { key, value, headers = NO_HEADERS } = record
   let bytes = 1 + varlongBytes(timestampDelta) + varintBytes(offsetDelta) + varintBytes(headers.length)
   bytes += sizedBytes(key) + sizedBytes(value)
@@ -131,7 +142,7 @@ function putRecord(
   from: number,
   record: RecordToWrite,
   offsetDelta: number,
-  timestampDelta: number,
+  timestampDelta: number | bigint,
 ): number {
   const { key, value, headers = NO_HEADERS } = record
   batch[from] = 0

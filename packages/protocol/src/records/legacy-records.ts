@@ -24,6 +24,8 @@ export interface LegacyMessage {
   readonly magic: 0 | 1
   readonly codecId: number
   readonly timestamp: number
+  /** Only if `timestamp` is rounded. */
+  readonly exactTimestamp?: bigint
   readonly isLogAppendTime: boolean
   readonly key: Buffer | null
   readonly value: Buffer | null
@@ -38,11 +40,13 @@ export function readLegacyMessage(buffer: Buffer, at: number): Result<LegacyMess
   const value = key === undefined ? undefined : sizedBytes(buffer, keyAt + 4 + (key?.length ?? 0), end)
   if (key === undefined || value === undefined) return failure(undecodable('Legacy message shorter than its fields'))
   const attributes = buffer.readInt8(at + ATTRIBUTES_AT)
+  const timestamp = magic === 0 ? NO_TIMESTAMP : int64At(buffer, at + TIMESTAMP_AT)
   return success({
     offset: int64At(buffer, at),
     magic,
     codecId: attributes & CODEC_MASK,
-    timestamp: magic === 0 ? NO_TIMESTAMP : int64At(buffer, at + TIMESTAMP_AT),
+    timestamp,
+    ...(!Number.isSafeInteger(timestamp) && { exactTimestamp: buffer.readBigInt64BE(at + TIMESTAMP_AT) }),
     isLogAppendTime: magic === 1 && (attributes & LOG_APPEND_TIME_BIT) !== 0,
     key,
     value,
@@ -65,7 +69,7 @@ export function legacyRecordsOf(
 ): Result<readonly LogRecord[], RecordFault> {
   const outer = readLegacyMessage(buffer, at)
   if (!outer.ok) return outer
-  if (outer.value.codecId === 0) return success([recordOf(outer.value, outer.value.offset, outer.value.timestamp)])
+  if (outer.value.codecId === 0) return success([recordOf(outer.value, outer.value.offset, outer.value)])
   const inner = innerMessages(outer.value, options)
   return inner.ok ? success(placed(outer.value, inner.value)) : inner
 }
@@ -100,9 +104,10 @@ function innerMessages(
  */
 function placed(outer: LegacyMessage, inner: readonly LegacyMessage[]): readonly LogRecord[] {
   const base = outer.magic === 1 ? outer.offset - inner.at(-1)!.offset : 0
-  return inner.map((one) => recordOf(one, base + one.offset, outer.isLogAppendTime ? outer.timestamp : one.timestamp))
+  return inner.map((one) => recordOf(one, base + one.offset, outer.isLogAppendTime ? outer : one))
 }
 
-function recordOf(message: LegacyMessage, offset: number, timestamp: number): LogRecord {
-  return { offset, timestamp, sequence: -1, key: message.key, value: message.value, headers: NO_HEADERS }
+function recordOf(message: LegacyMessage, offset: number, { timestamp, exactTimestamp }: LegacyMessage): LogRecord {
+  const record = { offset, timestamp, sequence: -1, key: message.key, value: message.value, headers: NO_HEADERS }
+  return exactTimestamp === undefined ? record : { ...record, exactTimestamp }
 }

@@ -9,6 +9,8 @@ export interface LogRecord {
   readonly offset: number
   /** Milliseconds since the epoch, or -1 if absent. In a LogAppendTime batch, this is the append time. */
   readonly timestamp: number
+  /** Only for a legacy message whose `timestamp` is rounded. */
+  readonly exactTimestamp?: bigint
   /** -1 without an idempotent producer. */
   readonly sequence: number
   readonly key: Buffer | null
