@@ -8,16 +8,20 @@ import type { NodeId } from '@kavka/protocol'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { LogComparison } from './compare-logs.ts'
-import type { ComparedRange } from './compare-logs.ts'
+import type { ComparedLog, ComparedRange } from './compare-logs.ts'
 import { openLog } from './compared-log.ts'
 
 const FETCH_TIMEOUT = { timeoutMs: 15_000 }
+
+interface Reference extends Required<Pick<ComparedRange, 'endOffset' | 'protectionOf'>> {
+  readonly source: ComparedLog & { readonly startOffset: number }
+}
 
 /** Finds the first difference between the local leader and its followers below `endOffset`. */
 export async function verifyFollowers(
   ports: LinkPorts,
   record: NamedPartition,
-  range: Pick<ComparedRange, 'endOffset' | 'protectionOf'>,
+  reference: Reference,
   checkAwaited: () => void,
 ): Promise<{ difference: string | null; skippedIds: NodeId[] }> {
   const { local } = ports
@@ -28,8 +32,7 @@ export async function verifyFollowers(
     const follower = await openLog(`the follower on broker ${id}`, local, record, checkAwaited, replica)
     const ownStart = record.replicaStarts.find(({ brokerId }) => brokerId === id)?.startOffset ?? 0
     const startOffset = Math.max(follower.startOffset, ownStart)
-    // Under any policy, a follower may keep the older values that its leader has compacted.
-    const difference = await new LogComparison(leader, follower, { ...range, startOffset, isCompacted: true }).run()
+    const difference = await differenceOf(leader, follower, startOffset, reference)
     if (difference !== null)
       return {
         skippedIds,
@@ -37,6 +40,23 @@ export async function verifyFollowers(
       }
   }
   return { skippedIds, difference: null }
+}
+
+async function differenceOf(
+  leader: ComparedLog,
+  follower: ComparedLog,
+  startOffset: number,
+  { source, endOffset, protectionOf }: Reference,
+): Promise<string | null> {
+  // Under any policy, a follower may keep the older values that its leader has compacted.
+  const range = { startOffset, endOffset, isCompacted: true }
+  const difference = await new LogComparison(leader, follower, { ...range, protectionOf }).run()
+  if (difference === null || source.startOffset > startOffset) return difference
+  // The leader can have missed a compaction that the follower and the source made under earlier settings.
+  const hasSameKeys = (await new LogComparison(leader, follower, range).run()) === null
+  const equalsSource =
+    hasSameKeys && (await new LogComparison(source, follower, { ...range, protectionOf }).run()) === null
+  return equalsSource ? null : difference
 }
 
 export function skippedNote(skippedIds: readonly NodeId[]): string | null {

@@ -127,7 +127,7 @@ async function verifyPartition(
   const mayDiffer = isCompacted || wasCompacted || record.unverifiedVersion >= 0 || record.difference !== ''
   const { difference, skippedIds } =
     ofLeaders === null && mayDiffer
-      ? await verifyFollowers(ports, record, { endOffset, protectionOf }, checkAwaited)
+      ? await verifyFollowers(ports, record, { source, endOffset, protectionOf }, checkAwaited)
       : { difference: ofLeaders, skippedIds: [] }
   if (mayDiffer && difference === null)
     checkConclusive(record, skippedIds, leaderEpochOf(ports, record) !== leaderEpoch)
