@@ -47,7 +47,12 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   if ((choice === 'retry' || choice === 'recopy') && link.state === 'paused')
     throw invalid(`Link ${link.name} is paused, so it cannot read the source. Run \`kavka link resume ${link.name}\``)
   const plan =
-    choice === 'rewind' ? await withSource(ports, link, (source) => planRewinds(command, source, stopped)) : null
+    choice === 'rewind'
+      ? await withSource(ports, link, async (source) => {
+          await reachAgreed(source, { ports, link, names })
+          return planRewinds(command, source, stopped)
+        })
+      : null
   const rewinds = plan?.rewinds ?? []
   const lateReaders = choice === 'rewind' || choice === 'recopy' ? await watchReaders(command) : null
   const siblings = topics.filter(({ topicId }) => stopped.some((one) => one.topicId === topicId)).flatMap(partitionsOf)

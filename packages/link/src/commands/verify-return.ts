@@ -9,6 +9,7 @@ import { followerStarts } from '../source/follower-starts.ts'
 import type { FollowerStarts } from '../source/follower-starts.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
+import { reachAgreed } from '../source/stalled-metadata.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import { openLog } from '../verify/compared-log.ts'
@@ -52,6 +53,8 @@ export function verifyReturn(command: Command): Promise<LinkResults['verify-retu
         comparePartition(command, source, one, { sharedEnd: sharedEndOf(ports, link, one, progress), followers }),
       PARTITIONS_AT_ONCE,
     )
+    // A stalled broker differs only once the source has changed, which can happen during the comparison.
+    await reachAgreed(source, { ports, link, names: [...obstacles.keys()] })
     const writers = await activeWriters(
       ports,
       source,

@@ -16,10 +16,16 @@ export class LeaderAudit {
   #dueMs = -Infinity
   #isRunning = false
   #rounds = 0
+  #hasRun = false
 
   constructor(ports: LinkPorts, source: Source) {
     this.#ports = ports
     this.#source = source
+  }
+
+  /** Until then, the source's client can read the metadata of a fenced broker, although others are reachable. */
+  get hasRun(): boolean {
+    return this.#hasRun
   }
 
   /** The lag of a new partition is unknown until its first audit. */
@@ -33,6 +39,7 @@ export class LeaderAudit {
     this.#dueMs = this.#ports.scheduler.monotonicMs() + INTERVAL_MS
     void attempt(() => this.#audit([...partitions].filter(({ isCopying }) => isCopying))).then(({ ok }) => {
       this.#isRunning = false
+      this.#hasRun = true
       // The committed records of a stale broker are valid, and a failing source may have no other broker.
       if (!ok) this.#source.client.restrictTo([])
     })

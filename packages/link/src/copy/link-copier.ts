@@ -63,8 +63,10 @@ export class LinkCopier {
       if (led.route === null && led.isIdle) unrouted.push(led)
     }
     if (unrouted.length > 0) this.#session ??= this.#connect(link)
-    this.#session?.audit.tick(this.#led.values())
-    if (unrouted.length > 0 && this.#session?.isRouting === false) void this.#route(this.#session, unrouted)
+    const session = this.#session
+    if (session === null) return
+    session.audit.tick(this.#led.values())
+    if (unrouted.length > 0 && session.audit.hasRun && !session.isRouting) void this.#route(session, unrouted)
   }
 
   progress(): Omit<LinkProgress, 'sync'> {

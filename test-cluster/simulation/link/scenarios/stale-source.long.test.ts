@@ -45,6 +45,10 @@ async function isolate(source: LinkedCluster): Promise<KafkaClient> {
   return source.commands.connect({ 'bootstrap.servers': source.cluster.bootstrapServers.split(',')[1]! })
 }
 
+function firstBrokerOf({ cluster }: LinkedCluster) {
+  return [{ name: 'bootstrap.servers', value: Buffer.from(cluster.bootstrapServers.split(',')[0]!) }]
+}
+
 async function addPayments(source: LinkedCluster, admin: KafkaClient): Promise<void> {
   await createTopics(admin, [{ name: 'payments', assignment: [[2, 3]] }])
   await source.until(() => source.hosts.isCurrent(2 as NodeId))
@@ -214,3 +218,21 @@ test('a promotion is refused if a stalled broker misses a change during the quie
     },
     SLOW_FENCING,
   ))
+
+test('a resumed link fetches nothing from a fenced leader', () =>
+  withThreeBrokers([1], async (source, target) => {
+    await target.link('pause')
+    await target.link('set', { properties: firstBrokerOf(source) })
+    await source.produce('orders', 3)
+    await isolate(source)
+    await target.link('resume')
+    await target.sleep(SYNC_MS)
+    expect(await target.records('orders')).toHaveLength(2)
+  }))
+
+test('a check through a fenced broker lists the topics that it does not know', () =>
+  withThreeBrokers([1, 2, 3], async (source, target) => {
+    await addPayments(source, await isolate(source))
+    const { topics } = await target.link('check', { properties: firstBrokerOf(source) })
+    expect(topics.map(({ name }) => name).toSorted()).toEqual(['orders', 'payments'])
+  }))
