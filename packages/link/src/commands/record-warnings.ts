@@ -102,7 +102,7 @@ function compactionWarnings(partitions: readonly NamedPartition[]): string[] {
   return unverified.length === 0
     ? []
     : [
-        `These partitions are not verified. They can have deleted keys if the source removed a tombstone during their first copy, or lack records if it has delayed compaction or turned it off: ${unverified.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` while the source is reachable and all local replicas are in the ISR`,
+        `These partitions are not verified. They can have deleted keys if the source removed a tombstone during their first copy, or lack committed records if it has lost a transaction marker, delayed compaction or turned it off: ${unverified.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` while the source is reachable and all local replicas are in the ISR`,
       ]
 }
 

@@ -172,7 +172,7 @@ async function append(led: LedPartition, route: Route, run: FetchedRun, fetched:
   const { isCompacted } = view.log.cleaner
   const successors = run.gapEnd >= 0 ? await successorsOf(led, route, run, fetched) : null
   if (!led.isCopying) return false
-  const isUnverified = led.record.unverifiedVersion < 0 && needsVerification(led, run.gapEnd)
+  const isUnverified = led.record.unverifiedVersion < 0 && needsVerification(led, run)
   if (run.epochs !== led.record.sourceEpochs || successors !== null || isUnverified) {
     const fields = { sourceEpochs: run.epochs, ...led.tombstonesUpdate, ...successors }
     if (!(await led.update({ ...fields, ...(isUnverified && { unverifiedVersion: led.record.version }) }))) return false

@@ -9,6 +9,7 @@ import {
   batchCrc,
   batchesIn,
   batchExactProducerId,
+  batchIsTransactional,
   batchLastOffset,
   batchLeaderEpoch,
   batchMaxTimestamp,
@@ -56,6 +57,7 @@ export interface FetchedRun {
   readonly gapEnd: number
   /** False if all those offsets are in the empty batches with which Kavka fills lost offsets. */
   readonly showsCompaction: boolean
+  readonly hasTransactions: boolean
   readonly lastTimestampMs: number
   /** The source's checksum of the last batch, which can be the overlap. */
   readonly lastCrc: number | null
@@ -86,6 +88,7 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
   const run = { overlap: null as Buffer | null, epochs, gapEnd: -1, showsCompaction: false, lastTimestampMs: -1 }
   let lastCrc: number | null = null
   let hasCorruptEpoch = false
+  let hasTransactions = false
   let epoch = expected.continuesEpochs ? epochBefore(epochs, position) : -1
   let [start, end, nextOffset] = [0, 0, position]
   for (const step of batchesIn(records)) {
@@ -116,6 +119,7 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
     nextOffset = lastOffset + 1
     if (followsGap || lacksRecords) run.gapEnd = lacksRecords ? nextOffset : baseOffset
     run.showsCompaction ||= followsGap || (lacksRecords && !isFiller(records, at))
+    hasTransactions ||= batchIsTransactional(records, at)
     const ownEpoch = batchLeaderEpoch(records, at)
     const isPossible = isPossibleEpoch(ownEpoch, expected.leaderEpoch)
     hasCorruptEpoch ||= !isPossible || (ownEpoch >= 0 && ownEpoch < epoch)
@@ -123,7 +127,7 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
     run.epochs = withEpoch(run.epochs, epoch, baseOffset, lastOffset)
     run.lastTimestampMs = batchMaxTimestamp(records, at)
   }
-  return success({ ...run, lastCrc, hasCorruptEpoch, batches: records.subarray(start, end) })
+  return success({ ...run, lastCrc, hasCorruptEpoch, hasTransactions, batches: records.subarray(start, end) })
 }
 
 /** No append checks a batch that the log seems to have, and a corrupt header can make a new batch look like one. */

@@ -3,7 +3,7 @@ import type { LinkedPartitionRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { lowestSetting } from '../source/broker-setting.ts'
 import { isTopicDenial } from '../source/permissions.ts'
-import type { Fetched } from './fetched-run.ts'
+import type { Fetched, FetchedRun } from './fetched-run.ts'
 import { ANY_REPLICA, SEVERAL_REPLICAS } from './led-partition.ts'
 import type { LedPartition, Route } from './led-partition.ts'
 
@@ -41,9 +41,11 @@ function mayHideTombstone(led: LedPartition, gapEnd: number, retentionMs: number
  * A source can have a value together with its expired tombstone, and remove both while a first copy is between them.
  * In Kafka, a full offset map, a horizon from another replica and KAFKA-4545 cause that. Any broker can repair a
  * segment with the records of a less compacted replica. Only a comparison of the keys shows the result.
+ * Kafka can also have removed a commit marker without its records (KAFKA-8351), which affects even a single fetch.
  */
-export function needsVerification(led: LedPartition, gapEnd: number): boolean {
-  return gapEnd >= 0 && led.position > led.startOffset && isFirstCopy(led.record) && !led.hasBeenComplete
+export function needsVerification(led: LedPartition, { gapEnd, hasTransactions }: FetchedRun): boolean {
+  const mayDiffer = gapEnd >= 0 && (led.position > led.startOffset || hasTransactions)
+  return mayDiffer && isFirstCopy(led.record) && !led.hasBeenComplete
 }
 
 /** True until a leader has stored that the log has been complete since it was last empty. */
