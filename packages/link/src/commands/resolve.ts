@@ -37,7 +37,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
     : selectedTopics(command, link)
   const stopped = stopsWith(command, topics, choice)
   const names = [...new Set(stopped.map(({ topic }) => topic))]
-  const stored = new StoredWarnings(command, link, { topic: names.length === 1 ? names[0] : undefined })
+  const stored = new StoredWarnings(command, link, { choice, topic: names.length === 1 ? names[0] : undefined })
   const withEarlier = (warnings: readonly string[]) =>
     stored.withEarlier(warnings, isRepeatedBy(command, stored.origin))
   if (stopped.length === 0) {
@@ -96,8 +96,8 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
 }
 
 function isRepeatedBy({ request: { topics } }: Command, current: Origin): (earlier: Origin) => boolean {
-  return ({ action, timeMs, topic }) =>
-    action === 'resolve' &&
+  return ({ choice, timeMs, topic }) =>
+    choice === current.choice &&
     timeMs > current.timeMs - REPEATED_WITHIN_MS &&
     (topic === undefined || topics.length === 0 || topics.includes(topic))
 }

@@ -16,6 +16,8 @@ export interface Origin {
   readonly topicId?: Uuid | undefined
   /** The topic of a `resolve` that changes only one. A `recopy` replaces its ID. */
   readonly topic?: string | undefined
+  /** The choice of a `resolve`. */
+  readonly choice?: string
 }
 
 /** A warning can name more groups than one metadata record holds. */
@@ -40,7 +42,7 @@ export class StoredWarnings {
   constructor(
     { ports, request: { commandId, action, validateOnly } }: Command,
     link: LinkRecord,
-    subject: Pick<Origin, 'topicId' | 'topic'> = {},
+    subject: Pick<Origin, 'topicId' | 'topic' | 'choice'> = {},
   ) {
     this.origin = { commandId, action, timeMs: Math.floor(ports.calendar.wallMs()), ...subject }
     this.#ledger = new Ledger(ports, link, 'warning')

@@ -68,6 +68,7 @@ test('a rewind reports its missing check of the groups if the runner crashes', (
     const { warnings } = await withCrash(target, target.link('resolve', { choice: 'rewind' }), isResolved)
     expect(warnings).toEqual([expect.stringMatching(/was interrupted .* offset 1 of orders-0/)])
     await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow(warnings[0])
+    await expect(target.link('resolve', { choice: 'skip' })).rejects.not.toThrow('earlier attempt')
   }))
 
 test('a repeated failover reports a long warning completely, and only for its topics', () =>
