@@ -62,7 +62,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link is reversed without its committed offsets',
-    seed: 10_000_000_331,
+    seed: 10_000_000_389,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',
@@ -70,7 +70,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'an unclean election reuses the offsets that a link has copied',
-    seed: 10_000_000_187,
+    seed: 10_000_000_245,
     file: 'packages/replication/src/partition/leader-start.ts',
     find: 'log.logEndOffset < nextOffset',
     replace: 'false',
@@ -101,7 +101,7 @@ export const linkMutants: readonly Mutant[] = [
   },
   {
     name: 'a link leaves a share group beyond the rewound records',
-    seed: 10_000_000_851,
+    seed: 10_000_000_876,
     takes: 'reverse',
     file: 'packages/link/src/commands/rewound-groups.ts',
     find: 'if (committed.offset > offset)',

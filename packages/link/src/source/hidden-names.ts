@@ -8,10 +8,13 @@ import type { LinkRecord } from '@kavka/protocol'
 import { aclsOf } from './access-entries.ts'
 import { hiddenAmong } from './hidden-topics.ts'
 import { scopeOf } from './link-scope.ts'
+import { namesOfPattern, prefixMatcher } from './pattern-names.ts'
 import type { Source } from './source.ts'
 
-const INNERMOST_GROUP = /\([^()]*\)|\[[^[\]]*\]/
-const LITERAL_START = /^(?:(?:[\w-]|\\[._-])(?![?*{]))*/
+/** No topic can have this suffix. `*` would not do, because operators put it into the names of ACLs by mistake. */
+const PROBE_SUFFIX = '~kavka-link'
+const DETAILED_NAMES_MAX = 20
+const TOPIC_CHARACTERS = /^[\w.-]+$/
 
 /** Null if the source rejects the request. */
 export async function topicAclsOf({ client }: Source): Promise<Acl[] | null> {
@@ -25,9 +28,19 @@ export async function topicAclsOf({ client }: Source): Promise<Acl[] | null> {
 
 export async function hiddenNames(link: LinkRecord, source: Source, acls: readonly Acl[] | null): Promise<string[]> {
   const names = namesToProbe(link, acls ?? [])
-  // The source authorizes `pay*` like any topic with that prefix and without ACLs of its own.
-  const denied = new Set(await hiddenAmong(source, names))
-  return names.filter((name) => denied.has(name) || (acls === null && isPrefix(name)))
+  const denied = new Set(await hiddenAmong(source, names.map(probeOf)))
+  return shortened(names.filter((name) => denied.has(probeOf(name)) || (acls === null && isPrefix(name))))
+}
+
+/** A long list omits the names that one of its prefixes covers. They follow that prefix, because `*` sorts first. */
+export function shortened(sorted: readonly string[]): string[] {
+  if (sorted.length <= DETAILED_NAMES_MAX) return [...sorted]
+  const kept: string[] = []
+  for (const name of sorted) {
+    const last = kept.at(-1) ?? ''
+    if (!isPrefix(last) || !name.startsWith(last.slice(0, -1))) kept.push(name)
+  }
+  return kept
 }
 
 /** Every topic that the link selects has the same ACLs as one of these names. */
@@ -35,23 +48,22 @@ export function namesToProbe(link: LinkRecord, acls: readonly Pick<Acl, 'resourc
   const selected = namesOfPattern(link.topicPattern)
   const prefixes = selected.filter(isPrefix).map((name) => name.slice(0, -1))
   const scope = scopeOf(link)
-  const unexcluded = scopeOf({ ...link, topicPattern: '.*' })
-  const ofAcls = acls.map(({ resourceName, patternType }) => resourceName + (patternType === 'PREFIXED' ? '*' : ''))
+  const isExcluded = prefixMatcher(`__.*|${link.excludePattern}`)
+  const ofAcls = acls
+    .filter(({ resourceName }) => TOPIC_CHARACTERS.test(resourceName))
+    .map(({ resourceName, patternType }) => resourceName + (patternType === 'PREFIXED' ? '*' : ''))
   return [...new Set([...selected, ...ofAcls])]
     .filter((name) =>
-      isPrefix(name) ? unexcluded.topic(name) && prefixes.some((one) => name.startsWith(one)) : scope.topic(name),
+      isPrefix(name)
+        ? !isExcluded(name.slice(0, -1)) && prefixes.some((one) => name.startsWith(one))
+        : scope.topic(name),
     )
     .toSorted()
 }
 
-/** The result can cover more topics than the pattern. */
-function namesOfPattern(pattern: string): string[] {
-  if (INNERMOST_GROUP.test(pattern)) return namesOfPattern(pattern.replace(INNERMOST_GROUP, '.'))
-  return pattern.split('|').map((anchored) => {
-    const alternative = anchored.replace(/^\^|\$$/g, '')
-    const [start] = LITERAL_START.exec(alternative)!
-    return start.replaceAll('\\', '') + (start === alternative ? '' : '*')
-  })
+/** The source authorizes a prefix's probe like any topic that has this prefix and no ACLs of its own. */
+function probeOf(name: string): string {
+  return isPrefix(name) ? name.slice(0, -1) + PROBE_SUFFIX : name
 }
 
 function isPrefix(name: string): boolean {

@@ -129,6 +129,8 @@ test.each([
     const reconnect = target.disconnect(source)
     await source.fill('payments', 1)
     await createAcls(source.kafka, [{ ...ALLOWANCE, patternType, resourceName, principal: 'User:ann' }])
+    // This ACL matches no topic.
+    await createAcls(source.kafka, [{ ...ALLOWANCE, resourceName: 'pay*' }])
     reconnect()
     await target.sleep(2 * SYNC_MS)
     const message = expect.stringContaining(`any text: ${name}. `)
