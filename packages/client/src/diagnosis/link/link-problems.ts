@@ -26,7 +26,7 @@ export function linkProblemsOf({ name, sync, topics }: LinkStatus): string[] {
 
 export function linkDifferenceText(link: string, partition: TopicPartition, difference: string): string {
   const topic = `--topic ${partition.topic}`
-  return `Partition ${topicPartitionName(partition)} failed its last verification. ${difference}. Repeat \`kavka link verify ${link} ${topic}\` after a repair. If the source has the right records, run \`kavka link resolve ${link} recopy ${topic}\`. To keep the copy as it is, run \`kavka link resolve ${link} accept ${topic}\``
+  return `Partition ${topicPartitionName(partition)} failed its last verification. ${difference}. Repeat \`kavka link verify ${link} ${topic}\` after a repair. If the source has the right records, run \`kavka link resolve ${link} recopy ${topic}\`. If a compacted topic then differs again, write its current values again in the source. To keep the copy as it is, run \`kavka link resolve ${link} accept ${topic}\``
 }
 
 /** Returns one text per message, because an unreachable source fails every partition in the same way. */
