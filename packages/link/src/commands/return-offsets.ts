@@ -18,6 +18,7 @@ import {
   omittedTopics,
   replacedInSource,
   returnPartitionsOf,
+  stillLinkedTopics,
   surveyReturn,
 } from './return-survey.ts'
 import type { ReturnTopic } from './return-survey.ts'
@@ -60,7 +61,11 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
     if (found.length > 0) return { obstacles: found, warnings: [], partitions: [] }
     return {
       obstacles: [],
-      warnings: [...omittedTopics(ports, new Set(obstacles.keys())), ...followers.warnings],
+      warnings: [
+        ...omittedTopics(ports, new Set(obstacles.keys())),
+        ...stillLinkedTopics(ports, link),
+        ...followers.warnings,
+      ],
       partitions: ends.map(({ item: { topic, partition }, value }) => ({ topic, partition, offset: value!.offset })),
     }
   })

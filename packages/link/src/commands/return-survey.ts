@@ -134,3 +134,15 @@ export function omittedTopics({ image }: LinkPorts, selected: ReadonlySet<string
         `The connector does not copy these writable topics, so the source can lack their records: ${omitted.map(({ name }) => name).join(', ')}`,
       ]
 }
+
+/** Neither the link nor the connector returns the offsets that groups have committed here in such a topic. */
+export function stillLinkedTopics({ image }: LinkPorts, { sourceClusterId }: LinkRecord): string[] {
+  const names = [...image().links.topics.values()]
+    .filter((copy) => copy.state === 'linked' && copy.sourceClusterId === sourceClusterId)
+    .map(({ name }) => name)
+  return names.length === 0
+    ? []
+    : [
+        `These topics are still linked: ${names.join(', ')}. Before a group that has read them here returns, set its offsets in the source to those that \`kavka group describe\` shows. It otherwise skips or repeats records`,
+      ]
+}

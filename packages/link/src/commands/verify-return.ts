@@ -24,6 +24,7 @@ import {
   omittedTopics,
   replacedInSource,
   returnPartitionsOf,
+  stillLinkedTopics,
   surveyReturn,
 } from './return-survey.ts'
 import type { ReturnPartition } from './return-survey.ts'
@@ -75,7 +76,11 @@ export function verifyReturn(command: Command): Promise<LinkResults['verify-retu
         ...(result.ok ? result.value.result : { ...UNKNOWN, message: result.error.message }),
       })),
       obstacles: [...obstacleTexts(obstacles), ...writers],
-      warnings: [...omittedTopics(ports, new Set(obstacles.keys())), ...followers.warnings],
+      warnings: [
+        ...omittedTopics(ports, new Set(obstacles.keys())),
+        ...stillLinkedTopics(ports, link),
+        ...followers.warnings,
+      ],
     }
   })
 }

@@ -186,3 +186,14 @@ test('a topic that the source hides is not taken for a deleted one', () =>
     ])
     await expectObstacle(target, 'TOPIC_AUTHORIZATION_FAILED')
   }))
+
+test('both commands warn of the committed offsets in a topic that is still linked', () =>
+  withLinkedOrders(2, async (source, target) => {
+    await source.fill('jobs', 1)
+    await target.untilCopied(source, 'jobs')
+    await target.link('promote', { topics: ['orders'] })
+    for (const action of ['return', 'verify-return'] as const)
+      expect((await target.link(action, { topicPattern: 'orders' })).warnings).toEqual([
+        expect.stringContaining('still linked: jobs. '),
+      ])
+  }))
