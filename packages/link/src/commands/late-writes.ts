@@ -36,7 +36,7 @@ export async function withLateWrites(
   )
   if (late.length > 0)
     found.push(
-      `The source has records that were not copied: ${late.map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`).join(', ')}. Stop their producer, and send them again`,
+      `The source has records that were not copied: ${late.map((one) => `${topicPartitionName(one)} from offset ${one.cutOffset}`).join(', ')}. Stop their producer, and send them again, unless a return to Kafka has copied them from this cluster`,
     )
   if (replaced.length > 0)
     found.push(
