@@ -46,6 +46,7 @@ describe('becoming active', () => {
   test('writes the features of a new cluster only once', async () => {
     const node = await new ControllerNode({ 'min.insync.replicas': '2' }).activate()
     expect(Object.fromEntries(node.loader.image.features)).toEqual({
+      'kavka.format.level': 5,
       'metadata.version': 30,
       'transaction.version': 2,
       'eligible.leader.replicas.version': 1,

@@ -46,6 +46,7 @@ import {
   decideRenewDelegationToken,
 } from '../metadata/delegation-tokens/token-decisions.ts'
 import type { TokenContext, TokenKeys } from '../metadata/delegation-tokens/token-decisions.ts'
+import { checkVotersRegistered, FORMAT_FEATURE } from '../metadata/features/format-level.ts'
 import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
 import { decideUpdateFeatures } from '../metadata/features/update-features.ts'
 import { decideAlterPartition } from '../metadata/partitions/alter-partition.ts'
@@ -343,10 +344,11 @@ function decideFeaturesOfQuorum(
   services: RequestServices,
 ): Decision<unknown> {
   const decision = decideUpdateFeatures(context, body, version)
-  const converts = decision.records.some(
-    (record) => record.kind === 'feature-level' && record.name === KRAFT_VERSION && record.level > 0,
-  )
-  const error = converts ? checkVotersSupportConversion(services.quorum.state) : null
+  const raises = (name: string): boolean =>
+    decision.records.some((record) => record.kind === 'feature-level' && record.name === name && record.level > 0)
+  const error =
+    (raises(KRAFT_VERSION) ? checkVotersSupportConversion(services.quorum.state) : null) ??
+    (raises(FORMAT_FEATURE.name) ? checkVotersRegistered(context.image, services.quorum.state.voterIds) : null)
   return error === null ? decision : decided([], { ...error, results: [] })
 }
 

@@ -8,6 +8,7 @@ import type {
   BrokerRegistrationResponse,
   LeaderEpoch,
   NodeId,
+  UpdateFeaturesResponse,
   Uuid,
 } from '@kavka/protocol'
 import { authorizerOf } from '../metadata/access/permissions.ts'
@@ -17,6 +18,7 @@ import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
 import type { ControllerSettings, Decision, DecisionContext } from '../metadata/decision.ts'
 import { replayBatch } from '../metadata/delta.ts'
 import { bootstrapRecords } from '../metadata/bootstrap.ts'
+import { FORMAT_FEATURE } from '../metadata/features/format-level.ts'
 import type { PartitionRegistration, TopicImage } from '../metadata/image.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import { emptyIndexedImage } from '../metadata/partition-index.ts'
@@ -66,6 +68,7 @@ export interface TestBroker {
 export class TestCluster {
   image: IndexedImage = emptyIndexedImage
   nowMs = 0
+  voterIds: readonly number[] = []
   /** The principal of the requests. */
   principal = 'User:ANONYMOUS'
   readonly batches: (readonly MetadataRecord[])[] = []
@@ -117,7 +120,7 @@ export class TestCluster {
     meaning: Pick<ControllerRequest, 'topicIds'> = {},
   ): Response {
     const scheduler = { monotonicMs: () => this.nowMs, wallMs: () => 0, after: never, soon: never }
-    const quorum = { state: never() as never }
+    const quorum = { state: { voterIds: this.voterIds } as never }
     const authorizer = authorizerOf(this.settings.config)
     const services = {
       sessions: this.sessions,
@@ -176,6 +179,17 @@ export class TestCluster {
       cordonedLogDirs: null,
       isNearlyFull: wants.isNearlyFull ?? false,
     })
+  }
+
+  /** Puts the cluster at the format level of a cluster that release 0.4.0 created. */
+  unfinalized(): this {
+    this.commit([{ kind: 'feature-level', name: FORMAT_FEATURE.name, level: 0 }])
+    return this
+  }
+
+  setFormatLevel(level: number, upgradeType = 1): UpdateFeaturesResponse {
+    const featureUpdates = [{ feature: FORMAT_FEATURE.name, maxVersionLevel: level, upgradeType }]
+    return this.request(ApiKey.UpdateFeatures, 2, { featureUpdates, validateOnly: false })
   }
 
   /** Registers and unfences the brokers. */

@@ -6,6 +6,7 @@
  * the client names the cluster and node that it means to reach. If the address now belongs to another node,
  * REBOOTSTRAP_REQUIRED makes the client discard its metadata (KIP-1242).
  */
+import { FORMAT_FEATURE } from '@kavka/controller'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { ApiVersionsRequest, ApiVersionsResponse, Encodable } from '@kavka/protocol'
 import { isClientSoftwareWord } from '@kavka/network'
@@ -27,7 +28,7 @@ export const apiVersionsHandler: ApiHandler<ApiVersionsRequest, ApiVersionsRespo
       return { kind: 'response', body: { errorCode: ErrorCode.REBOOTSTRAP_REQUIRED } }
     return {
       kind: 'response',
-      body: { apiKeys: apiKeys(request, services), ...features(services, context.apiVersion) },
+      body: { apiKeys: apiKeys(request, services), ...features(request, services, context.apiVersion) },
     }
   },
 }
@@ -47,13 +48,19 @@ function apiKeys(
     }))
 }
 
-function features(services: NodeServices, apiVersion: number): Encodable<ApiVersionsResponse> {
+/** Lists the format level only on request, like Kavka's own APIs. */
+function features(
+  { includeExtensions }: ApiVersionsRequest,
+  services: NodeServices,
+  apiVersion: number,
+): Encodable<ApiVersionsResponse> {
   const image = services.image()
+  const isListed = (name: string): boolean => includeExtensions || name !== FORMAT_FEATURE.name
   const supported = services.supportedFeatures
-    .filter(({ min }) => apiVersion >= 4 || min > 0)
+    .filter(({ name, min }) => isListed(name) && (apiVersion >= 4 || min > 0))
     .map(({ name, min, max }) => ({ name, minVersion: min, maxVersion: max }))
   const finalized = [...image.features]
-    .filter(([, level]) => level > 0)
+    .filter(([name, level]) => isListed(name) && level > 0)
     .map(([name, level]) => ({ name, minVersionLevel: level, maxVersionLevel: level }))
   return { supportedFeatures: supported, finalizedFeatures: finalized, finalizedFeaturesEpoch: image.offset }
 }

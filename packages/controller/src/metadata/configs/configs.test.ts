@@ -162,6 +162,7 @@ describe('UpdateFeatures', () => {
     expect(update(on, 'eligible.leader.replicas.version', 0, 3)).toBe(ErrorCode.NONE)
     expect(Object.fromEntries(on.image.features)).toEqual({
       'group.version': 1,
+      'kavka.format.level': 5,
       'metadata.version': 30,
       'share.version': 1,
       'streams.version': 1,

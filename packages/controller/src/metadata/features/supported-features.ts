@@ -1,5 +1,6 @@
 /** The feature levels that this version supports, and the initial levels of a new cluster. */
 import type { FeatureLevelRecord, SupportedFeature } from '../records.ts'
+import { FORMAT_FEATURE } from './format-level.ts'
 
 /**
  * The level of Kafka 4.3, reported to clients and tools. Lower levels describe record formats that Kavka never wrote.
@@ -25,6 +26,7 @@ export const supportedFeatures: readonly SupportedFeature[] = [
   { name: ELIGIBLE_LEADER_REPLICAS, min: 0, max: 1 },
   { name: SHARE_VERSION, min: 0, max: 1 },
   { name: STREAMS_VERSION, min: 0, max: 1 },
+  FORMAT_FEATURE,
 ]
 
 /**

@@ -14,6 +14,7 @@ import { apiError, decided, repeatedAmong } from '../decision.ts'
 import { partitionChange } from '../records.ts'
 import type { MetadataRecord } from '../records.ts'
 import { clusterMinIsrRecords } from '../bootstrap.ts'
+import { FORMAT_FEATURE, formatLevel } from './format-level.ts'
 import { ELIGIBLE_LEADER_REPLICAS, KRAFT_VERSION, supportedFeatures } from './supported-features.ts'
 import { partitionsIn } from '../partition-index.ts'
 
@@ -76,6 +77,7 @@ function checkDowngrade(
   invalid: (why: string) => ApiError,
 ): ApiError | null {
   if (update.feature === KRAFT_VERSION) return invalid('A dynamic quorum cannot become static again.')
+  if (update.feature === FORMAT_FEATURE.name) return invalid('A finalized upgrade cannot be undone.')
   const allowed = version === 0 ? update.allowDowngrade : update.upgradeType !== UPGRADE
   return allowed
     ? null
@@ -89,6 +91,7 @@ function recordsOf(
   { feature, maxVersionLevel: level }: UpdateFeaturesRequestFeatureUpdateKey,
 ): MetadataRecord[] {
   const record = { kind: 'feature-level', name: feature, level } as const
+  if (feature === FORMAT_FEATURE.name) return level > formatLevel(image) ? [record] : []
   if (feature !== ELIGIBLE_LEADER_REPLICAS) return [record]
   return level === 0 ? [record, ...clearElr()] : [...clusterMinIsrRecords({ image, settings }), record]
 
