@@ -4,10 +4,13 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { kafkaClasspath } from '../foreign/kafka-tools.ts'
+import { kafkaClasspath, selectKafkaVersion } from '../foreign/kafka-tools.ts'
+import { LATEST_RELEASE } from '../process/released-build.ts'
+import { peerVersion } from './compare/clusters/compared-cluster.ts'
 import { effectiveSizes, parseCompareOptions, usage } from './compare/compare-options.ts'
 import type { CompareOptions } from './compare/compare-options.ts'
 import { Comparison } from './compare/comparison.ts'
+import { probeLimitedDisk } from './compare/disk/limited-disk.ts'
 import { thisMachine } from './compare/machine.ts'
 import { allMeasurements } from './compare/measurements/all-measurements.ts'
 import { commitProblem, commitsOf } from './compare/published.ts'
@@ -35,7 +38,10 @@ async function main(): Promise<void> {
   if (options.action === 'publish') requireOneCommit([...(options.resume ? commitsOf(results.read()) : []), commit()])
   if (options.action !== 'report') await measure(options, results)
   const lines = results.read()
-  if (!lines.some(({ kind }) => kind === 'measured')) throw new Error(`${results.path} holds no results`)
+  if (!lines.some(({ kind }) => kind === 'measured')) {
+    console.error(`${results.path} holds no results.`)
+    process.exit(1)
+  }
   writeReport(options, lines)
 }
 
@@ -54,20 +60,43 @@ async function measure(options: CompareOptions, results: ResultsFile): Promise<v
   const earlier = results.read()
   const sizes = effectiveSizes(options.sizes, earlier.findLast((line) => line.kind === 'run')?.sizes ?? null)
   const done = new Set(earlier.flatMap((line) => (line.kind === 'measured' ? [resultKey(line)] : [])))
-  results.append({ kind: 'run', at: new Date().toISOString(), machine: thisMachine(), sizes, commit: commit() })
-  const passes = schedule(options.measurements, options.rounds, done).filter(({ side }) => options.sides.includes(side))
-  const comparison = new Comparison(
-    { passes, sizes },
-    { record: (line) => results.append(line), log: (line) => console.error(line) },
+  const wanted = schedule(options.measurements, options.rounds, done).filter(({ side }) => options.sides.includes(side))
+  const disk = wanted.some(({ hasLimitedDisk }) => hasLimitedDisk) ? probeLimitedDisk() : null
+  if (disk !== null) console.error(disk.description)
+  const passes = wanted.filter(({ hasLimitedDisk }) => !hasLimitedDisk || disk?.isAvailable)
+  const { baseline, cpuProfiles } = options
+  results.append({
+    kind: 'run',
+    at: new Date().toISOString(),
+    machine: thisMachine(),
+    sizes,
+    commit: commit(),
+    ...(passes.some(({ side }) => side === 'kavka-released') && {
+      baseline: baseline === undefined ? LATEST_RELEASE : commit(baseline),
+    }),
+    ...(disk !== null && { limitedDisk: disk.description }),
+  })
+  await runToEnd(
+    new Comparison(
+      { passes, sizes, baseline, cpuProfiles },
+      { record: (line) => results.append(line), log: (line) => console.error(line) },
+    ),
   )
-  for (const signal of ['SIGINT', 'SIGTERM'] as const)
-    process.once(signal, () => void comparison.dispose().finally(() => process.exit(130)))
-  // Stop the clusters on an uncaught exception, so that they do not outlive this process.
+}
+
+/** Aborts on a signal or an uncaught exception, so that no cluster or disk outlives this process. */
+async function runToEnd(comparison: Comparison): Promise<void> {
+  let exiting: Promise<void> | undefined
+  const exit = (code: number): void => {
+    exiting ??= comparison.abort().finally(() => process.exit(code))
+  }
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => exit(130))
   process.once('uncaughtException', (error) => {
     console.error(error)
-    void comparison.dispose().finally(() => process.exit(1))
+    exit(1)
   })
   await comparison.run()
+  await exiting
 }
 
 function requireOneCommit(commits: readonly string[]): void {
@@ -78,6 +107,7 @@ function requireOneCommit(commits: readonly string[]): void {
 }
 
 function requireKafka(): void {
+  selectKafkaVersion(peerVersion)
   try {
     kafkaClasspath()
   } catch (error) {
@@ -86,9 +116,9 @@ function requireKafka(): void {
   }
 }
 
-function commit(): string {
+function commit(checkout = root): string {
   try {
-    return execFileSync('git', ['describe', '--always', '--dirty'], { cwd: root, encoding: 'utf8' }).trim()
+    return execFileSync('git', ['describe', '--always', '--dirty'], { cwd: checkout, encoding: 'utf8' }).trim()
   } catch {
     return 'an unknown commit'
   }

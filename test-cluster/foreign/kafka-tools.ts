@@ -8,9 +8,19 @@ const here = fileURLToPath(new URL('.', import.meta.url))
 /** The version whose recorded responses and transcripts are committed. */
 export const RECORDED_KAFKA_VERSION = '4.3.1'
 /** `KAFKA_VERSION` selects another version from Maven Central. */
-export const kafkaVersion = process.env['KAFKA_VERSION'] ?? RECORDED_KAFKA_VERSION
+export let kafkaVersion = process.env['KAFKA_VERSION'] ?? RECORDED_KAFKA_VERSION
 /** The cache directory for the class path and derived files. Ends with a slash. */
-export const kafkaCache = fileURLToPath(new URL(`../../.cache/kafka-${kafkaVersion}/`, import.meta.url))
+export let kafkaCache = cacheOf(kafkaVersion)
+
+/** Selects the version of all brokers and tools that this process starts afterwards. */
+export function selectKafkaVersion(version: string): void {
+  kafkaVersion = version
+  kafkaCache = cacheOf(version)
+}
+
+function cacheOf(version: string): string {
+  return fileURLToPath(new URL(`../../.cache/kafka-${version}/`, import.meta.url))
+}
 
 /** The output and exit code of a finished command. */
 export interface CommandResult {

@@ -12,7 +12,7 @@ test('measurement names are unique and usable with --only', () => {
 
 test('quick is a subset of full, and full is a subset of matrix', () => {
   const [quick, full, matrix] = [names('--quick'), names(), names('--profile', 'matrix')]
-  expect(matrix.slice(0, 3)).toEqual(['produce', 'produce-100B', 'produce-10K'])
+  expect(matrix.slice(0, 4)).toEqual(['limited-1000', 'limited-10000', 'limited-production', 'produce'])
   expect(quick).toEqual([
     'produce',
     'produce-sync',

@@ -1,11 +1,14 @@
+import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { sideTitles } from './clusters/compared-cluster.ts'
+import { allSides } from './clusters/compared-cluster.ts'
 import type { Side } from './clusters/compared-cluster.ts'
+import { baselineCommand } from './clusters/kavka-side.ts'
+import type { LaunchOptions } from './clusters/pass-cluster.ts'
 import type { Measurement, Profile, Sizes } from './measurement.ts'
 import { PUBLISHED_ROUNDS, publishedMeasurements } from './published.ts'
 
 /** The parsed command line. */
-export interface CompareOptions {
+export interface CompareOptions extends LaunchOptions {
   readonly action: 'measure' | 'publish' | 'report' | 'list' | 'help'
   readonly measurements: readonly Measurement[]
   readonly sides: readonly Side[]
@@ -25,7 +28,6 @@ export const defaultSizes: Sizes = {
 }
 
 const RECORD_BYTES = 1024
-const SIDES = Object.keys(sideTitles) as Side[]
 const PROFILES = ['quick', 'full', 'matrix'] as const
 
 export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka and Kavka alternately on this machine under the same load.
@@ -33,7 +35,9 @@ export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka and Kavka
   --quick               the core rows, five rounds in about 20 minutes (--profile quick)
   --profile NAME        quick, full (default), or matrix: every combination of the produce measurements too
   --only NAME,NAME      these measurements only; a trailing * is a wildcard within the profile
-  --sides NAME,NAME     some of kafka, kafka-quick-start, kavka and kavka-released (default all)
+  --sides NAME,NAME     some of ${allSides.join(', ')} (default all)
+  --baseline DIR        run the built checkout in DIR as kavka-released, in every selected measurement
+  --cpu-prof DIR        write CPU profiles of Kavka's nodes to DIR
   --rounds N            default 5
   --megabytes N         data volume of a produce measurement (default ${defaultSizes.megabytes}); --records N: the same in records of 1 KiB
   --warm-megabytes N    data volume of one warm-up step; warm-up ends when the CPU cost stops falling (default ${defaultSizes.warmMegabytes})
@@ -59,6 +63,8 @@ export function parseCompareOptions(
       profile: { type: 'string' },
       only: { type: 'string' },
       sides: { type: 'string' },
+      baseline: { type: 'string' },
+      'cpu-prof': { type: 'string' },
       rounds: { type: 'string' },
       megabytes: { type: 'string' },
       records: { type: 'string' },
@@ -75,16 +81,24 @@ export function parseCompareOptions(
   })
   if (values.megabytes !== undefined && values.records !== undefined)
     throw new Error('--megabytes and --records are mutually exclusive')
-  const selection = (['only', 'profile', 'sides', 'quick', 'report'] as const).find((option) => values[option])
+  const selection = (['only', 'profile', 'sides', 'quick', 'report', 'cpu-prof'] as const).find(
+    (option) => values[option],
+  )
   if (values.publish && selection !== undefined) throw new Error(`--publish cannot be combined with --${selection}`)
   const records = positive('records', values.records)
   const megabytes = records === undefined ? positive('megabytes', values.megabytes) : (records * RECORD_BYTES) / 1e6
   const profile = profileOf(values.profile ?? (values.quick ? 'quick' : 'full'))
   const selected = values.only === undefined ? ofProfile(all, profile) : chosen(all, profile, values.only)
+  const measurements = values.publish ? publishedMeasurements(all) : selected
+  const baseline = values.baseline === undefined ? undefined : resolve(values.baseline)
+  // A wrong path must fail now, not after the other sides were measured.
+  if (baseline !== undefined) baselineCommand(baseline)
   return {
     action: (['help', 'list', 'report', 'publish'] as const).find((action) => values[action]) ?? 'measure',
-    measurements: values.publish ? publishedMeasurements(all) : selected,
-    sides: values.sides === undefined ? SIDES : values.sides.split(',').map(sideOf),
+    measurements: baseline === undefined ? measurements : measurements.map(withBaseline),
+    baseline,
+    cpuProfiles: values['cpu-prof'] === undefined ? undefined : resolve(values['cpu-prof']),
+    sides: values.sides === undefined ? allSides : values.sides.split(',').map(sideOf),
     rounds: positive('rounds', values.rounds) ?? (values.publish ? PUBLISHED_ROUNDS : 5),
     directory: values.out,
     resume: values.resume,
@@ -111,6 +125,10 @@ export function effectiveSizes(asked: Partial<Sizes>, continued: Sizes | null): 
   return sizes
 }
 
+function withBaseline(measurement: Measurement): Measurement {
+  return { ...measurement, sides: [...measurement.sides, 'kavka-released'] }
+}
+
 function profileOf(name: string): Profile {
   const profile = PROFILES.find((one) => one === name)
   if (profile === undefined) throw new Error(`--profile must be one of ${PROFILES.join(', ')}`)
@@ -118,8 +136,8 @@ function profileOf(name: string): Profile {
 }
 
 function sideOf(name: string): Side {
-  const side = SIDES.find((one) => one === name)
-  if (side === undefined) throw new Error(`--sides are of ${SIDES.join(', ')}`)
+  const side = allSides.find((one) => one === name)
+  if (side === undefined) throw new Error(`--sides are of ${allSides.join(', ')}`)
   return side
 }
 

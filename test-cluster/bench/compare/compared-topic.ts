@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { KafkaClient, listTrash, purgeTopic, readPropertiesFile, throwUnlessNone } from '@kavka/client'
 import { eventually } from '../../process/eventually.ts'
+import { isKavka } from './clusters/compared-cluster.ts'
 import type { ComparedCluster, Side } from './clusters/compared-cluster.ts'
 import { firstWrites } from './load/first-writes.ts'
 import type { Bench } from './measurement.ts'
@@ -9,7 +10,7 @@ export type Durability = 'page cache' | 'sync before ack'
 
 /** By default, Kavka syncs before it acknowledges and Kafka does not. */
 export function defaultDurability(side: Side): Durability {
-  return side === 'kavka' ? 'sync before ack' : 'page cache'
+  return isKavka(side) && side !== 'kavka-unsynced' ? 'sync before ack' : 'page cache'
 }
 
 /** A flush interval so large that it is never reached. Flushing is then left to the OS. */
@@ -55,7 +56,7 @@ export async function removeTopics({ cluster, client, topics }: Bench): Promise<
   const names = topics.splice(0)
   if (names.length === 0) return
   await client.deleteTopics(names)
-  if (cluster.side === 'kavka' || cluster.side === 'kavka-released') await purgeTrash(cluster)
+  if (isKavka(cluster.side)) await purgeTrash(cluster)
   const running = cluster.nodeIds.filter((nodeId) => cluster.isRunning(nodeId))
   await eventually(
     () => running.every((nodeId) => !readdirSync(cluster.dataDirectory(nodeId)).some((entry) => isOf(entry, names))),

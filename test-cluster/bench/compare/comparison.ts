@@ -3,12 +3,10 @@ import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient } from '../../client/cluster-client.ts'
 import type { ComparedCluster, Side } from './clusters/compared-cluster.ts'
-import { quickStartKafka, stockKafka } from './clusters/kafka-side.ts'
-import type { SideOptions } from './clusters/kafka-side.ts'
-import { releasedKavka, kavka } from './clusters/kavka-side.ts'
-import { tlsProperties, withTls } from './clusters/tls.ts'
+import { clusterFor } from './clusters/pass-cluster.ts'
+import type { LaunchOptions } from './clusters/pass-cluster.ts'
 import { untilClusterReady } from './clusters/whole-cluster.ts'
-import { comparedProperties, removeTopics } from './compared-topic.ts'
+import { removeTopics } from './compared-topic.ts'
 import { freeze, thaw, unfreeze } from './frozen-cluster.ts'
 import type { Bench, Figures, Measurement, Sizes } from './measurement.ts'
 import { warmUp } from './measurements/warm-up.ts'
@@ -16,7 +14,7 @@ import { settleDisk } from './page-cache.ts'
 import type { ResultLine } from './results-file.ts'
 import type { Pass } from './schedule.ts'
 
-export interface ComparisonOptions {
+export interface ComparisonOptions extends LaunchOptions {
   readonly passes: readonly Pass[]
   readonly sizes: Sizes
 }
@@ -27,12 +25,6 @@ export interface ComparisonDependencies {
   readonly log: (line: string) => void
 }
 
-const makers: Readonly<Record<Side, (options: SideOptions) => Promise<ComparedCluster>>> = {
-  kafka: stockKafka,
-  'kafka-quick-start': quickStartKafka,
-  kavka,
-  'kavka-released': releasedKavka,
-}
 /** The amount of each node's log to include in a failure. */
 const LOG_CHARACTERS = 800
 /**
@@ -58,6 +50,9 @@ export class Comparison {
    * single pass.
    */
   readonly #live = new Map<Side, Live>()
+  /** The latest creation or disposal of a cluster, which `abort` must not cut short. */
+  #transition: Promise<unknown> = Promise.resolve()
+  #isAborted = false
 
   constructor(options: ComparisonOptions, dependencies: ComparisonDependencies) {
     this.#options = options
@@ -67,16 +62,25 @@ export class Comparison {
   async run(): Promise<void> {
     for (const pass of this.#options.passes) {
       // While a cluster is measured, the only other clusters that may exist are the long-lived ones.
-      if (pass.cluster === 'fresh') await this.dispose()
+      if (pass.cluster === 'fresh') await this.#disposeOfAll()
       this.#freezeOthers(pass.side)
-      for (const measurement of pass.measurements) await this.#survive(pass, measurement)
-      if (pass.cluster === 'fresh') await this.dispose()
+      for (const measurement of pass.measurements) {
+        if (!this.#isAborted) await this.#survive(pass, measurement)
+        if (this.#isAborted) return
+      }
+      if (pass.cluster === 'fresh') await this.#disposeOfAll()
     }
-    await this.dispose()
+    await this.#disposeOfAll()
   }
 
-  /** Stops all running clusters. */
-  async dispose(): Promise<void> {
+  /** Stops all clusters and starts no further measurement. */
+  async abort(): Promise<void> {
+    this.#isAborted = true
+    await Promise.allSettled([this.#transition])
+    await this.#disposeOfAll()
+  }
+
+  async #disposeOfAll(): Promise<void> {
     for (const side of [...this.#live.keys()]) await this.#disposeOf(side)
   }
 
@@ -86,7 +90,12 @@ export class Comparison {
     if (live === undefined) return
     live.bench.client.close()
     if (live.isFrozen) unfreeze(live.bench.cluster)
-    await live.bench.cluster.dispose()
+    await this.#track(live.bench.cluster.dispose())
+  }
+
+  #track<T>(transition: Promise<T>): Promise<T> {
+    this.#transition = transition
+    return transition
   }
 
   #freezeOthers(side: Side): void {
@@ -101,6 +110,7 @@ export class Comparison {
     try {
       await this.#measure(pass, measurement, await this.#readyFor(pass, measurement))
     } catch (error) {
+      if (this.#isAborted) return
       this.#failed(pass, measurement, error)
       await this.#disposeOf(pass.side)
     }
@@ -108,7 +118,8 @@ export class Comparison {
 
   /** Returns the side's cluster after creating, starting and warming it up as far as the measurement requires. */
   async #readyFor(pass: Pass, { phase }: Measurement): Promise<Live> {
-    let live = this.#live.get(pass.side) ?? (await this.#make(pass))
+    let live = this.#live.get(pass.side) ?? (await this.#track(this.#make(pass)))
+    if (this.#isAborted) throw new Error('the comparison was aborted')
     if (live.isFrozen) live = await this.#thaw(live)
     if (live.stage === 'made' && phase !== 'start') live = await this.#launch(live)
     if (live.stage !== 'warm' && phase === 'warm') live = await this.#warm(live)
@@ -117,14 +128,10 @@ export class Comparison {
     return ready
   }
 
-  async #make({ side, nodes, round, securityProtocol, properties }: Pass): Promise<Live> {
+  async #make(pass: Pass): Promise<Live> {
+    const { side, round } = pass
     const load = loadavg()[0]!
-    const hasTls = securityProtocol !== 'PLAINTEXT'
-    const made = await makers[side]({
-      nodes,
-      properties: { ...comparedProperties, ...(hasTls ? tlsProperties(securityProtocol) : {}), ...properties },
-    })
-    const cluster = hasTls ? withTls(made, securityProtocol) : made
+    const cluster = await clusterFor(pass, this.#options)
     const client = new ClusterClient(cluster.bootstrap, cluster.security)
     const live: Live = {
       bench: { side, round, cluster, client, sizes: this.#options.sizes, topics: [], warmTopic: '' },

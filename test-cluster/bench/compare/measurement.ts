@@ -8,7 +8,18 @@ export type Figures = Readonly<Record<string, number>>
 /** One line of the table. */
 export interface Row {
   readonly title: string
-  readonly unit: 'MB/s' | 'ms' | 's' | 'MB' | 'kB' | 'CPU s/GB' | '% of a core' | 'bytes/byte' | 'ms of CPU'
+  readonly unit:
+    | 'MB/s'
+    | 'ms'
+    | 's'
+    | 'MB'
+    | 'kB'
+    | 'CPU s/GB'
+    | '% of a core'
+    | 'bytes/byte'
+    | 'ms of CPU'
+    | 'records/s'
+    | 'writes/s'
   readonly better: 'higher' | 'lower'
   /** The target for Kavka ÷ Kafka: a minimum if higher is better, and a maximum if lower is better. */
   readonly target?: number
@@ -47,6 +58,8 @@ export interface Measurement {
   readonly properties?: Readonly<Record<string, string>>
   /** If set, the dedicated cluster uses TLS for client and inter-node connections. */
   readonly securityProtocol?: TlsProtocol
+  /** If true, each node of the dedicated cluster has its own `LimitedDisk` and its default durability. */
+  readonly hasLimitedDisk?: boolean
   readonly rows: Readonly<Record<string, Row>>
   measure(bench: Bench): Promise<Figures>
 }

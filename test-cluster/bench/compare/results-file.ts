@@ -13,6 +13,10 @@ export interface RunLine {
   readonly sizes: Sizes
   /** The Kavka commit that was measured. */
   readonly commit: string
+  /** The commit of `kavka-released`, if that side ran. */
+  readonly baseline?: string
+  /** A description of the limited disk, or the reason why its rows were skipped. */
+  readonly limitedDisk?: string
 }
 
 export interface MeasuredLine {

@@ -10,13 +10,14 @@ export interface Pass {
   readonly nodes: number
   readonly securityProtocol: TlsProtocol | 'PLAINTEXT'
   readonly properties: Readonly<Record<string, string>>
+  readonly hasLimitedDisk: boolean
   /** `fresh` creates a cluster for this pass. `kept` uses the side's warm cluster, which runs until its last pass. */
   readonly cluster: 'fresh' | 'kept'
   readonly measurements: readonly Measurement[]
 }
 
 const NODES = 3
-const sides: readonly Side[] = ['kafka', 'kavka', 'kafka-quick-start', 'kavka-released']
+const sides: readonly Side[] = ['kafka', 'kavka', 'kafka-quick-start', 'kavka-unsynced', 'kavka-released']
 
 /**
  * Returns the passes of all rounds, skipping the results in `done` (see `resultKey`). Sides alternate, so that host
@@ -41,6 +42,7 @@ export function schedule(measurements: readonly Measurement[], rounds: number, d
             nodes: group[0]?.nodes ?? NODES,
             securityProtocol: group[0]?.securityProtocol ?? 'PLAINTEXT',
             properties: group[0]?.properties ?? {},
+            hasLimitedDisk: group[0]?.hasLimitedDisk ?? false,
             cluster,
             measurements: group.filter(
               (one) =>

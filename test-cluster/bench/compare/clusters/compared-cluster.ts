@@ -1,15 +1,27 @@
 /** The cluster interface that measurements use for both Kafka and Kavka. */
 
 import type { ConnectionSecurity } from '@kavka/client'
+import type { DiskWrites } from '../disk/limited-disk.ts'
+
+/** The compatibility tests stay on the version of their recordings, so the comparison has its own. */
+export const peerVersion = process.env['KAFKA_VERSION'] ?? '4.4.0'
 
 /** A column of the table. */
-export type Side = 'kafka' | 'kafka-quick-start' | 'kavka' | 'kavka-released'
+export type Side = 'kafka' | 'kafka-quick-start' | 'kavka' | 'kavka-unsynced' | 'kavka-released'
 
 export const sideTitles: Readonly<Record<Side, string>> = {
-  kafka: 'Apache Kafka 4.3.1',
+  kafka: `Apache Kafka ${peerVersion}`,
   'kafka-quick-start': 'Kafka tuned for startup',
   kavka: 'Kavka',
-  'kavka-released': 'Latest release of Kavka',
+  'kavka-unsynced': 'Kavka without syncs',
+  'kavka-released': 'Baseline Kavka',
+}
+
+/** All sides in column order. */
+export const allSides = Object.keys(sideTitles) as readonly Side[]
+
+export function isKavka(side: Side): boolean {
+  return side.startsWith('kavka')
 }
 
 /** A cluster of real processes on this machine. */
@@ -31,6 +43,8 @@ export interface ComparedCluster {
   pid(nodeId: number): number
   dataDirectory(nodeId: number): string
   log(nodeId: number): string
+  /** Returns the mean counters of the nodes' disks. Only a cluster on limited disks has them. */
+  diskWrites?(): DiskWrites
   /** Kills the remaining processes and removes the data. */
   dispose(): Promise<void>
 }

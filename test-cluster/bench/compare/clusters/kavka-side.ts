@@ -1,20 +1,36 @@
-import { existsSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { ProcessCluster } from '../../../process/process-cluster.ts'
-import { buildOf, LATEST_RELEASE } from '../../../process/released-build.ts'
-import type { ComparedCluster } from './compared-cluster.ts'
+import { buildOf, commandIn, LATEST_RELEASE } from '../../../process/released-build.ts'
+import type { ComparedCluster, Side } from './compared-cluster.ts'
 import type { SideOptions } from './kafka-side.ts'
 
-/** Kavka as `npm start` would start it: the built command. */
-export async function kavka(options: SideOptions): Promise<ComparedCluster> {
-  return asCompared('kavka', await ProcessCluster.create(options))
+export interface KavkaOptions extends SideOptions {
+  /** Defaults to the build of this checkout. */
+  readonly command: string | undefined
+  readonly profileDirectory: string | undefined
 }
 
-/** The baseline for finding regressions. */
-export async function releasedKavka(options: SideOptions): Promise<ComparedCluster> {
-  const command = buildOf(LATEST_RELEASE, (line) => console.error(line))
-  const cluster = await ProcessCluster.create(options)
-  for (const node of cluster.nodes) node.command = command
-  return asCompared('kavka-released', cluster)
+/** Kavka as `npm start` would start it: the built command. */
+export async function kavka(
+  side: Side,
+  { command, profileDirectory, ...options }: KavkaOptions,
+): Promise<ComparedCluster> {
+  const environment: Record<string, string> = {}
+  if (profileDirectory !== undefined) {
+    mkdirSync(profileDirectory, { recursive: true })
+    environment['NODE_OPTIONS'] = `--cpu-prof --cpu-prof-dir=${JSON.stringify(profileDirectory)}`
+  }
+  const cluster = await ProcessCluster.create({ ...options, launching: () => ({ environment }) })
+  if (command !== undefined) for (const node of cluster.nodes) node.command = command
+  return asCompared(side, cluster)
+}
+
+/** Returns the command of the baseline for finding regressions: a built checkout, or else the latest release. */
+export function baselineCommand(checkout: string | undefined): string {
+  if (checkout === undefined) return buildOf(LATEST_RELEASE, (line) => console.error(line))
+  const command = commandIn(checkout)
+  if (command === undefined) throw new Error(`--baseline ${checkout} is not a checkout of Kavka`)
+  return command
 }
 
 function asCompared(side: ComparedCluster['side'], cluster: ProcessCluster): ComparedCluster {

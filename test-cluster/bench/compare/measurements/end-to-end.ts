@@ -1,7 +1,8 @@
-import { comparedTopic } from '../compared-topic.ts'
+import { comparedTopic, defaultDurability } from '../compared-topic.ts'
+import type { Durability } from '../compared-topic.ts'
 import { pacedLoad } from '../load/paced-load.ts'
 import { bothSides } from '../measurement.ts'
-import type { Measurement } from '../measurement.ts'
+import type { Bench, Figures, Measurement } from '../measurement.ts'
 import { endToEndLatency } from '../tools/end-to-end-latency.ts'
 import { baseCase } from './produce-case.ts'
 
@@ -22,16 +23,30 @@ export const endToEnd: Measurement = {
     avg: { title: 'One record at a time, average', unit: 'ms', better: 'lower', target: 0.5 },
     p99: { title: 'One record at a time, p99', unit: 'ms', better: 'lower', target: 1 },
   },
-  async measure(bench) {
-    const topic = await comparedTopic(bench, 'end-to-end', { partitions: 1 })
-    const { avgMs, p50Ms, p99Ms, p999Ms } = await endToEndLatency({
-      bootstrap: bench.cluster.bootstrap,
-      topic,
-      records: RECORDS,
-      recordBytes: baseCase.recordBytes,
-    })
-    return { avg: avgMs, p50: p50Ms, p99: p99Ms, p999: p999Ms }
+  measure: (bench) => oneAtATime(bench, 'end-to-end', 'page cache'),
+}
+
+export const endToEndDefaults: Measurement = {
+  ...endToEnd,
+  name: 'end-to-end-defaults',
+  group: 'End to end, default settings (Kavka syncs, Kafka does not)',
+  profile: 'full',
+  rows: {
+    avg: { title: 'One record at a time, average', unit: 'ms', better: 'lower' },
+    p99: { title: 'One record at a time, p99', unit: 'ms', better: 'lower' },
   },
+  measure: (bench) => oneAtATime(bench, 'end-to-end-defaults', defaultDurability(bench.side)),
+}
+
+async function oneAtATime(bench: Bench, name: string, durability: Durability): Promise<Figures> {
+  const topic = await comparedTopic(bench, name, { partitions: 1, durability })
+  const { avgMs, p50Ms, p99Ms, p999Ms } = await endToEndLatency({
+    bootstrap: bench.cluster.bootstrap,
+    topic,
+    records: RECORDS,
+    recordBytes: baseCase.recordBytes,
+  })
+  return { avg: avgMs, p50: p50Ms, p99: p99Ms, p999: p999Ms }
 }
 
 function paced(recordsPerSecond: number): Measurement {

@@ -39,7 +39,7 @@ const WARMUP_SHARE = 0.25
 const SYNC_SHARE = 1 / 3
 
 /** See SYNC_SHARE. */
-const SYNC_WITH_GOAL = ['produce-sync', 'produce-defaults']
+const SYNC_WITH_GOAL = ['produce-sync', 'produce-defaults', 'produce-defaults-batch128K']
 
 /**
  * Returns the name of a case: `produce`, followed by the parameters that differ from the base case. Example:

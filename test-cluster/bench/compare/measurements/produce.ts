@@ -4,6 +4,7 @@ import type { ProduceCase } from './produce-case.ts'
 
 const PRODUCE = 'Produce, page cache'
 const SYNC = 'Produce, sync before ack'
+const DEFAULTS = 'Produce, default settings (Kavka syncs, Kafka does not)'
 
 const base: Measurement = produceMeasurement(
   baseCase,
@@ -80,6 +81,7 @@ const syncVaried: readonly Partial<ProduceCase>[] = [
 ]
 
 const defaults: ProduceCase = { ...baseCase, durability: 'default' }
+const largeDefaults: ProduceCase = { ...defaults, batchBytes: 131_072 }
 
 /** Produce throughput, latency and CPU cost: the base case, then the variations, then every combination. */
 export const produceMeasurements: readonly Measurement[] = withoutRepeats([
@@ -102,16 +104,18 @@ export const produceMeasurements: readonly Measurement[] = withoutRepeats([
     'full',
     {
       rate: {
-        title: '1 KiB records, 16 KiB batches, default settings (Kavka syncs, Kafka does not)',
+        title: '1 KiB records, 16 KiB batches',
         unit: 'MB/s',
         better: 'higher',
-        target: 1,
+        target: 1.5,
         inPicture: 'Produce, defaults (only Kavka syncs)',
       },
-      cpu: { title: '1 KiB records, 16 KiB batches, default settings', unit: 'CPU s/GB', better: 'lower' },
+      cpu: { title: '1 KiB records, 16 KiB batches', unit: 'CPU s/GB', better: 'lower' },
+      rss: { title: 'Memory per node under load', unit: 'MB', better: 'lower' },
     },
-    SYNC,
+    DEFAULTS,
   ),
+  produceMeasurement(largeDefaults, 'full', produceRows(largeDefaults), DEFAULTS),
   ...everyCase().map((one) =>
     produceMeasurement(one, 'matrix', produceRows(one), `Produce, ${one.durability}, every combination`),
   ),

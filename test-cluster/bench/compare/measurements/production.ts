@@ -32,38 +32,64 @@ export const production: Measurement = {
       inPicture: 'Production load, highest rate',
     },
     cpu: { title: fixed, unit: 'CPU s/GB', better: 'lower', target: 0.5 },
-    p99: { title: `${fixed}, p99`, unit: 'ms', better: 'lower' },
+    p99: { title: `${fixed}, p99`, unit: 'ms', better: 'lower', target: 0.8 },
     catchUpP99: { title: `${catchingUp}, p99`, unit: 'ms', better: 'lower' },
     catchUpRate: { title: `${catchingUp}, rate of that group`, unit: 'MB/s', better: 'higher' },
   },
-  async measure(bench) {
-    const clientFile = await createScramUser(bench.cluster)
-    const topic = await comparedTopic(bench, 'production', {
-      partitions: 100,
-      durability: defaultDurability(bench.side),
-    })
-    const load = new ProductionLoad({ clientFile, topic, recordBytes: RECORD_BYTES, producers: 2, groups: 3 })
-    try {
-      return await measureSteps(bench, load)
-    } finally {
-      load.close()
-    }
-  },
+  measure: (bench) => withWarmLoad(bench, measureSteps),
 }
 
-async function measureSteps({ cluster, sizes: { seconds } }: Bench, load: ProductionLoad): Promise<Figures> {
-  const step = { recordsPerSecond: FIXED_RATE, seconds }
-  for (let count = 0; count < WARM_UP_STEPS; count++) await load.run(step)
+export const limitedProduction: Measurement = {
+  ...production,
+  name: 'limited-production',
+  group: 'Limited disk: production load with 100 partitions, TLS and SCRAM, three tailing groups',
+  hasLimitedDisk: true,
+  rows: { ...production.rows, rate: { ...production.rows['rate']!, inPicture: 'Limited disk, production load' } },
+}
+
+/** Skips the search for the highest rate, which takes a third of the time. */
+export const fixedProduction: Measurement = {
+  ...production,
+  name: 'production-5000',
+  profile: 'matrix',
+  rows: { cpu: production.rows['cpu']!, p99: production.rows['p99']! },
+  measure: (bench) => withWarmLoad(bench, measureFixedRate),
+}
+
+async function withWarmLoad(
+  bench: Bench,
+  measure: (bench: Bench, load: ProductionLoad) => Promise<Figures>,
+): Promise<Figures> {
+  const clientFile = await createScramUser(bench.cluster)
+  const topic = await comparedTopic(bench, 'production', { partitions: 100, durability: defaultDurability(bench.side) })
+  const load = new ProductionLoad({ clientFile, topic, recordBytes: RECORD_BYTES, producers: 2, groups: 3 })
+  try {
+    const step = { recordsPerSecond: FIXED_RATE, seconds: bench.sizes.seconds }
+    for (let count = 0; count < WARM_UP_STEPS; count++) await load.run(step)
+    return await measure(bench, load)
+  } finally {
+    load.close()
+  }
+}
+
+async function measureFixedRate({ cluster, sizes: { seconds } }: Bench, load: ProductionLoad): Promise<Figures> {
+  const { result, usage } = await withServerUsage(cluster, () =>
+    load.run({ recordsPerSecond: FIXED_RATE, seconds: 2 * seconds }),
+  )
+  return { cpu: usage.cpuSeconds / (megabytes(result.records) / 1000), p99: result.p99Ms }
+}
+
+async function measureSteps(bench: Bench, load: ProductionLoad): Promise<Figures> {
+  const { seconds } = bench.sizes
   const rate = await highestRate(
     FIXED_RATE,
     async (recordsPerSecond) => (await load.run({ recordsPerSecond, seconds })).p99Ms < P99_MS_MAX,
   )
-  const { result, usage } = await withServerUsage(cluster, () => load.run({ ...step, seconds: 2 * seconds }))
-  const catchUp = await load.run({ ...step, hasCatchUp: true })
+  const atFixedRate = await measureFixedRate(bench, load)
+  const catchUp = await load.run({ recordsPerSecond: FIXED_RATE, seconds, hasCatchUp: true })
   return {
     ...(rate === null ? {} : { rate: megabytes(rate) }),
-    cpu: usage.cpuSeconds / (megabytes(result.records) / 1000),
-    p99: result.p99Ms,
+    ...atFixedRate,
     catchUpP99: catchUp.p99Ms,
     catchUpRate: megabytes(catchUp.catchUpRecordsPerSecond),
   }

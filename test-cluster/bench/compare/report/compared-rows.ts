@@ -1,4 +1,5 @@
 /** The aggregated results for one table row. */
+import { allSides } from '../clusters/compared-cluster.ts'
 import type { Side } from '../clusters/compared-cluster.ts'
 import type { Measurement, Row } from '../measurement.ts'
 import type { MeasuredLine } from '../results-file.ts'
@@ -41,7 +42,7 @@ function comparedRow(measurement: Measurement, row: Row, key: string, lines: rea
         .map(({ round, figures }) => [round, figures[key]!]),
     )
   const summaries = Object.fromEntries(
-    measurement.sides.flatMap((side) => {
+    allSides.flatMap((side) => {
       const summary = summarize([...values(side).values()])
       return summary === null ? [] : [[side, summary]]
     }),

@@ -1,4 +1,5 @@
 /** Draws the core results as a chart of the Kavka-to-Kafka ratio on a logarithmic axis. */
+import { sideTitles } from '../clusters/compared-cluster.ts'
 import type { Measurement } from '../measurement.ts'
 import type { MeasuredLine, ResultLine, RunLine } from '../results-file.ts'
 import { comparedRows, short, timesBetter } from './compared-rows.ts'
@@ -34,7 +35,7 @@ export function comparisonSvg(measurements: readonly Measurement[], lines: reado
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img" aria-label="Kavka compared with Apache Kafka">`,
     `<style>${STYLE}</style>`,
     `<rect class="ground" width="${WIDTH}" height="${height}"/>`,
-    text(24, 34, 'Kavka compared with Apache Kafka 4.3.1', 'class="ink" font-size="20" font-weight="600"'),
+    text(24, 34, `Kavka compared with ${sideTitles.kafka}`, 'class="ink" font-size="20" font-weight="600"'),
     text(24, 58, conditions(lines), 'class="faint"'),
     ...axis.marks.flatMap((mark) => [
       `<line class="${mark === 1 ? 'one' : 'line'}" x1="${axis.x(mark)}" y1="${TOP - 10}" x2="${axis.x(mark)}" y2="${bottom}"/>`,

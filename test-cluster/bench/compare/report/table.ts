@@ -1,5 +1,5 @@
 /** The comparison as Markdown. */
-import { sideTitles } from '../clusters/compared-cluster.ts'
+import { allSides, sideTitles } from '../clusters/compared-cluster.ts'
 import type { Side } from '../clusters/compared-cluster.ts'
 import { describeMachine } from '../machine.ts'
 import type { Measurement } from '../measurement.ts'
@@ -9,7 +9,6 @@ import type { Summary } from '../statistics.ts'
 import { comparedRows, short, timesBetter } from './compared-rows.ts'
 import type { ComparedRow } from './compared-rows.ts'
 
-const SIDES: readonly Side[] = ['kafka', 'kafka-quick-start', 'kavka', 'kavka-released']
 /** A ratio between this value and 1 is too close to 1 to report that Kavka is worse than Kafka. */
 const BEHIND_FROM = 0.97
 
@@ -17,7 +16,7 @@ const BEHIND_FROM = 0.97
 export function comparisonMarkdown(measurements: readonly Measurement[], lines: readonly ResultLine[]): string {
   const measured = lines.filter((line): line is MeasuredLine => line.kind === 'measured')
   const rows = comparedRows(measurements, measured)
-  const sides = SIDES.filter((side) => rows.some(({ summaries }) => summaries[side] !== undefined))
+  const sides = allSides.filter((side) => rows.some(({ summaries }) => summaries[side] !== undefined))
   const hasGoals = rows.some(({ goal }) => goal !== null)
   const titles = [...sides.map((side) => sideTitles[side]), 'Kavka ÷ Kafka', ...(hasGoals ? ['Goal'] : []), 'Rounds']
   return [
@@ -42,10 +41,15 @@ function conditions(lines: readonly ResultLine[], measured: readonly MeasuredLin
   const commits = [...new Set(runs.map(({ commit }) => commit))]
   const loads = measured.map(({ load }) => load)
   const { megabytes, warmMegabytes, seconds, recoveryMegabytes } = runs[0]!.sizes
+  const has = (name: RegExp): boolean => measured.some(({ measurement }) => name.test(measurement))
+  const recovery = has(/^recovery$/) ? ` The recovered node holds ${short(recoveryMegabytes)} MB.` : ''
+  const roundRobin = has(/^limited-\d/) ? `, or ${3 * seconds} s with round robin` : ''
   return [
     `Measured on ${days.join(' and ')} with ${machines.join('; ')}. The figures apply to Kavka at commit ${commits.join(' and ')}.`,
     'Three nodes and the load generator share one host. Topics have replication factor 3, min.insync.replicas=2 and 12 partitions unless a row says otherwise.',
-    `Each produce measurement writes ${short(megabytes)} MB, after a warm-up in steps of ${short(warmMegabytes)} MB. Each fixed-rate measurement lasts ${seconds} s. The recovered node holds ${short(recoveryMegabytes)} MB. Kafka runs with the flags of its start script (G1, 1 GiB heap).`,
+    ...new Set(runs.flatMap(({ baseline }) => (baseline === undefined ? [] : `The baseline is commit ${baseline}.`))),
+    ...new Set(runs.flatMap(({ limitedDisk }) => limitedDisk ?? [])),
+    `Each produce measurement writes ${short(megabytes)} MB, after a warm-up in steps of ${short(warmMegabytes)} MB. Each fixed-rate measurement lasts ${seconds} s${roundRobin}.${recovery} Kafka runs with the flags of its start script (G1, 1 GiB heap).`,
     `Each value is a median, followed by the minimum and maximum. Each ratio compares the medians, followed by the range of the per-round ratios. The load average before a cluster started was ${short(Math.min(...loads))} to ${short(Math.max(...loads))}.`,
   ]
 }

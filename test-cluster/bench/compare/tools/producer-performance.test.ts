@@ -30,6 +30,7 @@ test('parses the summary, ignores progress lines, and converts MiB to MB', () =>
 
 test('uses the steady-state summary after a warm-up', () => {
   expect(parseProducerPerformance(WITH_WARMUP)).toMatchObject({ records: 4000, p99Ms: 3950 })
+  expect(parseProducerPerformance(WITH_WARMUP)!.totalSeconds).toBeCloseTo(6.293, 3)
 })
 
 test('returns null for an unfinished run', () => {

@@ -15,11 +15,15 @@ export interface ProducerRun {
   readonly compression: 'none' | 'lz4' | 'zstd'
   /** Records per second, or -1 for unlimited. */
   readonly throughput: number
+  /** If true, each record goes to the next partition. By default, the producer fills one batch at a time. */
+  readonly isRoundRobin?: boolean
 }
 
 /** The final results of ProducerPerformance. */
 export interface ProducerFigures {
   readonly records: number
+  /** The duration of sending, including the warm-up records. */
+  readonly totalSeconds: number
   readonly megabytesPerSecond: number
   readonly avgMs: number
   readonly maxMs: number
@@ -69,13 +73,14 @@ export function producerArguments(run: ProducerRun): string[] {
     `acks=${run.acks}`,
     `batch.size=${run.batchBytes}`,
     `compression.type=${run.compression}`,
+    ...(run.isRoundRobin === true ? ['partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner'] : []),
     ...LONG_TIMEOUTS,
   ]
 }
 
 const SUMMARY = new RegExp(
   [
-    String.raw`^(\d+)(?: steady state)? records sent, [\d.]+ records/sec \(([\d.]+) MB/sec\), `,
+    String.raw`^(\d+)(?: steady state)? records sent, ([\d.]+) records/sec \(([\d.]+) MB/sec\), `,
     String.raw`([\d.]+) ms avg latency, ([\d.]+) ms max latency, (\d+) ms 50th, (\d+) ms 95th, (\d+) ms 99th, (\d+) ms 99\.9th\.$`,
   ].join(''),
 )
@@ -85,14 +90,16 @@ const SUMMARY = new RegExp(
  * The tool's "MB" are mebibytes.
  */
 export function parseProducerPerformance(stdout: string): ProducerFigures | null {
-  const found = stdout
+  const summaries = stdout
     .split('\n')
     .map((line) => SUMMARY.exec(line.trim()))
-    .findLast((match) => match !== null)
-  if (found === undefined || found === null) return null
-  const [records, mebibytes, avgMs, maxMs, p50Ms, p95Ms, p99Ms, p999Ms] = found.slice(1).map(Number)
+    .flatMap((match) => (match === null ? [] : [match.slice(1).map(Number)]))
+  if (summaries.length === 0) return null
+  const [totalRecords, totalRate] = summaries[0]!
+  const [records, , mebibytes, avgMs, maxMs, p50Ms, p95Ms, p99Ms, p999Ms] = summaries.at(-1)!
   return {
     records: records!,
+    totalSeconds: totalRecords! / totalRate!,
     megabytesPerSecond: mebibytes! * MEBIBYTE_IN_MB,
     avgMs: avgMs!,
     maxMs: maxMs!,
