@@ -1,7 +1,7 @@
 // `npm run bench -- compare`: runs Apache Kafka and Kavka alternately on this host under the same third-party load
 // generators. Absolute figures depend on the host and its other load, so only ratios within one run are meaningful.
 import { execFileSync } from 'node:child_process'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { kafkaClasspath, selectKafkaVersion } from '../foreign/kafka-tools.ts'
@@ -14,8 +14,8 @@ import { probeLimitedDisk } from './compare/disk/limited-disk.ts'
 import { thisMachine } from './compare/machine.ts'
 import { allMeasurements } from './compare/measurements/all-measurements.ts'
 import { commitProblem, commitsOf } from './compare/published.ts'
-import { withComparison, withoutGoals } from './compare/report/document.ts'
 import { comparisonSvg } from './compare/report/picture.ts'
+import { publish } from './compare/report/publish.ts'
 import { comparisonMarkdown } from './compare/report/table.ts'
 import { ResultsFile, resultKey } from './compare/results-file.ts'
 import type { ResultLine } from './compare/results-file.ts'
@@ -124,27 +124,14 @@ function commit(checkout = root): string {
   }
 }
 
-function writeReport({ action, directory }: CompareOptions, lines: readonly ResultLine[]): void {
-  const measurements = action === 'measure' ? allMeasurements : withoutGoals(allMeasurements)
-  const markdown = comparisonMarkdown(measurements, lines)
-  const svg = comparisonSvg(measurements, lines)
-  if (action === 'measure') {
-    writeFileSync(join(directory, 'comparison.md'), `${markdown}\n`)
-    writeFileSync(join(directory, 'comparison.svg'), svg)
-    console.log(markdown)
-    return
-  }
+function writeReport({ action, section, directory }: CompareOptions, lines: readonly ResultLine[]): void {
+  const markdown = comparisonMarkdown(allMeasurements, lines)
+  writeFileSync(join(directory, 'comparison.md'), `${markdown}\n`)
+  writeFileSync(join(directory, 'comparison.svg'), comparisonSvg(allMeasurements, lines))
+  console.log(markdown)
+  if (action === 'measure') return
   requireOneCommit(commitsOf(lines))
-  const document = join(root, 'docs/reference/performance.md')
-  writeFileSync(join(root, 'docs/reference/performance.svg'), svg)
-  writeFileSync(
-    document,
-    withComparison(
-      readFileSync(document, 'utf8'),
-      `![Ratios of Kavka to Apache Kafka](performance.svg)\n\n${markdown}`,
-    ),
-  )
-  console.log('docs/reference/performance.md and docs/reference/performance.svg are written')
+  console.log(`\nWrote ${publish(root, section, lines).join(', ')}`)
 }
 
 await main()

@@ -5,11 +5,14 @@ import type { Side } from './clusters/compared-cluster.ts'
 import { baselineCommand } from './clusters/kavka-side.ts'
 import type { LaunchOptions } from './clusters/pass-cluster.ts'
 import type { Measurement, Profile, Sizes } from './measurement.ts'
-import { PUBLISHED_ROUNDS, publishedMeasurements } from './published.ts'
+import { HEADLINE, PUBLISHED_ROUNDS, publishedMeasurements } from './published.ts'
+import type { Section } from './report/document.ts'
 
 /** The parsed command line. */
 export interface CompareOptions extends LaunchOptions {
   readonly action: 'measure' | 'publish' | 'report' | 'list' | 'help'
+  /** The part of the docs that `publish` and `report` write. */
+  readonly section: Section
   readonly measurements: readonly Measurement[]
   readonly sides: readonly Side[]
   readonly rounds: number
@@ -31,12 +34,15 @@ const RECORD_BYTES = 1024
 const PROFILES = ['quick', 'full', 'matrix'] as const
 
 export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka and Kavka alternately on this machine under the same load.
-  --publish             measure the table of docs/reference/performance.md (${PUBLISHED_ROUNDS} rounds, over an hour) and write it there with its chart
+  --publish             measure the second table of docs/reference/performance.md (${PUBLISHED_ROUNDS} rounds, over an hour) and write it there with its chart
+  --headline            the rows with default settings, one round; the limited-disk rows need root on Linux
+                        With --publish or --report, write them into the README and the first table of that page
   --quick               the core rows, five rounds in about 20 minutes (--profile quick)
   --profile NAME        quick, full (default), or matrix: every combination of the produce measurements too
   --only NAME,NAME      these measurements only; a trailing * is a wildcard within the profile
   --sides NAME,NAME     some of ${allSides.join(', ')} (default all)
   --baseline DIR        run the built checkout in DIR as kavka-released, in every selected measurement
+                        (with --headline, only in those on a warm cluster)
   --cpu-prof DIR        write CPU profiles of Kavka's nodes to DIR
   --rounds N            default 5
   --megabytes N         data volume of a produce measurement (default ${defaultSizes.megabytes}); --records N: the same in records of 1 KiB
@@ -46,7 +52,7 @@ export const usage = `npm run bench -- compare [OPTIONS]: Apache Kafka and Kavka
   --recovery-megabytes N  data volume to recover after a kill (default ${defaultSizes.recoveryMegabytes})
   --out DIR             directory for results.jsonl, comparison.md and comparison.svg (default .cache/compare)
   --resume              continue the run in DIR, skipping completed measurements
-  --report              measure nothing; write the results in DIR into docs/reference/performance.md and docs/reference/performance.svg
+  --report              measure nothing; write the results in DIR into docs/reference/performance.md and its chart
   --list                list the measurements`
 
 /** Throws an error with a user-facing message if the arguments are invalid. */
@@ -59,6 +65,7 @@ export function parseCompareOptions(
     args: [...args],
     options: {
       publish: { type: 'boolean', default: false },
+      headline: { type: 'boolean', default: false },
       quick: { type: 'boolean', default: false },
       profile: { type: 'string' },
       only: { type: 'string' },
@@ -81,25 +88,30 @@ export function parseCompareOptions(
   })
   if (values.megabytes !== undefined && values.records !== undefined)
     throw new Error('--megabytes and --records are mutually exclusive')
-  const selection = (['only', 'profile', 'sides', 'quick', 'report', 'cpu-prof'] as const).find(
-    (option) => values[option],
-  )
+  const isFixedTable = values.publish && !values.headline
+  const selection = (
+    [...(isFixedTable ? (['only', 'sides'] as const) : []), 'profile', 'quick', 'report', 'cpu-prof'] as const
+  ).find((option) => values[option])
   if (values.publish && selection !== undefined) throw new Error(`--publish cannot be combined with --${selection}`)
   const records = positive('records', values.records)
   const megabytes = records === undefined ? positive('megabytes', values.megabytes) : (records * RECORD_BYTES) / 1e6
   const profile = profileOf(values.profile ?? (values.quick ? 'quick' : 'full'))
-  const selected = values.only === undefined ? ofProfile(all, profile) : chosen(all, profile, values.only)
-  const measurements = values.publish ? publishedMeasurements(all) : selected
+  const only = values.only ?? (values.headline ? HEADLINE.join(',') : undefined)
+  const selected = only === undefined ? ofProfile(all, profile) : chosen(all, profile, only)
+  const measurements = isFixedTable ? publishedMeasurements(all) : selected
   const baseline = values.baseline === undefined ? undefined : resolve(values.baseline)
   // A wrong path must fail now, not after the other sides were measured.
   if (baseline !== undefined) baselineCommand(baseline)
   return {
     action: (['help', 'list', 'report', 'publish'] as const).find((action) => values[action]) ?? 'measure',
-    measurements: baseline === undefined ? measurements : measurements.map(withBaseline),
+    section: values.headline ? 'headline' : 'comparison',
+    measurements: measurements.map((one) =>
+      baseline !== undefined && (!values.headline || one.phase === 'warm') ? withBaseline(one) : one,
+    ),
     baseline,
     cpuProfiles: values['cpu-prof'] === undefined ? undefined : resolve(values['cpu-prof']),
     sides: values.sides === undefined ? allSides : values.sides.split(',').map(sideOf),
-    rounds: positive('rounds', values.rounds) ?? (values.publish ? PUBLISHED_ROUNDS : 5),
+    rounds: positive('rounds', values.rounds) ?? (values.headline ? 1 : values.publish ? PUBLISHED_ROUNDS : 5),
     directory: values.out,
     resume: values.resume,
     sizes: given({

@@ -27,6 +27,8 @@ export interface Row {
   readonly kavkaMax?: number
   /** The label in the chart. Only rows with a label appear there. */
   readonly inPicture?: string
+  /** The title in the README. Only rows with a title appear there. */
+  readonly inReadme?: string
 }
 
 /**

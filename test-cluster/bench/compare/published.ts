@@ -1,4 +1,4 @@
-/** The measurements of the table in docs/reference/performance.md. */
+/** The measurements of the two tables in docs/reference/performance.md. */
 import assert from 'node:assert/strict'
 import type { Measurement } from './measurement.ts'
 import type { ResultLine } from './results-file.ts'
@@ -10,7 +10,6 @@ const BEYOND_QUICK = [
   'production',
   'produce-batch128K',
   'produce-batch128K-zstd',
-  'produce-defaults',
   'consume-fan-out',
   'consume-cold',
   'transactions',
@@ -27,6 +26,17 @@ export function publishedMeasurements(all: readonly Measurement[]): Measurement[
     .filter(({ name, profile }) => profile === 'quick' || BEYOND_QUICK.includes(name))
     .map((one) => (one.name in FEWER_ROUNDS ? { ...one, roundsMax: FEWER_ROUNDS[one.name]! } : one))
 }
+
+/** The rows with default settings on both sides. */
+export const HEADLINE = [
+  'limited-1000',
+  'limited-10000',
+  'limited-production',
+  'production-5000',
+  'produce-defaults',
+  'produce-defaults-batch128K',
+  'end-to-end-defaults',
+]
 
 /** Returns why figures from these commits (`git describe --dirty`) cannot be published, or null. */
 export function commitProblem(commits: readonly string[]): string | null {

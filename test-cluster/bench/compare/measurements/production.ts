@@ -44,7 +44,14 @@ export const limitedProduction: Measurement = {
   name: 'limited-production',
   group: 'Limited disk: production load with 100 partitions, TLS and SCRAM, three tailing groups',
   hasLimitedDisk: true,
-  rows: { ...production.rows, rate: { ...production.rows['rate']!, inPicture: 'Limited disk, production load' } },
+  rows: {
+    ...production.rows,
+    rate: {
+      ...production.rows['rate']!,
+      inPicture: 'Limited disk, production load',
+      inReadme: `Limited disk: production load, highest rate with p99 under ${P99_MS_MAX} ms`,
+    },
+  },
 }
 
 /** Skips the search for the highest rate, which takes a third of the time. */
@@ -52,7 +59,10 @@ export const fixedProduction: Measurement = {
   ...production,
   name: 'production-5000',
   profile: 'matrix',
-  rows: { cpu: production.rows['cpu']!, p99: production.rows['p99']! },
+  rows: {
+    cpu: production.rows['cpu']!,
+    p99: { ...production.rows['p99']!, inReadme: `Production load: p99 at ${fixed}` },
+  },
   measure: (bench) => withWarmLoad(bench, measureFixedRate),
 }
 

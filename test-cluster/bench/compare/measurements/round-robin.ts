@@ -35,6 +35,7 @@ function roundRobin(partitions: number, targets: { readonly p99?: number; readon
         better: 'lower',
         ...(targets.p99 === undefined ? {} : { target: targets.p99 }),
         inPicture: `Limited disk, ${spread}, p99`,
+        inReadme: `Limited disk: produce p99 at 2,000 records/s over ${spread}`,
       },
       writes: { title: 'Disk writes per node', unit: 'writes/s', better: 'lower', kavkaMax: targets.writes },
       allWrites: { title: 'Disk writes per node with the final writeback', unit: 'writes/s', better: 'lower' },

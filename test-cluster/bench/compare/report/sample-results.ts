@@ -5,7 +5,7 @@ import type { ResultLine } from '../results-file.ts'
 
 const AT = '2026-11-21T10:00:00.000Z'
 
-function measured(round: number, side: Side, measurement: string, figures: Figures): ResultLine {
+export function measured(round: number, side: Side, measurement: string, figures: Figures): ResultLine {
   return { kind: 'measured', at: AT, round, side, measurement, figures, seconds: 1, load: 0.25 * round }
 }
 
