@@ -31,18 +31,15 @@ export const layers = {
   },
   broker: {
     packages: [
-      'backup',
       'client',
       'controller',
       'coordinator',
       'kernel',
-      'link',
       'network',
       'placement',
       'protocol',
       'replication',
       'storage',
-      'tiering',
       'transport',
     ],
     outside: ['re2js'],

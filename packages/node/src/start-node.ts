@@ -297,7 +297,7 @@ function createEndpoints(
     tableOf: (role) => tables[role]!,
   })
   const { listeners, pools } = nodeListeners
-  broker?.links.useListeners(nodeListeners)
+  for (const feature of broker?.features ?? []) feature.useListeners?.(nodeListeners)
   const memberships: readonly Membership[] = [
     ...(metadata.controller === null
       ? []

@@ -35,23 +35,3 @@ test.each<ReplicaBatches>([
   }
   expect(await requestReplicaBatches({ request } as BrokerChannel, 2 as NodeId, missing)).toEqual(result)
 })
-
-test('CheckBucket needs Alter on the cluster to delete orphans, and Describe on a topic that it names', () => {
-  const { access } = brokerExtensionHandlers.find(({ apiKey }) => apiKey === ApiKey.CheckBucket)!
-  const needs = (request: object) => access!.needs(request as never, {} as never).map(([permission]) => permission)
-  expect(needs({ topic: null, deleteOrphans: false })).toEqual(['Describe Cluster'])
-  expect(needs({ topic: 'orders', deleteOrphans: true })).toEqual(['Alter Cluster', 'Describe Topic'])
-})
-
-test.each([
-  [ApiKey.DescribeBackup, { from: null }, 'Describe Cluster'],
-  [ApiKey.DescribeBackup, { from: 's3://other' }, 'Alter Cluster'],
-  [ApiKey.CreateRestorePoint, {}, 'Alter Cluster'],
-  [ApiKey.RestoreBackup, { validateOnly: true }, 'Alter Cluster'],
-  [ApiKey.DescribeLinks, {}, 'Describe Cluster'],
-  [ApiKey.CopyOffsets, {}, 'ClusterAction Cluster'],
-  [ApiKey.AlterLink, { action: 'check' }, 'Alter Cluster'],
-])('the API %i with %j needs %s', (key, request, permission) => {
-  const { access } = brokerExtensionHandlers.find(({ apiKey }) => apiKey === key)!
-  expect(access!.needs(request as never, {} as never).map(([needed]) => needed)).toEqual([permission])
-})

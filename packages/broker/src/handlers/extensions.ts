@@ -5,21 +5,18 @@
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { AlterPlacementRequest, ApiMessages, ExtensionApiName } from '@kavka/protocol'
 import type { AnyApiHandler } from './api-table.ts'
-import { backupHandlers } from './backup.ts'
-import { checkBucketHandler } from './check-bucket.ts'
 import { FORWARD_TIMEOUT_MS, forwardedHandler } from './forwarded/forwarded.ts'
 import type { ApiHandler } from './handler.ts'
-import { linkHandlers } from './links.ts'
 import type { BrokerServices, NodeServices, ReportPermission } from './services.ts'
 
-type Handler<Name extends ExtensionApiName> = ApiHandler<
+export type ExtensionHandler<Name extends ExtensionApiName> = ApiHandler<
   ApiMessages[Name]['request'],
   ApiMessages[Name]['response'],
   BrokerServices,
   ReportPermission
 >
 
-const describeReport: Handler<'DescribeReport'> = {
+const describeReport: ExtensionHandler<'DescribeReport'> = {
   apiKey: ApiKey.DescribeReport,
   versions: [0, 0],
   handle: async (request, _context, { reports }, may) => ({
@@ -29,13 +26,13 @@ const describeReport: Handler<'DescribeReport'> = {
 }
 
 /** The dispatcher has already changed the identity of the connection, which only it can reach. */
-const delegateConnection: Handler<'DelegateConnection'> = {
+const delegateConnection: ExtensionHandler<'DelegateConnection'> = {
   apiKey: ApiKey.DelegateConnection,
   versions: [0, 0],
   handle: () => ({ kind: 'response', body: {} }),
 }
 
-const callService: Handler<'CallService'> = {
+const callService: ExtensionHandler<'CallService'> = {
   apiKey: ApiKey.CallService,
   versions: [0, 0],
   async handle({ service, payload }, { connectionEnd }, { peerServices }) {
@@ -45,7 +42,7 @@ const callService: Handler<'CallService'> = {
   },
 }
 
-const readReplicaBatches: Handler<'ReadReplicaBatches'> = {
+const readReplicaBatches: ExtensionHandler<'ReadReplicaBatches'> = {
   apiKey: ApiKey.ReadReplicaBatches,
   versions: [0, 0],
   async handle(request, _context, services) {
@@ -73,7 +70,4 @@ export const brokerExtensionHandlers: readonly AnyApiHandler<BrokerServices>[] =
   delegateConnection,
   callService,
   readReplicaBatches,
-  checkBucketHandler,
-  ...backupHandlers,
-  ...linkHandlers,
 ]

@@ -4,9 +4,6 @@ import type { AuditTrail, MetadataImage, SupportedFeature, VoterDirectory } from
 import type { NodeAddress } from '@kavka/transport'
 import type { DescribeReportRequest, DescribeReportResponse, Encodable, NodeId, TopicPartition } from '@kavka/protocol'
 import type { FetchSessionCache, ReplicaManager, ReplicaManagerShell } from '@kavka/replication'
-import type { Backup } from '@kavka/backup'
-import type { Links } from '@kavka/link'
-import type { Tiering } from '@kavka/tiering'
 import type {
   GroupCoordinator,
   ProducerIds,
@@ -66,9 +63,6 @@ export interface NodeServices {
 export interface BrokerServices extends NodeServices {
   readonly replicas: ReplicaManager
   readonly readReplicaBatches: ReplicaManagerShell['readBatches']
-  readonly backup: Backup
-  readonly links: { load(): Promise<Links> }
-  readonly tiering: Pick<Tiering, 'context'>
   readonly fetchSessions: FetchSessionCache
   readonly readers: PartitionReaders
   readonly topicCreation: TopicCreation

@@ -1,5 +1,4 @@
 /** Serves the broker reports of @kavka/protocol, and requests them from other brokers. */
-import { tierOf } from '@kavka/controller'
 import type { BrokerChannel } from '@kavka/coordinator'
 import type { QuotaShare } from '@kavka/kernel'
 import type { Peer } from '@kavka/network'
@@ -134,11 +133,6 @@ export class BrokerReporter {
           (topic) => (query ?? topic) === topic && isVisible(topic),
           may('Describe Cluster', CLUSTER),
         )
-      case 'tiers':
-        // The report is empty instead of denied, so that listing topics never shows up as a failed request.
-        return this.#tiers(
-          (topic) => (query ?? topic) === topic && isVisible(topic) && may('Describe Cluster', CLUSTER),
-        )
       case 'clients':
         return may('Describe Cluster', CLUSTER) ? this.#clients() : DENIED
       case 'traffic':
@@ -157,6 +151,8 @@ export class BrokerReporter {
         if (!may('Alter Cluster', CLUSTER)) return DENIED
         return isPlanQuery(query) ? this.#deps.placement.plan(query) : undefined
       default:
+        for (const { reports = {} } of this.#deps.features)
+          if (Object.hasOwn(reports, kind)) return reports[kind]!(query, may)
         return undefined
     }
   }
@@ -179,15 +175,6 @@ export class BrokerReporter {
     for (const { producerId, transactionalId } of this.#deps.transactions.transactions())
       if (producerIds.has(producerId)) found.push([producerId, transactionalId])
     return found
-  }
-
-  #tiers(isWanted: (topic: string) => boolean): ReportOf<'tiers'> {
-    const image = this.#deps.image()
-    return [...image.topics.byName.values()].flatMap(({ id, name, partitions }) => {
-      const tier = tierOf(image, id)
-      if (tier === null || !isWanted(name)) return []
-      return [[name, partitions.map((_, index) => tier.partitions.get(index)?.sizeBytes ?? 0)] as const]
-    })
   }
 
   #clients(): readonly ClientReport[] {

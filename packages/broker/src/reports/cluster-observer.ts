@@ -24,16 +24,15 @@ import type {
   TopicsEvidence,
 } from '@kavka/protocol'
 import { contextOfNode } from '../controller-gateway/controller-gateway.ts'
-import type { BrokerServices } from '../handlers/services.ts'
+import type { BrokerServices, ReportPermission } from '../handlers/services.ts'
 import { replicasBehind } from '../lifecycle/readiness.ts'
 import type { PlacementService } from '../placement/placement-service.ts'
-import { BackupReporter } from './backup-reporter.ts'
-import { linkStopsOf } from './link-stops.ts'
+import type { May } from '../security/permission.ts'
 import { settledWithin } from './settled-within.ts'
 
 export interface ClusterObserverDependencies extends Pick<
   BrokerServices,
-  'nodeId' | 'scheduler' | 'image' | 'imageChanges' | 'replicas' | 'controller' | 'backup'
+  'nodeId' | 'scheduler' | 'image' | 'imageChanges' | 'replicas' | 'controller'
 > {
   /** A channel whose responses are never queued behind slow requests. */
   readonly probes: BrokerChannel
@@ -44,12 +43,22 @@ export interface ClusterObserverDependencies extends Pick<
   minIsr(topic: string): number
   offlineDirectories(): readonly string[]
   replicationProblems(): readonly string[]
-  tieringReport(): BrokerSelfReport['tiering']
+  readonly features: readonly FeatureReports[]
 }
 
 export interface Viewer {
   readonly isVisible: (topic: string) => boolean
   readonly mayDescribeCluster: boolean
+}
+
+/** An optional feature's additions to the broker reports. */
+export interface FeatureReports {
+  /** The feature's own kinds of report. Each checks its own permissions. */
+  readonly reports?: Readonly<Record<string, (query: unknown, may: May<ReportPermission>) => unknown>>
+  selfReport?(): Partial<BrokerSelfReport>
+  /** Returns the feature's fields of any broker's report, without the data that the viewer may not see. */
+  redact?(report: BrokerSelfReport, viewer: Viewer): Partial<BrokerSelfReport>
+  evidence?(image: MetadataImage, viewer: Viewer): Partial<ClusterEvidence>
 }
 
 /** `isSilent` is false while the node has been failing to respond for too short a time to call it unresponsive. */
@@ -69,7 +78,6 @@ const SURVEYED = ['topics', 'brokers', 'configs', 'placement'] as const
 export class ClusterObserver {
   readonly #deps: ClusterObserverDependencies
   readonly #startedMs: number
-  readonly #backup: BackupReporter
   readonly #rounds = new Map<QueryOf<'health'>, Promise<Round>>()
   /** The time of the first unanswered request to each process. */
   readonly #askedSinceMs = new Map<string, number>()
@@ -78,7 +86,6 @@ export class ClusterObserver {
 
   constructor(deps: ClusterObserverDependencies) {
     this.#deps = deps
-    this.#backup = new BackupReporter(deps.backup)
     this.#startedMs = deps.scheduler.monotonicMs()
     const unsubscribe = deps.imageChanges.subscribe(() => {
       this.#hasCaughtUp = isInSync(deps.image(), deps.nodeId, deps.brokerEpoch())
@@ -101,8 +108,7 @@ export class ClusterObserver {
       corruptLogs,
       replicationProblems: this.#deps.replicationProblems(),
       placementStall: placement.localStatus.progress?.stall?.message ?? null,
-      tiering: this.#deps.tieringReport(),
-      backup: this.#backup.report(),
+      ...this.#merged((feature) => feature.selfReport?.()),
     }
   }
 
@@ -122,18 +128,25 @@ export class ClusterObserver {
         isStopping: inControlledShutdown,
         mode: modeOf(image, id),
         responds: outcome === undefined ? null : 'isSilent' in outcome ? (outcome.isSilent ? false : null) : true,
-        self: outcome?.value ? visibleTo(viewer, outcome.value) : null,
+        self: outcome?.value ? visibleTo(viewer, this.#redacted(outcome.value, viewer)) : null,
       }
     })
-    const showsLinks = viewer.mayDescribeCluster && image.links.byId.size > 0
     return {
       ...this.#topics(image, viewer),
       observer: nodeId,
       controller: viewer.mayDescribeCluster || controller.kind !== 'active' ? controller : { kind: 'unauthorized' },
       brokers: brokers.toSorted((a, b) => a.id - b.id),
       operation: viewer.mayDescribeCluster ? (runningOperation(image)?.type ?? null) : null,
-      ...(showsLinks && { linkStops: linkStopsOf(image).filter(({ topic }) => viewer.isVisible(topic)) }),
+      ...this.#merged((feature) => feature.evidence?.(image, viewer)),
     }
+  }
+
+  #redacted(report: BrokerSelfReport, viewer: Viewer): BrokerSelfReport {
+    return { ...report, ...this.#merged((feature) => feature.redact?.(report, viewer)) }
+  }
+
+  #merged<Fields>(fieldsOf: (feature: FeatureReports) => Fields): Fields {
+    return Object.assign({}, ...this.#deps.features.map(fieldsOf)) as Fields
   }
 
   async #ask(waitMs: number): Promise<Round> {
@@ -224,19 +237,12 @@ function isInSync(image: MetadataImage, id: NodeId, epoch: number): boolean {
 /** Paths, addresses and placement operations require Describe on the cluster. */
 function visibleTo({ isVisible, mayDescribeCluster }: Viewer, self: BrokerSelfReport): BrokerSelfReport {
   const corruptLogs = self.corruptLogs.filter(({ topic }) => isVisible(topic))
-  const tiering = self.tiering && {
-    ...self.tiering,
-    troubles: self.tiering.troubles.map((one) => ({ ...one, topics: one.topics.filter((topic) => isVisible(topic)) })),
-  }
-  if (mayDescribeCluster) return { ...self, corruptLogs, tiering }
+  if (mayDescribeCluster) return { ...self, corruptLogs }
   const offlineDirectories = self.offlineDirectories.map(() => 'a log directory')
-  return {
-    ...self,
+  return { ...self,
     corruptLogs,
     offlineDirectories,
     replicationProblems: [],
     placementStall: null,
-    tiering: undefined,
-    backup: undefined,
   }
 }

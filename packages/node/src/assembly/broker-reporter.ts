@@ -2,15 +2,13 @@
 import { BrokerReporter } from '@kavka/broker'
 import type { DynamicConfig, RequestQuotas, TopicMeters } from '@kavka/broker'
 import { minInsyncReplicas } from '@kavka/controller'
-import type { FileSystem, Random, Scheduler } from '@kavka/kernel'
+import type { Random, Scheduler } from '@kavka/kernel'
 import type { Listener } from '@kavka/network'
 import type { NodeId } from '@kavka/protocol'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
-import { reportOnTiering } from './tiering-side.ts'
 
 interface ReporterDependencies {
-  readonly fs: FileSystem
   readonly scheduler: Scheduler
   readonly random: Random
   readonly metadata: MetadataSide
@@ -34,15 +32,13 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
     brokerEpoch: () => broker.membership.brokerEpoch,
     interBrokerListener,
     replicationProblems: () => broker.replicationCheck?.problems ?? [],
-    tieringReport: () =>
-      image().tiers.byId.size === 0 ? undefined : reportOnTiering(broker.tiering, broker.tiering.statuses(), deps.fs),
     minIsr: (topic) => minInsyncReplicas(image(), { config: deps.dynamicConfig.current }, topic),
     offlineDirectories: () =>
       broker.logs.directories.filter(({ state }) => state === 'offline').map(({ path }) => path),
     controller: broker.gateway,
     probes: broker.channels.channel('probes'),
     replicas: broker.replicas,
-    backup: broker.backup,
+    features: broker.features,
     placement: broker.placement,
     groups: broker.groups,
     transactions: broker.transactions.coordinator,

@@ -5,28 +5,23 @@ import { nodeId as brandedNodeId } from '@kavka/protocol'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
-import type { Backup } from '@kavka/backup'
-import type { Tiering } from '@kavka/tiering'
-import { BrokerMembership, requestReplicaBatches, TrashKeeper, trashNoteSender } from '@kavka/broker'
+import { BrokerMembership, requestReplicaBatches } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import type { NodeTransport } from '../world/node-transport.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { World } from '../world/world.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
-import { createBackup } from './backup-side.ts'
+import { createFeatures } from './broker-features.ts'
+import type { BrokerFeatures, FeatureDependencies } from './broker-features.ts'
 import { withFullDiskPause } from './full-disk-pause.ts'
-import { LinkSide } from './link-side.ts'
-import type { LinkSideDependencies } from './link-side.ts'
 import { directoryMoveBytesPerSecond, withMoveThrottles } from './move-throttle.ts'
 import { createPlacement } from './placement.ts'
 import { watchReplication } from './replication-check.ts'
 import type { ReplicationCheck } from './replication-check.ts'
 import { replicationThrottles } from './replication-throttles.ts'
 import type { NodeThrottles } from './replication-throttles.ts'
-import { createTiering } from './tiering-side.ts'
-import type { TieringSideDependencies } from './tiering-side.ts'
 import { createCoordinatorSide } from './coordinator-side.ts'
-import type { CoordinatorSide, CoordinatorSideDependencies } from './coordinator-side.ts'
+import type { CoordinatorSide } from './coordinator-side.ts'
 
 /** The maximum number of requests in each purgatory. */
 const PARKED_MAX = 100_000
@@ -39,23 +34,19 @@ const FETCH_SESSION_EVICTION_MS = 120_000
 const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 const FLUSH_CHECK_INTERVAL_MS = 1_000
 
-export interface BrokerSide extends Omit<CoordinatorSide, 'stop'> {
+export interface BrokerSide extends Omit<CoordinatorSide, 'stop'>, BrokerFeatures {
   readonly logs: LogManager
   readonly membership: BrokerMembership
   readonly replicas: ReplicaManagerShell
   readonly replicationCheck: ReplicationCheck | null
   readonly throttles: NodeThrottles
-  readonly tiering: Tiering
-  readonly backup: Backup
-  readonly links: LinkSide
-  readonly trash: TrashKeeper
   readonly placement: PlacementService
   readonly fetchSessions: FetchSessionCache
   /** Stops the replicas and coordinators. The logs stay open. */
   stop(): Promise<void>
 }
 
-interface BrokerSideDependencies extends CoordinatorSideDependencies, LinkSideDependencies, TieringSideDependencies {
+interface BrokerSideDependencies extends FeatureDependencies {
   readonly logger: Logger
   readonly transport: Pick<NodeTransport, 'replication' | 'probeReplication'>
   /** Reports a fatal error. */
@@ -149,7 +140,6 @@ export function createBrokerSide(
   metadata.imageChanges.subscribe(() => servingChanges.notify())
   const throttles = replicationThrottles(dynamicConfig, scheduler)
   const logger = loggers.get('kafka.server.ReplicaManager')
-  const tiering = createTiering(settings, { channel, dynamicConfig, partitions: () => replicas.partitions() }, deps)
   const replicas: ReplicaManagerShell = new ReplicaManagerShell(replicaManagerOptions(settings), {
     logs,
     transport: deps.transport.replication(),
@@ -179,16 +169,14 @@ export function createBrokerSide(
     deps,
   )
   handleFailedDirectories(logs, membership, deps)
-  const trash = createTrashKeeper(settings, metadata, { ...opened, replicas }, deps)
   const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
-  const backup: Backup = createBackup(tiering, replicas, coordinators, deps)
-  const links = new LinkSide(settings, { ...opened, ...coordinators, channel, replicas, tiering }, deps)
+  const { features, tiering, backup } = createFeatures(settings, metadata, { ...opened, ...coordinators, replicas }, deps)
   const stop = async (): Promise<void> => {
-    for (const part of [links, tiering, placement, trash, coordinators, replicationCheck]) part?.stop()
+    for (const part of [...features.toReversed(), placement, coordinators, replicationCheck]) part?.stop?.()
     await replicas.stop()
   }
-  const parts = { logs, membership, replicas, replicationCheck, throttles, tiering, trash, placement, fetchSessions }
-  return { ...coordinators, ...parts, backup, links, stop }
+  const parts = { logs, membership, replicas, replicationCheck, throttles, placement, fetchSessions }
+  return { ...coordinators, ...parts, features, tiering, backup, stop }
 }
 
 function handleFailedDirectories(logs: LogManager, membership: BrokerMembership, deps: BrokerSideDependencies): void {
@@ -196,24 +184,6 @@ function handleFailedDirectories(logs: LogManager, membership: BrokerMembership,
     deps.logger.fatal({ directory: path, err: cause }, `Log directory ${path} failed and is offline`)
     if (logs.directories.every(({ state }) => state === 'offline')) deps.fail(cause)
     else membership.directoryFailed()
-  })
-}
-
-function createTrashKeeper(
-  { config }: NodeSettings,
-  { channel }: MetadataSide,
-  { logs, dynamicConfig, replicas }: Pick<BrokerSide, 'logs' | 'replicas'> & { readonly dynamicConfig: DynamicConfig },
-  { scheduler, loggers, incarnation }: BrokerSideDependencies,
-): TrashKeeper {
-  const nodeId = brandedNodeId(config.nodeId)
-  return new TrashKeeper(nodeId, {
-    logs,
-    scheduler,
-    logger: loggers.get('kafka.log.LogManager'),
-    send: trashNoteSender(nodeId, channel),
-    config: () => dynamicConfig.current,
-    brokerEpoch: () => incarnation.brokerEpoch,
-    isRemovingLogsOf: (topicId) => replicas.isRemovingLogsOf(topicId),
   })
 }
 

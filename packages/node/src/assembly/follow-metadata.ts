@@ -1,4 +1,4 @@
-/** Applies metadata updates in order: settings, then tiers, then replicas, then coordinators. */
+/** Applies metadata updates in order: settings, then replicas and optional features, then coordinators. */
 import type { MetadataLoader } from '@kavka/controller'
 import type { NodeSecurity } from '@kavka/network'
 import type { DynamicConfig, TopicMeters } from '@kavka/broker'
@@ -34,11 +34,9 @@ export function followMetadata(
   broker.membership.follow({
     publish: (image, changes, previous) => {
       dynamicConfig.update(image, changes, events)
-      broker.tiering.publish(image)
+      for (const feature of broker.features) feature.prepare?.(image)
       broker.replicas.publish(image, changes, previous)
-      broker.backup.publish()
-      broker.links.publish(image)
-      broker.trash.publish(image, changes, previous)
+      for (const feature of broker.features) feature.publish?.(image, changes, previous)
       broker.groups.publish(image, changes, previous)
       broker.share.coordinator.publish(image, changes, previous)
       for (const { name } of changes.topicsDeleted.values())

@@ -4,18 +4,16 @@ import type { ClusterDiagnosis } from '@kavka/client'
 import type { Metrics } from '@kavka/kernel'
 import type { MetadataImage } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
-import type { BackupReport, GroupReport, NodeId, TopicPartition } from '@kavka/protocol'
+import type { BrokerSelfReport, GroupReport, NodeId, TopicPartition } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import type { Listener } from '@kavka/network'
 import { brokerStateNumber, EndOffsets } from '@kavka/broker'
 import type { BrokerReporter } from '@kavka/broker'
-import { registerBackupMetrics } from '../metrics/backup-metrics.ts'
 import { registerClusterVerdictMetrics } from '../metrics/cluster-verdict-metrics.ts'
 import { registerControllerMetrics } from '../metrics/controller-metrics.ts'
 import { registerSpace, registerSyncTimes } from '../metrics/disk-metrics.ts'
 import { registerGroupMetrics } from '../metrics/group-metrics.ts'
 import { registerLagDiagnosisMetrics } from '../metrics/lag-diagnosis-metrics.ts'
-import { registerLinkMetrics } from '../metrics/link-metrics.ts'
 import { registerLogDirectoryMetrics } from '../metrics/log-directory-metrics.ts'
 import { registerLogCleanerMetrics } from '../metrics/log-cleaner-metrics.ts'
 import { registerNetworkMetrics } from '../metrics/network-metrics.ts'
@@ -27,15 +25,12 @@ import { registerReplicationMetrics } from '../metrics/replication-metrics.ts'
 import { registerShareConsumerMetrics } from '../metrics/share-consumer-metrics.ts'
 import { registerCoordinatorMetrics } from '../metrics/coordinator-metrics.ts'
 import { registerShareMetrics } from '../metrics/share-metrics.ts'
-import { registerTieringMetrics } from '../metrics/tiering-metrics.ts'
 import { registerTopicPartitionMetrics } from '../metrics/topic-partition-metrics.ts'
-import { registerTrashMetrics } from '../metrics/trash-metrics.ts'
 import { registerTransactionMetrics } from '../metrics/transaction-metrics.ts'
 import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
 import type { NodeSettings } from './node-settings.ts'
 import type { NodeDependencies } from './node-parts.ts'
-import { reportOnTiering } from './tiering-side.ts'
 
 /** Renders the metrics for a scrape, after fetching the required data from other brokers. */
 export interface Scrape {
@@ -108,13 +103,7 @@ export function registerBrokerMetrics(
   registerSpace(metrics, deps.scheduler, deps.fs, settings.layout.dataDirectories)
   registerSyncTimes(metrics, deps.scheduler, broker.logs)
   registerLogCleanerMetrics(metrics, broker.logs)
-  registerTrashMetrics(metrics, broker.logs.trash, broker.trash)
   registerLogDirectoryMetrics(metrics, broker.logs)
-  const { tiering } = broker
-  registerTieringMetrics(metrics, deps.scheduler, {
-    tiering,
-    reportOf: (all) => reportOnTiering(tiering, all, deps.fs),
-  })
   registerPartitions(settings, metrics, metadata, () => broker.replicas.partitions())
   registerBrokerState(metrics, broker, metadata)
   return registerLag(settings, deps, image, broker)
@@ -188,18 +177,10 @@ function registerLag(
   let reports: readonly GroupReport[] = []
   registerLagDiagnosisMetrics(deps.metrics, () => reports)
   let diagnosis: ClusterDiagnosis | null = null
-  let backup: BackupReport | undefined
-  registerBackupMetrics(deps.metrics, broker.backup, () => backup)
-  registerLinkMetrics(deps.metrics, { clock: scheduler, image, progress: (id) => broker.links.loaded?.progress(id) })
-  registerClusterVerdictMetrics(
-    deps.metrics,
-    () => diagnosis,
-    () => ({
-      hasTier: image().tiers.byId.size > 0,
-      hasBackup: backup !== undefined,
-      hasLink: image().links.byId.size > 0,
-    }),
-  )
+  let self: BrokerSelfReport | null = null
+  for (const feature of broker.features) feature.registerMetrics(deps.metrics, () => self)
+  const unusedVerdicts = () => broker.features.flatMap((feature) => feature.unusedVerdicts?.(self) ?? [])
+  registerClusterVerdictMetrics(deps.metrics, () => diagnosis, unusedVerdicts)
   return {
     contentType: deps.metrics.contentType,
     text: async () => {
@@ -210,7 +191,7 @@ function registerLag(
       ])
       reports = groups ?? []
       diagnosis = evidence && diagnoseCluster(evidence)
-      backup = evidence?.brokers.find(({ id }) => id === nodeId)?.self?.backup
+      self = evidence?.brokers.find(({ id }) => id === nodeId)?.self ?? null
       return deps.metrics.text()
     },
   }

@@ -95,7 +95,7 @@ export function createTables(
     const telemetry = createTelemetry(services, metadata, deps)
     tables.broker = createApiTable(
       'broker',
-      brokerHandlers,
+      [...brokerHandlers, ...broker.features.flatMap(({ handlers = [] }) => handlers)],
       brokerServices(settings, services, broker, { topicMeters, recentBrokers, schemaValidation, telemetry }, deps),
       authorizer,
     )
@@ -193,9 +193,6 @@ function brokerServices(
     produceGate: new ProduceGate(),
     recordChecks: new RecordChecks({ replicas, batchWorkers, scheduler, calendar }),
     reports: reporter!,
-    tiering: broker.tiering,
-    backup: broker.backup,
-    links: broker.links,
     peerServices,
     readReplicaBatches: replicas.readBatches.bind(replicas),
   }

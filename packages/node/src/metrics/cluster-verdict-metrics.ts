@@ -1,12 +1,12 @@
 /** The health verdicts as this broker sees them, for the alerts. */
-import { BACKUP_VERDICT_KINDS, TIERING_VERDICT_KINDS, VERDICT_KINDS } from '@kavka/client'
+import { VERDICT_KINDS } from '@kavka/client'
 import type { ClusterDiagnosis } from '@kavka/client'
 import type { GaugeSample, Metrics } from '@kavka/kernel'
 
 export function registerClusterVerdictMetrics(
   metrics: Metrics,
   diagnosis: () => ClusterDiagnosis | null,
-  features: () => { readonly hasTier: boolean; readonly hasBackup: boolean; readonly hasLink: boolean },
+  unusedKinds: () => readonly string[],
 ): void {
   metrics.gauge({
     name: 'kavka_cluster_problems',
@@ -14,12 +14,7 @@ export function registerClusterVerdictMetrics(
     labels: ['kind'],
     collect: () => {
       const { verdicts = [], isStale = false } = diagnosis() ?? {}
-      const { hasTier, hasBackup, hasLink } = features()
-      const unused = new Set<string>([
-        ...(hasTier ? [] : TIERING_VERDICT_KINDS),
-        ...(hasBackup ? [] : BACKUP_VERDICT_KINDS),
-        ...(hasLink ? [] : ['link-stopped']),
-      ])
+      const unused = new Set(unusedKinds())
       const possible = VERDICT_KINDS.filter((kind) => !unused.has(kind))
       // A broker with stale metadata must not claim that the other problems are absent.
       const kinds = diagnosis() === null ? [] : possible.filter((kind) => !isStale || kind === 'no-controller')

@@ -1,22 +1,21 @@
 /** Serves CheckBucket, the request of `kavka bucket check`. */
 import { BACKUP_POSITION, oldestTierManifest, PointCheck } from '@kavka/backup'
+import type { Backup } from '@kavka/backup'
+import { CLUSTER } from '@kavka/broker'
+import type { BrokerServices, ExtensionHandler } from '@kavka/broker'
 import { failure, success } from '@kavka/kernel'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { CheckBucketRequest, CheckBucketResponse, Encodable, Uuid } from '@kavka/protocol'
 import { checkBucket, tieredTopics } from '@kavka/tiering'
-import { CLUSTER } from '../security/authorizer.ts'
-import type { May } from '../security/permission.ts'
-import type { ApiHandler, Need } from './handler.ts'
-import type { BrokerServices } from './services.ts'
+import type { Tiering } from '@kavka/tiering'
 
 const CATCH_UP_ATTEMPTS = 5
 
-export const checkBucketHandler: ApiHandler<CheckBucketRequest, CheckBucketResponse, BrokerServices, 'Describe Topic'> =
-  {
+export const checkBucketHandler = (tiering: Tiering, backup: Backup): ExtensionHandler<'CheckBucket'> => ({
     apiKey: ApiKey.CheckBucket,
     versions: [0, 0],
     access: {
-      needs: ({ topic, deleteOrphans }): Need[] => [
+      needs: ({ topic, deleteOrphans }) => [
         [deleteOrphans ? 'Alter Cluster' : 'Describe Cluster', CLUSTER],
         ...(topic === null ? [] : [['Describe Topic', topic] as const]),
       ],
@@ -24,21 +23,22 @@ export const checkBucketHandler: ApiHandler<CheckBucketRequest, CheckBucketRespo
     },
     handle: async (request, _context, services, may) => ({
       kind: 'response',
-      body: await respond(request, services, may),
+      body: await respond(request, services, { tiering, backup }, (topic) => may('Describe Topic',topic)),
     }),
-  }
+  })
 
 async function respond(
   request: CheckBucketRequest,
   services: BrokerServices,
-  may: May<'Describe Topic'>,
+  { tiering, backup }: { readonly tiering: Tiering; readonly backup: Backup },
+  isVisible: (topic: string) => boolean,
 ): Promise<Encodable<CheckBucketResponse>> {
-  const { nodeId, config, tiering, backup, logger } = services
+  const { nodeId, config, logger } = services
   const bucket = config.kavkaBucketUrl?.url
   if (bucket === undefined)
     return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `Broker ${nodeId} has no bucket (kavka.bucket.url)` }
   if (request.from?.tierId === BACKUP_POSITION.tierId) {
-    const isWanted = (topic: string): boolean => (request.topic ?? topic) === topic && may('Describe Topic', topic)
+    const isWanted = (topic: string): boolean => (request.topic ?? topic) === topic && isVisible(topic)
     const point = await new PointCheck(backup.context, request.verify).run(request.from, isWanted)
     return point.ok
       ? { ...point.value, bucket }
@@ -52,7 +52,7 @@ async function respond(
       errorCode: ErrorCode.INVALID_REQUEST,
       errorMessage: `Topic ${request.topic} does not exist or is not tiered`,
     }
-  const visible = all.filter(({ topic }) => may('Describe Topic', topic))
+  const visible = all.filter(({ topic }) => isVisible(topic))
   const ports = {
     ...tiering.context,
     catchUp: () => catchUp(services),

@@ -1,49 +1,40 @@
 /** Serves the requests of `kavka backup` and `kavka restore`, and the steps of the backup runner. */
-import type { BackupProblem } from '@kavka/backup'
+import type { Backup, BackupProblem } from '@kavka/backup'
+import { auditedRequest, CLUSTER } from '@kavka/broker'
+import type { ExtensionHandler } from '@kavka/broker'
 import type { Result } from '@kavka/kernel'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
-import type { ApiMessages, ExtensionApiName } from '@kavka/protocol'
-import { auditedRequest, CLUSTER } from '../security/authorizer.ts'
-import type { AnyApiHandler } from './api-table.ts'
-import type { ApiHandler, Need } from './handler.ts'
-import type { BrokerServices } from './services.ts'
-
-type Handler<Name extends ExtensionApiName> = ApiHandler<
-  ApiMessages[Name]['request'],
-  ApiMessages[Name]['response'],
-  BrokerServices
->
 
 const refused = (errorCode: number): { readonly errorCode: number } => ({ errorCode })
 /** A location makes the brokers read it with their credentials, and a restore creates ACLs. */
-const ALTER_CLUSTER = { needs: (): Need[] => [['Alter Cluster', CLUSTER]], refused }
+const ALTER_CLUSTER = { needs: () => [['Alter Cluster', CLUSTER] as const], refused }
 
-const describeBackup: Handler<'DescribeBackup'> = {
+const describeBackup = (backup: Backup): ExtensionHandler<'DescribeBackup'> => ({
   apiKey: ApiKey.DescribeBackup,
   versions: [0, 0],
-  access: { needs: ({ from }): Need[] => [[from === null ? 'Describe Cluster' : 'Alter Cluster', CLUSTER]], refused },
-  async handle({ from, allPoints }, _context, { backup }) {
+  access: { needs: ({ from }) => [[from === null ? 'Describe Cluster' : 'Alter Cluster', CLUSTER]], refused },
+  async handle({ from, allPoints }) {
     if (from === null) return { kind: 'response', body: backup.status(allPoints) }
     const found = await backup.backupsAt(from, allPoints)
     return { kind: 'response', body: found.ok ? { ...backup.status(), backups: found.value } : errorOf(found.error) }
   },
-}
+})
 
-const createRestorePoint: Handler<'CreateRestorePoint'> = {
+const createRestorePoint = (backup: Backup): ExtensionHandler<'CreateRestorePoint'> => ({
   apiKey: ApiKey.CreateRestorePoint,
   versions: [0, 0],
   access: ALTER_CLUSTER,
-  handle: async (request, _context, { backup }) => ({
+  handle: async (request) => ({
     kind: 'response',
     body: { ...bodyOf(await backup.createPoint(request)), runnerId: backup.runnerId },
   }),
-}
+})
 
-const restoreBackup: Handler<'RestoreBackup'> = {
+const restoreBackup = (backup: Backup): ExtensionHandler<'RestoreBackup'> => ({
   apiKey: ApiKey.RestoreBackup,
   versions: [0, 0],
   access: ALTER_CLUSTER,
-  async handle(request, context, { backup, audit }) {
+  async handle(request, context, { audit }) {
     const begun = await backup.restore(request)
     if (begun.ok && !request.validateOnly) {
       const from = `from point ${begun.value.sequence} of backup ${begun.value.backupId}`
@@ -52,20 +43,15 @@ const restoreBackup: Handler<'RestoreBackup'> = {
     }
     return { kind: 'response', body: bodyOf(begun) }
   },
-}
+})
 
-const backupStep: Handler<'BackupStep'> = {
+const backupStep = (backup: Backup): ExtensionHandler<'BackupStep'> => ({
   apiKey: ApiKey.BackupStep,
   versions: [0, 0],
-  handle: async (request, _context, { backup }) => ({ kind: 'response', body: await backup.step(request) }),
-}
+  handle: async (request) => ({ kind: 'response', body: await backup.step(request) }),
+})
 
-export const backupHandlers: readonly AnyApiHandler<BrokerServices>[] = [
-  describeBackup,
-  createRestorePoint,
-  restoreBackup,
-  backupStep,
-]
+export const backupHandlers = (backup: Backup) => [describeBackup, createRestorePoint, restoreBackup, backupStep].map((create) => create(backup))
 
 function bodyOf<Body>(result: Result<Body, BackupProblem>): Body | ReturnType<typeof errorOf> {
   return result.ok ? result.value : errorOf(result.error)

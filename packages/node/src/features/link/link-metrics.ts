@@ -1,9 +1,9 @@
 /** Metrics of cluster links. They are not exposed while the cluster has no link. */
-import { linkStopsOf } from '@kavka/broker'
 import type { MetadataImage } from '@kavka/controller'
 import type { Clock, GaugeSample, Metrics } from '@kavka/kernel'
 import type { LinkProgress, Uuid } from '@kavka/protocol'
-import { oncePerScrape } from './once-per-scrape.ts'
+import { oncePerScrape } from '../../metrics/once-per-scrape.ts'
+import { linkStopsOf } from './link-stops.ts'
 
 interface LinkMetricsSources {
   readonly clock: Pick<Clock, 'monotonicMs'>

@@ -1,14 +1,11 @@
 /** CopyOffsets 0: a cluster link sets or deletes the offsets of a group that has not changed since the link read it. */
+import { areShareGroupsOn, CLUSTER, SHARE_GROUPS_OFF } from '@kavka/broker'
+import type { BrokerServices, ExtensionHandler } from '@kavka/broker'
 import { isCurrentTerm } from '@kavka/controller'
 import { commitOffsetsIfUnchanged, deleteOffsetsIfUnchanged } from '@kavka/coordinator'
 import type { RequestContext } from '@kavka/network'
 import { ApiKey, ErrorCode, errorCodesIn, ZERO_UUID } from '@kavka/protocol'
-import type { CopyOffsetsRequest, CopyOffsetsResponse } from '@kavka/protocol'
-import { CLUSTER } from '../../security/authorizer.ts'
-import type { ApiHandler } from '../handler.ts'
-import type { GroupServices } from './group-services.ts'
-import { areShareGroupsOn, SHARE_GROUPS_OFF } from './share-group-services.ts'
-import type { ShareGroupServices } from './share-group-services.ts'
+import type { CopyOffsetsRequest } from '@kavka/protocol'
 
 interface NamedRequest extends CopyOffsetsRequest {
   readonly topics: readonly (CopyOffsetsRequest['topics'][number] & { readonly name: string })[]
@@ -21,11 +18,7 @@ interface Outcome {
 
 const NON_MEMBER = { generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null, retentionTimeMs: -1 }
 
-export const copyOffsetsHandler: ApiHandler<
-  CopyOffsetsRequest,
-  CopyOffsetsResponse,
-  GroupServices & ShareGroupServices
-> = {
+export const copyOffsetsHandler: ExtensionHandler<'CopyOffsets'> = {
   apiKey: ApiKey.CopyOffsets,
   versions: [0, 0],
   access: { needs: () => [['ClusterAction Cluster', CLUSTER]], refused: (errorCode) => ({ errorCode }) },
@@ -54,7 +47,7 @@ export const copyOffsetsHandler: ApiHandler<
 async function changeCommittedOffsets(
   { groupId, isDeletion, topics }: NamedRequest,
   context: RequestContext,
-  { groups }: GroupServices,
+  { groups }: BrokerServices,
 ): Promise<Outcome[]> {
   const request = { groupId, topics, expected: topics }
   const result = isDeletion
@@ -66,7 +59,7 @@ async function changeCommittedOffsets(
 async function changeStartOffsets(
   { groupId, assignmentEpoch, isDeletion, topics }: NamedRequest,
   context: RequestContext,
-  services: ShareGroupServices,
+  services: BrokerServices,
 ): Promise<Outcome[]> {
   if (!areShareGroupsOn(services)) return [{ errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: SHARE_GROUPS_OFF }]
   if (groupId === '') return [{ errorCode: ErrorCode.INVALID_GROUP_ID }]

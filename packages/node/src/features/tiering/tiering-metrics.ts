@@ -2,7 +2,7 @@
 import type { Clock, GaugeSample, Metrics } from '@kavka/kernel'
 import type { TieringReport } from '@kavka/protocol'
 import type { ReplicaStatus, Tiering } from '@kavka/tiering'
-import { oncePerScrape } from './once-per-scrape.ts'
+import { oncePerScrape } from '../../metrics/once-per-scrape.ts'
 
 const KAFKA_PREFIX = 'kafka_server_brokertopicmetrics_remote'
 

@@ -1,38 +1,31 @@
 /** Serves the requests of `kavka link`, and those that a link sends to the brokers of its own cluster. */
+import { auditedRequest, CLUSTER } from '@kavka/broker'
+import type { ExtensionHandler } from '@kavka/broker'
+import type { Links } from '@kavka/link'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
-import type { ApiMessages, ExtensionApiName } from '@kavka/protocol'
-import { auditedRequest, CLUSTER } from '../security/authorizer.ts'
-import type { AnyApiHandler } from './api-table.ts'
-import { copyOffsetsHandler } from './groups/copy-offsets.ts'
-import type { ApiHandler } from './handler.ts'
-import type { BrokerServices } from './services.ts'
+import { copyOffsetsHandler } from './copy-offsets.ts'
 
-type Handler<Name extends ExtensionApiName> = ApiHandler<
-  ApiMessages[Name]['request'],
-  ApiMessages[Name]['response'],
-  BrokerServices,
-  'Describe Topic' | 'Describe Group'
->
+type LoadLinks = () => Promise<Links>
 
 const refused = (errorCode: number): { readonly errorCode: number } => ({ errorCode })
 const resultOf = (value: unknown) =>
   ({ kind: 'response', body: { result: Buffer.from(JSON.stringify(value)) } }) as const
 
 /** A link makes the brokers connect to an address, and it creates ACLs. */
-const alterLink: Handler<'AlterLink'> = {
+const alterLink = (load: LoadLinks): ExtensionHandler<'AlterLink'> => ({
   apiKey: ApiKey.AlterLink,
   versions: [0, 0],
   access: { needs: () => [['Alter Cluster', CLUSTER]], refused },
-  async handle(request, context, { links, audit, metadata }) {
-    const { commands } = await links.load()
+  async handle(request, context, { audit, metadata }) {
+    const { commands } = await load()
     if (!commands.hasBegun(request.commandId) && (await metadata.catchUp()) === 'behind')
       return { kind: 'response', body: commands.redirect() }
     const audited = auditedRequest(context)
     return { kind: 'response', body: await commands.serve(request, (change) => audit.changed(audited, [change])) }
   },
-}
+})
 
-const describeLinks: Handler<'DescribeLinks'> = {
+const describeLinks = (load: LoadLinks): ExtensionHandler<'DescribeLinks'> => ({
   apiKey: ApiKey.DescribeLinks,
   versions: [0, 0],
   // A redrive needs the origins of its topic. They name no link and no address.
@@ -46,7 +39,7 @@ const describeLinks: Handler<'DescribeLinks'> = {
         body: { errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage: 'No link has this name. See `kavka link list`' },
       }
     if (byId.size + topics.size === 0) return resultOf([])
-    const links = await services.links.load()
+    const links = await load()
     const visible = {
       topic: (topic: string) => may('Describe Topic', topic),
       group: (group: string) => may('Describe Group', group),
@@ -59,17 +52,12 @@ const describeLinks: Handler<'DescribeLinks'> = {
           : await Promise.all(named.map((link) => links.status(link, visible))),
     )
   },
-}
+})
 
-const linkProgress: Handler<'LinkProgress'> = {
+const linkProgress = (load: LoadLinks): ExtensionHandler<'LinkProgress'> => ({
   apiKey: ApiKey.LinkProgress,
   versions: [0, 0],
-  handle: async ({ linkId }, _context, { links }) => resultOf((await links.load()).progress(linkId)),
-}
+  handle: async ({ linkId }) => resultOf((await load()).progress(linkId)),
+})
 
-export const linkHandlers: readonly AnyApiHandler<BrokerServices>[] = [
-  alterLink,
-  describeLinks,
-  linkProgress,
-  copyOffsetsHandler,
-]
+export const linkHandlers = (load: LoadLinks) => [alterLink(load), describeLinks(load), linkProgress(load), copyOffsetsHandler]

@@ -1,0 +1,42 @@
+/** The list of a broker's optional features. */
+import type { DynamicConfig } from '@kavka/broker'
+import { nodeId } from '@kavka/protocol'
+import { backupFeature } from '../features/backup/backup-feature.ts'
+import type { Feature, FeatureHost } from '../features/feature.ts'
+import { linkFeature } from '../features/link/link-feature.ts'
+import type { LinkDependencies } from '../features/link/link-feature.ts'
+import { tieringFeature } from '../features/tiering/tiering-feature.ts'
+import type { TieringDependencies } from '../features/tiering/tiering-feature.ts'
+import { trashFeature } from '../features/trash-feature.ts'
+import type { CoordinatorSide, CoordinatorSideDependencies } from './coordinator-side.ts'
+import type { MetadataSide } from './metadata-side.ts'
+import type { NodeSettings } from './node-settings.ts'
+
+export type FeatureDependencies = CoordinatorSideDependencies & LinkDependencies & TieringDependencies
+export type BrokerFeatures = ReturnType<typeof createFeatures>
+type BrokerParts = CoordinatorSide & Pick<FeatureHost, 'logs' | 'replicas'> & { readonly dynamicConfig: DynamicConfig }
+
+export function createFeatures(
+  { config, clusterId, layout }: NodeSettings,
+  { channel, loader }: MetadataSide,
+  { logs, replicas, channels, transactions, dynamicConfig }: BrokerParts,
+  deps: FeatureDependencies,
+) {
+  const { scheduler, calendar, random, loggers, incarnation } = deps
+  const parts = { clusterId, scheduler, calendar, random, loggers, channels, logs, replicas }
+  const host: FeatureHost = {
+    ...parts,
+    nodeId: nodeId(config.nodeId),
+    controller: channel,
+    image: () => dynamicConfig.image,
+    publishedImage: () => loader.publishedImage,
+    config: () => dynamicConfig.current,
+    topicConfig: (topic) => dynamicConfig.topicConfig(topic),
+  }
+  const tiering = tieringFeature(host, deps)
+  const backup = backupFeature(host, tiering.service, transactions)
+  const link = linkFeature(host, tiering.service, layout, deps)
+  // The features receive each image in this order, and stop in the reverse order.
+  const features: readonly Feature[] = [tiering, backup, link, trashFeature(host, incarnation)]
+  return { features, tiering: tiering.service, backup: backup.service }
+}

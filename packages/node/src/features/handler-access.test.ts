@@ -1,0 +1,27 @@
+import { ApiKey } from '@kavka/protocol'
+import { backupHandlers } from './backup/backup-handlers.ts'
+import { checkBucketHandler } from './backup/check-bucket.ts'
+import { linkHandlers } from './link/link-handlers.ts'
+
+const unused = null as never
+const handlers = [checkBucketHandler(unused, unused), ...backupHandlers(unused), ...linkHandlers(unused)]
+
+test('CheckBucket needs Alter on the cluster to delete orphans, and Describe on a topic that it names', () => {
+  const { access } = handlers.find(({ apiKey }) => apiKey === ApiKey.CheckBucket)!
+  const needs = (request: object) => access!.needs(request as never, {} as never).map(([permission]) => permission)
+  expect(needs({ topic: null, deleteOrphans: false })).toEqual(['Describe Cluster'])
+  expect(needs({ topic: 'orders', deleteOrphans: true })).toEqual(['Alter Cluster', 'Describe Topic'])
+})
+
+test.each([
+  [ApiKey.DescribeBackup, { from: null }, 'Describe Cluster'],
+  [ApiKey.DescribeBackup, { from: 's3://other' }, 'Alter Cluster'],
+  [ApiKey.CreateRestorePoint, {}, 'Alter Cluster'],
+  [ApiKey.RestoreBackup, { validateOnly: true }, 'Alter Cluster'],
+  [ApiKey.DescribeLinks, {}, 'Describe Cluster'],
+  [ApiKey.CopyOffsets, {}, 'ClusterAction Cluster'],
+  [ApiKey.AlterLink, { action: 'check' }, 'Alter Cluster'],
+])('the API %i with %j needs %s', (key, request, permission) => {
+  const { access } = handlers.find(({ apiKey }) => apiKey === key)!
+  expect(access!.needs(request as never, {} as never).map(([needed]) => needed)).toEqual([permission])
+})
