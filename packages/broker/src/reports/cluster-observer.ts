@@ -239,10 +239,5 @@ function visibleTo({ isVisible, mayDescribeCluster }: Viewer, self: BrokerSelfRe
   const corruptLogs = self.corruptLogs.filter(({ topic }) => isVisible(topic))
   if (mayDescribeCluster) return { ...self, corruptLogs }
   const offlineDirectories = self.offlineDirectories.map(() => 'a log directory')
-  return { ...self,
-    corruptLogs,
-    offlineDirectories,
-    replicationProblems: [],
-    placementStall: null,
-  }
+  return { ...self, corruptLogs, offlineDirectories, replicationProblems: [], placementStall: null }
 }

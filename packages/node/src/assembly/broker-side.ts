@@ -170,7 +170,12 @@ export function createBrokerSide(
   )
   handleFailedDirectories(logs, membership, deps)
   const placement = createPlacement(metadata, { channels: coordinators.channels, dynamicConfig, isCurrentBroker }, deps)
-  const { features, tiering, backup } = createFeatures(settings, metadata, { ...opened, ...coordinators, replicas }, deps)
+  const { features, tiering, backup } = createFeatures(
+    settings,
+    metadata,
+    { ...opened, ...coordinators, replicas },
+    deps,
+  )
   const stop = async (): Promise<void> => {
     for (const part of [...features.toReversed(), placement, coordinators, replicationCheck]) part?.stop?.()
     await replicas.stop()

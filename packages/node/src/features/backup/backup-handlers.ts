@@ -51,7 +51,8 @@ const backupStep = (backup: Backup): ExtensionHandler<'BackupStep'> => ({
   handle: async (request) => ({ kind: 'response', body: await backup.step(request) }),
 })
 
-export const backupHandlers = (backup: Backup) => [describeBackup, createRestorePoint, restoreBackup, backupStep].map((create) => create(backup))
+export const backupHandlers = (backup: Backup) =>
+  [describeBackup, createRestorePoint, restoreBackup, backupStep].map((create) => create(backup))
 
 function bodyOf<Body>(result: Result<Body, BackupProblem>): Body | ReturnType<typeof errorOf> {
   return result.ok ? result.value : errorOf(result.error)

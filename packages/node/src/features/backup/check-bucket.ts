@@ -12,20 +12,20 @@ import type { Tiering } from '@kavka/tiering'
 const CATCH_UP_ATTEMPTS = 5
 
 export const checkBucketHandler = (tiering: Tiering, backup: Backup): ExtensionHandler<'CheckBucket'> => ({
-    apiKey: ApiKey.CheckBucket,
-    versions: [0, 0],
-    access: {
-      needs: ({ topic, deleteOrphans }) => [
-        [deleteOrphans ? 'Alter Cluster' : 'Describe Cluster', CLUSTER],
-        ...(topic === null ? [] : [['Describe Topic', topic] as const]),
-      ],
-      refused: (errorCode) => ({ errorCode }),
-    },
-    handle: async (request, _context, services, may) => ({
-      kind: 'response',
-      body: await respond(request, services, { tiering, backup }, (topic) => may('Describe Topic',topic)),
-    }),
-  })
+  apiKey: ApiKey.CheckBucket,
+  versions: [0, 0],
+  access: {
+    needs: ({ topic, deleteOrphans }) => [
+      [deleteOrphans ? 'Alter Cluster' : 'Describe Cluster', CLUSTER],
+      ...(topic === null ? [] : [['Describe Topic', topic] as const]),
+    ],
+    refused: (errorCode) => ({ errorCode }),
+  },
+  handle: async (request, _context, services, may) => ({
+    kind: 'response',
+    body: await respond(request, services, { tiering, backup }, (topic) => may('Describe Topic', topic)),
+  }),
+})
 
 async function respond(
   request: CheckBucketRequest,

@@ -53,7 +53,8 @@ export function linkFeature(host: FeatureHost, tiering: Tiering, layout: NodeLay
       if (!mayDescribeCluster || image.links.byId.size === 0) return {}
       return { linkStops: linkStopsOf(image).filter(({ topic }) => isVisible(topic)) }
     },
-    registerMetrics: (metrics) => registerLinkMetrics(metrics, { clock: scheduler, image: publishedImage, progress: (id) => loaded?.progress(id) }),
+    registerMetrics: (metrics) =>
+      registerLinkMetrics(metrics, { clock: scheduler, image: publishedImage, progress: (id) => loaded?.progress(id) }),
     unusedVerdicts: () => (publishedImage().links.byId.size > 0 ? [] : ['link-stopped']),
     stop() {
       stopped.notify()

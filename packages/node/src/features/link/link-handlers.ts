@@ -60,4 +60,9 @@ const linkProgress = (load: LoadLinks): ExtensionHandler<'LinkProgress'> => ({
   handle: async ({ linkId }) => resultOf((await load()).progress(linkId)),
 })
 
-export const linkHandlers = (load: LoadLinks) => [alterLink(load), describeLinks(load), linkProgress(load), copyOffsetsHandler]
+export const linkHandlers = (load: LoadLinks) => [
+  alterLink(load),
+  describeLinks(load),
+  linkProgress(load),
+  copyOffsetsHandler,
+]

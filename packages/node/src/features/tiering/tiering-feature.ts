@@ -38,7 +38,11 @@ export function tieringFeature(host: FeatureHost, deps: TieringDependencies): Fe
     prepare: (image) => tiering.publish(image),
     reports: {
       // The report is empty instead of denied, so that listing topics never shows up as a failed request.
-      tiers: (query, may) => tierSizes(host.publishedImage(), (topic) => (query ?? topic) === topic && may('Describe Topic', topic) && may('Describe Cluster', CLUSTER)),
+      tiers: (query, may) =>
+        tierSizes(
+          host.publishedImage(),
+          (topic) => (query ?? topic) === topic && may('Describe Topic', topic) && may('Describe Cluster', CLUSTER),
+        ),
     },
     selfReport: () => ({ tiering: isUsed() ? reportOf(tiering.statuses()) : undefined }),
     redact({ tiering: report }, { isVisible, mayDescribeCluster }) {
