@@ -24,6 +24,8 @@ module.exports = class SharedRuntime extends Runtime {
       return known
     }
     super(config, environment, resolver, transformer, cacheFS, coverage, testPath, globalConfig)
+    // `npm run mutants` replaces source files through Jest's file cache, so that nothing on disk changes.
+    for (const [path, text] of JSON.parse(process.env.MUTATED_SOURCES ?? '[]')) cacheFS.set(path, text)
     this.resolver = resolver
     runtimes.set(environment, this)
     this.begin(testPath)

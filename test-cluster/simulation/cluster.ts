@@ -96,8 +96,6 @@ export class Cluster implements ClusterView {
   readonly memberLeaves = new AwaitedSteps<'left', number>()
   readonly processes: Processes
   readonly #machines = new Map<NodeId, Machine>()
-  /** The nodes register without these features. */
-  hiddenFeatures: readonly string[] = []
   clientAddresses: readonly number[] = []
   /**
    * These listeners are called in the event-loop tick in which a node receives topic deletions, before the node applies

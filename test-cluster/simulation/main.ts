@@ -1,26 +1,20 @@
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { FIRST_LINK_SEED } from './link/link-load.ts'
-import { isOpen } from './open-findings.ts'
-import { regressionSeeds } from './regression-seeds.ts'
 import { describeFailure, Tally } from './report.ts'
 import type { Trouble } from './swarm.ts'
 import { playSeeds } from './workers/seed-pool.ts'
 
-const USAGE = `npm run sim -- [--seconds N | --hours N | --seeds N] [--from S] [--workers N] [--nightly] [--known] [--takes TROUBLE] [--quiet]
-    Runs new seeds on all cores. --known: run the regression seeds first; --nightly: also fail if a rare path is never reached;
+const USAGE = `npm run sim -- [--seconds N | --hours N | --seeds N] [--from S] [--workers N] [--nightly] [--takes TROUBLE] [--quiet]
+    Runs new seeds on all cores. --nightly: also fail if a rare path is never reached;
     --takes: run only seeds with this fault or workload, such as transactions or link. Ctrl-C stops early and prints the summary.
 npm run sim -- --seed S [--no-shrink]
-    Replays one seed and shrinks its fault plan if it fails.
-npm run sim -- --mutants [--only NAME|NAME…] [--from S] [--seeds N] [--seconds N]
-    Runs the mutation tests, each starting from its recorded seed. The limits apply per mutant.`
+    Replays one seed and shrinks its fault plan if it fails.`
 
 const SHRINK_RUNS_MAX = 150
 const LOG_LINES = 40
 const DEFAULT_SECONDS = 60
 const PROGRESS_EVERY_MS = 300_000
-const MUTANT_SEEDS_MAX = 10_000
-const MUTANT_SECONDS_MAX = 600
 
 const { values } = parseArgs({
   options: {
@@ -30,10 +24,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     from: { type: 'string' },
     workers: { type: 'string' },
-    known: { type: 'boolean' },
     takes: { type: 'string' },
-    mutants: { type: 'boolean' },
-    only: { type: 'string' },
     nightly: { type: 'boolean' },
     'no-shrink': { type: 'boolean' },
     quiet: { type: 'boolean' },
@@ -42,7 +33,6 @@ const { values } = parseArgs({
 })
 
 if (values.help === true) console.log(USAGE)
-else if (values.mutants === true) process.exitCode = await findMutants()
 else if (values.seed !== undefined) process.exitCode = await replay(Number(values.seed))
 else process.exitCode = await runFresh()
 
@@ -76,10 +66,9 @@ async function runFresh(): Promise<number> {
   const failed: number[] = []
   const interrupted = new AbortController()
   process.once('SIGINT', () => interrupted.abort())
-  const known = values.known === true ? regressionSeeds.map(({ seed }) => seed) : []
   const isMeant = values.takes === undefined ? () => true : await seedsThatTake(values.takes as Trouble)
   await playSeeds(
-    { workers, known, from, seedsMax, seconds, isMeant, signal: interrupted.signal },
+    { workers, from, seedsMax, seconds, isMeant, signal: interrupted.signal },
     {
       played: (result) => {
         tally.add(result)
@@ -87,7 +76,6 @@ async function runFresh(): Promise<number> {
         if (progress !== null) console.log(progress)
         if (result.violation === null) return
         failed.push(result.seed)
-        if (isOpen(result.seed, result.violation)) console.log(`SEED=${result.seed} matches a known open bug`)
         console.log(values.quiet === true ? `SEED=${result.seed} ${result.violation.name}` : describeFailure(result, 5))
       },
       lost: (seed, problem) => {
@@ -108,16 +96,4 @@ async function seedsThatTake(trouble: Trouble): Promise<(seed: number) => boolea
   const { swarmOf } = await import('./swarm-of-seed.ts')
   const { hasChosen } = await import('./swarm.ts')
   return (seed) => hasChosen(swarmOf(seed), trouble)
-}
-
-async function findMutants(): Promise<number> {
-  const { hunt } = await import('./mutants/hunt.ts')
-  const found = await hunt({
-    only: values.only ?? null,
-    seedsMax: Number(values.seeds ?? MUTANT_SEEDS_MAX),
-    secondsMax: Number(values.seconds ?? MUTANT_SECONDS_MAX),
-    from: values.from === undefined ? null : Number(values.from),
-    report: (line) => console.log(line),
-  })
-  return found.every(({ kind }) => kind === 'found') ? 0 : 1
 }

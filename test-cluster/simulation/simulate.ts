@@ -22,7 +22,6 @@ import { judgeCleanedLogs } from './invariants/storage/cleaned-logs.ts'
 import { judgeDirectories, judgeIndexes } from './invariants/storage/files-of-topics.ts'
 import { planLink } from './link/link-load.ts'
 import { LinkRun } from './link/link-run.ts'
-import { LINKS_FEATURE } from './node/hidden-features.ts'
 import { planSteps } from './operator/operator-load.ts'
 import type { OperatorStep } from './operator/operator-load.ts'
 import { OperatorRun } from './operator/operator-run.ts'
@@ -47,8 +46,6 @@ export interface RunOptions {
   /** Overrides the seed's fault plan. Used for shrinking. */
   readonly plan?: Plan
   readonly logger?: Logger
-  /** Checks only this invariant. */
-  readonly only?: string
 }
 
 export interface RunResult {
@@ -106,7 +103,7 @@ class Run {
 
   constructor(options: RunOptions) {
     this.#options = options
-    this.#world = new World({ seed: options.seed, ...(options.only === undefined ? {} : { only: options.only }) })
+    this.#world = new World({ seed: options.seed })
     const swarm = { ...swarmOf(options.seed), ...options.swarm }
     const random = this.#world.random('faults')
     this.#plan = options.plan ?? planOf(swarm, random)
@@ -114,7 +111,6 @@ class Run {
       { swarm, ...(options.logger === undefined ? {} : { logger: options.logger }) },
       this.#world,
     )
-    if (swarm.link === null) this.#cluster.hiddenFeatures = [LINKS_FEATURE]
     this.#admin = new Admin('admin', 100, this.#cluster)
     const bothSides = {
       inside: new Admin('inside', 98, this.#cluster, 'one-node'),

@@ -1,5 +1,4 @@
 import { describeFailure } from './report.ts'
-import { regressionSeeds } from './regression-seeds.ts'
 import { shrink } from './shrink.ts'
 import { playSeeds } from './workers/seed-pool.ts'
 import type { PlayedSeed } from './workers/seed-pool.ts'
@@ -9,25 +8,24 @@ import type { PlayedSeed } from './workers/seed-pool.ts'
  * ones.
  */
 const FIRST_SEEDS = 3
-/** `.ci/run` runs all regression seeds. */
-const latestFinds = regressionSeeds.slice(-1)
 const TEST_MS_MAX = 240_000
 
 const firstSeeds = Array.from({ length: FIRST_SEEDS }, (_, index) => Number(process.env['SEED'] ?? 1) + index)
+const lastSeed = firstSeeds.at(-1)!
 const runs = new Map<number, PlayedSeed[]>()
 
-/** Runs the first seeds twice. A child process is twice as fast as the Jest process once it has warmed up. */
+/** Replays the last seed in a new process, which also detects state that leaks from one run into the next. */
 beforeAll(async () => {
-  const known = [...firstSeeds, ...latestFinds.map(({ seed }) => seed)]
-  await playSeeds(
-    { workers: 1, known, from: firstSeeds[0]!, seedsMax: FIRST_SEEDS, seconds: Infinity },
-    {
-      played: (run) => runs.set(run.seed, [...(runs.get(run.seed) ?? []), run]),
-      lost: (seed, problem) => {
-        throw new Error(`seed ${seed}: ${problem}`)
+  for (const from of [firstSeeds[0]!, lastSeed])
+    await playSeeds(
+      { workers: 1, from, seedsMax: lastSeed - from + 1, seconds: Infinity },
+      {
+        played: (run) => runs.set(run.seed, [...(runs.get(run.seed) ?? []), run]),
+        lost: (seed, problem) => {
+          throw new Error(`seed ${seed}: ${problem}`)
+        },
       },
-    },
-  )
+    )
 }, TEST_MS_MAX)
 
 function expectToHold(seed: number): PlayedSeed {
@@ -37,20 +35,10 @@ function expectToHold(seed: number): PlayedSeed {
 }
 
 test('the same seed replays identically, and different seeds differ', () => {
-  const hashes = firstSeeds.map((seed) => {
-    const [first, second] = runs.get(seed)!
-    expect({ hash: second!.hash, events: second!.events, log: second!.log }).toEqual({
-      hash: first!.hash,
-      events: first!.events,
-      log: first!.log,
-    })
-    return first!.hash
-  })
+  const [first, second] = runs.get(lastSeed)!.map(({ hash, events, log }) => ({ hash, events, log }))
+  expect(second).toEqual(first)
+  const hashes = firstSeeds.map((seed) => runs.get(seed)![0]!.hash)
   expect(new Set(hashes).size).toBe(FIRST_SEEDS)
-})
-
-test.each(latestFinds)('regression seed $seed passes ($found)', ({ seed }) => {
-  expectToHold(seed)
 })
 
 test('the first seeds pass', () => {

@@ -52,6 +52,7 @@ export interface SwarmOptions {
     readonly storeWriteMs: number
     readonly tailCacheBytes: number
     readonly capacityBytes: number
+    readonly hasDirectReads: boolean
   }
   readonly congestionProbability: number
   /** The size of each node's memory pools for requests and responses. Null uses the defaults. */
@@ -134,7 +135,7 @@ export const faultKinds = [
   'roll-kills',
 ] as const
 
-/** Chosen from a separate random stream. */
+/** Chosen with a probability of their own. */
 const diskFaults = [
   'lost-writes',
   'stale-sector',
@@ -147,7 +148,7 @@ const diskFaults = [
   'file-damage',
 ] as const
 
-/** Each of these faults is chosen independently, from a separate random stream. */
+/** Each of these faults is chosen independently. */
 const handOverFaults = ['successor-lacks-tail', 'leader-hears-late'] as const
 
 export type FaultKind =
@@ -240,52 +241,23 @@ const POWER_FAULTS: readonly FaultKind[] = [
 /** Picks one of the values, deterministically for a seed. */
 type Pick = <T>(...values: readonly T[]) => T
 
-/**
- * Each kind of choice has its own random stream, so that adding a new kind does not change what existing seeds choose.
- * The stream names are part of the seed and must not change.
- */
-export function chooseSwarm(
-  stream: (purpose: string) => Random,
-  {
-    mayBeCalm,
-    mayChangeVoters,
-    compresses,
-    mayDetectSilence,
-    mayLimitMemory,
-    mayKeepTrash,
-  }: Readonly<
-    Record<
-      'mayBeCalm' | 'mayChangeVoters' | 'compresses' | 'mayDetectSilence' | 'mayLimitMemory' | 'mayKeepTrash',
-      boolean
-    >
-  >,
-): SwarmOptions {
-  const random = stream('swarm')
-  const more = stream('more swarm')
-  const disks = stream('later swarm')
-  const pace = stream('tempo')
-  const replacements = stream('newest swarm')
-  const handOvers = stream('latest swarm')
-  const passing = stream('passing')
-  const forgetting = stream('forgetting')
-  // The number is explained at the share group stream below.
-  const untold = stream('untold 2456')
-  const silence = stream('silent hosts')
-  const detectsSilentHosts = mayDetectSilence && silence.below(2) === 0
+export function chooseSwarm(random: Random): SwarmOptions {
+  const oneIn = (count: number): boolean => random.below(count) === 0
+  const detectsSilentHosts = oneIn(2)
   const pick: Pick = (...values) => values[random.below(values.length)]!
   const nodeCount = pick(1, 2, 3, 3, 3, 3, 4, 5)
   const voterCount = Math.min(nodeCount, pick(1, 3, 3, 3, 5)) as number
   const replicationFactor = Math.min(nodeCount, pick(1, 2, 3, 3, 3))
   const durability = pick('synced', 'synced', 'synced', 'page-cache' as const)
   const slow = pick(0.2, 1, 5)
-  const tempo = chooseTempo(pace)
+  const tempo = chooseTempo(random)
   const chosen: Omit<SwarmOptions, 'cleansCoordinators' | 'transactions' | 'consumerGroup' | 'shareGroup'> = {
     nodeCount,
     voterCount: voterCount === 2 ? pick(1, 2) : voterCount === 4 ? 3 : voterCount,
-    changesVoters: mayChangeVoters && nodeCount > 1 && stream('voter changes').below(5) === 0,
-    changesAddresses: false,
-    loadsSlowly: false,
-    compresses,
+    changesVoters: nodeCount > 1 && oneIn(5),
+    changesAddresses: oneIn(2),
+    loadsSlowly: !oneIn(4),
+    compresses: oneIn(8),
     replicationFactor,
     minIsr: Math.min(replicationFactor, pick(1, 2, 2)),
     segmentBytes: pick(1_000, 4_000, 1_000_000),
@@ -301,61 +273,57 @@ export function chooseSwarm(
       storeWriteMs: pick(0.3, 2, 8),
       tailCacheBytes: pick(2_000, 1_000_000),
       capacityBytes: 2 ** 40,
+      hasDirectReads: oneIn(2),
     },
     congestionProbability: pick(0, 0, 0.1),
-    memoryPoolBytes: mayLimitMemory ? ([100, 1_000][stream('memory pools').below(6)] ?? null) : null,
+    memoryPoolBytes: oneIn(3) ? pick(100, 1_000) : null,
     producerCount: 1 + random.below(3),
     consumerCount: 1,
     memberCount: random.below(4),
-    adminCount: [0, 0, 1, 2][more.below(4)]!,
-    offsetsRetentionMs: more.below(3) === 0 ? 5_000 : null,
-    staticDoubles: replacements.below(3) === 0,
+    adminCount: pick(0, 0, 1, 2),
+    offsetsRetentionMs: oneIn(3) ? 5_000 : null,
+    staticDoubles: oneIn(3),
     detectsSilentHosts,
-    trashRetentionMs: mayKeepTrash ? [null, null, 3_000, 0][stream('trash').below(4)]! : 0,
+    trashRetentionMs: pick(null, null, 3_000, 0),
     operator: null,
     link: null,
     tiering: null,
     backup: null,
-    denseIndexes: handOvers.below(3) === 0,
+    denseIndexes: oneIn(3),
     faultKinds: [
-      ...chosenFaults(random, disks, durability === 'page-cache'),
-      ...(more.below(4) === 0 ? ['overtaken-proposal' as const] : []),
-      ...(replacements.below(4) === 0 ? ['replaced-in-silence' as const] : []),
-      ...(replacements.below(3) === 0
-        ? ['reassign' as const, 'cancel-reassignment' as const, 'steal-from-originals' as const]
-        : []),
-      ...(replacements.below(5) === 0 ? ['elect-who-is-behind' as const] : []),
-      ...(replacements.below(5) === 0 ? ['lost-by-successor' as const] : []),
-      ...(replacements.below(6) === 0 ? ['rot-before-election' as const] : []),
+      ...chosenFaults(random, durability === 'page-cache'),
+      ...(oneIn(4) ? ['overtaken-proposal' as const] : []),
+      ...(oneIn(4) ? ['replaced-in-silence' as const] : []),
+      ...(oneIn(3) ? ['reassign' as const, 'cancel-reassignment' as const, 'steal-from-originals' as const] : []),
+      ...(oneIn(5) ? ['elect-who-is-behind' as const] : []),
+      ...(oneIn(5) ? ['lost-by-successor' as const] : []),
+      ...(oneIn(6) ? ['rot-before-election' as const] : []),
       // Both faults need a third replica.
-      ...handOverFaults.filter(() => handOvers.below(4) === 0 && replicationFactor > 2),
-      ...(passing.below(5) === 0 ? ['recreate-while-down' as const] : []),
-      ...(forgetting.below(5) === 0 ? ['forget-while-down' as const] : []),
-      ...(untold.below(6) === 0 && replicationFactor > 2 ? ['commit-untold' as const] : []),
-      ...(detectsSilentHosts && silence.below(2) === 0 ? ['silent-host' as const] : []),
+      ...handOverFaults.filter(() => oneIn(4) && replicationFactor > 2),
+      ...(oneIn(5) ? ['recreate-while-down' as const] : []),
+      ...(oneIn(5) ? ['forget-while-down' as const] : []),
+      ...(oneIn(6) && replicationFactor > 2 ? ['commit-untold' as const] : []),
+      ...(detectsSilentHosts && oneIn(2) ? ['silent-host' as const] : []),
     ],
     faultEveryMs: pick(300, 800, 2_000),
     faultyMs: tempo.faultyMs ?? pick(5_000, 10_000, 20_000),
     tempo,
-    passing: choosePassing(passing, tempo),
+    passing: choosePassing(random, tempo),
   }
   // To decide on a disk fault, the simulation compares batches with those of other replicas. Compaction would prevent
   // that comparison.
   const isCorrupt = chosen.faultKinds.some((kind) => damages.has(kind))
-  const cleansCoordinators = !isCorrupt && stream('cleaning').below(2) === 0
-  // The cleaner processes only sealed segments.
-  const transactions = chooseTransactions(stream('transactions'))
-  const ofConsumers = transactions === null ? chooseConsumerGroup(stream('consumer group')) : null
-  // The numbers in the stream names were chosen so that the regression seeds are unaffected.
-  const shareGroup = transactions === null && ofConsumers === null ? chooseShareGroup(stream('share group 635')) : null
+  const cleansCoordinators = !isCorrupt && oneIn(2)
+  const transactions = chooseTransactions(random)
+  const ofConsumers = transactions === null ? chooseConsumerGroup(random) : null
+  const shareGroup = transactions === null && ofConsumers === null ? chooseShareGroup(random) : null
   const consumerGroup =
-    transactions === null && ofConsumers === null && shareGroup === null
-      ? chooseStreamsGroup(stream('streams group 420'))
-      : ofConsumers
+    transactions === null && ofConsumers === null && shareGroup === null ? chooseStreamsGroup(random) : ofConsumers
+  // The cleaner processes only sealed segments.
   const segmentBytes = cleansCoordinators ? Math.min(chosen.segmentBytes, 4_000) : chosen.segmentBytes
   const all = { ...chosen, cleansCoordinators, transactions, consumerGroup, shareGroup, segmentBytes }
   if (transactions === null && consumerGroup === null && shareGroup === null) return all
-  const paced = mayBeCalm && tempo.kind === 'calm' ? all : shortAndIntense(all)
+  const paced = tempo.kind === 'calm' ? all : shortAndIntense(all)
   return transactions === null ? aboutGroup(paced) : aboutTransactions(paced)
 }
 
@@ -434,12 +402,12 @@ function chooseNetwork(pick: Pick, slow: number): SwarmOptions['network'] {
   }
 }
 
-function chosenFaults(random: Random, disks: Random, powerMustHold: boolean): FaultKind[] {
-  const choose = (kinds: readonly FaultKind[], dice: Random): FaultKind[] => {
-    const chance = dice.unit() * 0.7
-    return kinds.filter((kind) => dice.unit() < chance && !(powerMustHold && POWER_FAULTS.includes(kind)))
+function chosenFaults(random: Random, powerMustHold: boolean): FaultKind[] {
+  const choose = (kinds: readonly FaultKind[]): FaultKind[] => {
+    const chance = random.unit() * 0.7
+    return kinds.filter((kind) => random.unit() < chance && !(powerMustHold && POWER_FAULTS.includes(kind)))
   }
-  const chosen = choose(faultKinds, random)
-  const ofDisks = choose(diskFaults, disks)
+  const chosen = choose(faultKinds)
+  const ofDisks = choose(diskFaults)
   return chosen.length + ofDisks.length > 0 ? [...chosen, ...ofDisks] : ['kill']
 }

@@ -127,7 +127,7 @@ export {
 export { partitionsOn } from './metadata/partition-index.ts'
 export { grownReplicas } from './metadata/partitions/replica-assignment.ts'
 export { CORDONED_LOG_DIRS, isBrokerCordoned } from './metadata/cordons.ts'
-export { allowsUncleanElection, minInsyncReplicas, topicOverrides } from './metadata/effective-configs.ts'
+export { minInsyncReplicas, topicOverrides } from './metadata/effective-configs.ts'
 export { listReassignments } from './metadata/partitions/list-reassignments.ts'
 export { controllersCompareLogs } from './metadata/features/unclean-recovery.ts'
 export { ReplicaLogState } from './metadata/unclean-recovery/replica-log.ts'

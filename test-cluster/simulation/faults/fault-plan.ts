@@ -39,9 +39,6 @@ export function planFaults(swarm: SwarmOptions, random: Random, fromMs: number):
   return plan
 }
 
-/**
- * Draws no random number if the run has no quiet periods, so that the seeds of high-intensity runs replay unchanged.
- */
 function stormMs({ tempo }: SwarmOptions, random: Random): number {
   return tempo.restMsMax === 0 ? Infinity : STORM_MS_MIN + (STORM_MS_MAX - STORM_MS_MIN) * random.unit()
 }

@@ -65,11 +65,7 @@ const FOCUSES = {
   elections: { topics: [FRAGILE_TOPIC], steps: ['source-unclean', 'source-unclean', 'source-unclean'] },
 } as const
 
-export function withLink(
-  chosen: SwarmOptions,
-  random: Random,
-  { hasAcls, hasShareGroup }: Pick<LinkLoad, 'hasAcls' | 'hasShareGroup'>,
-): SwarmOptions {
+export function withLink(chosen: SwarmOptions, random: Random): SwarmOptions {
   const pick = <T>(...values: readonly T[]): T => pickFrom(random, values)
   const focus = pick<keyof typeof FOCUSES>('none', 'retention', 'compaction', 'elections')
   const size = (nodeCount: number = pick(1, 2, 3, 3, 3)): Size => {
@@ -78,6 +74,7 @@ export function withLink(
     const minIsr = Math.min(replicationFactor, pick(1, 2))
     return { nodeCount, voterCount: nodeCount < 3 ? 1 : pick(1, 3), replicationFactor, minIsr }
   }
+  const hasAcls = random.below(2) === 0
   const cutover = (): LinkStep => pick('promote', 'failover')
   const milestones: LinkStep[] = [cutover(), 'reverse', cutover(), 'reverse']
   const tiers = { ...chooseTierLoad(random), changesSettings: false }
@@ -95,6 +92,11 @@ export function withLink(
   return {
     ...chosen,
     ...(focus === 'elections' ? size(3) : size()),
+    // These options need the workloads of the general profile.
+    changesVoters: false,
+    changesAddresses: false,
+    compresses: false,
+    memoryPoolBytes: null,
     link: {
       standby: { ...size(), tiering },
       topics: FOCUSES[focus].topics,
@@ -105,7 +107,7 @@ export function withLink(
         ...(hasAcls ? (['source-isolate'] as const) : []),
       ],
       hasAcls,
-      hasShareGroup,
+      hasShareGroup: random.below(5) === 0,
       milestones: milestones.slice(0, pick(0, 1, 2, 3, 3, 4)),
       deleteRetentionMs: hasTrueClocks ? pick(null, 500, 3_000) : null,
       throttle: pick(0, 0, 0, 5_000),
@@ -121,7 +123,6 @@ export function withLink(
     durability: 'synced',
     sessionTimeoutMs: 9_000,
     cleansCoordinators: true,
-    changesVoters: false,
     passing: null,
   }
 }

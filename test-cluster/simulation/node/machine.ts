@@ -45,7 +45,7 @@ export interface Machine {
 }
 
 /** Creates a host with empty disks and no running process. */
-export function createMachine(id: NodeId, { disk, link }: SwarmOptions, world: World): Machine {
+export function createMachine(id: NodeId, { disk }: SwarmOptions, world: World): Machine {
   const { scheduler } = world
   const random = world.random(`machine-${id}`)
   const extraDelayMs = (usualMsMax: number): number => {
@@ -60,8 +60,7 @@ export function createMachine(id: NodeId, { disk, link }: SwarmOptions, world: W
     diskClock,
     storeClock,
     disk: new MemoryFileSystem(
-      // The other seeds stand for file systems without direct reads, and keep their recorded course.
-      { syncDelayMs: disk.syncMs, capacityBytes: disk.capacityBytes, hasDirectReads: link !== null },
+      { syncDelayMs: disk.syncMs, capacityBytes: disk.capacityBytes, hasDirectReads: disk.hasDirectReads },
       { scheduler: diskClock },
     ),
     store: createStore(disk, storeClock),

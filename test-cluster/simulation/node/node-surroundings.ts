@@ -65,7 +65,6 @@ export class NodeSurroundings {
       random,
       observer: this.#observer,
       loadsSlowly: this.#cluster.swarm.loadsSlowly,
-      hiddenFeatures: this.#cluster.hiddenFeatures,
       earlyFencing: this.#cluster.earlyFencing,
       onImage: tiering && ((image) => bucket.published(image)),
       congestionMs: () =>

@@ -11,7 +11,6 @@ import { ProcessFileSystem, secretsIn, SecretWatch } from '@kavka/testkit'
 import type { DiskEvents, MemoryFileSystem, MemoryKeyValueStore, SimulatedProcess } from '@kavka/testkit'
 import type { Sockets } from '../world/sockets.ts'
 import type { World } from '../world/world.ts'
-import { hideFeatures } from './hidden-features.ts'
 import { ObservedLogs } from './observed-logs.ts'
 import type { ReplicaObserver, Rot } from './observed-logs.ts'
 import { observeChannel, observedService, observedStore, observeLoader, slowDownLoads } from './observed-quorum.ts'
@@ -34,7 +33,6 @@ export interface NodeDependencies {
   /** Called when the node has applied metadata. Null if no checker needs that. */
   readonly onImage: ((image: MetadataImage) => void) | null
   readonly loadsSlowly: boolean
-  readonly hiddenFeatures: readonly string[]
   readonly congestionMs: () => number | null
   readonly isCleaned: (topic: string) => boolean
   /** Called when the process exits by itself. */
@@ -208,11 +206,7 @@ export class SimulatedNode {
       receiving: (frame) => this.#receiving(frame),
     })
     return (self, deps) => {
-      const created = create(self, deps)
-      const transport: typeof created = {
-        ...created,
-        controllerChannel: (service) => hideFeatures(created.controllerChannel(service), this.#deps.hiddenFeatures),
-      }
+      const transport = create(self, deps)
       // With a probe, the node checks its peers and its voter list as it does on a real network.
       if (observer === null) return { ...transport, isInProcess: false }
       const controllerChannel: typeof transport.controllerChannel = (service) => {

@@ -106,10 +106,6 @@ export function pickIfAny<T>(random: Random, values: readonly T[]): T | undefine
   return values.length === 0 ? undefined : pickFrom(random, values)
 }
 
-export function isOperatorTrouble(trouble: string | undefined): boolean {
-  return trouble === 'operator' || Object.values(themes).some((steps) => steps.some((step) => step === trouble))
-}
-
 /** Keeps the network and disk latencies of `chosen`. */
 export function withOperator(chosen: SwarmOptions, random: Random): SwarmOptions {
   const operator = chooseOperator(random)

@@ -16,7 +16,7 @@ import { Cluster } from '../cluster.ts'
 import { shadowBatchesOf } from '../node/shadow-log.ts'
 import { Hosts } from '../operator/hosts.ts'
 import type { OperatorLoad } from '../operator/operator-load.ts'
-import { swarmOf } from '../swarm-of-seed.ts'
+import { SCRIPTED_SWARM } from '../scripted-swarm.ts'
 import { World } from '../world/world.ts'
 
 type Settings = Readonly<Record<string, string>>
@@ -111,10 +111,6 @@ export class TieredCluster {
         ...properties,
       },
     }
-    const chosen = swarmOf(1)
-    const perfect = { dropProbability: 0, duplicateProbability: 0, reorderProbability: 0 }
-    const network = { ...chosen.network, ...perfect, delayMsMin: 0.5, delayMsMax: 0.5 }
-    const disk = { ...chosen.disk, syncMs: 1, syncMsMax: 0, storeWriteMs: 1, tailCacheBytes: 2_000 }
     const tiering = {
       properties: {},
       isEnabledAtCreation: false,
@@ -123,12 +119,9 @@ export class TieredCluster {
       latencyMs: 0,
       storeFaults: [],
     }
-    const swarm = { ...chosen, nodeCount, voterCount, network, disk, operator, tiering }
+    const swarm = { ...SCRIPTED_SWARM, nodeCount, voterCount, operator, tiering }
     this.world.applies = (predicate) => /^[BD]\d/.test(predicate)
-    this.cluster = new Cluster(
-      { swarm: { ...swarm, congestionProbability: 0, passing: null }, generation, clientPort },
-      this.world,
-    )
+    this.cluster = new Cluster({ swarm, generation, clientPort }, this.world)
     this.hosts = new Hosts(operator, this.cluster)
     this.client = new Client(generation === 0 ? 'client' : `client-${generation}`, 100, this.cluster)
   }

@@ -1,8 +1,7 @@
 import { simulate } from '../simulate.ts'
 import { playSeeds } from './seed-pool.ts'
 
-/** This seed and the next one are short runs. */
-const FROM = 24
+const FROM = 1
 
 test('worker processes produce the same runs as a single process', async () => {
   const hashes = new Map<number, number>()

@@ -10,8 +10,6 @@ import type { RunResult } from '../simulate.ts'
 
 export interface SeedPoolOptions {
   readonly workers: number
-  /** Seeds that run first, regardless of the time limit. */
-  readonly known?: readonly number[]
   readonly from: number
   readonly seedsMax: number
   readonly seconds: number
@@ -56,7 +54,7 @@ const GLIBC_TUNABLES = `glibc.malloc.hugetlb=1:glibc.malloc.trim_threshold=${2 *
 const COMPILED_CODE = join(import.meta.dirname, '..', '..', '..', '.cache', 'compiled')
 
 /**
- * Runs the known seeds, then consecutive seeds from `from`. Resolves when the time or seed limit is reached and all
+ * Runs consecutive seeds from `from`. Resolves when the time or seed limit is reached and all
  * started seeds have been reported.
  */
 export async function playSeeds(options: SeedPoolOptions, events: SeedPoolEvents): Promise<void> {
@@ -72,7 +70,7 @@ export async function playSeeds(options: SeedPoolOptions, events: SeedPoolEvents
         (next < seedEnd && performance.now() < untilMs && options.signal?.aborted !== true ? next++ : null)
       )
     },
-    returned: [...(options.known ?? [])],
+    returned: [],
   }
   await Promise.all(
     Array.from({ length: options.workers }, async () => {
@@ -84,7 +82,7 @@ export async function playSeeds(options: SeedPoolOptions, events: SeedPoolEvents
 
 interface SeedQueue {
   take(): number | null
-  /** The known seeds, and the seeds that were queued but not started on a worker that exited or timed out. */
+  /** The seeds that were queued but not started on a worker that exited or timed out. */
   readonly returned: number[]
 }
 

@@ -1,7 +1,6 @@
 /**
  * Simulates random members, time, topics, appends and failovers against one core, and checks the invariants. For tests.
  */
-import { seededRandom } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import { describeConsumerGroup } from '../core/operations/describe-consumer-group.ts'
@@ -46,15 +45,6 @@ interface Released {
 }
 
 export type ProtocolMix = 'consumer' | 'mixed' | 'streams'
-
-/** Runs one simulation, alternating the kind of group by seed. Throws if an invariant is violated. */
-export function playConsumerGroup(seed: number): void {
-  new ConsumerSimulation(seededRandom(seed), seed % 2 === 0 ? 'mixed' : 'consumer').run()
-}
-
-export function playStreamsGroup(seed: number): void {
-  new ConsumerSimulation(seededRandom(seed), 'streams').run()
-}
 
 export class ConsumerSimulation {
   readonly #random: Random

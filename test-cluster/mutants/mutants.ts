@@ -1,0 +1,18 @@
+import { controllerMutants } from './controller-mutants.ts'
+import { featureMutants } from './feature-mutants.ts'
+import { groupMutants } from './group-mutants.ts'
+import type { Mutant } from './mutant.ts'
+import { producerMutants } from './producer-mutants.ts'
+import { quorumMutants } from './quorum-mutants.ts'
+import { replicationMutants } from './replication-mutants.ts'
+import { storageMutants } from './storage-mutants.ts'
+
+export const mutants: readonly Mutant[] = [
+  ...quorumMutants,
+  ...controllerMutants,
+  ...replicationMutants,
+  ...storageMutants,
+  ...producerMutants,
+  ...groupMutants,
+  ...featureMutants,
+]
