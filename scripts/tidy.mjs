@@ -5,7 +5,14 @@ import { join } from 'node:path'
 import { checkImportCycles } from './tidy/import-cycles.mjs'
 import { layers } from './tidy/layers.mjs'
 import { checkMarkdownLinks } from './tidy/markdown-links.mjs'
-import { checkDeletions, checkHabits, checkHeaders, checkLayers, checkNames } from './tidy/rules.mjs'
+import {
+  checkDeletions,
+  checkFeatureImports,
+  checkHabits,
+  checkHeaders,
+  checkLayers,
+  checkNames,
+} from './tidy/rules.mjs'
 import { checkUnusedExports } from './tidy/unused-exports.mjs'
 import { root } from './toolchain.mjs'
 
@@ -24,7 +31,7 @@ for (const path of files) {
   if (!/\.(tsx?|mjs)$/.test(path) || /\/(gen|testdata)\//.test(path)) continue
   const source = { path, text: readFileSync(join(root, path), 'utf8') }
   sources.push(source)
-  for (const rule of [checkLayers, checkNames, checkHabits, checkHeaders, checkDeletions]) {
+  for (const rule of [checkLayers, checkFeatureImports, checkNames, checkHabits, checkHeaders, checkDeletions]) {
     for (const problem of rule(source)) problems.push(`${path}: ${problem}`)
   }
 }

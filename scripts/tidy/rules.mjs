@@ -43,6 +43,17 @@ function problemsOfImport(target, path, owner, packages, outside, isTest) {
   return outside.includes(name) || isTest ? [] : [`imports '${target}', which is not a library of ${owner}`]
 }
 
+const featureFile = /\/(backup|links|restores|tiers|trash)(\/|-part\.ts$)/
+const mayImportFeatures = /\/(index|image-parts|optional-features)\.ts$|\/lineage\//
+
+/** The controller's shared files reach an optional feature only through its registration. */
+export function checkFeatureImports({ path, text }) {
+  if (!path.startsWith('packages/controller/') || isTestCode(path)) return []
+  if (featureFile.test(path) || mayImportFeatures.test(path)) return []
+  const targets = [...text.matchAll(importPattern)].map((match) => match[1]).filter((one) => featureFile.test(one))
+  return targets.map((target) => `imports '${target}' of an optional feature: extend its ControllerFeature instead`)
+}
+
 /** Names say what is inside. */
 export function checkNames({ path }) {
   const name = path.split('/').at(-1)

@@ -5,15 +5,15 @@ import type { DecisionContext } from './decision.ts'
 import { resourceOf } from './image.ts'
 import type { ConfigRecord, MetadataRecord } from './records.ts'
 import { bootstrapFeatures } from './features/supported-features.ts'
-import { newClusterTrashRecord } from './trash/trashed-topics.ts'
 
 /**
  * Returns the initial features, the configs they need and the initial users. Returns nothing for an existing cluster.
  */
-export function bootstrapRecords({ image, settings }: DecisionContext): MetadataRecord[] {
+export function bootstrapRecords({ image, settings, rules }: DecisionContext): MetadataRecord[] {
   if (image.features.size > 0) return []
+  const ofFeatures = rules.flatMap((rule) => rule.bootstrapRecords ?? [])
   const users = (settings.firstUsers ?? []).map((user) => ({ kind: 'user-scram-credential', ...user }) as const)
-  return [...bootstrapFeatures(), ...clusterMinIsrRecords({ image, settings }), newClusterTrashRecord, ...users]
+  return [...bootstrapFeatures(), ...clusterMinIsrRecords({ image, settings }), ...ofFeatures, ...users]
 }
 
 /**

@@ -1,9 +1,10 @@
 /** The input and output types of decisions, the pure functions that handle controller requests. */
 import type { BrokerConfig, Random } from '@kavka/kernel'
 import type { NodeId, UserScramCredentialRecord } from '@kavka/protocol'
+import type { TopicImage } from './image.ts'
 import type { Reachability } from './reachability.ts'
 import type { IndexedImage } from './partition-index.ts'
-import type { MetadataRecord } from './records.ts'
+import type { ConfigRecord, MetadataRecord } from './records.ts'
 
 /**
  * The records to append, and the response to send once they are committed. By default, the records are appended
@@ -41,12 +42,42 @@ export interface DecisionContext {
   readonly image: IndexedImage
   readonly settings: ControllerSettings
   readonly random: Random
+  readonly rules: readonly FeatureRules[]
   /** Whether the broker has sent no heartbeat since this controller became active, and so may be down. */
   readonly isUnconfirmed?: (brokerId: NodeId) => boolean
   /** If absent, every broker counts as reachable. */
   readonly reachability?: Pick<Reachability, 'holdOn' | 'isHeld'>
   /** Whether the broker's last heartbeat said that all of its disks are nearly full. */
   readonly isNearlyFull?: (brokerId: NodeId) => boolean
+}
+
+export type Overrides = ReadonlyMap<string, string>
+type ConfigCheck = (context: DecisionContext, name: string, before: Overrides, after: Overrides) => ApiError | null
+
+/** An optional feature's part in the decisions on topics and configs. */
+export interface FeatureRules {
+  readonly bootstrapRecords?: readonly MetadataRecord[]
+  /** Rejects a valid and unused name in CreateTopics. */
+  checkTopicName?(context: DecisionContext, name: string): ApiError | null
+  /** Rejects every topic in CreateTopics. */
+  checkTopicCreation?(context: DecisionContext): ApiError | null
+  /** Rejects a client's request to delete the topic or to add partitions. */
+  checkTopicChange?(context: DecisionContext, topic: TopicImage): ApiError | null
+  /** Rejects a client's change to the configs of an existing topic, even if the values are valid. */
+  readonly checkTopicConfigChange?: ConfigCheck
+  /** Validates the configs of a new or altered topic. */
+  readonly checkTopicConfigs?: ConfigCheck
+  readonly checkBrokerConfigs?: ConfigCheck
+  recordsBeforeConfigs?(context: DecisionContext, configs: readonly ConfigRecord[]): MetadataRecord[]
+  recordsBeforeDeletion?(context: DecisionContext, topic: TopicImage, nowMs: number): MetadataRecord[]
+}
+
+/** Returns the error of the first feature that rejects a request. */
+export function checkRules(
+  { rules }: DecisionContext,
+  check: (rule: FeatureRules) => ApiError | null | undefined,
+): ApiError | null {
+  return rules.reduce<ApiError | null>((error, rule) => error ?? check(rule) ?? null, null)
 }
 
 /** A protocol error code with its message. */

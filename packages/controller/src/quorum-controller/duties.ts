@@ -2,8 +2,6 @@
 import type { NodeId } from '@kavka/protocol'
 import type { SilenceEvidence } from '../liveness/evidence.ts'
 import { VOTER_LEASE_MS } from '../liveness/timing.ts'
-import { linkUpkeep } from '../metadata/links/update-link.ts'
-import { restoreUpkeep } from '../metadata/backup/update-restore.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
@@ -19,9 +17,8 @@ import {
 } from '../metadata/partitions/maintenance.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { isTierUpkeepDue, tierUpkeep } from '../metadata/tiers/tier-upkeep.ts'
-import { trashUpkeep } from '../metadata/trash/trash-upkeep.ts'
 import type { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
+import { optionalFeatures } from '../metadata/optional-features.ts'
 import type { Operation } from './operation.ts'
 import type { ChangeCause } from './metadata-events.ts'
 
@@ -99,38 +96,10 @@ export function uncleanRecoveryDuty(recovery: UncleanRecovery, again: () => void
   return duty(cause, (context) => passOf(recovery.elections(context), again))
 }
 
-/** Returns the duties for the trash, the tiers, the restores and the links that may be due. */
+/** Returns the upkeep of the optional features that may be due. */
 export function topicDuties(image: MetadataImage, nowMs: number): Operation[] {
-  const hasTrash = image.trash.size + image.restoredTopics.byId.size > 0
-  return [
-    ...(hasTrash ? [trashDuty(nowMs)] : []),
-    ...(isTierUpkeepDue(image) ? [tierDuty()] : []),
-    ...(restoreUpkeep(image).length > 0 ? [restoreDuty()] : []),
-    ...(linkUpkeep(image).length > 0 ? [linkDuty()] : []),
-  ]
-}
-
-function trashDuty(nowMs: number): Operation {
-  return duty({ reason: 'trash', description: 'a topic in the trash was restored or has expired' }, (context) =>
-    decided(trashUpkeep(context, nowMs), null),
-  )
-}
-
-function tierDuty(): Operation {
-  return duty({ reason: 'tiers', description: 'tiered storage was enabled, or a tiered topic was erased' }, (context) =>
-    decided(tierUpkeep(context), null),
-  )
-}
-
-function restoreDuty(): Operation {
-  return duty({ reason: 'restores', description: 'a topic from a backup was erased' }, ({ image }) =>
-    decided(restoreUpkeep(image), null),
-  )
-}
-
-function linkDuty(): Operation {
-  return duty({ reason: 'links', description: 'a topic of a cluster link was erased' }, ({ image }) =>
-    decided(linkUpkeep(image), null),
+  return optionalFeatures.flatMap(({ upkeep }) =>
+    upkeep?.isDue(image) ? [duty(upkeep.cause, (context) => decided(upkeep.records(context, nowMs), null))] : [],
   )
 }
 

@@ -6,6 +6,7 @@ import { jsonRecordCodec } from '../testing/json-record-codec.ts'
 import { emptyImage } from '../metadata/image.ts'
 import { decideDeleteTopics } from '../metadata/topics/delete-topics.ts'
 import type { DecisionContext } from '../metadata/decision.ts'
+import { optionalFeatures } from '../metadata/optional-features.ts'
 import { partsOf, RECORDS_PER_PART_MAX } from './entry-parts.ts'
 
 describe('decisions with very many records', () => {
@@ -117,6 +118,7 @@ test('all topics of a large cluster can be deleted by one request', () => {
   const context = {
     image: { ...emptyImage, topics: { byName } },
     settings: { config: { deleteTopicEnable: true } },
+    rules: optionalFeatures,
   } as unknown as DecisionContext
   const decision = decideDeleteTopics(context, { topics: [], topicNames, timeoutMs: 0 }, 5, 0)
   expect(partsOf(decision)?.flat()).toHaveLength(topicNames.length)

@@ -5,7 +5,7 @@ import type { NodeId } from '@kavka/protocol'
 import type { MetadataImage, PartitionRegistration } from '../metadata/image.ts'
 import type { MetadataRecord, PartitionChangeRecord } from '../metadata/records.ts'
 import type { Verdict } from '../metadata/unclean-recovery/unclean-recovery.ts'
-import { trashEvents } from './trash-events.ts'
+import { optionalFeatures } from '../metadata/optional-features.ts'
 import { placementEvents } from './placement-events.ts'
 
 /** Why the controller runs an operation. */
@@ -47,7 +47,7 @@ export function* metadataEvents(
   const changes = records.flatMap((record) => partitionChangeOf(record, before) ?? [])
   const brokerChanges = records.flatMap((record) => brokerChangeOf(record, before, cause) ?? [])
   for (const change of brokerChanges) yield brokerEvent(change, changes)
-  yield* trashEvents(records, before)
+  for (const feature of optionalFeatures) yield* feature.events?.(records, before) ?? []
   const [first] = brokerChanges
   const why =
     first === undefined ? cause : { reason: first.event, description: `broker ${first.brokerId} ${first.what}` }

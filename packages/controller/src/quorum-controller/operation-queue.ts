@@ -14,6 +14,7 @@ import { logIdOf } from '../metadata/log-id.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import type { RecordCodec } from '../metadata/record-codec.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
+import { optionalFeatures } from '../metadata/optional-features.ts'
 import type { Quorum } from '../quorum/driver-contract.ts'
 import { bytesOf, PART_BYTES_MAX, partsOf } from './entry-parts.ts'
 import type { Operation, OperationOutcome } from './operation.ts'
@@ -176,6 +177,7 @@ export class OperationQueue {
         image: this.#speculative,
         settings,
         random,
+        rules: optionalFeatures,
         isUnconfirmed,
         reachability,
         isNearlyFull,

@@ -13,7 +13,7 @@ export interface PeriodicDuties {
   expiredBrokers(): readonly BrokerRegistration[]
   fence(broker: BrokerRegistration): void
   recover(): void
-  /** The trash and the tiers. */
+  /** The upkeep of the optional features. */
   tendTopics(): void
   electPreferred(): void
 }

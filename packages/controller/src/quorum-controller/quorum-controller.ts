@@ -25,6 +25,7 @@ import type { RecordCodec } from '../metadata/record-codec.ts'
 import type { BrokerChangeRecord, MetadataRecord } from '../metadata/records.ts'
 import { GRACE_MS } from '../metadata/unclean-recovery/choose-leader.ts'
 import { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
+import { optionalFeatures } from '../metadata/optional-features.ts'
 import { sendConverted } from '../extension-requests.ts'
 import type { ControllerReply, ControllerRequest, ControllerService, LivenessProbe } from '../ports.ts'
 import type { Quorum } from '../quorum/driver-contract.ts'
@@ -202,8 +203,8 @@ export class QuorumController implements ControllerService, ReplayObserver {
 
   #awaitsReports(): boolean {
     const image = this.#queue()?.speculativeImage
-    const { random } = this.#deps
-    return image !== undefined && this.#recovery.awaitsReports({ image, settings: this.#settings, random })
+    const context = { settings: this.#settings, random: this.#deps.random, rules: optionalFeatures }
+    return image !== undefined && this.#recovery.awaitsReports({ ...context, image })
   }
 
   #isUnconfirmed(brokerId: NodeId): boolean {
@@ -423,7 +424,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     }
     // Enabling unclean election takes effect immediately instead of at the next periodic pass.
     if (records.some(allowsUncleanElection)) this.#recover()
-    if (records.some(({ kind }) => kind === 'trash-report')) this.#tendTopics()
+    if (records.some(({ kind }) => optionalFeatures.some(({ upkeep }) => upkeep?.wakesOn === kind))) this.#tendTopics()
     this.#handback.arm()
   }
 

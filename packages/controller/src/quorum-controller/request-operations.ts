@@ -15,7 +15,6 @@ import type {
   NodeId,
   UnregisterControllerRequest,
   UpdateFeaturesRequest,
-  UpdateTrashRequest,
 } from '@kavka/protocol'
 import type { AuditTrail } from '../audit/audit-trail.ts'
 import { onCluster } from '../metadata/access/api-access.ts'
@@ -25,9 +24,6 @@ import type { Permissions } from '../metadata/access/permissions.ts'
 import { decideCreateAcls } from '../metadata/acls/create-acls.ts'
 import { decideDeleteAcls } from '../metadata/acls/delete-acls.ts'
 import type { StandardAuthorizer } from '../metadata/acls/standard-authorizer.ts'
-import { decideStartRestore } from '../metadata/backup/start-restore.ts'
-import { decideUpdateBackup } from '../metadata/backup/update-backup.ts'
-import { decideUpdateRestore } from '../metadata/backup/update-restore.ts'
 import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { describeHold } from '../metadata/reachability.ts'
 import type { Reachability } from '../metadata/reachability.ts'
@@ -38,6 +34,7 @@ import { decideUnregisterBroker } from '../metadata/brokers/unregister-broker.ts
 import { decideUnregisterController } from '../metadata/brokers/unregister-controller.ts'
 import { decideAlterConfigs, decideIncrementalAlterConfigs } from '../metadata/configs/alter-configs.ts'
 import { alterConfigsAccess, incrementalAlterConfigsAccess } from '../metadata/configs/configs-access.ts'
+import type { ControllerFeature } from '../metadata/controller-feature.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
 import { decided } from '../metadata/decision.ts'
 import {
@@ -53,26 +50,18 @@ import { decideAlterPartition } from '../metadata/partitions/alter-partition.ts'
 import { decideAlterReassignments } from '../metadata/partitions/alter-reassignments.ts'
 import { decideAssignReplicasToDirs } from '../metadata/partitions/assign-replicas-to-dirs.ts'
 import { decideElectLeaders } from '../metadata/partitions/elect-leaders.ts'
-import { decideUpdateLink } from '../metadata/links/update-link.ts'
 import { listReassignments } from '../metadata/partitions/list-reassignments.ts'
 import { decideAlterPlacement, placementAccess } from '../metadata/placement-operations/placement-command.ts'
 import { decideAllocateProducerIds } from '../metadata/producer-ids/allocate-producer-ids.ts'
 import { decideAlterClientQuotas } from '../metadata/quotas/alter-client-quotas.ts'
 import { refusalOfAll } from '../metadata/rejection.ts'
 import { decideAlterScramCredentials } from '../metadata/scram/alter-scram-credentials.ts'
-import { decideCommitTier, decideRemoveTier } from '../metadata/tiers/commit-tier.ts'
 import { decideCreatePartitions } from '../metadata/topics/create-partitions.ts'
 import { decideCreateTopics } from '../metadata/topics/create-topics.ts'
 import { decideDeleteTopics } from '../metadata/topics/delete-topics.ts'
 import { createPartitionsAccess, createTopicsAccess, deleteTopicsAccess } from '../metadata/topics/topics-access.ts'
-import {
-  decideListTrash,
-  decidePurgeTopic,
-  decideRestoreTopic,
-  decideUpdateTrash,
-  trashPermissions,
-} from '../metadata/trash/trash-requests.ts'
 import type { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
+import { optionalFeatures } from '../metadata/optional-features.ts'
 import type { ControllerRequest } from '../ports.ts'
 import type { QuorumState } from '../quorum/driver-contract.ts'
 import { decideRemoveVoter, decideVoter } from '../voters/voter-requests.ts'
@@ -142,16 +131,7 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.UpdateRaftVoter, ofNodes(decideVoter)],
   [ApiKey.UnregisterController, api(onCluster('Alter'), decideUnregisterNonVoter)],
   [ApiKey.AlterPlacement, decidePlacementNow],
-  [ApiKey.ListTrash, ofTrash(decideListTrash)],
-  [ApiKey.RestoreTopic, ofTrash(decideRestoreTopic)],
-  [ApiKey.PurgeTopic, ofTrash(decidePurgeTopic)],
-  [ApiKey.UpdateTrash, decideTrashOfNode],
-  [ApiKey.CommitTier, ofNodes(decideCommitTier)],
-  [ApiKey.RemoveTier, ofNodes(decideRemoveTier)],
-  [ApiKey.UpdateBackup, ofNodes(decideUpdateBackup)],
-  [ApiKey.StartRestore, ofNodes(decideStartRestore)],
-  [ApiKey.UpdateRestore, ofNodes(decideUpdateRestore)],
-  [ApiKey.UpdateLink, ofNodes(decideUpdateLink)],
+  ...optionalFeatures.flatMap((feature) => [...apisOf(feature)]),
 ])
 
 /** The supported APIs. `QuorumController.handle` returns UNSUPPORTED_VERSION for all others. */
@@ -217,19 +197,19 @@ function withPinnedTopicIds(decide: ControllerApi): ControllerApi {
   }
 }
 
-/** For trash requests, whose permissions depend on the name that the deleted topic had. */
-function ofTrash(
-  decide: (context: DecisionContext, body: never, may: ReturnType<typeof trashPermissions>) => Decision<unknown>,
-): ControllerApi {
-  return (context, request, services) => {
-    const permissions = services.authorizer && auditedPermissions(services.authorizer, context, request, services)
-    return decide(context, request.body as never, trashPermissions(permissions))
+function* apisOf({ nodeApis = {}, clientApis = {} }: ControllerFeature): Iterable<[number, ControllerApi]> {
+  for (const [apiKey, decide] of Object.entries(nodeApis)) {
+    const ofNode: ControllerApi = (context, request) =>
+      decide(context, request.body as never, isOfNode(request) ? nodeIdOf(request) : null)
+    yield [Number(apiKey), ofNode]
   }
-}
-
-function decideTrashOfNode(context: DecisionContext, request: IncomingRequest): Decision<unknown> {
-  if (!isOfNode(request)) return decided([], { errorCode: ErrorCode.INVALID_REQUEST })
-  return decideUpdateTrash(context, request.body as UpdateTrashRequest, nodeIdOf(request))
+  for (const [apiKey, decide] of Object.entries(clientApis)) {
+    const ofClient: ControllerApi = (context, request, services) => {
+      const permissions = services.authorizer && auditedPermissions(services.authorizer, context, request, services)
+      return decide(context, request.body as never, permissions)
+    }
+    yield [Number(apiKey), ofClient]
+  }
 }
 
 function decideDeleteTopicsNow(

@@ -24,6 +24,7 @@ import type { IndexedImage } from '../metadata/partition-index.ts'
 import { emptyIndexedImage } from '../metadata/partition-index.ts'
 import type { MetadataRecord } from '../metadata/records.ts'
 import { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
+import { optionalFeatures } from '../metadata/optional-features.ts'
 import type { ControllerRequest } from '../ports.ts'
 import { decideRequest } from '../quorum-controller/request-operations.ts'
 import { wireFeatures } from './wire-features.ts'
@@ -92,6 +93,7 @@ export class TestCluster {
       image: this.image,
       settings: this.settings,
       random: this.random,
+      rules: optionalFeatures,
       isUnconfirmed: (id) => this.unconfirmed.has(id),
       isNearlyFull: (id) => this.sessions.isNearlyFull(id),
     }

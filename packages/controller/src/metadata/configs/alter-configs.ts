@@ -21,22 +21,17 @@ import {
   success,
 } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
-import { apiError, decidedInParts, repeatedAmong, withoutRecords } from '../decision.ts'
+import type { ApiError, Decision, DecisionContext, Overrides, PartOutcome } from '../decision.ts'
+import { apiError, checkRules, decidedInParts, repeatedAmong, withoutRecords } from '../decision.ts'
 import type { MetadataImage } from '../image.ts'
 import { resourceKey } from '../image.ts'
 import { elrEnabled } from '../partitions/partition-changes.ts'
 import type { ConfigRecord } from '../records.ts'
-import { checkLinkedSettings, loweredTombstoneRetentions } from './linked-settings.ts'
-import { checkBackupSettings } from './backup-settings.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
-import { checkSchemaValidation } from '../features/schema-validation.ts'
 import { checkSchemaIdGap } from './schema-id-gap.ts'
-import { checkTiering, tiersDisabledBy } from '../tiers/tier-settings.ts'
 import { elrAfterMinIsrChange } from './min-isr-change.ts'
 
-type Overrides = ReadonlyMap<string, string>
 type AlteredOverrides = Result<Overrides, ApiError>
 
 interface Resource {
@@ -85,18 +80,16 @@ function decideResources(
       return failed(apiError(ErrorCode.INVALID_REQUEST, 'Each resource must appear at most once.'))
     return alterResource(context, wire, altered[i]!)
   })
-  const records = outcomes.flatMap((outcome) => outcome.records)
+  const records = outcomes.flatMap((outcome) => outcome.records) as ConfigRecord[]
   const responses = resources.map(({ resourceType, resourceName }, i) => ({
     resourceType,
     resourceName,
     ...outcomes[i]!.error,
   }))
   // The ELR changes come first. Under the new minimum, a stale ELR member could be elected although it lacks records.
-  const elrChanges = elrAfterMinIsrChange(context, records as readonly ConfigRecord[])
-  // A tier ends before its setting does, because the setting keeps brokers from deleting records that it lacks.
-  const endedTiers = tiersDisabledBy(context.image, records as readonly ConfigRecord[])
-  const retentions = loweredTombstoneRetentions(context, records as readonly ConfigRecord[])
-  return decidedInParts([...elrChanges, ...endedTiers, ...retentions, ...records], { responses })
+  const elrChanges = elrAfterMinIsrChange(context, records)
+  const ofFeatures = context.rules.flatMap((rule) => rule.recordsBeforeConfigs?.(context, records) ?? [])
+  return decidedInParts([...elrChanges, ...ofFeatures, ...records], { responses })
 }
 
 function alterResource(
@@ -221,10 +214,9 @@ function checkOverrides(
   }
   if (type === ConfigResourceType.TOPIC) {
     return (
-      checkLinkedSettings(context.image, resource, before, after) ??
+      checkRules(context, (rule) => rule.checkTopicConfigChange?.(context, resource, before, after)) ??
       checkTopic(context, before, after) ??
-      checkSchemaValidation(context, resource, before, after) ??
-      checkTiering(context, resource, before, after)
+      checkRules(context, (rule) => rule.checkTopicConfigs?.(context, resource, before, after))
     )
   }
   if (type === ConfigResourceType.GROUP) {
@@ -234,7 +226,7 @@ function checkOverrides(
   if (type !== ConfigResourceType.BROKER) return null
   return (
     checkSchemaIdGap(before, after) ??
-    checkBackupSettings(context.image, resource, before, after) ??
+    checkRules(context, (rule) => rule.checkBrokerConfigs?.(context, resource, before, after)) ??
     (elrEnabled(context.image) ? checkMinIsrWithElr(resource, before, after) : null)
   )
 }

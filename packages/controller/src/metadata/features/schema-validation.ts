@@ -5,12 +5,10 @@
 import { contradictionInSchemaValidation, schemaRulesOf } from '@kavka/kernel'
 import { ErrorCode, isInternalTopic } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
-import type { ApiError, DecisionContext } from '../decision.ts'
+import type { ApiError, DecisionContext, Overrides } from '../decision.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
 import type { SupportedFeature } from '../records.ts'
-
-type Overrides = ReadonlyMap<string, string>
 
 /** Registered by every node of a version that knows the topic settings. */
 export const SCHEMA_VALIDATION_FEATURE: SupportedFeature = { name: 'kavka.schema.validation', min: 0, max: 1 }

@@ -1,7 +1,7 @@
 /** Creates linked topics, keeps them like the source's, and links existing topics in a reversal. */
 import { ConfigResourceType, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LeaderEpoch, LinkedPartitionRecord, LinkRecord, Uuid } from '@kavka/protocol'
-import { isFollowedSetting } from '../configs/linked-settings.ts'
+import { isFollowedSetting } from './linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
@@ -25,7 +25,7 @@ import {
   NOT_STOPPED,
   rewindFloorOf,
 } from './linked-partitions.ts'
-import { checkNameIsNotReserved } from '../reserved-topic-names.ts'
+import { checkNameIsNotReserved } from './reserved-topic-names.ts'
 import { discardedRetention, raisedRetention } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
 

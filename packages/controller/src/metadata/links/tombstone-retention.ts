@@ -1,6 +1,6 @@
 /** The earlier values of a linked topic's `delete.retention.ms`, by which the source may have removed tombstones. */
 import type { LinkRecord } from '@kavka/protocol'
-import { deleteRetentionMsOf } from '../configs/linked-settings.ts'
+import { deleteRetentionMsOf } from './linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'

@@ -3,7 +3,7 @@ import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, UpdateLinkRequest } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
-import { deleteRetentionMsOf } from '../configs/linked-settings.ts'
+import { deleteRetentionMsOf } from './linked-settings.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
@@ -23,7 +23,7 @@ import {
   verifiedRecords,
 } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic, decideSourceIds } from './linked-topics.ts'
-import { awaitsRecopy } from '../reserved-topic-names.ts'
+import { awaitsRecopy } from './reserved-topic-names.ts'
 import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
 import { absentSchemasGap, schemaIdGap } from '../configs/schema-id-gap.ts'
 

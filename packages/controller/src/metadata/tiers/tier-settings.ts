@@ -3,14 +3,11 @@ import { resolveTopicConfig } from '@kavka/kernel'
 import type { TopicConfig } from '@kavka/kernel'
 import { ConfigResourceType, ErrorCode, isInternalTopic } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
-import type { ApiError, DecisionContext } from '../decision.ts'
+import type { ApiError, DecisionContext, Overrides } from '../decision.ts'
 import { clusterOverrides } from '../effective-configs.ts'
 import { nodeThatCannotRead } from '../features/readable-parts.ts'
-import type { MetadataImage } from '../image.ts'
 import type { ConfigRecord, MetadataRecord, SupportedFeature } from '../records.ts'
 import { tierOf, tierRecord } from '../tiers-part.ts'
-
-type Overrides = ReadonlyMap<string, string>
 
 /** Registered by a broker that has a bucket. */
 export const BUCKET_FEATURE: SupportedFeature = { name: 'kavka.bucket', min: 0, max: 1 }
@@ -38,8 +35,8 @@ export function checkTiering(
   return problem === null ? null : apiError(ErrorCode.INVALID_CONFIG, problem)
 }
 
-/** Returns the records that end the tiers of the topics whose setting these records turn off. */
-export function tiersDisabledBy(image: MetadataImage, configs: readonly ConfigRecord[]): MetadataRecord[] {
+/** A tier ends before its setting does, because the setting keeps brokers from deleting records that it lacks. */
+export function tiersDisabledBy({ image }: DecisionContext, configs: readonly ConfigRecord[]): MetadataRecord[] {
   return configs.flatMap(({ resourceType, resourceName, name, value }) => {
     if (resourceType !== ConfigResourceType.TOPIC || name !== REMOTE_STORAGE_ENABLE || isTrue(value)) return []
     const tier = tierOf(image, image.topics.byName.get(resourceName)!.id)

@@ -12,9 +12,8 @@ import type {
   Encodable,
 } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
-import { apiError, decided, distinct, repeatedAmong, withoutRecords } from '../decision.ts'
+import { apiError, checkRules, decided, distinct, repeatedAmong, withoutRecords } from '../decision.ts'
 import type { TopicImage } from '../image.ts'
-import { readOnlyReason } from '../links-part.ts'
 import { PARTITIONS_PER_REQUEST_MAX } from './limits.ts'
 import type { Replicas } from '../partitions/replica-assignment.ts'
 import { assignedManually, newPartition, placed } from '../partitions/replica-assignment.ts'
@@ -53,8 +52,8 @@ function addPartitions(
   const topic = context.image.topics.byName.get(wanted.name)
   if (topic === undefined)
     return failed(apiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'This server does not host this topic-partition.'))
-  const readOnly = readOnlyReason(context.image.links, topic.id)
-  if (readOnly !== null) return failed(apiError(ErrorCode.POLICY_VIOLATION, readOnly))
+  const rejection = checkRules(context, (rule) => rule.checkTopicChange?.(context, topic))
+  if (rejection !== null) return failed(rejection)
   const existing = topic.partitions.length
   const countError = checkCount(existing, wanted, budget)
   if (countError !== null) return failed(countError)

@@ -17,16 +17,12 @@ import type {
   Encodable,
 } from '@kavka/protocol'
 import { problemOfLength } from '../configs/config-schema.ts'
-import { checkSchemaValidation } from '../features/schema-validation.ts'
 import { defaultReplicationFactor, clusterOverrides } from '../effective-configs.ts'
 import { topicConfigValues } from '../configs/topic-config-values.ts'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
 import { newTopicId } from '../new-topic-id.ts'
-import { apiError, decided, distinct, repeatedAmong, withoutRecords } from '../decision.ts'
+import { apiError, checkRules, decided, distinct, repeatedAmong, withoutRecords } from '../decision.ts'
 import type { MetadataRecord } from '../records.ts'
-import { wholeClusterRestore } from '../restores-part.ts'
-import { checkTiering } from '../tiers/tier-settings.ts'
-import { checkNameIsNotReserved } from '../reserved-topic-names.ts'
 import { checkTopicName } from '../topic-name-check.ts'
 import { PARTITIONS_PER_REQUEST_MAX } from './limits.ts'
 import type { Replicas } from '../partitions/replica-assignment.ts'
@@ -86,8 +82,8 @@ function createTopic(
 ): Result<CreatedTopic, ApiError> {
   const nameError =
     checkTopicName(context, topic.name, taken) ??
-    checkNameIsNotReserved(context.image.links, topic.name) ??
-    checkNoRestoreIsDue(context)
+    checkRules(context, (rule) => rule.checkTopicName?.(context, topic.name)) ??
+    checkRules(context, (rule) => rule.checkTopicCreation?.(context))
   if (nameError !== null) return failure(nameError)
   const configs = topicConfigs(context, topic)
   if (!configs.ok) return configs
@@ -96,21 +92,6 @@ function createTopic(
   if (!assignment.ok) return assignment
   taken.set(unifiedTopicName(topic.name), topic.name)
   return success(createdTopic(context, topic.name, configs.value, assignment.value))
-}
-
-/** The error is retriable, so that clients of the old cluster wait for their topics. */
-function checkNoRestoreIsDue({ image, settings }: DecisionContext): ApiError | null {
-  const restore = wholeClusterRestore(image)
-  if (restore?.state === 'creating')
-    return apiError(
-      ErrorCode.LEADER_NOT_AVAILABLE,
-      'A restore is creating the topics of this cluster. If `kavka restore` has stopped, repeat it.',
-    )
-  if (restore !== null || !settings.config.kavkaRestoreRequired || image.topics.byId.size > 0) return null
-  return apiError(
-    ErrorCode.LEADER_NOT_AVAILABLE,
-    'This cluster creates no topics before `kavka restore` has run (kavka.restore.required).',
-  )
 }
 
 function createdTopic(
@@ -156,8 +137,7 @@ export function topicConfigs(
     values.set(name, value!)
   }
   const { image, settings } = context
-  const unenforced =
-    checkSchemaValidation(context, topic, new Map(), values) ?? checkTiering(context, topic, new Map(), values)
+  const unenforced = checkRules(context, (rule) => rule.checkTopicConfigs?.(context, topic, new Map(), values))
   if (unenforced !== null) return failure(unenforced)
   const contradiction = contradictionInTopicConfig(resolveTopicConfig(settings.config, clusterOverrides(image), values))
   return contradiction === null ? success(values) : failure(apiError(ErrorCode.INVALID_CONFIG, contradiction))

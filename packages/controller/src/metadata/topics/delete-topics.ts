@@ -1,4 +1,4 @@
-/** DeleteTopics (20) v1–6. Deletes topics by name or (v6+) by ID. If the trash is enabled, they can be restored. */
+/** DeleteTopics (20) v1–6. Deletes topics by name or (v6+) by ID. */
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type {
   DeleteTopicsRequest,
@@ -8,10 +8,8 @@ import type {
   Uuid,
 } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext } from '../decision.ts'
-import { apiError, decided, decidedInParts, distinct, repeatedAmong } from '../decision.ts'
+import { apiError, checkRules, decided, decidedInParts, distinct, repeatedAmong } from '../decision.ts'
 import type { TopicImage } from '../image.ts'
-import { readOnlyReason } from '../links-part.ts'
-import { trashRecords } from '../trash/trashed-topics.ts'
 
 const VERSION_WITH_STATES = 6
 const VERSION_WITH_DISABLED_ERROR = 3
@@ -37,14 +35,14 @@ export function decideDeleteTopics(
     if (repeated.has(subjectOf(one, topic)))
       return { ...one, ...apiError(ErrorCode.INVALID_REQUEST, 'The same topic was supplied more than once.') }
     if (!isTopic(topic)) return { ...one, ...topic }
-    const readOnly = readOnlyReason(context.image.links, topic.id)
-    if (readOnly !== null) return { ...one, ...apiError(ErrorCode.POLICY_VIOLATION, readOnly) }
+    const rejection = checkRules(context, (rule) => rule.checkTopicChange?.(context, topic))
+    if (rejection !== null) return { ...one, ...rejection }
     deleted.add(topic)
     return { name: topic.name, topicId: topic.id, ...apiError(ErrorCode.NONE) }
   })
   return decidedInParts(
     [...deleted].flatMap((topic) => [
-      ...trashRecords(context, topic, nowMs),
+      ...context.rules.flatMap((rule) => rule.recordsBeforeDeletion?.(context, topic, nowMs) ?? []),
       { kind: 'remove-topic', topicId: topic.id } as const,
     ]),
     { responses },

@@ -51,8 +51,9 @@ export function trashPermissions(permissions: Permissions | null): May {
 export function decideUpdateTrash(
   { image }: DecisionContext,
   request: UpdateTrashRequest,
-  sender: NodeId,
+  sender: NodeId | null,
 ): Decision<unknown> {
+  if (sender === null) return decided([], { errorCode: ErrorCode.INVALID_REQUEST })
   const reports = request.reports.flatMap((report) => {
     const entry = image.trash.get(report.topicId)
     const isCurrent = report.brokerId === sender && report.brokerEpoch === image.brokers.get(sender)?.epoch

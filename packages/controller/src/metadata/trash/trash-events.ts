@@ -1,8 +1,8 @@
 /** Log events for topics that enter or leave the trash. */
 import type { LogEvent } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
-import type { MetadataImage } from '../metadata/image.ts'
-import type { MetadataRecord } from '../metadata/records.ts'
+import type { MetadataImage } from '../image.ts'
+import type { MetadataRecord } from '../records.ts'
 
 export function* trashEvents(records: readonly MetadataRecord[], before: MetadataImage): Iterable<LogEvent> {
   for (const record of records) {

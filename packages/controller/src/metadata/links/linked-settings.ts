@@ -1,13 +1,10 @@
 /** The topic settings that a cluster link keeps equal to the source's. */
 import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
-import type { ApiError, DecisionContext } from '../decision.ts'
+import type { ApiError, DecisionContext, Overrides } from '../decision.ts'
 import { resourceKey } from '../image.ts'
-import type { MetadataImage } from '../image.ts'
 import { linkedTopicRecord, readOnlyReason } from '../links-part.ts'
 import type { ConfigRecord, MetadataRecord } from '../records.ts'
-
-type Overrides = ReadonlyMap<string, string>
 
 const TIERED = 'remote.storage.enable'
 const DELETE_RETENTION = 'delete.retention.ms'
@@ -23,7 +20,7 @@ export function isFollowedSetting(name: string): boolean {
 
 /** A shorter retention or another cleanup policy would remove records that the source keeps. */
 export function checkLinkedSettings(
-  image: MetadataImage,
+  { image }: DecisionContext,
   topic: string,
   before: Overrides,
   after: Overrides,

@@ -1,9 +1,9 @@
 /** A `recopy` deletes a topic, and a later round of its link creates it again. Nothing else may take the name. */
 import { ErrorCode, unifiedTopicName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import { apiError } from './decision.ts'
-import type { ApiError } from './decision.ts'
-import type { LinkedTopic, Links } from './links-part.ts'
+import { apiError } from '../decision.ts'
+import type { ApiError } from '../decision.ts'
+import type { LinkedTopic, Links } from '../links-part.ts'
 
 /** True until the link has copied the topic again, has found it missing in the source, or has ended. */
 export function awaitsRecopy({ byId, entries }: Links, { state, linkId, topicId }: LinkedTopic): boolean {

@@ -1,7 +1,7 @@
 /** Validates the dynamic settings of the backup. */
 import { ErrorCode } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
-import type { ApiError } from '../decision.ts'
+import type { ApiError, DecisionContext, Overrides } from '../decision.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
 import { BUCKET_FEATURE, isTrue } from '../tiers/tier-settings.ts'
@@ -18,10 +18,10 @@ export function obstacleToBackup(image: MetadataImage): string | null {
 
 /** Checks a broker resource's overrides before they are written. */
 export function checkBackupSettings(
-  image: MetadataImage,
+  { image }: DecisionContext,
   broker: string,
-  before: ReadonlyMap<string, string>,
-  after: ReadonlyMap<string, string>,
+  before: Overrides,
+  after: Overrides,
 ): ApiError | null {
   const own = broker === '' ? undefined : [...after.keys()].find((name) => name.startsWith('kavka.backup.'))
   if (own !== undefined)
