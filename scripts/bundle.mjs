@@ -1,7 +1,8 @@
 // Bundles the output of `tsc -b` with esbuild. Each bundle is one file that contains all its JavaScript, including
 // what it imports lazily, so a running process never reads code from a package that has been upgraded on disk.
 // The exception is AWS's credential chain. It contains no Kavka code, so its version need not match.
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
@@ -45,7 +46,11 @@ const credentialChainInItsOwnBundle = {
     })),
 }
 
-if ((await buildWeb()) || !Object.keys(BUNDLES).every(isBundleNewest)) {
+const commit = process.env.KAVKA_COMMIT || checkedOutCommit()
+const commitFile = join(dirname(bundleFile('kavka')), 'commit.txt')
+const isOfCommit = existsSync(commitFile) && readFileSync(commitFile, 'utf8') === (commit ?? '')
+
+if ((await buildWeb()) || !isOfCommit || !Object.keys(BUNDLES).every(isBundleNewest)) {
   const directory = dirname(bundleFile('kavka'))
   rmSync(directory, { recursive: true, force: true })
   mkdirSync(directory, { recursive: true })
@@ -54,6 +59,14 @@ if ((await buildWeb()) || !Object.keys(BUNDLES).every(isBundleNewest)) {
   const notices = await Promise.all(Object.entries(BUNDLES).map(([name, entry]) => bundle(name, entry)))
   const ofWeb = readFileSync(join(directory, 'console/licenses.txt'), 'utf8')
   writeFileSync(join(directory, 'THIRD-PARTY-NOTICES.txt'), noticesText([...notices, ofWeb]))
+  writeFileSync(commitFile, commit ?? '')
+}
+
+/** Naming the Git directory keeps a source archive from taking the commit of a repository around it. */
+function checkedOutCommit() {
+  const args = ['--git-dir', join(packages, '../.git'), 'rev-parse', '--short=8', 'HEAD']
+  const { status, stdout } = spawnSync('git', args, { encoding: 'utf8' })
+  return status === 0 ? stdout.trim() : null
 }
 
 /** Resolves with the bundle's third-party notices. */
@@ -72,7 +85,7 @@ async function bundle(name, entry) {
     minifyWhitespace: true,
     lineLimit: 120,
     legalComments: 'none',
-    define: { 'import.meta.url': 'kavkaBundleUrl' },
+    define: { 'import.meta.url': 'kavkaBundleUrl', KAVKA_BUILD_COMMIT: JSON.stringify(commit) },
     banner: { js: "'use strict'; const kavkaBundleUrl = require('node:url').pathToFileURL(__filename).href;" },
     plugins: name === 'commands' ? [nodeInItsOwnBundle] : [credentialChainInItsOwnBundle],
     logLevel: 'warning',

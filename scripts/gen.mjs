@@ -1,12 +1,13 @@
 /**
- * Generates packages/protocol/src/gen from the schema notation. `--check` writes nothing and fails when the
- * committed output differs from what would be written.
+ * Generates packages/protocol/src/gen from the schema notation, and copies the version from package.json.
+ * `--check` writes nothing and fails when the committed output differs from what would be written.
  */
 import fs from 'node:fs'
 import path from 'node:path'
 import { emitApis, emitIndex } from './gen/emit-index.mjs'
 import { emitModule } from './gen/emit-module.mjs'
 import { emitStoredMessages } from './gen/emit-stored-messages.mjs'
+import { versionedFiles } from './gen/emit-version.mjs'
 import { buildModel } from './gen/model.mjs'
 import { parseSchema } from './gen/parse-schema.mjs'
 
@@ -24,6 +25,7 @@ const outputs = new Map([
   ),
   ...generate([TEST_FOLDER], 'src/golden/gen', '../../wire/generated-code.ts', false),
   [path.join(toolsGen, 'stored-messages.ts'), emitStoredMessages(modelsOfProduct())],
+  ...versionedFiles(path.join(import.meta.dirname, '..')),
 ])
 const roots = [...['src/gen', 'src/golden/gen'].map((folder) => path.join(protocol, folder)), toolsGen]
 if (process.argv.includes('--check')) check()
@@ -99,7 +101,8 @@ function write() {
 }
 
 function check() {
-  const committed = roots.flatMap((root) => fs.readdirSync(root).map((file) => path.join(root, file)))
+  const inRoots = roots.flatMap((root) => fs.readdirSync(root).map((file) => path.join(root, file)))
+  const committed = [...new Set([...inRoots, ...[...outputs.keys()].filter((file) => fs.existsSync(file))])]
   const stale = committed.filter((file) => outputs.get(file) !== fs.readFileSync(file, 'utf8'))
   const missing = [...outputs.keys()].filter((file) => !committed.includes(file))
   for (const file of [...stale, ...missing]) console.error(`gen: out of date: ${path.relative(process.cwd(), file)}`)

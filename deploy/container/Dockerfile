@@ -2,6 +2,8 @@
 FROM node:26-bookworm-slim AS package
 WORKDIR /source
 COPY . .
+# The build context has no Git history. Pass --build-arg KAVKA_COMMIT=$(git rev-parse --short=8 HEAD).
+ARG KAVKA_COMMIT
 RUN mkdir /package && npm pack --pack-destination /package
 
 FROM node:26-bookworm-slim AS installed

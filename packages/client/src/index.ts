@@ -168,6 +168,8 @@ export {
   sendPlacementCommand,
   setContinuousRebalancing,
 } from './admin/placement-requests.ts'
+export { describeUpgrade, finalizeUpgrade } from './admin/upgrade.ts'
+export type { UpgradeState } from './diagnosis/cluster/upgrade-state.ts'
 export { deleteUser, describeUser, listUsers, setUserPassword } from './admin/users.ts'
 export type { ScramUser } from './admin/users.ts'
 export { groupedByHost } from './cluster/process-hosts.ts'

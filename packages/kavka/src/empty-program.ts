@@ -1,11 +1,11 @@
 import { Command } from 'commander'
-import { KAVKA_VERSION } from './version.ts'
+import { BUILD } from './version.ts'
 
 /** `kavka` without its commands. */
 export function emptyProgram(): Command {
   return new Command('kavka')
     .description('A Kafka-compatible event-streaming cluster')
-    .version(KAVKA_VERSION)
+    .version(BUILD.version)
     .showSuggestionAfterError()
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, 'kavka: ')) })

@@ -41,7 +41,7 @@ import { ScheduledBatchWorkers } from '@kavka/storage'
 import type { BatchWorkers } from '@kavka/storage'
 import type { NodeSettings, RunningNode } from './assembly/node-settings.ts'
 import type { NodeDependencies, NodeParts } from './assembly/node-parts.ts'
-import { boundListeners, clientAddressOf, httpUrlOf, servingLine } from './assembly/serving-line.ts'
+import { boundListeners, buildName, clientAddressOf, httpUrlOf, servingLine } from './assembly/serving-line.ts'
 import { secureNode } from './assembly/secure-node.ts'
 import type { SecuredNode } from './assembly/secure-node.ts'
 import type { SchemaRegistrySlot } from './assembly/registry-slot.ts'
@@ -134,7 +134,7 @@ async function bringUp(
 
   const ports = new Map(listeners.map(({ name, port }) => [name, port]))
   const running = {
-    servingLine: servingLine(settings, world.version, bound),
+    servingLine: servingLine(settings, buildName(world), bound),
     clientAddress: clientAddressOf(bound),
     clusterId: settings.clusterId,
     ports,
@@ -283,6 +283,7 @@ function createEndpoints(
       ...deps,
       ...nodeQuotas,
       metadata,
+      build: buildName(deps),
       topicMeters: topicMeters!,
       interBrokerListener: settings.layout.interBrokerListener,
       listeners: () => listeners,

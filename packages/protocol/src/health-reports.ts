@@ -24,6 +24,8 @@ export type ControllerEvidence =
 export interface BrokerSelfReport {
   /** The active controller that this broker follows. */
   readonly controllerId: number | null
+  /** The version and commit. Absent before 0.5.0, and if the user may not describe the cluster. */
+  readonly build?: string | undefined
   readonly uptimeMs: number
   /** Whether all its replicas have been in sync at some time since it started. */
   readonly hasCaughtUp: boolean
@@ -145,6 +147,14 @@ export interface ClusterEvidence extends TopicsEvidence {
   readonly operation: PlacementIntent['type'] | null
   /** Absent without cluster links, and without Describe on the cluster. */
   readonly linkStops?: readonly LinkStopEvidence[]
+  /** Absent before 0.5.0, and without Describe on the cluster. */
+  readonly upgrade?: UpgradeEvidence
+}
+
+export interface UpgradeEvidence {
+  readonly formatLevel: number
+  /** The registered nodes, each with the newest format level that it reads. */
+  readonly nodes: readonly { readonly id: number; readonly roles: readonly string[]; readonly formatLevelMax: number }[]
 }
 
 /** The stopped partitions of a linked topic. `partition` and `message` describe one of them. */

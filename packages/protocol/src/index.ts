@@ -169,7 +169,9 @@ export type {
   TieringReport,
   TieringTrouble,
   TopicsEvidence,
+  UpgradeEvidence,
 } from './health-reports.ts'
+export { FORMAT_LEVEL_FEATURE, releaseOfFormatLevel } from './format-levels.ts'
 export { STALL_REASONS } from './placement-reports.ts'
 export type {
   BrokerShare,

@@ -9,6 +9,7 @@ import {
   modeOf,
   rebuiltReplicaOf,
   runningOperation,
+  upgradeStatus,
 } from '@kavka/controller'
 import type { MetadataImage, TopicImage } from '@kavka/controller'
 import type { BrokerChannel } from '@kavka/coordinator'
@@ -38,6 +39,8 @@ export interface ClusterObserverDependencies extends Pick<
   readonly probes: BrokerChannel
   readonly placement: Pick<PlacementService, 'localStatus'>
   readonly interBrokerListener: string
+  /** The version and commit. */
+  readonly build: string
   /** The epoch of this process's registration. */
   brokerEpoch(): number
   minIsr(topic: string): number
@@ -102,6 +105,7 @@ export class ClusterObserver {
     }
     return {
       controllerId: controller.activeControllerId(),
+      build: this.#deps.build,
       uptimeMs: Math.round(scheduler.monotonicMs() - this.#startedMs),
       hasCaughtUp: this.#hasCaughtUp,
       offlineDirectories: this.#deps.offlineDirectories(),
@@ -137,6 +141,7 @@ export class ClusterObserver {
       controller: viewer.mayDescribeCluster || controller.kind !== 'active' ? controller : { kind: 'unauthorized' },
       brokers: brokers.toSorted((a, b) => a.id - b.id),
       operation: viewer.mayDescribeCluster ? (runningOperation(image)?.type ?? null) : null,
+      ...(viewer.mayDescribeCluster && { upgrade: upgradeStatus(image) }),
       ...this.#merged((feature) => feature.evidence?.(image, viewer)),
     }
   }
@@ -239,5 +244,5 @@ function visibleTo({ isVisible, mayDescribeCluster }: Viewer, self: BrokerSelfRe
   const corruptLogs = self.corruptLogs.filter(({ topic }) => isVisible(topic))
   if (mayDescribeCluster) return { ...self, corruptLogs }
   const offlineDirectories = self.offlineDirectories.map(() => 'a log directory')
-  return { ...self, corruptLogs, offlineDirectories, replicationProblems: [], placementStall: null }
+  return { ...self, corruptLogs, offlineDirectories, replicationProblems: [], placementStall: null, build: undefined }
 }

@@ -26,12 +26,17 @@ export async function clusterEvidence(client: KafkaClient): Promise<ClusterEvide
   )
   if (first === null) return evidenceFromKafkaApis(client)
   if (first.controller.kind !== 'none') return first
-  const others = await Promise.all(
+  const others = await evidenceOfOthers(client, first)
+  return others.find((other) => other !== null && other.controller.kind !== 'none') ?? first
+}
+
+/** Asks every running broker except the observer of `first`. */
+export function evidenceOfOthers(client: KafkaClient, first: ClusterEvidence): Promise<(ClusterEvidence | null)[]> {
+  return Promise.all(
     first.brokers
       .filter(({ id, isFenced }) => id !== first.observer && !isFenced)
       .map(({ id }) => brokerReport(client, id, 'health', 'thorough', REPORT_TIMEOUT_MS).catch(nullIfFailed)),
   )
-  return others.find((other) => other !== null && other.controller.kind !== 'none') ?? first
 }
 
 /** For Apache Kafka and earlier versions of Kavka. */

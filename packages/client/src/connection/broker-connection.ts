@@ -1,4 +1,5 @@
 /** A connection to one broker. It pipelines requests and uses the highest API version that both sides support. */
+import { KAVKA_VERSION } from '@kavka/kernel'
 import {
   ApiKey,
   apis,
@@ -43,7 +44,7 @@ const PREALLOCATED_BYTES_MAX = 16 * 1024 * 1024
 /** The client re-authenticates after this fraction of the session lifetime. */
 const REAUTHENTICATION_FRACTION = 0.85
 /** Sent in ApiVersions. Brokers report client counts by software name and version. */
-const SOFTWARE = { clientSoftwareName: 'kavka', clientSoftwareVersion: '0.3.0' }
+const SOFTWARE = { clientSoftwareName: 'kavka', clientSoftwareVersion: KAVKA_VERSION }
 
 export interface ConnectionOptions {
   readonly clientId: string

@@ -3,6 +3,7 @@
  * `transaction.version` 2, leaders add partitions implicitly and every EndTxn bumps the epoch, so a late request cannot
  * join the next transaction (KIP-890). Otherwise the client adds partitions, using older API versions.
  */
+import { KAVKA_VERSION } from '@kavka/kernel'
 import { ErrorCode, errorCodesIn } from '@kavka/protocol'
 import type { AddPartitionsToTxnResponse, TopicPartition } from '@kavka/protocol'
 import { groupBy } from '../cluster/group-by.ts'
@@ -142,7 +143,7 @@ export class Transactions {
 
   async #isFeatureOn(): Promise<boolean> {
     const { finalizedFeatures } = await this.#client.toAnyBroker('ApiVersions', (version) =>
-      version >= FEATURES_FROM ? { clientSoftwareName: 'kavka', clientSoftwareVersion: '0.3.0' } : {},
+      version >= FEATURES_FROM ? { clientSoftwareName: 'kavka', clientSoftwareVersion: KAVKA_VERSION } : {},
     )
     return finalizedFeatures.some(
       ({ name, maxVersionLevel }) => name === FEATURE && maxVersionLevel >= EPOCH_BUMP_LEVEL,

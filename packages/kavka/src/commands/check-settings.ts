@@ -4,13 +4,13 @@ import { dirname, resolve } from 'node:path'
 import { createMetrics, describeConfigError, misspelledKeys, silentLogger } from '@kavka/kernel'
 import { credentialsError, machineWorld } from '@kavka/node'
 import { planProcesses } from '../processes/process-properties.ts'
-import { KAVKA_VERSION } from '../version.ts'
+import { BUILD } from '../version.ts'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
 
 /** Returns one line per problem. A misspelled key counts as one, although a node would only log a warning. */
 export async function problemsOf(settings: LoadedNodeSettings): Promise<readonly string[]> {
   const { config, layout, givenKeys } = settings
-  const world = { ...machineWorld, version: KAVKA_VERSION, metrics: createMetrics(), logger: silentLogger }
+  const world = { ...machineWorld, ...BUILD, metrics: createMetrics(), logger: silentLogger }
   const plans =
     typeof config.kavkaProcesses === 'number' && config.kavkaProcesses > 1
       ? planProcesses(settings, config.kavkaProcesses)

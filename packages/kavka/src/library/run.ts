@@ -8,7 +8,7 @@ import type { RunningNode } from '@kavka/node'
 import type { KavkaNode, NodeOptions } from '../index.ts'
 import { createLogger } from '../node/logger.ts'
 import { settingsOf } from '../node/node-settings.ts'
-import { KAVKA_VERSION } from '../version.ts'
+import { BUILD } from '../version.ts'
 import { checkNames } from './known-names.ts'
 import type { KnownNames } from './known-names.ts'
 import { propertiesOf } from './node-properties.ts'
@@ -26,12 +26,7 @@ export async function run(options: NodeOptions): Promise<KavkaNode> {
     const settings = settingsOf(propertiesOf(options, data))
     const logger = options.log === undefined ? silentLogger : createLogger({ KAVKA_LOG_LEVEL: options.log })
     for (const warning of settings.warnings) logger.warn(warning)
-    const started = await startNode(settings, {
-      ...machineWorld,
-      version: KAVKA_VERSION,
-      metrics: createMetrics(),
-      logger,
-    })
+    const started = await startNode(settings, { ...machineWorld, ...BUILD, metrics: createMetrics(), logger })
     if (!started.ok) throw new Error(`kavka: ${started.error}`)
     return handleOf(started.value, settings.layout.listeners, removeData)
   } catch (error) {

@@ -4,7 +4,7 @@ import { machineWorld, newClusterWarning, startNode } from '@kavka/node'
 import type { Monitoring, ProcessMonitoring, RunningNode } from '@kavka/node'
 import type { Serving } from '../supervisor/messages.ts'
 import { UsageError } from '../usage-error.ts'
-import { KAVKA_VERSION } from '../version.ts'
+import { BUILD } from '../version.ts'
 import { addBufferHeadroom } from './heap-growth.ts'
 import { collectFully, collectWhenIdle, sinceLastCall, usedByObjects } from './idle-collection.ts'
 import { REST_PROXY, SCHEMA_REGISTRY } from './local-console.ts'
@@ -47,7 +47,7 @@ export async function runNode(settings: LoadedNodeSettings, host: HostChannel | 
     settings,
     {
       ...machineWorld,
-      version: KAVKA_VERSION,
+      ...BUILD,
       metrics: createMetrics(),
       logger,
       ...(supervisor === null ? {} : { supervisor }),

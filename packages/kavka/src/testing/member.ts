@@ -10,7 +10,7 @@ import { MemoryFileSystem, MemoryKeyValueStore, SimulatedProcess } from '@kavka/
 import type { MemoryObjectStore, Network, Universe } from '@kavka/testkit'
 import { localHttpProperties, REST_PROXY, SCHEMA_REGISTRY } from '../node/local-console.ts'
 import { settingsOf } from '../node/node-settings.ts'
-import { KAVKA_VERSION } from '../version.ts'
+import { BUILD } from '../version.ts'
 import { NodeNet } from './node-net.ts'
 
 export interface MemberDependencies {
@@ -143,7 +143,7 @@ export class Member {
       controllerRandom,
       logger,
       metrics: createMetrics(process),
-      version: KAVKA_VERSION,
+      ...BUILD,
       fs: this.disk,
       openStore: (directory) => {
         // This file signals that a metadata log exists. The store itself is not on the simulated disk.

@@ -9,6 +9,7 @@ import type { BrokerSide } from './broker-side.ts'
 import type { MetadataSide } from './metadata-side.ts'
 
 interface ReporterDependencies {
+  readonly build: string
   readonly scheduler: Scheduler
   readonly random: Random
   readonly metadata: MetadataSide
@@ -24,6 +25,7 @@ export function createReporter(nodeId: NodeId, broker: BrokerSide, deps: Reporte
   const image = () => deps.metadata.loader.publishedImage
   return new BrokerReporter({
     nodeId,
+    build: deps.build,
     scheduler,
     random,
     topicMeters,

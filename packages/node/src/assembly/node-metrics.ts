@@ -44,7 +44,7 @@ type BrokerMetricsDependencies = Pick<NodeDependencies, 'metrics' | 'scheduler' 
 
 export function registerNodeMetrics(
   settings: NodeSettings,
-  deps: Pick<NodeDependencies, 'metrics' | 'scheduler' | 'version' | 'process'>,
+  deps: Pick<NodeDependencies, 'metrics' | 'scheduler' | 'version' | 'commit' | 'process'>,
   metadata: MetadataSide,
   listeners: readonly Listener[],
 ): void {
@@ -63,9 +63,9 @@ export function registerNodeMetrics(
   if (!settings.layout.isBroker) registerPartitions(settings, metrics, metadata, () => [])
   metrics.gauge({
     name: 'kavka_build_info',
-    help: 'Version of this node.',
-    labels: ['version', 'node_id'],
-    collect: () => [[1, version, String(nodeId)]],
+    help: 'Version and commit of this node.',
+    labels: ['version', 'node_id', 'commit'],
+    collect: () => [[1, version, String(nodeId), deps.commit ?? 'unknown']],
   })
 }
 

@@ -13,6 +13,8 @@ import type { Monitoring, ProcessMonitoring } from './node-settings.ts'
 /** A node's environment, version, metrics and logger. */
 export interface NodeDependencies extends World {
   readonly version: string
+  /** The commit that the code was built from, if it is known. */
+  readonly commit?: string | null
   /** Must be exclusive to this node, because its metric names are registered at startup. */
   readonly metrics: Metrics
   readonly logger: Logger

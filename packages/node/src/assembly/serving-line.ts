@@ -1,5 +1,6 @@
 /** Formats the addresses that a node advertises. */
 import type { ListenerLayout, NodeLayout } from '@kavka/kernel'
+import type { NodeDependencies } from './node-parts.ts'
 import type { NodeSettings } from './node-settings.ts'
 
 /** Replaces a configured port 0 with the bound port. */
@@ -10,6 +11,11 @@ export function boundListeners(
   return listeners.map((layout, index) =>
     layout.advertisedPort === 0 ? { ...layout, advertisedPort: bound[index]!.port } : layout,
   )
+}
+
+/** The commit is the build metadata of the semantic version, so the result is one word. */
+export function buildName({ version, commit }: Pick<NodeDependencies, 'version' | 'commit'>): string {
+  return commit ? `${version}+${commit}` : version
 }
 
 export function servingLine(settings: NodeSettings, version: string, listeners: readonly ListenerLayout[]): string {

@@ -11,6 +11,7 @@ import { isDown } from './replica-causes.ts'
 import type { Brokers } from './replica-causes.ts'
 import { tieringVerdicts } from './tiering-verdicts.ts'
 import { isUnderMinIsr, missingReplicas } from './topic-survey.ts'
+import { upgradeNotices } from './upgrade-state.ts'
 import { ascending, VERDICT_KINDS } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
 
@@ -53,6 +54,7 @@ export function diagnoseCluster(evidence: ClusterEvidence): ClusterDiagnosis {
           ...backupVerdicts(evidence),
           ...linkVerdicts(evidence),
           ...notices(evidence),
+          ...upgradeNotices(evidence),
         ]
       : [lost]
   const verdicts = found.toSorted(

@@ -29,6 +29,7 @@ export const VERDICT_KINDS = [
   'reassignment',
   'maintenance',
   'unpreferred-leaders',
+  'upgrade-pending',
   'few-voters',
   'single-replica',
   'strict-min-isr',

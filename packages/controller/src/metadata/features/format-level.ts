@@ -3,7 +3,7 @@
  * upgraded cluster keeps its level, and can be rolled back, until the operator finalizes the upgrade. The level is a
  * finalized feature (KIP-584), so every release rejects the registration of a node that does not support it.
  */
-import { ErrorCode } from '@kavka/protocol'
+import { ErrorCode, FORMAT_LEVEL_FEATURE } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
 import type { ApiError } from '../decision.ts'
@@ -14,7 +14,7 @@ import type { SupportedFeature } from '../records.ts'
 export const FormatLevel = { V0_4: 4, V0_5: 5 } as const
 
 export const FORMAT_FEATURE: SupportedFeature = {
-  name: 'kavka.format.level',
+  name: FORMAT_LEVEL_FEATURE,
   min: FormatLevel.V0_4,
   max: FormatLevel.V0_5,
 }

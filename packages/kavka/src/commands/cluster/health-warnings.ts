@@ -3,14 +3,17 @@ import { brokersByHost, ClientError, describeLinks, linkProblemsOf, listed } fro
 import type { KafkaClient, Verdict } from '@kavka/client'
 import { PROCESS_ID_STEP, visibleLine } from '@kavka/kernel'
 
+/** Normal operations, which are printed as notes and are no reason for a warning. */
+export const NOTES: ReadonlySet<Verdict['kind']> = new Set(['reassignment', 'upgrade-pending'])
+
 export async function healthWarnings(
   client: KafkaClient,
   verdicts: readonly Verdict[],
   brokers: readonly number[],
 ): Promise<string[]> {
-  // The controller elects the preferred leaders by itself, and a reassignment is no reason for a warning.
+  // The controller elects the preferred leaders by itself.
   const notices = verdicts.filter(
-    ({ severity, kind }) => severity === 'info' && kind !== 'unpreferred-leaders' && kind !== 'reassignment',
+    ({ severity, kind }) => severity === 'info' && kind !== 'unpreferred-leaders' && !NOTES.has(kind),
   )
   const isSettled = !verdicts.some(({ kind }) => kind === 'no-controller' || kind === 'reassignment')
   const mayShareHosts = isSettled && brokers.some((id) => id >= PROCESS_ID_STEP)

@@ -7,7 +7,7 @@ import type { ClientOptions } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { parseTimeout } from '../../units.ts'
 import { UsageError } from '../../usage-error.ts'
-import { healthWarnings } from './health-warnings.ts'
+import { healthWarnings, NOTES } from './health-warnings.ts'
 import { logProblems } from './log-problems.ts'
 import type { LogProblem, LogProblems } from './log-problems.ts'
 import { untilHealthy } from './until-healthy.ts'
@@ -148,7 +148,7 @@ function textOf(
   return (
     summary +
     parts.verdicts
-      .filter(({ severity, kind }) => severity !== 'info' || kind === 'reassignment')
+      .filter(({ severity, kind }) => severity !== 'info' || NOTES.has(kind))
       .map(verdictText)
       .join('') +
     problemSection('UNCLEANABLE LOGS', uncleanable) +

@@ -4,6 +4,7 @@ import { addHealthCommand } from './health.ts'
 import { addInfoCommand } from './info.ts'
 import { addRebalanceCommand } from './rebalance.ts'
 import { clusterCommand } from './run.ts'
+import { addUpgradeCommand } from './upgrade.ts'
 
 export function addClusterCommands(program: Command): void {
   const cluster = clusterCommand(program)
@@ -11,4 +12,5 @@ export function addClusterCommands(program: Command): void {
   addHealthCommand(cluster)
   addRebalanceCommand(cluster)
   addGrowCommand(cluster)
+  addUpgradeCommand(cluster)
 }

@@ -1,0 +1,27 @@
+/** Derives the progress of an upgrade from the registrations, which also cover stopped nodes. */
+import type { UpgradeEvidence } from '@kavka/protocol'
+import type { BrokerRegistration, MetadataImage } from '../image.ts'
+import { FORMAT_FEATURE, formatLevel } from './format-level.ts'
+import { EXTENSION_APIS_FEATURE } from './readable-parts.ts'
+
+/** Releases before 0.5.0 register no format level. Each of them is the first to register the feature shown here. */
+const EARLIER_LEVELS = [
+  [EXTENSION_APIS_FEATURE.name, 4],
+  ['kavka.metadata.trash', 3],
+  ['kavka.metadata.acls', 2],
+] as const
+
+export function upgradeStatus(image: MetadataImage): UpgradeEvidence {
+  const { brokers, controllers } = image
+  const ids = [...new Set([...brokers.keys(), ...controllers.keys()])].toSorted((a, b) => a - b)
+  const nodes = ids.map((id) => {
+    const registrations = [brokers.get(id), controllers.get(id)].filter((one) => one !== undefined)
+    const roles = [...(brokers.has(id) ? ['broker'] : []), ...(controllers.has(id) ? ['controller'] : [])]
+    return { id, roles, formatLevelMax: Math.min(...registrations.map(newestLevel)) }
+  })
+  return { formatLevel: formatLevel(image), nodes }
+}
+
+function newestLevel({ features }: Pick<BrokerRegistration, 'features'>): number {
+  return features.get(FORMAT_FEATURE.name)?.max ?? EARLIER_LEVELS.find(([name]) => features.has(name))?.[1] ?? 1
+}
