@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The baseline of upgrade scenarios and regression benchmarks. */
-export const LATEST_RELEASE = 'ea825fa4'
+export const LATEST_RELEASE = 'c79fe36f'
 /** The last release without a dynamic quorum and without silent host detection. */
 export const STATIC_QUORUM_RELEASE = '549924f9'
 
@@ -23,12 +23,11 @@ export function buildOf(commit: string, log: (line: string) => void = () => {}):
     mkdirSync(folder, { recursive: true })
     const archive = execFileSync('git', ['archive', id], { cwd: repository, maxBuffer: 2 ** 30 })
     execFileSync('tar', ['-x'], { cwd: folder, input: archive })
-    for (const args of [
-      ['ci', '--no-audit', '--no-fund', '--loglevel=error'],
-      ['run', '--silent', 'build'],
-    ]) {
+    const npm = (...args: string[]): unknown =>
       execFileSync('npm', args, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] })
-    }
+    npm('ci', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error')
+    // Except in the first release, the install has built the command, without the slow type checks.
+    if (!existsSync(join(folder, 'packages/kavka/dist'))) npm('run', '--silent', 'build')
     writeFileSync(stamp, '')
   }
   return commandIn(folder)!

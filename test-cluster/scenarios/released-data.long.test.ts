@@ -47,6 +47,8 @@ interface Expected {
     /** The topic `gone` after a restore. */
     readonly trashed: ExpectedTopic
   }
+  /** The record count and digest of each partition of `payments` at a restore point. */
+  readonly format4?: { readonly point: string; readonly restored: Readonly<Record<string, readonly [number, string]>> }
 }
 
 const [TOPIC, BROKER] = [2, 4]
@@ -66,7 +68,7 @@ const WITH_ACLS = {
 /** The registry adds this setting in the background once it has loaded the schemas of an earlier release. */
 const RESERVED_IDS = 'kavka.schema.registry.reserved.ids'
 const WITH_REGISTRY = { 'kavka.schema.registry.enable': 'true', 'kavka.schema.registry.allow.anonymous': 'true' }
-/** The dynamic quorum of format 3 has these ports in its metadata log. */
+/** The dynamic quorum of formats 3 and 4 has these ports in its metadata log. */
 const CONTROLLER_PORTS = [46_593, 46_594, 46_595]
 
 let folder: string
@@ -86,10 +88,11 @@ async function open(
   execFileSync('tar', ['-xzf', join(__dirname, `../testdata/released/${commit}.tar.gz`), '-C', folder])
   expected = JSON.parse(readFileSync(join(folder, 'expected.json'), 'utf8')) as Expected
   for (const nodeId of NODE_IDS) renameSync(join(folder, `data${nodeId}`), join(folder, `data-${nodeId}`))
+  const bucket = expected.format4 && { 'kavka.bucket.url': `file://${folder}/bucket`, 'kavka.backup.enable': 'true' }
   cluster = await ProcessCluster.start({
     ...options,
     directory: folder,
-    properties: { ...WITHOUT_EXPIRY, ...properties, 'kavka.cluster.id': expected.cluster },
+    properties: { ...WITHOUT_EXPIRY, ...properties, ...bucket, 'kavka.cluster.id': expected.cluster },
   })
   cleanups.push(() => cluster.dispose())
   client = new KafkaClient({ 'bootstrap.servers': cluster.bootstrap })
@@ -107,6 +110,17 @@ function archiveEnvironment(realPorts: readonly number[]): Record<string, string
     CLOCK_SHIFT_MS: String(Math.round(statSync(join(folder, 'expected.json')).mtimeMs + 60_000 - Date.now())),
     PORT_MAP: JSON.stringify(Object.fromEntries(CONTROLLER_PORTS.map((port, index) => [port, realPorts[index]]))),
   }
+}
+
+async function openWithDynamicQuorum(commit: string): Promise<void> {
+  const realPorts = await freePorts(CONTROLLER_PORTS.length)
+  const launching = () => ({ environment: archiveEnvironment(realPorts) })
+  await open(commit, { ...WITH_ACLS, ...WITH_REGISTRY }, { controllerPorts: CONTROLLER_PORTS, launching })
+}
+
+function kavka(line: string, input = ''): string {
+  const words = [kavkaCommand, ...line.split(' '), '--brokers', cluster.bootstrap]
+  return execFileSync(process.execPath, words, { encoding: 'utf8', stdio: 'pipe', input })
 }
 
 async function close(): Promise<void> {
@@ -239,8 +253,8 @@ function testsOfEveryFormat(): void {
 
   test('broker settings are preserved', async () => {
     for (const [broker, configs] of Object.entries(expected.brokerConfigs)) {
-      const { [RESERVED_IDS]: _added, ...preserved } = await setAtRunTime(BROKER, broker)
-      expect([broker, preserved]).toEqual([broker, configs])
+      const found = await setAtRunTime(BROKER, broker)
+      expect([broker, found]).toEqual([broker, { [RESERVED_IDS]: found[RESERVED_IDS], ...configs }])
     }
   })
 
@@ -277,32 +291,7 @@ function testsSinceFormat2(): void {
   }, 60_000)
 }
 
-describe('format 1 (631f5cc)', () => {
-  beforeAll(() => open('631f5cc', {}), 60_000)
-  afterAll(close, 30_000)
-  testsOfEveryFormat()
-})
-
-describe('format 2 (549924f9)', () => {
-  beforeAll(() => open('549924f9', WITH_ACLS), 60_000)
-  afterAll(close, 30_000)
-  testsOfEveryFormat()
-  testsSinceFormat2()
-})
-
-describe('format 3 (ea825fa4)', () => {
-  beforeAll(async () => {
-    const realPorts = await freePorts(CONTROLLER_PORTS.length)
-    const options = {
-      controllerPorts: CONTROLLER_PORTS,
-      launching: () => ({ environment: archiveEnvironment(realPorts) }),
-    }
-    await open('ea825fa4', { ...WITH_ACLS, ...WITH_REGISTRY }, options)
-  }, 60_000)
-  afterAll(close, 30_000)
-  testsOfEveryFormat()
-  testsSinceFormat2()
-
+function testsSinceFormat3(): void {
   test('schemas keep their IDs, references and compatibility level', async () => {
     const { schemas, compatibility } = expected.format3!
     const get = async (path: string): Promise<unknown> => (await fetch(cluster.httpAddress(1) + path)).json()
@@ -334,8 +323,57 @@ describe('format 3 (ea825fa4)', () => {
 
   test('the topic in the trash is restored with its settings and records', async () => {
     const { trashed } = expected.format3!
-    execFileSync(process.execPath, [kavkaCommand, 'topic', 'restore', 'gone', '--brokers', cluster.bootstrap])
+    kavka('topic restore gone')
     expect(await setAtRunTime(TOPIC, 'gone')).toEqual(trashed.configs)
     await expectRecords('gone', trashed)
+  }, 60_000)
+}
+
+describe('format 1 (631f5cc)', () => {
+  beforeAll(() => open('631f5cc', {}), 60_000)
+  afterAll(close, 30_000)
+  testsOfEveryFormat()
+})
+
+describe('format 2 (549924f9)', () => {
+  beforeAll(() => open('549924f9', WITH_ACLS), 60_000)
+  afterAll(close, 30_000)
+  testsOfEveryFormat()
+  testsSinceFormat2()
+})
+
+describe('format 3 (ea825fa4)', () => {
+  beforeAll(() => openWithDynamicQuorum('ea825fa4'), 60_000)
+  afterAll(close, 30_000)
+  testsOfEveryFormat()
+  testsSinceFormat2()
+  testsSinceFormat3()
+})
+
+describe('format 4 (c79fe36f)', () => {
+  beforeAll(() => openWithDynamicQuorum('c79fe36f'), 60_000)
+  afterAll(close, 30_000)
+  testsOfEveryFormat()
+  testsSinceFormat2()
+  testsSinceFormat3()
+
+  test('the linked topic is still read-only', () => {
+    expect(() => kavka('produce linked', 'record\n')).toThrow(/read-only/)
+  }, 60_000)
+
+  test('a restore point is restored with its records', async () => {
+    const { point, restored } = expected.format4!
+    kavka(`restore --topic payments --as again --at ${point}`)
+    for (const [partition, content] of Object.values(restored).entries()) {
+      const records = await recordsOf('again', partition, await endOf('again', partition))
+      expect([records.length, digestOf(records)]).toEqual(content)
+    }
+  }, 60_000)
+
+  test('the cluster stays at its format level until finalization, which keeps every record', async () => {
+    expect(kavka('cluster upgrade')).toContain('A rollback to 0.4 is possible')
+    kavka('cluster upgrade --finalize')
+    expect(JSON.parse(kavka('cluster upgrade --json'))).toMatchObject({ formatLevel: 5, rollbackTo: null })
+    for (const [topic, content] of Object.entries(expected.topics)) await expectRecords(topic, content)
   }, 60_000)
 })

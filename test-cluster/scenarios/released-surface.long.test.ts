@@ -22,7 +22,7 @@ interface Surface {
   readonly routes?: readonly string[]
 }
 
-const releases = ['631f5cc', '549924f9', 'ea825fa4'].map((commit) => {
+const releases = ['631f5cc', '549924f9', 'ea825fa4', 'c79fe36f'].map((commit) => {
   const text = readFileSync(join(__dirname, `../testdata/released/${commit}.surface.json`), 'utf8')
   return [commit, JSON.parse(text) as Surface] as const
 })

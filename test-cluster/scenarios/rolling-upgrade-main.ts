@@ -1,18 +1,20 @@
-// `npm run scenario -- upgrade [--from COMMIT|DIRECTORY] [--rest-seconds N]`: performs a rolling upgrade under
-// load, from an earlier commit or a built checkout.
+// `npm run scenario -- upgrade [--from COMMIT|DIRECTORY] [--rest-seconds N]`: upgrades, rolls back, upgrades again and
+// finalizes under load, from an earlier commit or a built checkout. `--build-only` just builds that commit.
 import { parseArgs } from 'node:util'
 import { buildOf, commandIn, LATEST_RELEASE } from '../process/released-build.ts'
 import { rollingUpgrade } from './rolling-upgrade.ts'
 
 const { values } = parseArgs({
-  options: { from: { type: 'string', default: LATEST_RELEASE }, 'rest-seconds': { type: 'string', default: '5' } },
+  options: {
+    from: { type: 'string', default: LATEST_RELEASE },
+    'rest-seconds': { type: 'string', default: '5' },
+    'build-only': { type: 'boolean' },
+  },
 })
 const log = (line: string): void => console.log(line)
-const report = await rollingUpgrade({
-  from: commandIn(values.from) ?? buildOf(values.from, log),
-  restMs: Number(values['rest-seconds']) * 1000,
-  log,
-})
+const from = commandIn(values.from) ?? buildOf(values.from, log)
+if (values['build-only']) process.exit(0)
+const report = await rollingUpgrade({ from, restMs: Number(values['rest-seconds']) * 1000, log })
 console.log(JSON.stringify(report))
 const {
   verdict: { lost, duplicated, reordered },

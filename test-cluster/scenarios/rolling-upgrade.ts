@@ -5,6 +5,7 @@ import type { ClusterClient } from '../client/cluster-client.ts'
 import { eventually } from '../process/eventually.ts'
 import { kavkaCommand } from '../process/node-process.ts'
 import { ProcessCluster } from '../process/process-cluster.ts'
+import { checkRollbackFails, checkUnfinalized, finalize } from './finalize-upgrade.ts'
 import { allInSync } from './in-sync.ts'
 import type { Verdict } from './verdict.ts'
 import { WriteLoad } from './write-load.ts'
@@ -29,16 +30,22 @@ const TOPIC = 'payments'
 const PARTITIONS = 6
 const COMMITTED = Array.from({ length: PARTITIONS }, (_, partition) => ({ partition, offset: String(partition + 1) }))
 
-/** The restart order. One node is rolled back and upgraded again, so that every mix of versions occurs. */
-const STEPS: ReadonlyArray<readonly [nodeId: number, version: 'old' | 'new']> = [
+type Restart = readonly [nodeId: number, version: 'old' | 'new', signal?: NodeJS.Signals]
+
+/** An upgrade, a rollback and a second upgrade. Each version must also recover from a crash of the other. */
+const RESTARTS: readonly Restart[] = [
   [3, 'new'],
   [1, 'new'],
-  [3, 'old'],
-  [3, 'new'],
   [2, 'new'],
+  [3, 'old', 'SIGKILL'],
+  [2, 'old'],
+  [1, 'old'],
+  [1, 'new', 'SIGKILL'],
+  [2, 'new'],
+  [3, 'new'],
 ]
 
-/** Upgrades a cluster node by node under write load. */
+/** Upgrades a cluster node by node under write load, rolls it back, upgrades it again and finalizes the upgrade. */
 export async function rollingUpgrade({ from, restMs, log = () => {} }: UpgradeOptions): Promise<UpgradeReport> {
   const cluster = await ProcessCluster.create()
   try {
@@ -48,11 +55,10 @@ export async function rollingUpgrade({ from, restMs, log = () => {} }: UpgradeOp
     await commitOffsets(cluster.bootstrap)
     const oldVersionHasQuotas = await setsLimit(load.client)
     const topics = [TOPIC]
-    for (const [nodeId, version] of STEPS) {
-      await allInSync(load, TOPIC)
+    const restart = async ([nodeId, version, signal = 'SIGTERM']: Restart): Promise<void> => {
       const node = cluster.node(nodeId)
       const startedMs = performance.now()
-      await node.signal('SIGTERM')
+      await node.signal(signal)
       node.command = version === 'old' ? from : kavkaCommand
       node.launch()
       await node.serving()
@@ -75,11 +81,23 @@ export async function rollingUpgrade({ from, restMs, log = () => {} }: UpgradeOp
       if (!isMixed || oldVersionHasQuotas)
         await eventually(() => setsLimit(load.client), { what: 'a quota can be set, because every node supports it' })
       else if (await setsLimit(load.client)) throw new Error('a quota is written that older nodes cannot read')
+      await allInSync(load, TOPIC)
       await sleep(restMs)
       log(
         `node ${nodeId} runs the ${version} version: longest gap ${load.longestGapMs(startedMs, performance.now()).toFixed(0)} ms, ${load.acknowledgedCount()} batches acknowledged`,
       )
     }
+    for (const step of RESTARTS) {
+      await restart(step)
+      if (step[1] === 'new') await checkUnfinalized(cluster)
+    }
+    await finalize(cluster)
+    await checkRollbackFails(cluster.node(2), from)
+    log(`the upgrade is finalized, and the old version exits: ${cluster.node(2).log().trim().split('\n').at(-1)}`)
+    await restart([2, 'new'])
+    // The old version must not have changed the replicas of node 2, which now become leaders.
+    await restart([1, 'new', 'SIGKILL'])
+    await restart([3, 'new'])
     for (const topic of topics) await allInSync(load, topic)
     await load.stop()
     const verdict = await load.verify()
