@@ -24,6 +24,7 @@ export interface RequestHead {
   /** Kafka treats null and the empty string alike; the decoder preserves the difference. */
   readonly clientId: string | null
   readonly brokerProof: Buffer | null
+  readonly clientRole: number
   readonly unknownTags?: readonly UnknownTag[]
   /** Null if the API key is unknown, in which case the connection is closed. */
   readonly api: ApiDescription | null
@@ -62,8 +63,11 @@ export function decodeRequestHeader(frame: Buffer): RequestHead {
   const api = apis.get(apiKey) ?? null
   const versionSupported = api !== null && apiVersion >= api.versions[0] && apiVersion <= api.versions[1]
   const headerVersion = api === null ? 1 : requestHeaderVersion(api, apiVersion)
-  const { correlationId, clientId, brokerProof, unknownTags } = requestHeaderCodec.decode(body, headerVersion)
-  const head = { apiKey, apiVersion, correlationId, clientId, brokerProof, api, versionSupported, body }
+  const { correlationId, clientId, brokerProof, clientRole, unknownTags } = requestHeaderCodec.decode(
+    body,
+    headerVersion,
+  )
+  const head = { apiKey, apiVersion, correlationId, clientId, brokerProof, clientRole, api, versionSupported, body }
   return unknownTags === undefined ? head : { ...head, unknownTags }
 }
 
@@ -81,14 +85,22 @@ export interface RequestToEncode<T> {
   readonly clientId: string | null
   readonly request: Encodable<T>
   readonly brokerProof?: Buffer | null
+  readonly clientRole?: number | undefined
   readonly unknownHeaderTags?: readonly UnknownTag[]
 }
 
 /** Encodes a request frame, including the length prefix, as buffers for a vectored write. */
 export function encodeRequestFrame<T>(options: RequestToEncode<T>): Buffer[] {
-  const { codec, apiVersion, correlationId, clientId, brokerProof, request, unknownHeaderTags } = options
+  const { codec, apiVersion, correlationId, clientId, brokerProof, clientRole, request, unknownHeaderTags } = options
   const flexible = codec.flexibleFrom !== null && apiVersion >= codec.flexibleFrom
-  const header = { requestApiKey: codec.apiKey, requestApiVersion: apiVersion, correlationId, clientId, brokerProof }
+  const header = {
+    requestApiKey: codec.apiKey,
+    requestApiVersion: apiVersion,
+    correlationId,
+    clientId,
+    brokerProof,
+    clientRole,
+  }
   const tagged = unknownHeaderTags === undefined ? header : { ...header, unknownTags: unknownHeaderTags }
   const writer = new Writer()
   writer.int32(0)

@@ -21,8 +21,10 @@ export {
   encodeVersioned,
   readMetadataRecordHead,
 } from './stored-messages.ts'
+export { ClientRole } from './client-role.ts'
 export {
   fromLegacyForm,
+  legacyClientRole,
   legacyHostFeatures,
   legacyProofIn,
   splitLegacyHost,

@@ -5,9 +5,11 @@
  */
 import { ApiKey, apis } from './apis.ts'
 import type { ApiDescription, ApiMessages, ApiName } from './apis.ts'
+import { ClientRole } from './client-role.ts'
 import { ErrorCode } from './error-codes.ts'
 import type { DeleteTopicsResponse, ListTrashResponse } from './gen/index.ts'
 import { ZERO_UUID } from './ids.ts'
+import { LINK_CLIENT_ID, SOURCE_CLIENT_ID_PREFIX } from './link-reports.ts'
 import { isWellFormedCommand, placementCommandIn, placementRequest } from './placement-commands.ts'
 import type { PlacementCommand } from './placement-commands.ts'
 import { updateTrashRequest } from './trash-messages.ts'
@@ -159,6 +161,17 @@ export function fromLegacyForm(apiKey: number, request: object, isFromNode: bool
     if (body !== null) return { api, apiVersion: 0, body, convertResponse }
   }
   return null
+}
+
+/** Releases 0.3.0 and 0.4.0, which both name themselves 0.3.0, declare their role only by their client ID. */
+export function legacyClientRole(
+  clientId: string,
+  software: { readonly name: string; readonly version: string },
+): number {
+  if (software.name !== 'kavka' || software.version !== '0.3.0') return ClientRole.APPLICATION
+  if (clientId === 'kavka-console') return ClientRole.CONSOLE
+  if (clientId === LINK_CLIENT_ID) return ClientRole.LOCAL_LINK
+  return clientId.startsWith(SOURCE_CLIENT_ID_PREFIX) ? ClientRole.REMOTE_LINK : ClientRole.APPLICATION
 }
 
 /** Version 0.3.0 reads and sends the broker proof in the request body, not in the header. */

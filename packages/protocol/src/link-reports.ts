@@ -1,9 +1,9 @@
 /** The JSON documents in the responses to AlterLink, DescribeLinks and LinkProgress. Null stands for unknown. */
 import type { TopicPartition, Uuid } from './ids.ts'
 
-/** Identifies the requests of links to their own cluster, also where nodes do not authenticate. It grants nothing. */
+/** The client ID of links in their own cluster. Release 0.4.0 takes the `ClientRole` from both of these IDs. */
 export const LINK_CLIENT_ID = 'kavka-link'
-/** With the link's name, it identifies the requests to the source. */
+/** With the link's name, it is the client ID in the source. */
 export const SOURCE_CLIENT_ID_PREFIX = 'kavka-link-'
 /** A link gets this leader epoch from a Kavka source for a committed offset that another link has copied there. */
 export const UNCHANGED_COPY_EPOCH = -2

@@ -100,7 +100,8 @@ export interface FetchParameters {
   /** Consumers of old versions may not read from followers (KIP-392). */
   readonly followerReads: 'allowed' | 'refused'
   readonly rack: string
-  readonly clientId: string
+  /** Returns the empty batches that stand for lost records, instead of reading past them. */
+  readonly showsLosses?: boolean
   readonly bytesMin: number
   readonly bytesMax: number
   readonly waitMsMax: number

@@ -3,6 +3,7 @@ import { BrokerConnection, ClientError, KafkaClient } from '@kavka/client'
 import type { Dial } from '@kavka/client'
 import { runEmbedded } from '@kavka/kavka/embedded-commands'
 import type { Random } from '@kavka/kernel'
+import { ClientRole } from '@kavka/protocol'
 import type { SimulatedProcess } from '@kavka/testkit'
 import type { Cluster } from '../cluster.ts'
 
@@ -47,13 +48,14 @@ export class Commands {
     }
   }
 
-  connect(properties: Readonly<Record<string, string>> = {}): KafkaClient {
+  connect(properties: Readonly<Record<string, string>> = {}, clientRole: number = ClientRole.APPLICATION): KafkaClient {
     return new KafkaClient(
       { 'bootstrap.servers': this.#cluster.bootstrapServers, ...properties },
       {
         scheduler: this.#process,
         random: this.#random,
-        connect: (address, options) => BrokerConnection.open(address, options, this.#process, this.#dial),
+        connect: (address, options) =>
+          BrokerConnection.open(address, { ...options, clientRole }, this.#process, this.#dial),
       },
     )
   }

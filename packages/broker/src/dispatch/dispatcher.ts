@@ -4,11 +4,13 @@
 import type { Clock, ReplyMemory } from '@kavka/kernel'
 import {
   ApiKey,
+  ClientRole,
   DecodeError,
   decodeRequestHeader,
   encodeResponseFrame,
   ErrorCode,
   fromLegacyForm,
+  legacyClientRole,
   legacyProofIn,
 } from '@kavka/protocol'
 import type {
@@ -18,7 +20,7 @@ import type {
   MessageCodec,
   RequestHead,
 } from '@kavka/protocol'
-import { CONSOLE_CLIENT_ID, isClientSoftwareWord, Session, TOO_MANY_ATTEMPTS } from '@kavka/network'
+import { isClientSoftwareWord, Session, TOO_MANY_ATTEMPTS } from '@kavka/network'
 import type {
   Lane,
   Login,
@@ -252,17 +254,19 @@ class DispatchedRequest implements PipelinedRequest {
   #contextOf(head: RequestHead, isFromBroker: boolean): RequestContext {
     const peer = this.#peer
     peer.clientId = head.clientId ?? ''
+    const clientRole = head.clientRole || legacyClientRole(peer.clientId, peer.software)
     return {
       apiKey: head.apiKey,
       apiVersion: head.apiVersion,
       correlationId: head.correlationId,
       clientId: head.clientId ?? '',
+      clientRole,
       listener: peer.listener,
       listenerRole: peer.role,
       securityProtocol: peer.securityProtocol,
       principal: peer.session.principal,
       isFromBroker,
-      isFromConsole: peer.isDelegated === true && head.clientId === CONSOLE_CLIENT_ID,
+      isFromConsole: peer.isDelegated === true && clientRole === ClientRole.CONSOLE,
       login: peer.session.login,
       connectionId: peer.connectionId,
       connectionEnd: peer.connectionEnd,

@@ -48,6 +48,8 @@ const SOFTWARE = { clientSoftwareName: 'kavka', clientSoftwareVersion: KAVKA_VER
 
 export interface ConnectionOptions {
   readonly clientId: string
+  /** A `ClientRole`. It is sent only to Kavka, and only in flexible API versions. */
+  readonly clientRole?: number
   readonly requestTimeoutMs: number
   readonly setupTimeoutMs: number
   /** Default: no TLS and no authentication. */
@@ -251,7 +253,14 @@ export class BrokerConnection {
   #write<Name extends ApiName>(name: Name, message: Outgoing<Name>, written?: (error?: Error | null) => void): number {
     const correlationId = this.#responses.nextCorrelationId()
     const { clientId } = this.#options
-    const pieces = encodeRequestFrame({ codec: codecsOf(name).request, correlationId, clientId, ...message })
+    const clientRole = this.#versions?.hasExtensions === true ? this.#options.clientRole : undefined
+    const pieces = encodeRequestFrame({
+      codec: codecsOf(name).request,
+      correlationId,
+      clientId,
+      clientRole,
+      ...message,
+    })
     this.#usedMs = this.#scheduler.monotonicMs()
     this.#socket.cork?.()
     const last = pieces.pop()!

@@ -4,6 +4,7 @@ import type { BrokerAddress, BrokerConnection, ClientDeps, ClientProperties, Con
 import { every, sleep } from '@kavka/kernel'
 import type { Scheduler, TimerHandle } from '@kavka/kernel'
 import type { Principal } from '@kavka/network'
+import { ClientRole } from '@kavka/protocol'
 import { tooManyRequests } from '../http-error.ts'
 import type { KafkaAccess } from '../routes/route.ts'
 
@@ -57,9 +58,11 @@ export class PrincipalClients {
   readonly #throttledUntilMs = new Map<string, number>()
   readonly #timer: TimerHandle
   readonly #clientId: string
+  readonly #clientRole: number
 
-  constructor(deps: PrincipalClientsDeps, clientId: string) {
+  constructor(deps: PrincipalClientsDeps, clientId: string, clientRole: number = ClientRole.APPLICATION) {
     this.#clientId = clientId
+    this.#clientRole = clientRole
     this.#deps = deps
     this.#timer = every(deps.scheduler, IDLE_MS, () => this.#expire(IDLE_MS))
   }
@@ -140,7 +143,7 @@ export class PrincipalClients {
         const delayMs = Math.min(this.throttleMs(client, lane), THROTTLE_DELAY_MAX_MS)
         if (delayMs > 0) await sleep(scheduler, delayMs)
         options.abandoned?.throwIfAborted()
-        return connector.connect(client, address, { ...options, onThrottle })
+        return connector.connect(client, address, { ...options, onThrottle, clientRole: this.#clientRole })
       },
     }
   }

@@ -1,5 +1,6 @@
 /** The request pipeline of every `HttpService`: site checks, authentication, read-only mode, limits, the route. */
 import type { HttpAnswer, HttpRequest } from '@kavka/network'
+import { ClientRole } from '@kavka/protocol'
 import { Authentication, checkCsrfToken } from '../access/authentication.ts'
 import type { AuthenticationDeps, Caller, SessionOptions } from '../access/authentication.ts'
 import { corsHeadersOf, preflightAnswer } from '../access/cors.ts'
@@ -78,7 +79,8 @@ export class ServiceApi {
     this.#authentication = new Authentication({ ...options, sessions: options.sessions ?? null }, deps)
     this.#table = new RouteTable(service.routes, options.root ?? '')
     this.#firstSegments = new Set(service.routes.map(({ path }) => firstSegmentOf(path)).filter((one) => one !== ''))
-    this.#clients = new PrincipalClients(deps, options.settingsPrefix.replaceAll('.', '-'))
+    const role = this.#policy === FOR_WEB_APP ? ClientRole.CONSOLE : ClientRole.APPLICATION
+    this.#clients = new PrincipalClients(deps, options.settingsPrefix.replaceAll('.', '-'), role)
     const streamsSetting = `${options.settingsPrefix}.max.streams`
     this.#admission = new Admission({ ...options, streamsSetting, requestsPerUserMax }, deps)
   }

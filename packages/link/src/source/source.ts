@@ -8,7 +8,7 @@ import {
   RequestTimeoutError,
 } from '@kavka/client'
 import type { BrokerView } from '@kavka/client'
-import { SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
+import { ClientRole, SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
 import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { PartialSourceError, pollBrokers } from './broker-poll.ts'
@@ -49,10 +49,15 @@ export class Source {
         'default.api.timeout.ms': 15_000,
         'socket.connection.setup.timeout.ms': 5_000,
         ...propertiesOf(link),
-        // A Kavka source recognizes a link by this ID, and shows it the losses and copies that it hides from consumers.
+        // A source that runs release 0.4.0 recognizes a link only by this ID.
         'client.id': SOURCE_CLIENT_ID_PREFIX + link.name,
       },
-      { scheduler, random, connect: (address, options) => openChecked(ports, link.sourceClusterId, address, options) },
+      {
+        scheduler,
+        random,
+        connect: (address, options) =>
+          openChecked(ports, link.sourceClusterId, address, { ...options, clientRole: ClientRole.REMOTE_LINK }),
+      },
     )
     this.#unsubscribe = stopped.subscribe(() => this.close())
     if (stopped.count > 0) this.close()

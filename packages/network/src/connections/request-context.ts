@@ -3,9 +3,6 @@ import type { Login } from '../authentication/login.ts'
 import type { ConnectionEnd } from '../identity/connection-end.ts'
 import type { Principal } from '../identity/principal.ts'
 
-/** The client ID of the requests that a node sends for the web console and its API. */
-export const CONSOLE_CLIENT_ID = 'kavka-console'
-
 export interface ClientSoftware {
   readonly name: string
   readonly version: string
@@ -18,6 +15,8 @@ export interface RequestContext {
   readonly correlationId: number
   /** A null client ID becomes '', as in Kafka. */
   readonly clientId: string
+  /** A `ClientRole`. Absent for requests without a connection. */
+  readonly clientRole?: number
   readonly listener: string
   /** Selects the API table that the listener serves. */
   readonly listenerRole: 'broker' | 'controller'

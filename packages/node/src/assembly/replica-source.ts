@@ -23,7 +23,6 @@ export function replicaSource(replicas: ReplicaManager, led: LedPartition, sched
         isolation,
         followerReads: 'refused',
         rack: '',
-        clientId: '',
         bytesMin: 0,
         bytesMax,
         waitMsMax: 0,

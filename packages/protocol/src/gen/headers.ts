@@ -10,6 +10,7 @@ export interface RequestHeader {
   readonly correlationId: number
   readonly clientId: string | null
   readonly brokerProof: Buffer | null
+  readonly clientRole: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -26,6 +27,7 @@ export const requestHeaderCodec: MessageCodec<RequestHeader> = defineCodec({
         correlationId: 0,
         clientId: '',
         brokerProof: null,
+        clientRole: 0,
       }
     }
 
@@ -35,6 +37,7 @@ export const requestHeaderCodec: MessageCodec<RequestHeader> = defineCodec({
       const correlationId: number = r.int32()
       const clientId: string | null = r.nullableString()
       let brokerProof: Buffer | null = null
+      let clientRole: number = 0
       let unknownTags: UnknownTag[] | undefined
       if (v >= 2) {
         for (let tags = r.unsignedVarint(); tags > 0; tags--) {
@@ -44,6 +47,9 @@ export const requestHeaderCodec: MessageCodec<RequestHeader> = defineCodec({
             case 10000:
               brokerProof = r.compactNullableBytes()
               break
+            case 10001:
+              clientRole = r.int8()
+              break
             default:
               unknownTags = r.unknownTag(unknownTags, tag, end)
           }
@@ -51,9 +57,17 @@ export const requestHeaderCodec: MessageCodec<RequestHeader> = defineCodec({
         }
       }
       if (unknownTags !== undefined) {
-        return { requestApiKey, requestApiVersion, correlationId, clientId, brokerProof, unknownTags }
+        return {
+          requestApiKey,
+          requestApiVersion,
+          correlationId,
+          clientId,
+          brokerProof,
+          clientRole,
+          unknownTags,
+        }
       }
-      return { requestApiKey, requestApiVersion, correlationId, clientId, brokerProof }
+      return { requestApiKey, requestApiVersion, correlationId, clientId, brokerProof, clientRole }
     }
 
     function writeRequestHeader(w: Writer, x: Encodable<RequestHeader>, v: number): void {
@@ -66,16 +80,24 @@ export const requestHeaderCodec: MessageCodec<RequestHeader> = defineCodec({
       const clientId = x.clientId === undefined ? '' : x.clientId
       w.nullableString(clientId)
       const brokerProof = x.brokerProof ?? null
+      const clientRole = x.clientRole ?? 0
       if (v >= 2) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
         if (brokerProof !== null) tags++
+        if (clientRole !== 0) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 10000)
         if (brokerProof !== null) {
           const start = w.beginTag(10000)
           w.compactNullableBytes(brokerProof)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10001)
+        if (clientRole !== 0) {
+          const start = w.beginTag(10001)
+          w.int8(clientRole)
           w.endTag(start)
         }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

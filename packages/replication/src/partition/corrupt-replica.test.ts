@@ -53,7 +53,6 @@ function fetchAt(fetchOffset: number): FetchParameters {
     isolation: 'read_uncommitted',
     followerReads: 'allowed',
     rack: '',
-    clientId: 'c',
     bytesMin: 1,
     bytesMax: 2 ** 20,
     waitMsMax: 0,

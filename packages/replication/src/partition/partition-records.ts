@@ -4,7 +4,7 @@
  */
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import { BATCH_HEADER_BYTES, batchSizeBytes, ErrorCode, SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
+import { BATCH_HEADER_BYTES, batchSizeBytes, ErrorCode } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { LogReadOutcome, LogReadRequest, TimestampedOffset } from '@kavka/storage'
 import type { PartitionView, RecordSource } from '../api.ts'
@@ -60,7 +60,7 @@ export class PartitionRecords implements RecordSource {
     )
   }
 
-  read(request: LogReadRequest & { readonly clientId?: string }): Reading {
+  read(request: LogReadRequest & { readonly showsLosses?: boolean | undefined }): Reading {
     const { backupOrigin, linkOrigin, log } = this.#partition
     const hasEmptyBatches = linkOrigin != null || (log.repair?.lostRanges.length ?? 0) > 0
     const isPlain = !hasEmptyBatches && request.startOffset >= (backupOrigin?.nextOffset ?? -Infinity)
@@ -68,7 +68,7 @@ export class PartitionRecords implements RecordSource {
       return this.read({ ...request, startOffset: this.startOffset })
     const reading = this.#read(request)
     // Without compaction, an empty batch shows the link of another cluster that this log has lost records.
-    if (isFromLink(request) && (isPlain || !log.cleaner.isCompacted)) return reading
+    if (request.showsLosses === true && (isPlain || !log.cleaner.isCompacted)) return reading
     return reading instanceof Promise
       ? reading.then((read) => this.#pastEmptyBatches(request, read))
       : this.#pastEmptyBatches(request, reading)
@@ -169,10 +169,6 @@ export class PartitionRecords implements RecordSource {
     const isStable = this.tier === null || log.logStartOffset === logStartOffset
     return isStable || !found.ok ? found : this.#withStableLocalStart(search)
   }
-}
-
-function isFromLink({ clientId }: { readonly clientId?: string }): boolean {
-  return clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true
 }
 
 function hasRecords(batches: Buffer): boolean {

@@ -53,7 +53,6 @@ function fetching(limits: {
     isolation: 'read_uncommitted',
     followerReads: 'refused',
     rack: '',
-    clientId: '',
     bytesMin: limits.bytesMin ?? 1,
     bytesMax: limits.bytesMax,
     waitMsMax: 0,

@@ -137,13 +137,13 @@ export class FetchRead {
       bytesMax,
       minimum: isFirst ? 'at-least-one-batch' : 'none',
       isolation: this.#parameters.isolation,
-      clientId: this.#parameters.clientId,
+      showsLosses: this.#parameters.showsLosses,
     })
   }
 
   /** Starts reading the next partitions, as long as their maximum sizes all fit in the response. */
   #readAhead(): void {
-    const { partitions, isolation, clientId } = this.#parameters
+    const { partitions, isolation, showsLosses } = this.#parameters
     const current = this.results.length
     let bytesLeft = this.#bytesLeft - limitOf(partitions[current]!)
     for (let index = current + 1; index <= current + READS_AHEAD_MAX && index < partitions.length; index++) {
@@ -155,7 +155,7 @@ export class FetchRead {
       if (checked?.kind !== 'readable' || bytesMax === 0 || wanted.fetchOffset >= checked.visibleEnd) continue
       const { partition, visibleEnd } = checked
       const range = { startOffset: offset(wanted.fetchOffset), endOffsetMax: offset(visibleEnd), bytesMax }
-      this.#ahead.add(index, partition, partition.records.read({ ...range, minimum: 'none', isolation, clientId }))
+      this.#ahead.add(index, partition, partition.records.read({ ...range, minimum: 'none', isolation, showsLosses }))
     }
   }
 

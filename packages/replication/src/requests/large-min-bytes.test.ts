@@ -55,7 +55,6 @@ function world() {
     isolation: 'read_uncommitted',
     followerReads: 'refused',
     rack: '',
-    clientId: '',
     bytesMin: 1_000,
     bytesMax: 1_000_000,
     waitMsMax: 60_000,

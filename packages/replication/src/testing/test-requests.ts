@@ -44,7 +44,6 @@ export function fetchOf(
     isolation: 'read_uncommitted',
     followerReads: 'allowed',
     rack: '',
-    clientId: 'c',
     bytesMin: 1,
     bytesMax: 2 ** 20,
     waitMsMax: 0,

@@ -1,6 +1,6 @@
 /** Scripted scenarios of a link that copies a compacted partition again. */
 import { alterReassignments, commitOffsets, fetchCommitted } from '@kavka/client'
-import { ErrorCode, nodeId } from '@kavka/protocol'
+import { ClientRole, ErrorCode, nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { recordsIn } from '../../backup/backed-up-cluster.ts'
 import { offsetsIn } from '../../tiering/tiered-cluster.ts'
@@ -66,8 +66,9 @@ test('a restart continues the copy of an emptied log, also if the clock is behin
 })
 
 describe('a second standby', () => {
-  async function epochEnd({ commands }: LinkedCluster, leaderEpoch: number, clientId = 'kavka-link-second') {
-    const connection = await commands.connect({ 'client.id': clientId }).connectTo(1)
+  async function epochEnd({ commands }: LinkedCluster, leaderEpoch: number, role: number = ClientRole.REMOTE_LINK) {
+    // The role decides, and not the client ID.
+    const connection = await commands.connect({ 'client.id': 'kavka-link-second' }, role).connectTo(1)
     const partitions = [{ partition: 0, leaderEpoch }]
     const { topics } = await connection.request('OffsetForLeaderEpoch', { topics: [{ topic: 'orders', partitions }] })
     return topics[0]!.partitions[0]!
@@ -80,7 +81,7 @@ describe('a second standby', () => {
       reconnect()
       await original.untilEqual(standby, 'orders')
       expect(await epochEnd(original, formerEpoch)).toMatchObject({ endOffset: 0 })
-      expect(await epochEnd(original, formerEpoch, 'consumer')).toMatchObject({ endOffset: 3 })
+      expect(await epochEnd(original, formerEpoch, ClientRole.APPLICATION)).toMatchObject({ endOffset: 3 })
     }))
 
   test('sees no truncation in an earlier shared epoch, which no batch has', () =>

@@ -2,7 +2,7 @@
 import { copyEpochOf, formerTopicIds, tierOf, topicFromBackup } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import type { OffsetFetchResult } from '@kavka/coordinator'
-import { LINK_CLIENT_ID, SOURCE_CLIENT_ID_PREFIX, UNCHANGED_COPY_EPOCH } from '@kavka/protocol'
+import { ClientRole, UNCHANGED_COPY_EPOCH } from '@kavka/protocol'
 import type { LinkedPartitionRecord, Uuid } from '@kavka/protocol'
 
 type Committed = OffsetFetchResult['topics'][number]['partitions'][number]
@@ -11,7 +11,7 @@ type Committed = OffsetFetchResult['topics'][number]['partitions'][number]
 export function withInheritedOffsets(
   result: OffsetFetchResult,
   image: MetadataImage,
-  clientId: string | null,
+  clientRole: number | undefined,
 ): OffsetFetchResult {
   const { links, restores, topics } = image
   if (links.topics.size === 0 && restores.topics.size === 0) return result
@@ -27,13 +27,13 @@ export function withInheritedOffsets(
         const point = restored?.partitions[one.partitionIndex]
         if (record === undefined) return raised(one, (point?.tier ?? point)?.startOffset ?? 0)
         // The local link compares and replaces the stored offsets, also after a reversal.
-        if (clientId === LINK_CLIENT_ID) return capped(one, record, record.nextOffset)
+        if (clientRole === ClientRole.LOCAL_LINK) return capped(one, record, record.nextOffset)
         const { startOffset, nextOffset } =
           linked?.state === 'discarded'
             ? boundsAfterTrash(image, topicId, one.partitionIndex)
             : { startOffset: record.groupStartOffset, nextOffset: record.nextOffset }
         const clamped = capped(raised(one, startOffset), record, nextOffset)
-        if (clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true && one.committedLeaderEpoch === copyEpochOf(record))
+        if (clientRole === ClientRole.REMOTE_LINK && one.committedLeaderEpoch === copyEpochOf(record))
           return { ...clamped, committedLeaderEpoch: UNCHANGED_COPY_EPOCH }
         return withoutLinkEpoch(clamped, record)
       })

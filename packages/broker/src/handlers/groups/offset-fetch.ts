@@ -58,7 +58,7 @@ async function fetchGroup(
   if (!may('Describe Group', groupId)) return { groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, topics: [] }
   const stability = requireStable ? 'stable-only' : 'last-committed'
   const shown = (result: OffsetFetchResult): OffsetFetchResult =>
-    withInheritedOffsets(result, services.image(), context.clientId)
+    withInheritedOffsets(result, services.image(), context.clientRole)
   if (group.topics === null) {
     const answer = shown(await services.groups.read(fetchOffsets, { ...reader, topics: null, stability }))
     return { groupId, errorCode: answer.errorCode, topics: visibleTopics(answer, context, services, may) }

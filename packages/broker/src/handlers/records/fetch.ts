@@ -5,7 +5,7 @@
  * v13 topic IDs (KIP-516) and v16 the current leader in error responses (KIP-951).
  */
 import type { MetadataImage, TopicImage } from '@kavka/controller'
-import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
+import { ApiKey, ClientRole, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { Encodable, FetchRequest, FetchResponse, TopicPartition } from '@kavka/protocol'
 import type {
   FetchContext,
@@ -154,7 +154,7 @@ class Fetch {
         isolation: isolationLevel === READ_COMMITTED ? 'read_committed' : 'read_uncommitted',
         followerReads: mayReadFollowers ? 'allowed' : 'refused',
         rack: rackId,
-        clientId: this.#context.clientId,
+        showsLosses: this.#context.clientRole === ClientRole.REMOTE_LINK,
         bytesMin: Math.min(minBytes, bytesMax),
         bytesMax: Math.max(0, Math.min(maxBytes, bytesMax)),
         // As in Kafka, a fetch also waits when partitions are rejected. Otherwise a consumer of a deleted topic would

@@ -2,7 +2,7 @@
  * OffsetForLeaderEpoch 2–4: returns the end offset of a leader epoch, so that consumers can detect truncation
  * (KIP-320). v3 adds the replica ID.
  */
-import { ApiKey, ErrorCode, SOURCE_CLIENT_ID_PREFIX } from '@kavka/protocol'
+import { ApiKey, ClientRole, ErrorCode } from '@kavka/protocol'
 import type { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { CLUSTER } from '../../security/authorizer.ts'
 import type { ApiHandler } from '../handler.ts'
@@ -17,8 +17,8 @@ export const offsetForLeaderEpochHandler: ApiHandler<
 > = {
   apiKey: ApiKey.OffsetForLeaderEpoch,
   versions: [2, 4],
-  handle(request, { clientId }, services, may) {
-    const isLink = clientId?.startsWith(SOURCE_CLIENT_ID_PREFIX) === true
+  handle(request, { clientRole }, services, may) {
+    const isLink = clientRole === ClientRole.REMOTE_LINK
     const isReplica = may('ClusterAction Cluster', CLUSTER)
     const topics = request.topics.map(({ topic: name, partitions }) => {
       const found = topicByName(name, isReplica || may('Describe Topic', name), services)

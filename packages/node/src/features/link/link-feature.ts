@@ -5,7 +5,7 @@ import { assertPresent, roomForCopies, Signal } from '@kavka/kernel'
 import type { NodeLayout } from '@kavka/kernel'
 import type { LinkPorts, Links } from '@kavka/link'
 import { NODE_ITSELF } from '@kavka/network'
-import { LINK_CLIENT_ID } from '@kavka/protocol'
+import { ClientRole, LINK_CLIENT_ID } from '@kavka/protocol'
 import type { SchemaRegistry } from '@kavka/schema-registry'
 import type { Tiering } from '@kavka/tiering'
 import { createBrokerConnector } from '../../http/broker-connector.ts'
@@ -73,7 +73,11 @@ function ownClient(layout: NodeLayout, deps: FeatureHost & BrokerConnectorDeps):
       scheduler: deps.scheduler,
       random: deps.random,
       prefersBootstrap: true,
-      connect: (address, options) => connector.connect({ principal: NODE_ITSELF, host: 'localhost' }, address, options),
+      connect: (address, options) =>
+        connector.connect({ principal: NODE_ITSELF, host: 'localhost' }, address, {
+          ...options,
+          clientRole: ClientRole.LOCAL_LINK,
+        }),
     },
   )
 }

@@ -157,7 +157,6 @@ const consumerFetch = {
   isolation: 'read_uncommitted',
   followerReads: 'allowed',
   rack: '',
-  clientId: 'consumer',
   bytesMin: 1,
   bytesMax: 2 ** 20,
   waitMsMax: 500,
