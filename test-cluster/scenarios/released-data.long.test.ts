@@ -376,4 +376,22 @@ describe('format 4 (c79fe36f)', () => {
     expect(JSON.parse(kavka('cluster upgrade --json'))).toMatchObject({ formatLevel: 5, rollbackTo: null })
     for (const [topic, content] of Object.entries(expected.topics)) await expectRecords(topic, content)
   }, 60_000)
+
+  test('after finalization, the reserved schema IDs are no broker setting, and they outlive their topic', async () => {
+    expect(Object.keys(await setAtRunTime(BROKER, '1'))).not.toContain(RESERVED_IDS)
+    kavka('topic delete _schemas --purge --yes')
+    const registered = await eventually(
+      async () => {
+        const request = {
+          method: 'POST',
+          headers: { 'content-type': 'application/json' },
+          body: JSON.stringify({ schema: '"long"' }),
+        }
+        const response = await fetch(`${cluster.httpAddress(1)}/subjects/later/versions`, request)
+        return response.ok && response.json()
+      },
+      { what: 'a schema is registered in a new topic' },
+    )
+    expect(registered).toMatchObject({ id: 1_001 })
+  }, 60_000)
 })

@@ -23,7 +23,27 @@ test.each([
     },
   }
   const request = nodeRequest(2 as NodeId, { apiKey, apiVersion: 0, body: {} })
-  const reply = await withLegacyForms(channel as ControllerChannel, () => leader).request(request, 1_000)
+  const reply = await withLegacyForms(
+    channel as ControllerChannel,
+    () => leader,
+    () => 4,
+  ).request(request, 1_000)
   const errorCode = expected.length === 0 ? ErrorCode.UNSUPPORTED_VERSION : ErrorCode.POLICY_VIOLATION
   expect([sent, reply]).toMatchObject([expected, { body: { errorCode } }])
+})
+
+test.each([
+  [4, ApiKey.ReportReplicaLogs, ApiKey.AssignReplicasToDirs],
+  [5, ApiKey.ReportReplicaLogs, ApiKey.ReportReplicaLogs],
+  [4, ApiKey.ReserveSchemaIds, ApiKey.IncrementalAlterConfigs],
+  [5, ApiKey.ReserveSchemaIds, ApiKey.ReserveSchemaIds],
+])('at format level %d, API %d is sent as API %d', async (level, apiKey, expected) => {
+  const request = jest.fn().mockResolvedValue({ kind: 'unreachable' })
+  const channel = withLegacyForms(
+    { request, openSession: jest.fn() },
+    () => NEW,
+    () => level,
+  )
+  await channel.request(nodeRequest(2 as NodeId, { apiKey, apiVersion: 0, body: {} }), 1_000)
+  expect(request.mock.calls).toMatchObject([[{ apiKey: expected }, 1_000]])
 })

@@ -97,6 +97,7 @@ export type { Requester, StandardAuthorizer } from './metadata/acls/standard-aut
 export { AUDIT_LOGGER, AuditTrail } from './audit/audit-trail.ts'
 export { FORMAT_FEATURE, FormatLevel, formatLevel } from './metadata/features/format-level.ts'
 export { upgradeStatus } from './metadata/features/upgrade-status.ts'
+export { reservedSchemaIds, withReservationSetting } from './metadata/schema-ids/reservation.ts'
 export { registeredFeatures } from './metadata/features/readable-parts.ts'
 export { hostCount, hostOf } from './metadata/hosts.ts'
 export { SCHEMA_REGISTRY_FEATURE } from './metadata/features/schema-validation.ts'

@@ -173,6 +173,7 @@ export type {
   TopicsEvidence,
   UpgradeEvidence,
 } from './health-reports.ts'
+export * from './schema-id-reservation.ts'
 export { FORMAT_LEVEL_FEATURE, releaseOfFormatLevel } from './format-levels.ts'
 export { STALL_REASONS } from './placement-reports.ts'
 export type {

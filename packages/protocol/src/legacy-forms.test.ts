@@ -13,6 +13,8 @@ import {
   ZERO_UUID,
 } from './index.ts'
 import type { UnknownTag, Uuid } from './index.ts'
+import { legacyClientRole } from './legacy-forms.ts'
+import { ClientRole } from './client-role.ts'
 
 interface Carrier {
   readonly unknownTags?: readonly UnknownTag[]
@@ -138,4 +140,33 @@ test('the texts of DescribeLogDirs fill their tags without a length', () => {
   responseCodec.encode(writer, response as never, 2)
   expect(writer.toBuffer().toString('hex')).toContain('02904e02c3a9914e03610a62')
   expect(responseCodec.decode(new Reader(writer.toBuffer()), 2)).toMatchObject(response)
+})
+
+describe('release 0.4.0', () => {
+  test('sends log reports in AssignReplicasToDirs', () => {
+    const report = { brokerId: 1, brokerEpoch: 2, replicaLogs: [{ partitionIndex: 3, endOffset: 4 }] }
+    const { api, body } = toLegacyForm(ApiKey.ReportReplicaLogs, report)!
+    expect([api.name, body]).toMatchObject(['AssignReplicasToDirs', { ...report, directories: [] }])
+    expect(fromLegacyForm(api.key, body, true)).toMatchObject({ api: { name: 'ReportReplicaLogs' }, body: report })
+    expect(fromLegacyForm(api.key, { ...body, replicaLogs: [] }, true)).toBeNull()
+  })
+
+  test('reserves schema IDs in a cluster setting', () => {
+    const legacy = toLegacyForm(ApiKey.ReserveSchemaIds, { owner: 'topic', floor: 1, ceiling: 2 })!
+    const configs = [{ name: 'kavka.schema.registry.reserved.ids', configOperation: 0, value: 'topic:1:2' }]
+    expect(legacy.body).toEqual({ resources: [{ resourceType: 4, resourceName: '', configs }], validateOnly: false })
+    const error = { errorCode: 40, errorMessage: 'skipped' }
+    expect(legacy.convertResponse({ responses: [error] })).toEqual(error)
+  })
+
+  test.each([
+    ['kavka-link-a', 'kavka', '0.3.0', ClientRole.REMOTE_LINK],
+    ['kavka-link', 'kavka', '0.3.0', ClientRole.LOCAL_LINK],
+    ['kavka-console', 'kavka', '0.3.0', ClientRole.CONSOLE],
+    ['shop', 'kavka', '0.3.0', ClientRole.APPLICATION],
+    ['kavka-link-a', 'kavka', '0.5.0', ClientRole.APPLICATION],
+    ['kavka-link-a', 'librdkafka', '0.3.0', ClientRole.APPLICATION],
+  ])('the client ID %s of %s %s has role %d', (clientId, name, version, role) => {
+    expect(legacyClientRole(clientId, { name, version })).toBe(role)
+  })
 })

@@ -1,7 +1,7 @@
 /**
- * Everything that Kavka 0.3.0 sends in place of the extension APIs: JSON or text in unknown tagged fields of Kafka's
- * requests (KIP-482), and the host ID in a feature name. The forms exist only for its CLI and for rolling upgrades, so
- * a new API needs none. Apache Kafka and versions before 0.3.0 ignore the tagged fields.
+ * Everything that earlier releases send in place of the extension APIs. Release 0.3.0 puts JSON or text in unknown
+ * tagged fields of Kafka's requests (KIP-482), which other brokers ignore, and the host ID in a feature name. The forms
+ * exist only for old CLIs and links and for rolling upgrades, so a new API needs none.
  */
 import { ApiKey, apis } from './apis.ts'
 import type { ApiDescription, ApiMessages, ApiName } from './apis.ts'
@@ -12,6 +12,7 @@ import { ZERO_UUID } from './ids.ts'
 import { LINK_CLIENT_ID, SOURCE_CLIENT_ID_PREFIX } from './link-reports.ts'
 import { isWellFormedCommand, placementCommandIn, placementRequest } from './placement-commands.ts'
 import type { PlacementCommand } from './placement-commands.ts'
+import { NO_RESERVATION, reservationSetting } from './schema-id-reservation.ts'
 import { updateTrashRequest } from './trash-messages.ts'
 import type { TrashNote } from './trash-messages.ts'
 import type { Encodable, MessageCodec } from './wire/codec.ts'
@@ -124,6 +125,22 @@ const forms = [
     toResponse: ({ payload }) => (payload === null ? {} : serviceCall('', payload)),
     fromResponse: (response) => ({ payload: serviceCallIn(response)?.payload ?? null }),
   }),
+  form('ReportReplicaLogs', 'AssignReplicasToDirs', 0, {
+    toRequest: (request) => request,
+    fromRequest: (request) => request,
+    toResponse: (response) => response,
+    fromResponse: ({ errorCode }) => ({ errorCode }),
+  }),
+  form('ReserveSchemaIds', 'IncrementalAlterConfigs', 1, {
+    toRequest(request) {
+      const { name, value, ...resource } = reservationSetting({ ...NO_RESERVATION, ...request })
+      return { resources: [{ ...resource, configs: [{ name, value }] }] }
+    },
+    // The controller accepts the setting at every format level, so this request is never converted back.
+    fromRequest: () => null,
+    toResponse: (error) => ({ responses: [error] }),
+    fromResponse: ({ responses }) => errorIn(responses[0]!),
+  }),
 ]
 
 /** A request that was converted to another API, with the conversion of that API's response. */
@@ -135,7 +152,7 @@ export interface ConvertedRequest {
   convertResponse(response: object): object
 }
 
-/** Returns null if 0.3.0 has no such call. The response is UNSUPPORTED_VERSION if the receiver ignores the form. */
+/** Returns null without a legacy form. The response is UNSUPPORTED_VERSION if the receiver ignores the form. */
 export function toLegacyForm(apiKey: number, request: object): ConvertedRequest | null {
   const found = forms.find(({ api }) => api.key === apiKey)
   if (found === undefined) return null
@@ -152,7 +169,7 @@ export function toLegacyForm(apiKey: number, request: object): ConvertedRequest 
 /** Returns the extension request that a Kafka request carries, or null. */
 export function fromLegacyForm(apiKey: number, request: object, isFromNode: boolean): ConvertedRequest | null {
   for (const { api, carrier, convert } of forms) {
-    if (carrier.key !== apiKey || !hasUnknownTags(request)) continue
+    if (carrier.key !== apiKey || !hasLegacyFields(request)) continue
     const body = attempt(() => {
       const fields = convert.fromRequest(request as never, isFromNode)
       return fields && complete(api.requestCodec, fields)
@@ -225,8 +242,8 @@ function attempt<Value>(parse: () => Value): Value | null {
   }
 }
 
-function hasUnknownTags({ unknownTags, topics }: Tagged & { readonly topics?: readonly Tagged[] }): boolean {
-  return (unknownTags ?? topics?.[0]?.unknownTags) !== undefined
+function hasLegacyFields(request: Tagged & { readonly topics?: Tagged[]; readonly replicaLogs?: object[] }): boolean {
+  return (request.unknownTags ?? request.topics?.[0]?.unknownTags ?? request.replicaLogs?.[0]) !== undefined
 }
 
 function tagged(tag: number, data: Buffer | string): Required<Tagged> {

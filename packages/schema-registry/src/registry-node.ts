@@ -2,6 +2,7 @@
 import type { FetchedRecords, KafkaClient } from '@kavka/client'
 import type { Peers } from '@kavka/http'
 import type { Logger, Metrics, Result, Scheduler, Signal } from '@kavka/kernel'
+import type { ReserveSchemaIdsRequest, SchemaIdReservationRecord } from '@kavka/protocol'
 import type { RegistryCaller } from './schema-registry.ts'
 
 export interface RegistryOptions {
@@ -83,8 +84,9 @@ export interface RegistryNode {
   topic(): SchemasTopic | null
   /** Whether a deleted topic with the name of the schemas topic can be restored. */
   isTopicInTrash(): boolean
-  /** The value of `kavka.schema.registry.reserved.ids`. */
-  reservedIds(): string
+  reservedIds(): SchemaIdReservationRecord
+  /** Resolves when the controller has stored the reservation, or with the reason why it has not. */
+  reserveIds(range: ReserveSchemaIdsRequest, timeoutMs: number): Promise<Result<void, string>>
   /** Resolves with true once this node has all metadata that was committed before the call. */
   confirmMetadata(): Promise<boolean>
   /** Adds running brokers to a partition's replicas until there are `count`, as far as brokers are available. */

@@ -1,6 +1,6 @@
 /** Serves RestoreBackup: it reads the point, holds it, and has the controller create its settings and topics. */
 import { parseBucketUrl, success } from '@kavka/kernel'
-import { grownReplicas, pointsOf, wholeClusterRestore } from '@kavka/controller'
+import { grownReplicas, pointsOf, reservedSchemaIds, wholeClusterRestore } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type {
   RestoreBackupRequest,
@@ -46,7 +46,8 @@ export async function beginRestore(context: BackupContext, request: RestoreBacku
   const topics = planTopics(point, request, { url: restore.url, replicasMax, gaps })
   if (!topics.ok) return topics
   const config = context.config()
-  const { others, reservation } = schemaIdGap(point.settings, config.kavkaSchemaRegistryReservedIds, gaps.schemaIds)
+  const { ceiling } = reservedSchemaIds(context.image(), config.kavkaSchemaRegistryReservedIds)
+  const { others, reservation } = schemaIdGap(point.settings, ceiling, gaps.schemaIds)
   const hasSchemas =
     (restore.isWholeCluster && config.kavkaSchemaRegistryEnable) ||
     topics.value.some(({ name }) => name === config.kavkaSchemaRegistryTopic)

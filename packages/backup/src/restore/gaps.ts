@@ -2,13 +2,17 @@
  * How far a restore skips the numbers that the source may have given to clients after the point. The gaps grow with the
  * point's age, so they cover a busy source, and an earlier restore of the same point. Pure.
  */
-import { brokerConfigKeys } from '@kavka/kernel'
-import { ConfigResourceType } from '@kavka/protocol'
+import {
+  gapReservation,
+  parseReservation,
+  RESERVATION_SETTING,
+  reservationSetting,
+  SchemaIdGapCause,
+} from '@kavka/protocol'
 import type { StartRestoreRequestSetting } from '@kavka/protocol'
 
 /** Three years. Leader epochs and schema IDs are 32-bit integers. */
 const AGE_SECONDS_MAX = 100_000_000
-const RESERVED_IDS = brokerConfigKeys.kavkaSchemaRegistryReservedIds.name
 
 export interface Gaps {
   /** A consumer that has read lost records would skip new records with the same offsets. */
@@ -25,24 +29,18 @@ export function gapsAfter(ageMs: number): Gaps {
 }
 
 /**
- * The setting is `TOPIC_ID:FLOOR:CEILING`, and the registry continues above the ceiling of another topic. `own` is this
- * cluster's value. Returns the other settings, and the new reservation. A standby whose registry has not run has no
- * ceiling, so the owner `restored+GAP` also has the registry skip from the topic's highest ID.
+ * Returns the other settings of the point, and a reservation above its ceiling and this cluster's. A standby whose
+ * registry has not run has no ceiling, so the registry also skips the gap from the topic's highest ID.
  */
 export function schemaIdGap(
   settings: readonly StartRestoreRequestSetting[],
-  own: string,
+  ownCeiling: number,
   gap: number,
 ): { readonly others: StartRestoreRequestSetting[]; readonly reservation: StartRestoreRequestSetting } {
-  const values = [own, settings.find(({ name }) => name === RESERVED_IDS)?.value ?? '']
-  const ceiling = Math.max(...values.map((value) => Number(/\d+$/.exec(value)?.[0] ?? 0))) + gap
+  const ofPoint = parseReservation(settings.find(({ name }) => name === RESERVATION_SETTING.name)?.value)
+  const ceiling = Math.max(ownCeiling, ofPoint?.ceiling ?? 0)
   return {
-    others: settings.filter(({ name }) => name !== RESERVED_IDS),
-    reservation: {
-      resourceType: ConfigResourceType.BROKER,
-      resourceName: '',
-      name: RESERVED_IDS,
-      value: `restored+${gap}:${ceiling}:${ceiling}`,
-    },
+    others: settings.filter(({ name }) => name !== RESERVATION_SETTING.name),
+    reservation: reservationSetting(gapReservation(SchemaIdGapCause.RESTORE, ceiling, gap)),
   }
 }

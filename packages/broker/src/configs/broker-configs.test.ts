@@ -21,7 +21,7 @@ test.each([
 ])('%s is listed only when it is set', (key) => {
   const listed = (view: ConfigView): string[] =>
     describeBrokerConfig('1', view)
-      .filter(isListed)
+      .filter((entry) => isListed(entry, emptyImage))
       .map(({ name }) => name)
   expect(listed(viewOf())).not.toContain(key)
   expect(listed(viewOf({ [key]: '1000' }))).toContain(key)

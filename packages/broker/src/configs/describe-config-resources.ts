@@ -14,9 +14,9 @@ import {
   topicConfigKeys,
 } from '@kavka/kernel'
 import type { AnyConfigKey, BrokerConfig } from '@kavka/kernel'
-import { resourceKey } from '@kavka/controller'
+import { resourceKey, withReservationSetting } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
-import { ConfigResourceType } from '@kavka/protocol'
+import { ConfigResourceType, RESERVATION_SETTING } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { configEntry, ConfigSource, configTypeCode } from './config-entry.ts'
 import type { ConfigEntry, SourcedValue } from './config-entry.ts'
@@ -88,7 +88,10 @@ const LISTED_WHEN_SET: ReadonlySet<string> = new Set([
 ])
 
 /** Whether the entry is returned to a request for all keys. A request that names the key always receives the entry. */
-export function isListed({ name, configSource }: ConfigEntry): boolean {
+export function isListed({ name, configSource }: ConfigEntry, image: MetadataImage): boolean {
+  // The schema registry's reservation is no choice of the operator. Only earlier formats store it as a setting.
+  if (name === RESERVATION_SETTING.name && configSource === ConfigSource.DYNAMIC_DEFAULT_BROKER)
+    return overridesOf(image, ConfigResourceType.BROKER, '').has(name)
   return configSource !== ConfigSource.DEFAULT || !LISTED_WHEN_SET.has(name)
 }
 
@@ -216,5 +219,5 @@ export function overridesOf(image: MetadataImage, type: ConfigResourceType, name
 }
 
 function dynamicDefaults(image: MetadataImage): ReadonlyMap<string, string> {
-  return overridesOf(image, ConfigResourceType.BROKER, '')
+  return withReservationSetting(image, overridesOf(image, ConfigResourceType.BROKER, ''))
 }

@@ -32,6 +32,7 @@ const words: Words = {
     return `${name} of ${resourceNames[resourceType]} ${resourceName === '' ? '(default)' : resourceName} ${value === null ? 'removed' : 'set'}`
   },
   'feature-level': ({ name, level }) => `${name} ${level}`,
+  'schema-id-reservation': ({ ceiling }) => `schema IDs reserved up to ${ceiling}`,
   'unregister-broker': ({ brokerId }) => `broker ${brokerId} unregistered`,
   'unregister-controller': ({ controllerId }) => `controller ${controllerId} unregistered`,
   'placement-operation': ({ type, state }) => `${type} operation ${state}`,

@@ -1,6 +1,7 @@
 /** Derives the identity of a metadata log from its content, so that the identity follows every copy of the log. */
+import { LOG_ID_SETTING } from '../metadata/features/legacy-records.ts'
 import type { MetadataImage } from '../metadata/image.ts'
-import { LOG_ID_CONFIG, logIdIn, logIdOf } from '../metadata/log-id.ts'
+import { logIdIn, logIdOf } from '../metadata/log-id.ts'
 import type { RecordCodec } from '../metadata/record-codec.ts'
 import { imageOf } from '../metadata/snapshot.ts'
 import type { Entry, LogIdentity } from '../raft/messages.ts'
@@ -19,7 +20,8 @@ export function identifyLog(image: MetadataImage, later: readonly Entry[], codec
     if (id !== null && hasTopics) break
     if (kind !== 'data') continue
     id ??= proposedId
-    const mayHoldId: boolean = id === null && bufferOf(payload).includes(LOG_ID_CONFIG)
+    // Only a log of an earlier release gets its ID after its topics.
+    const mayHoldId: boolean = id === null && (!hasTopics || bufferOf(payload).includes(LOG_ID_SETTING.name))
     const records: ReturnType<RecordCodec['decode']> = mayHoldId || !hasTopics ? codec.decode(payload) : []
     proposedId = mayHoldId ? logIdIn(records) : null
     hasMetadata ||= proposedId === null

@@ -12,6 +12,7 @@ import { jsonRecordCodec } from '../testing/json-record-codec.ts'
 import { TestCluster, testUuid } from '../testing/test-cluster.ts'
 import { RECORDS_PER_CHUNK, recordsOf } from '../metadata/snapshot.ts'
 import { MetadataLoader } from './metadata-loader.ts'
+import { storedForm } from '../metadata/features/legacy-records.ts'
 
 interface Step {
   readonly image: MetadataImage
@@ -48,23 +49,36 @@ function removal(seed: number): MetadataRecord {
   return { kind: 'remove-topic', topicId: testUuid(seed) }
 }
 
-test('the ID of a log counts once it is committed or followed by records, and it survives a snapshot', () => {
-  const { loader } = loaderUnderTest()
-  const record = logIdRecord(5, seededRandom(1))
-  const entries = [entry(0, { kind: 'feature-level', name: 'metadata.version', level: 30 }, record), entry(1, topic(1))]
-  const empty = { id: null, proposedId: null, hasMetadata: false, hasTopics: false }
-  const used = { id: record.value, proposedId: null, hasMetadata: true, hasTopics: true }
-  expect(loader.identify([])).toEqual(empty)
-  expect(loader.identify(entries.slice(0, 1))).toEqual({ ...empty, proposedId: record.value })
-  expect(loader.identify(entries)).toEqual(used)
-  expect(loader.identify(entries.toReversed())).toEqual({ ...used, id: null, proposedId: record.value })
-  loader.onCommitted(entries.slice(0, 1))
-  expect(loader.identify([])).toEqual({ ...used, hasTopics: false })
-  loader.onCommitted(entries.slice(1))
-  const restored = loaderUnderTest().loader
-  Array.from(restored.loadSnapshot(Buffer.concat([...loader.snapshotState()]), 2 as Offset, 1 as LeaderEpoch))
-  expect(restored.identify([])).toEqual(used)
-})
+test.each([4, 5])(
+  'a log ID of format %d counts once committed or followed by records, and survives a snapshot',
+  (level) => {
+    const { loader } = loaderUnderTest()
+    const current = logIdRecord(5, seededRandom(1))
+    const { logId } = current
+    const record = level === 4 ? storedForm(loader.image, current) : current
+    const entries = [
+      entry(0, { kind: 'feature-level', name: 'metadata.version', level: 30 }, record),
+      entry(1, topic(1)),
+    ]
+    const empty = { id: null, proposedId: null, hasMetadata: false, hasTopics: false }
+    const used = { id: logId, proposedId: null, hasMetadata: true, hasTopics: true }
+    expect(loader.identify([])).toEqual(empty)
+    expect(loader.identify(entries.slice(0, 1))).toEqual({ ...empty, proposedId: logId })
+    expect(loader.identify(entries)).toEqual(used)
+    // An upgraded cluster gets its ID late, and before finalization.
+    expect(loader.identify([entry(0, topic(1)), entry(1, storedForm(loader.image, current))])).toEqual({
+      ...used,
+      id: null,
+      proposedId: logId,
+    })
+    loader.onCommitted(entries.slice(0, 1))
+    expect(loader.identify([])).toEqual({ ...used, hasTopics: false })
+    loader.onCommitted(entries.slice(1))
+    const restored = loaderUnderTest().loader
+    Array.from(restored.loadSnapshot(Buffer.concat([...loader.snapshotState()]), 2 as Offset, 1 as LeaderEpoch))
+    expect(restored.identify([])).toEqual(used)
+  },
+)
 
 test('a burst of commits is published once, without topics created and deleted within it', () => {
   const { loader, scheduler, recorder } = loaderUnderTest()

@@ -4,9 +4,11 @@ import { aclsPart } from './acls/acls-part.ts'
 import { backupPart } from './backup-part.ts'
 import { delegationTokensPart } from './delegation-tokens/delegation-tokens-part.ts'
 import { linksPart } from './links-part.ts'
+import { logIdPart } from './log-id-part.ts'
 import { placementPart } from './placement-part.ts'
 import { quotasPart } from './quotas/quotas-part.ts'
 import { restoresPart } from './restores-part.ts'
+import { schemaIdsPart } from './schema-ids/schema-ids-part.ts'
 import { scramPart } from './scram/scram-part.ts'
 import { tiersPart } from './tiers-part.ts'
 import { restoredTopicsPart } from './trash/restored-topics-part.ts'
@@ -19,9 +21,11 @@ export const imageParts = {
   clientQuotas: quotasPart,
   delegationTokens: delegationTokensPart,
   links: linksPart,
+  logId: logIdPart,
   placement: placementPart,
   restoredTopics: restoredTopicsPart,
   restores: restoresPart,
+  schemaIds: schemaIdsPart,
   scram: scramPart,
   tiers: tiersPart,
   trash: trashPart,

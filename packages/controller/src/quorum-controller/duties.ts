@@ -6,6 +6,7 @@ import type { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { fenceBroker } from '../metadata/brokers/broker-transitions.ts'
 import type { Decision, DecisionContext } from '../metadata/decision.ts'
 import { decided } from '../metadata/decision.ts'
+import { storedForm } from '../metadata/features/legacy-records.ts'
 import { KRAFT_VERSION } from '../metadata/features/supported-features.ts'
 import { bootstrapRecords } from '../metadata/bootstrap.ts'
 import { logIdRecord } from '../metadata/log-id.ts'
@@ -31,8 +32,8 @@ function duty(cause: ChangeCause, decide: (context: DecisionContext) => Decision
 export function bootstrapDuty(nowMs: number): Operation {
   return duty({ reason: 'bootstrap', description: 'the cluster was created' }, (context) => {
     const records = bootstrapRecords(context)
-    const createdMs = records.length > 0 ? Math.max(1, Math.floor(nowMs)) : 0
-    return decided([...records, logIdRecord(createdMs, context.random)], null)
+    if (records.length === 0) return decided([storedForm(context.image, logIdRecord(0, context.random))], null)
+    return decided([...records, logIdRecord(Math.max(1, Math.floor(nowMs)), context.random)], null)
   })
 }
 

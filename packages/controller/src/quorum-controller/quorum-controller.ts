@@ -180,13 +180,13 @@ export class QuorumController implements ControllerService, ReplayObserver {
 
   handle(request: ControllerRequest): Promise<ControllerReply> {
     const extension = fromLegacyForm(request.apiKey, request.body as object, isOfNode(request))
-    if (extension !== null) return sendConverted(request, extension, (converted) => this.#handleNow(converted))
+    if (extension !== null) return sendConverted(request, extension, (converted) => this.handle(converted))
     const isUnclean =
       request.apiKey === ApiKey.ElectLeaders && (request.body as ElectLeadersRequest).electionType === UNCLEAN
     if (isUnclean && this.#awaitsReports()) return this.#handleAfterReports(request)
     const reply = this.#handleNow(request)
     // These elections are queued behind the request, so that they are committed together with it.
-    if (request.apiKey === ApiKey.AssignReplicasToDirs) this.#recover()
+    if (request.apiKey === ApiKey.AssignReplicasToDirs || request.apiKey === ApiKey.ReportReplicaLogs) this.#recover()
     if (request.apiKey === ApiKey.BrokerHeartbeat) {
       const brokerId = (request.body as BrokerHeartbeatRequest).brokerId as NodeId
       if (this.#isUnconfirmed(brokerId)) this.#electOverdue()

@@ -4,7 +4,6 @@ import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type {
   AlterPlacementRequest,
   AlterUserScramCredentialsRequest,
-  AssignReplicasToDirsRequest,
   BrokerEpoch,
   BrokerHeartbeatRequest,
   BrokerRegistrationRequest,
@@ -13,6 +12,7 @@ import type {
   ElectLeadersRequest,
   ListPartitionReassignmentsRequest,
   NodeId,
+  ReportReplicaLogsRequest,
   UnregisterControllerRequest,
   UpdateFeaturesRequest,
 } from '@kavka/protocol'
@@ -69,6 +69,7 @@ import { checkVotersSupportConversion } from '../voters/voter-rules.ts'
 import { describeQuorum } from './describe-quorum.ts'
 import type { Assurance } from './operation.ts'
 import { scramKeys } from './scram-keys.ts'
+import { decideReserveSchemaIds } from '../metadata/schema-ids/reservation.ts'
 
 /** What requests need besides the image. */
 export interface RequestServices {
@@ -107,7 +108,9 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.ControllerRegistration, ofNodes(decideRegisterController)],
   [ApiKey.AllocateProducerIds, ofNodes(decideAllocateProducerIds)],
   [ApiKey.AlterPartition, ofNodes(decideAlterPartition)],
-  [ApiKey.AssignReplicasToDirs, ofNodes(decideDirectoriesAndReports)],
+  [ApiKey.AssignReplicasToDirs, ofNodes(decideAssignReplicasToDirs)],
+  [ApiKey.ReportReplicaLogs, ofNodes(decideLogReports)],
+  [ApiKey.ReserveSchemaIds, ofNodes(decideReserveSchemaIds)],
   [ApiKey.UnregisterBroker, api(onCluster('Alter'), decideUnregisterBroker)],
   [ApiKey.AlterPartitionReassignments, api(onCluster('Alter'), decideAlterReassignments)],
   [ApiKey.ListPartitionReassignments, api(onCluster('Describe'), decideListReassignments)],
@@ -160,14 +163,13 @@ function ofNodes<Request>(decide: Decide<Request, unknown>): ControllerApi {
   return (context, { body, apiVersion }, services) => decide(context, body as Request, apiVersion, services)
 }
 
-function decideDirectoriesAndReports(
+function decideLogReports(
   context: DecisionContext,
-  body: AssignReplicasToDirsRequest,
+  body: ReportReplicaLogsRequest,
   _version: number,
   { recovery }: RequestServices,
 ): Decision<unknown> {
-  recovery.receive(context.image, body)
-  return decideAssignReplicasToDirs(context, body)
+  return decided([], { errorCode: recovery.receive(context.image, body) })
 }
 
 /** A broker of an older release requests an election after it has lost its disk. That is no consent to data loss. */

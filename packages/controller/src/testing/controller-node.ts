@@ -126,8 +126,8 @@ export class ControllerNode {
       endOffset: 1,
       highWatermark: 0,
     }
-    const body = { brokerId: id, brokerEpoch: this.epochOf(id), directories: [], replicaLogs: [{ ...replica, ...log }] }
-    return this.request(ApiKey.AssignReplicasToDirs, 0, body)
+    const body = { brokerId: id, brokerEpoch: this.epochOf(id), replicaLogs: [{ ...replica, ...log }] }
+    return this.request(ApiKey.ReportReplicaLogs, 0, body)
   }
 
   createTopic(name: string, brokerIds: readonly number[]): Promise<ControllerReply> {

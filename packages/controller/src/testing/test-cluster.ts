@@ -3,11 +3,11 @@ import { loadBrokerConfig, seededRandom } from '@kavka/kernel'
 import type { LogEvent, Random } from '@kavka/kernel'
 import { ApiKey, uuidFromBytes } from '@kavka/protocol'
 import type {
-  AssignReplicasToDirsRequestReplicaLog,
   BrokerHeartbeatResponse,
   BrokerRegistrationResponse,
   LeaderEpoch,
   NodeId,
+  ReportReplicaLogsRequestReplicaLog,
   UpdateFeaturesResponse,
   Uuid,
 } from '@kavka/protocol'
@@ -210,7 +210,7 @@ export class TestCluster {
   }
 
   /** Reports the broker's replica of partition 0. By default, it is intact and in the broker's first directory. */
-  reportLog(id: number, name: string, log: Partial<AssignReplicasToDirsRequestReplicaLog> = {}): void {
+  reportLog(id: number, name: string, log: Partial<ReportReplicaLogsRequestReplicaLog> = {}): void {
     const { epoch, logDirs } = this.image.brokers.get(id as NodeId)!
     const replica = {
       topicId: this.topic(name).id,
@@ -226,7 +226,7 @@ export class TestCluster {
       highWatermark: 0,
     }
     const replicaLogs = [{ ...replica, ...content, ...log }]
-    this.request(ApiKey.AssignReplicasToDirs, 0, { brokerId: id, brokerEpoch: epoch, directories: [], replicaLogs })
+    this.request(ApiKey.ReportReplicaLogs, 0, { brokerId: id, brokerEpoch: epoch, replicaLogs })
   }
 
   /** Runs unclean recovery now, and again after `waitMs`. */

@@ -32,7 +32,7 @@ export const schemaRegistryKeys = {
   kavkaSchemaRegistryReservedIds: string('kavka.schema.registry.reserved.ids', {
     default: '',
     scope: 'cluster-wide',
-    doc: 'The range of schema IDs that the current schemas topic may use. The registry maintains it, so that a new topic never repeats an ID. Delete it only to start again with ID 1 after a purge.',
+    doc: 'The range of schema IDs that the current schemas topic may use. The registry maintains it, so that a new topic never repeats an ID. From format level 5 on, it is described only on request by name. Delete it only to start again with ID 1 after a purge.',
   }),
   kavkaSchemaRegistryMaxRequestBytes: int('kavka.schema.registry.max.request.bytes', {
     default: 2 * 1024 * 1024,

@@ -1,4 +1,5 @@
 /** Gives the schema registry its view of this node. */
+import { contextOfNode } from '@kavka/broker'
 import { BrokerError, ClientError, KafkaClient, readRecords } from '@kavka/client'
 import type { FetchedRecords } from '@kavka/client'
 import {
@@ -8,6 +9,7 @@ import {
   grownReplicas,
   minInsyncReplicas,
   readOnlyReason,
+  reservedSchemaIds,
   restorableTopic,
   runningOperation,
   topicOverrides,
@@ -15,8 +17,8 @@ import {
 import { failure, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { principalNamesOf } from '@kavka/network'
-import { ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
-import type { Uuid } from '@kavka/protocol'
+import { ApiKey, ErrorCode, errorName, GROUP_METADATA_TOPIC } from '@kavka/protocol'
+import type { ReserveSchemaIdsResponse, Uuid } from '@kavka/protocol'
 import type { CommittedRecords, LeaderReplica, RegistryNode, SchemasTopic } from '@kavka/schema-registry'
 import type { NodeSettings } from './node-settings.ts'
 import { replicaSource } from './replica-source.ts'
@@ -26,7 +28,7 @@ import type { ServiceDependencies } from './service-declaration.ts'
 const READ_BYTES_MAX = 256 * 1024
 const LATEST = -1
 
-export function registryNodeOf({ config }: NodeSettings, deps: ServiceDependencies): RegistryNode {
+export function registryNodeOf({ config, layout }: NodeSettings, deps: ServiceDependencies): RegistryNode {
   const { broker, loggers, image } = deps
   const name = config.kavkaSchemaRegistryTopic
   const authorizer = authorizerOf(config)
@@ -48,7 +50,14 @@ export function registryNodeOf({ config }: NodeSettings, deps: ServiceDependenci
     metadataChanges: deps.metadata.imageChanges,
     topic: () => topicOf(name, deps),
     isTopicInTrash: () => [...image().trash.keys()].some((id) => restorableTopic(image(), id)?.topic.name === name),
-    reservedIds: () => deps.dynamicConfig.current.kavkaSchemaRegistryReservedIds,
+    reservedIds: () => reservedSchemaIds(image(), config.kavkaSchemaRegistryReservedIds),
+    reserveIds: async (body, timeoutMs) => {
+      const request = { apiKey: ApiKey.ReserveSchemaIds, apiVersion: 0, body, timeoutMs }
+      const result = await broker.gateway.request(request, contextOfNode(layout.interBrokerListener))
+      if (result.kind === 'failed') return failure(`no active controller responded (${errorName(result.errorCode)})`)
+      const { errorCode, errorMessage } = result.body as ReserveSchemaIdsResponse
+      return errorCode === ErrorCode.NONE ? success(undefined) : failure(errorMessage ?? errorName(errorCode))
+    },
     confirmMetadata: async () => (await broker.catchUp.catchUp()) === 'current',
     grownReplicas: (replicas, count) => grownReplicas(image(), replicas, count, { activeOnly: true }),
     groupCoordinators: () => [

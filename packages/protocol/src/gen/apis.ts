@@ -100,6 +100,10 @@ import {
   readReplicaBatchesResponseCodec,
   removeTierRequestCodec,
   removeTierResponseCodec,
+  reportReplicaLogsRequestCodec,
+  reportReplicaLogsResponseCodec,
+  reserveSchemaIdsRequestCodec,
+  reserveSchemaIdsResponseCodec,
   restoreBackupRequestCodec,
   restoreBackupResponseCodec,
   restoreTopicRequestCodec,
@@ -373,6 +377,8 @@ export const ApiKey = {
   LinkProgress: 10026,
   UpdateLink: 10027,
   CopyOffsets: 10028,
+  ReportReplicaLogs: 10029,
+  ReserveSchemaIds: 10030,
 } as const
 
 /** Kavka's own APIs have the keys from this one on. */
@@ -403,6 +409,8 @@ export type ExtensionApiName =
   | 'LinkProgress'
   | 'UpdateLink'
   | 'CopyOffsets'
+  | 'ReportReplicaLogs'
+  | 'ReserveSchemaIds'
 
 /** One row an API that still has versions: its facts and its two codecs. */
 export const apiRows = [
@@ -1555,5 +1563,25 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: copyOffsetsRequestCodec,
     responseCodec: copyOffsetsResponseCodec,
+  },
+  {
+    key: 10029,
+    name: 'ReportReplicaLogs',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: reportReplicaLogsRequestCodec,
+    responseCodec: reportReplicaLogsResponseCodec,
+  },
+  {
+    key: 10030,
+    name: 'ReserveSchemaIds',
+    listeners: ['controller'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: reserveSchemaIdsRequestCodec,
+    responseCodec: reserveSchemaIdsResponseCodec,
   },
 ] as const

@@ -33,6 +33,10 @@
 //   schema/extensions/read-replica-batches-response.kschema
 //   schema/extensions/remove-tier-request.kschema
 //   schema/extensions/remove-tier-response.kschema
+//   schema/extensions/report-replica-logs-request.kschema
+//   schema/extensions/report-replica-logs-response.kschema
+//   schema/extensions/reserve-schema-ids-request.kschema
+//   schema/extensions/reserve-schema-ids-response.kschema
 //   schema/extensions/restore-backup-request.kschema
 //   schema/extensions/restore-backup-response.kschema
 //   schema/extensions/restore-topic-request.kschema
@@ -3718,6 +3722,259 @@ export const removeTierResponseCodec: MessageCodec<RemoveTierResponse> = defineC
     }
 
     return { read: readRemoveTierResponse, write: writeRemoveTierResponse, defaults: defaultRemoveTierResponse }
+  },
+})
+
+export interface ReportReplicaLogsRequest {
+  readonly brokerId: number
+  readonly brokerEpoch: number
+  readonly replicaLogs: readonly ReportReplicaLogsRequestReplicaLog[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface ReportReplicaLogsRequestReplicaLog {
+  readonly topicId: Uuid
+  readonly partitionIndex: number
+  readonly partitionEpoch: number
+  readonly state: number
+  readonly directoryId: Uuid
+  readonly lastEpoch: number
+  readonly lastEpochStartOffset: number
+  readonly endOffset: number
+  readonly highWatermark: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const reportReplicaLogsRequestCodec: MessageCodec<ReportReplicaLogsRequest> = defineCodec({
+  name: 'ReportReplicaLogsRequest',
+  apiKey: 10029,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultReportReplicaLogsRequest(): ReportReplicaLogsRequest {
+      return {
+        brokerId: 0,
+        brokerEpoch: -1,
+        replicaLogs: [],
+      }
+    }
+
+    function readReportReplicaLogsRequest(r: Reader, v: number): ReportReplicaLogsRequest {
+      const brokerId: number = r.int32()
+      const brokerEpoch: number = r.int64()
+      const replicaLogs: readonly ReportReplicaLogsRequestReplicaLog[] = readReportReplicaLogsRequestReplicaLogList(r, v, r.compactArrayCount(70))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { brokerId, brokerEpoch, replicaLogs, unknownTags }
+      }
+      return { brokerId, brokerEpoch, replicaLogs }
+    }
+
+    function writeReportReplicaLogsRequest(w: Writer, x: Encodable<ReportReplicaLogsRequest>, v: number): void {
+      const brokerId = x.brokerId ?? 0
+      w.int32(brokerId)
+      const brokerEpoch = x.brokerEpoch ?? -1
+      w.int64(brokerEpoch)
+      const replicaLogs = x.replicaLogs ?? []
+      w.unsignedVarint(replicaLogs.length + 1)
+      writeReportReplicaLogsRequestReplicaLogList(w, replicaLogs, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readReportReplicaLogsRequestReplicaLog(r: Reader, _v: number): ReportReplicaLogsRequestReplicaLog {
+      const topicId: Uuid = r.uuid()
+      const partitionIndex: number = r.int32()
+      const partitionEpoch: number = r.int32()
+      const state: number = r.int8()
+      const directoryId: Uuid = r.uuid()
+      const lastEpoch: number = r.int32()
+      const lastEpochStartOffset: number = r.int64()
+      const endOffset: number = r.int64()
+      const highWatermark: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          topicId,
+          partitionIndex,
+          partitionEpoch,
+          state,
+          directoryId,
+          lastEpoch,
+          lastEpochStartOffset,
+          endOffset,
+          highWatermark,
+          unknownTags,
+        }
+      }
+      return {
+        topicId,
+        partitionIndex,
+        partitionEpoch,
+        state,
+        directoryId,
+        lastEpoch,
+        lastEpochStartOffset,
+        endOffset,
+        highWatermark,
+      }
+    }
+
+    function readReportReplicaLogsRequestReplicaLogList(r: Reader, v: number, count: number): ReportReplicaLogsRequestReplicaLog[] {
+      const list: ReportReplicaLogsRequestReplicaLog[] = []
+      for (let i = 0; i < count; i++) list.push(readReportReplicaLogsRequestReplicaLog(r, v))
+      return list
+    }
+
+    function writeReportReplicaLogsRequestReplicaLog(w: Writer, x: Encodable<ReportReplicaLogsRequestReplicaLog>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partitionIndex = x.partitionIndex ?? 0
+      w.int32(partitionIndex)
+      const partitionEpoch = x.partitionEpoch ?? 0
+      w.int32(partitionEpoch)
+      const state = x.state ?? 0
+      w.int8(state)
+      const directoryId = x.directoryId ?? ZERO_UUID
+      w.uuid(directoryId)
+      const lastEpoch = x.lastEpoch ?? -1
+      w.int32(lastEpoch)
+      const lastEpochStartOffset = x.lastEpochStartOffset ?? 0
+      w.int64(lastEpochStartOffset)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      const highWatermark = x.highWatermark ?? 0
+      w.int64(highWatermark)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeReportReplicaLogsRequestReplicaLogList(w: Writer, list: readonly Encodable<ReportReplicaLogsRequestReplicaLog>[], v: number): void {
+      for (const item of list) writeReportReplicaLogsRequestReplicaLog(w, item, v)
+    }
+
+    return { read: readReportReplicaLogsRequest, write: writeReportReplicaLogsRequest, defaults: defaultReportReplicaLogsRequest }
+  },
+})
+
+export interface ReportReplicaLogsResponse {
+  readonly errorCode: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const reportReplicaLogsResponseCodec: MessageCodec<ReportReplicaLogsResponse> = defineCodec({
+  name: 'ReportReplicaLogsResponse',
+  apiKey: 10029,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultReportReplicaLogsResponse(): ReportReplicaLogsResponse {
+      return {
+        errorCode: 0,
+      }
+    }
+
+    function readReportReplicaLogsResponse(r: Reader, _v: number): ReportReplicaLogsResponse {
+      const errorCode: number = r.int16()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { errorCode, unknownTags }
+      }
+      return { errorCode }
+    }
+
+    function writeReportReplicaLogsResponse(w: Writer, x: Encodable<ReportReplicaLogsResponse>, _v: number): void {
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readReportReplicaLogsResponse, write: writeReportReplicaLogsResponse, defaults: defaultReportReplicaLogsResponse }
+  },
+})
+
+export interface ReserveSchemaIdsRequest {
+  readonly owner: string
+  readonly floor: number
+  readonly ceiling: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const reserveSchemaIdsRequestCodec: MessageCodec<ReserveSchemaIdsRequest> = defineCodec({
+  name: 'ReserveSchemaIdsRequest',
+  apiKey: 10030,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultReserveSchemaIdsRequest(): ReserveSchemaIdsRequest {
+      return {
+        owner: '',
+        floor: 0,
+        ceiling: 0,
+      }
+    }
+
+    function readReserveSchemaIdsRequest(r: Reader, _v: number): ReserveSchemaIdsRequest {
+      const owner: string = r.compactString()
+      const floor: number = r.int64()
+      const ceiling: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { owner, floor, ceiling, unknownTags }
+      }
+      return { owner, floor, ceiling }
+    }
+
+    function writeReserveSchemaIdsRequest(w: Writer, x: Encodable<ReserveSchemaIdsRequest>, _v: number): void {
+      const owner = x.owner ?? ''
+      w.compactString(owner)
+      const floor = x.floor ?? 0
+      w.int64(floor)
+      const ceiling = x.ceiling ?? 0
+      w.int64(ceiling)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readReserveSchemaIdsRequest, write: writeReserveSchemaIdsRequest, defaults: defaultReserveSchemaIdsRequest }
+  },
+})
+
+export interface ReserveSchemaIdsResponse {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const reserveSchemaIdsResponseCodec: MessageCodec<ReserveSchemaIdsResponse> = defineCodec({
+  name: 'ReserveSchemaIdsResponse',
+  apiKey: 10030,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultReserveSchemaIdsResponse(): ReserveSchemaIdsResponse {
+      return {
+        errorCode: 0,
+        errorMessage: null,
+      }
+    }
+
+    function readReserveSchemaIdsResponse(r: Reader, _v: number): ReserveSchemaIdsResponse {
+      const errorCode: number = r.int16()
+      const errorMessage: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { errorCode, errorMessage, unknownTags }
+      }
+      return { errorCode, errorMessage }
+    }
+
+    function writeReserveSchemaIdsResponse(w: Writer, x: Encodable<ReserveSchemaIdsResponse>, _v: number): void {
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      const errorMessage = x.errorMessage ?? null
+      w.compactNullableString(errorMessage)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readReserveSchemaIdsResponse, write: writeReserveSchemaIdsResponse, defaults: defaultReserveSchemaIdsResponse }
   },
 })
 

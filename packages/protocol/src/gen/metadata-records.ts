@@ -17,6 +17,7 @@
 //   schema/metadata-records/link-record.kschema
 //   schema/metadata-records/linked-partition-record.kschema
 //   schema/metadata-records/linked-topic-record.kschema
+//   schema/metadata-records/log-id-record.kschema
 //   schema/metadata-records/no-op-record.kschema
 //   schema/metadata-records/partition-change-record.kschema
 //   schema/metadata-records/partition-record.kschema
@@ -30,6 +31,7 @@
 //   schema/metadata-records/restore-progress-record.kschema
 //   schema/metadata-records/restore-record.kschema
 //   schema/metadata-records/restored-topic-record.kschema
+//   schema/metadata-records/schema-id-reservation-record.kschema
 //   schema/metadata-records/tier-partition-record.kschema
 //   schema/metadata-records/tier-record.kschema
 //   schema/metadata-records/topic-from-backup-record.kschema
@@ -2086,6 +2088,42 @@ export const linkedTopicRecordCodec: MessageCodec<LinkedTopicRecord> = defineCod
   },
 })
 
+export interface LogIdRecord {
+  readonly logId: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const logIdRecordCodec: MessageCodec<LogIdRecord> = defineCodec({
+  name: 'LogIdRecord',
+  apiKey: 1060,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultLogIdRecord(): LogIdRecord {
+      return {
+        logId: '',
+      }
+    }
+
+    function readLogIdRecord(r: Reader, _v: number): LogIdRecord {
+      const logId: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { logId, unknownTags }
+      }
+      return { logId }
+    }
+
+    function writeLogIdRecord(w: Writer, x: Encodable<LogIdRecord>, _v: number): void {
+      const logId = x.logId ?? ''
+      w.compactString(logId)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readLogIdRecord, write: writeLogIdRecord, defaults: defaultLogIdRecord }
+  },
+})
+
 export interface NoOpRecord {
   readonly unknownTags?: readonly UnknownTag[]
 }
@@ -3591,6 +3629,62 @@ export const restoredTopicRecordCodec: MessageCodec<RestoredTopicRecord> = defin
     }
 
     return { read: readRestoredTopicRecord, write: writeRestoredTopicRecord, defaults: defaultRestoredTopicRecord }
+  },
+})
+
+export interface SchemaIdReservationRecord {
+  readonly owner: string
+  readonly floor: number
+  readonly ceiling: number
+  readonly gapCause: number
+  readonly gap: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const schemaIdReservationRecordCodec: MessageCodec<SchemaIdReservationRecord> = defineCodec({
+  name: 'SchemaIdReservationRecord',
+  apiKey: 1061,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultSchemaIdReservationRecord(): SchemaIdReservationRecord {
+      return {
+        owner: '',
+        floor: 0,
+        ceiling: 0,
+        gapCause: 0,
+        gap: 0,
+      }
+    }
+
+    function readSchemaIdReservationRecord(r: Reader, _v: number): SchemaIdReservationRecord {
+      const owner: string = r.compactString()
+      const floor: number = r.int64()
+      const ceiling: number = r.int64()
+      const gapCause: number = r.int8()
+      const gap: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { owner, floor, ceiling, gapCause, gap, unknownTags }
+      }
+      return { owner, floor, ceiling, gapCause, gap }
+    }
+
+    function writeSchemaIdReservationRecord(w: Writer, x: Encodable<SchemaIdReservationRecord>, _v: number): void {
+      const owner = x.owner ?? ''
+      w.compactString(owner)
+      const floor = x.floor ?? 0
+      w.int64(floor)
+      const ceiling = x.ceiling ?? 0
+      w.int64(ceiling)
+      const gapCause = x.gapCause ?? 0
+      w.int8(gapCause)
+      const gap = x.gap ?? 0
+      w.int64(gap)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readSchemaIdReservationRecord, write: writeSchemaIdReservationRecord, defaults: defaultSchemaIdReservationRecord }
   },
 })
 

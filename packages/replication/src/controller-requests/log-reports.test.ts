@@ -7,13 +7,13 @@ import { TestCluster } from '../testing/simulation/test-cluster.ts'
 async function start() {
   const scheduler = new VirtualScheduler()
   const cluster = await TestCluster.open({ brokers: 1, partitions: 3 }, { scheduler })
-  const requests = jest.spyOn(cluster.controller, 'assignReplicasToDirs')
+  const requests = jest.spyOn(cluster.controller, 'reportReplicaLogs')
   /** Returns the reports of each request that the image causes. */
   const reportsAfter = async (image = cluster.controller.image) => {
     requests.mockClear()
     cluster.publish(image)
     await scheduler.advance(100)
-    return requests.mock.calls.map(([{ replicaLogs }]) => replicaLogs).filter(({ length }) => length > 0)
+    return requests.mock.calls.map(([{ replicaLogs }]) => replicaLogs)
   }
   expect(await reportsAfter()).toEqual([])
   cluster.controller.fence(nodeId(1))

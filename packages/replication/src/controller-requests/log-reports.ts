@@ -1,9 +1,6 @@
-/**
- * Reports the logs of leaderless partitions, so that the controller can compare them (unclean recovery, KIP-966). The
- * reports are a tagged field of AssignReplicasToDirs, which a controller of an older release ignores.
- */
+/** Reports the logs of leaderless partitions, so that the controller can compare them (unclean recovery, KIP-966). */
 import { ApiKey, ErrorCode } from '@kavka/protocol'
-import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, NodeId } from '@kavka/protocol'
+import type { NodeId, ReportReplicaLogsRequest, ReportReplicaLogsResponse } from '@kavka/protocol'
 import type { Partition } from '../partition/partition.ts'
 import { ControllerRequests } from './controller-requests.ts'
 import type { ControllerRequestsDependencies, ControllerRequestsOptions } from './controller-requests.ts'
@@ -17,7 +14,7 @@ const REPORTS_PER_REQUEST_MAX = 5_000
 export class LogReports {
   readonly #localId: NodeId
   readonly #brokerEpoch: () => number
-  readonly #requests: ControllerRequests<Partition, AssignReplicasToDirsResponse>
+  readonly #requests: ControllerRequests<Partition, ReportReplicaLogsResponse>
   /** The leaderless partitions, each with its latest report as text. */
   readonly #leaderless = new Map<Partition, string>()
   readonly #unsent = new Set<Partition>()
@@ -28,7 +25,7 @@ export class LogReports {
     this.#requests = new ControllerRequests(
       options,
       {
-        apiKey: ApiKey.AssignReplicasToDirs,
+        apiKey: ApiKey.ReportReplicaLogs,
         apiVersion: 0,
         isWaiting: () => this.#unsent.size > 0,
         take: () => this.#take(),
@@ -75,9 +72,9 @@ export class LogReports {
     return partitions
   }
 
-  #requestFor(partitions: readonly Partition[]): AssignReplicasToDirsRequest {
+  #requestFor(partitions: readonly Partition[]): ReportReplicaLogsRequest {
     const replicaLogs = partitions.map(({ logReport }) => logReport)
-    return { brokerId: this.#localId, brokerEpoch: this.#brokerEpoch(), directories: [], replicaLogs }
+    return { brokerId: this.#localId, brokerEpoch: this.#brokerEpoch(), replicaLogs }
   }
 
   #putBack(partitions: Iterable<Partition>): void {

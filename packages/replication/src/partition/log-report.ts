@@ -1,10 +1,10 @@
 /** Describes a replica's log for an election outside the ISR and ELR. */
 import { ReplicaLogState, UNASSIGNED_DIRECTORY } from '@kavka/controller'
 import type { PartitionRegistration } from '@kavka/controller'
-import type { AssignReplicasToDirsRequestReplicaLog, LeaderEpoch, Uuid } from '@kavka/protocol'
+import type { LeaderEpoch, ReportReplicaLogsRequestReplicaLog, Uuid } from '@kavka/protocol'
 import type { FollowedLog } from '../core/followed-log.ts'
 
-export type LogReport = AssignReplicasToDirsRequestReplicaLog
+export type LogReport = ReportReplicaLogsRequestReplicaLog
 
 /** `opened` is null if the replica is offline. */
 export function logReportOf(

@@ -2,20 +2,16 @@
  * Keeps an upper bound of the assigned IDs in the cluster metadata, where it outlives the schemas topic. Records in
  * other topics still carry those IDs, so a new schemas topic starts above the bound.
  */
-import { alterConfigs, ClientError } from '@kavka/client'
+import { isDeepStrictEqual } from 'node:util'
 import { RejectionLog, success } from '@kavka/kernel'
-import { ConfigResourceType } from '@kavka/protocol'
+import { SchemaIdGapCause } from '@kavka/protocol'
 import type { RegistryNode, RegistryOptions } from '../registry-node.ts'
 import { unavailable } from './leader-client.ts'
 import type { LeaderReply } from './leader-client.ts'
 import type { LogFollower } from './log-follower.ts'
 
-const SETTING = 'kavka.schema.registry.reserved.ids'
 /** Only one registration in this many needs the controller. */
 const BLOCK_SIZE = 1_000
-/** A cluster link or a restore writes such an owner, which ends in the number of IDs to skip. */
-const SKIPPING_OWNER = /^(?:linked|restored)\+(\d+)$/
-const ALL_BROKERS = { type: ConfigResourceType.BROKER, name: '' }
 const TIMEOUT_MS = 5_000
 const RETRY_MS = 30_000
 
@@ -34,7 +30,7 @@ export class IdReservation {
   #nextUpkeepMs = 0
   #lastChange: Promise<unknown> = Promise.resolve()
   /** The metadata shows a change a moment after the controller has confirmed it. */
-  #confirmed: { readonly topicId: string; readonly ceiling: number; readonly replaced: string } | null = null
+  #confirmed: { readonly topicId: string; readonly ceiling: number; readonly replaced: object } | null = null
 
   constructor(options: RegistryOptions, node: RegistryNode, follower: LogFollower) {
     this.#options = options
@@ -71,26 +67,24 @@ export class IdReservation {
 
   #covers(topicId: string, id: number): boolean {
     const { ceiling, isRecorded } = this.#rangeOf(topicId)
-    if (this.#confirmed?.replaced !== this.#node.reservedIds()) this.#confirmed = null
+    if (!isDeepStrictEqual(this.#confirmed?.replaced, this.#node.reservedIds())) this.#confirmed = null
     const confirmed = this.#confirmed
     const isPending = confirmed?.topicId === topicId
     return ((isRecorded || ceiling === 0) && id <= ceiling) || (isPending && id <= confirmed.ceiling)
   }
 
-  /** The setting has the form `TOPIC_ID:FLOOR:CEILING`. */
   #rangeOf(topicId: string): Range {
-    const [, owner, floor = 0, ceiling = 0] = /^(.*):(\d+):(\d+)$/.exec(this.#node.reservedIds()) ?? []
+    const { owner, floor, ceiling, gapCause, gap } = this.#node.reservedIds()
     const isRecorded = owner === topicId
     const { hasOwnRecords, state } = this.#follower.current
-    const gap = SKIPPING_OWNER.exec(owner ?? '')?.[1]
-    if (gap !== undefined) {
+    if (gapCause !== SchemaIdGapCause.NONE) {
       const blockEnd = Math.ceil(state.highestIdOfAllContexts() / BLOCK_SIZE) * BLOCK_SIZE
-      const start = Math.max(Number(ceiling), blockEnd + Number(gap))
+      const start = Math.max(ceiling, blockEnd + gap)
       return { floor: start, ceiling: start, isRecorded }
     }
     // A topic gets a new topic ID when it is restored from the trash. It continues if it has reached the last block.
-    const isRestored = !isRecorded && hasOwnRecords && state.highestIdOfAllContexts() > Number(ceiling) - BLOCK_SIZE
-    return { floor: Number(isRecorded || isRestored ? floor : ceiling), ceiling: Number(ceiling), isRecorded }
+    const isRestored = !isRecorded && hasOwnRecords && state.highestIdOfAllContexts() > ceiling - BLOCK_SIZE
+    return { floor: isRecorded || isRestored ? floor : ceiling, ceiling, isRecorded }
   }
 
   async #raise(topicId: string, id: number): Promise<LeaderReply<void>> {
@@ -98,14 +92,9 @@ export class IdReservation {
     const replaced = this.#node.reservedIds()
     const range = this.#rangeOf(topicId)
     const ceiling = Math.max(range.ceiling, Math.ceil(id / BLOCK_SIZE) * BLOCK_SIZE)
-    const value = `${topicId}:${range.floor}:${ceiling}`
-    try {
-      await alterConfigs(this.#node.kafka, ALL_BROKERS, [[SETTING, value]], { timeoutMs: TIMEOUT_MS })
-      this.#confirmed = { topicId, ceiling, replaced }
-      return success(undefined)
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error
-      return unavailable('STORE_FAILED', `Failed to reserve schema IDs in ${SETTING}: ${error.message}`)
-    }
+    const reserved = await this.#node.reserveIds({ owner: topicId, floor: range.floor, ceiling }, TIMEOUT_MS)
+    if (!reserved.ok) return unavailable('STORE_FAILED', `Failed to reserve schema IDs: ${reserved.error}`)
+    this.#confirmed = { topicId, ceiling, replaced }
+    return reserved
   }
 }

@@ -56,7 +56,7 @@ function describe(
   if ('errorCode' in found) return { resourceType, resourceName, ...found }
   const keys = configurationKeys === null || configurationKeys.length === 0 ? null : new Set(configurationKeys)
   const configs = found.entries
-    .filter((entry) => keys?.has(entry.name) ?? isListed(entry))
+    .filter((entry) => keys?.has(entry.name) ?? isListed(entry, services.image()))
     .map((entry) => shown(entry, request))
   return { resourceType, resourceName, configs }
 }

@@ -3,12 +3,14 @@ import { brokerConfigKeys } from '@kavka/kernel'
 import { ConfigResourceType } from '@kavka/protocol'
 import type { StartRestoreRequest, StartRestoreRequestSetting } from '@kavka/protocol'
 import { hasEntry } from '../acls/same-entry.ts'
-import { MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
+import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
+import { storedForm } from '../features/legacy-records.ts'
 import { imageParts } from '../image-parts.ts'
 import { resourceKey, resourceOf } from '../image.ts'
 import type { MetadataImage } from '../image.ts'
 import { decodePartRecord, encodePartRecord } from '../part-records.ts'
 import type { MetadataRecord } from '../records.ts'
+import { withReservationSetting } from '../schema-ids/reservation.ts'
 
 /** The lists of strings hold records of the metadata log in Base64. */
 export interface ClusterSettings {
@@ -28,8 +30,12 @@ export function clusterSettingsOf(image: MetadataImage): ClusterSettings {
   const { acls, aclAddressRanges, scram, clientQuotas } = imageParts
   const encoded = (records: Iterable<Parameters<typeof encodePartRecord>[0]>): string[] =>
     Array.from(records, (record) => encodePartRecord(record).toString('base64'))
+  const configs = new Map(image.configs).set(
+    resourceKey(ConfigResourceType.BROKER, ''),
+    withReservationSetting(image, clusterOverrides(image)),
+  )
   return {
-    settings: [...image.configs].flatMap(([key, overrides]) => {
+    settings: [...configs].flatMap(([key, overrides]) => {
       const { type: resourceType, name: resourceName } = resourceOf(key)
       return Array.from(overrides, ([name, value]) => ({ resourceType, resourceName, name, value })).filter(isPortable)
     }),
@@ -56,7 +62,7 @@ export function restoredSettings(image: MetadataImage, { records, settings }: St
     const isSet = image.configs.get(resourceKey(resourceType, setting.resourceName))?.has(setting.name) === true
     return isSet && !SET_BY_KAVKA.includes(setting.name) ? [] : [{ ...setting, kind: 'config', resourceType } as const]
   })
-  return [...parts, ...configs]
+  return [...parts, ...configs.map((record) => storedForm(image, record))]
 }
 
 function isPortable({ resourceType, resourceName, name }: StartRestoreRequestSetting): boolean {

@@ -3,7 +3,7 @@
  * to or subtracts from individual ones. Resources are topics, brokers ('' is the cluster default), groups and client
  * metrics. Each resource is updated atomically.
  */
-import { ConfigResourceType, ErrorCode } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode, RESERVATION_SETTING } from '@kavka/protocol'
 import type {
   AlterConfigsRequest,
   AlterConfigsResponse,
@@ -29,7 +29,8 @@ import { elrEnabled } from '../partitions/partition-changes.ts'
 import type { ConfigRecord } from '../records.ts'
 import { defaultListText, isInt, isListConfig, problemOfConfig, problemOfLength } from './config-schema.ts'
 import { clusterOverrides, MIN_INSYNC_REPLICAS } from '../effective-configs.ts'
-import { checkSchemaIdGap } from './schema-id-gap.ts'
+import { storedForm } from '../features/legacy-records.ts'
+import { checkReservationSetting, withReservationSetting } from '../schema-ids/reservation.ts'
 import { elrAfterMinIsrChange } from './min-isr-change.ts'
 
 type AlteredOverrides = Result<Overrides, ApiError>
@@ -42,6 +43,7 @@ interface Resource {
 interface WireResource {
   readonly resourceType: number
   readonly resourceName: string
+  readonly configs: readonly { readonly name: string }[]
 }
 
 export function decideAlterConfigs(
@@ -89,7 +91,8 @@ function decideResources(
   // The ELR changes come first. Under the new minimum, a stale ELR member could be elected although it lacks records.
   const elrChanges = elrAfterMinIsrChange(context, records)
   const ofFeatures = context.rules.flatMap((rule) => rule.recordsBeforeConfigs?.(context, records) ?? [])
-  return decidedInParts([...elrChanges, ...ofFeatures, ...records], { responses })
+  const changes = records.map((record) => storedForm(context.image, record))
+  return decidedInParts([...elrChanges, ...ofFeatures, ...changes], { responses })
 }
 
 function alterResource(
@@ -99,8 +102,12 @@ function alterResource(
 ): PartOutcome {
   const resource = resourceOf(context, wire)
   if (!resource.ok) return failed(resource.error)
-  const before =
+  const stored =
     context.image.configs.get(resourceKey(resource.value.type, resource.value.name)) ?? new Map<string, string>()
+  // Replacing all settings leaves the reserved schema IDs alone.
+  const namesReservation =
+    wire.resourceName === '' && wire.configs.some(({ name }) => name === RESERVATION_SETTING.name)
+  const before = namesReservation ? withReservationSetting(context.image, stored) : stored
   const after = alter(resource.value, before)
   if (!after.ok) return failed(after.error)
   const error = checkOverrides(context, resource.value, before, after.value)
@@ -225,7 +232,7 @@ function checkOverrides(
   }
   if (type !== ConfigResourceType.BROKER) return null
   return (
-    checkSchemaIdGap(before, after) ??
+    checkReservationSetting(before, after) ??
     checkRules(context, (rule) => rule.checkBrokerConfigs?.(context, resource, before, after)) ??
     (elrEnabled(context.image) ? checkMinIsrWithElr(resource, before, after) : null)
   )

@@ -15,6 +15,7 @@ import { partitionChange } from '../records.ts'
 import type { MetadataRecord } from '../records.ts'
 import { clusterMinIsrRecords } from '../bootstrap.ts'
 import { FORMAT_FEATURE, formatLevel } from './format-level.ts'
+import { migrationRecords } from './legacy-records.ts'
 import { ELIGIBLE_LEADER_REPLICAS, KRAFT_VERSION, supportedFeatures } from './supported-features.ts'
 import { partitionsIn } from '../partition-index.ts'
 
@@ -91,7 +92,7 @@ function recordsOf(
   { feature, maxVersionLevel: level }: UpdateFeaturesRequestFeatureUpdateKey,
 ): MetadataRecord[] {
   const record = { kind: 'feature-level', name: feature, level } as const
-  if (feature === FORMAT_FEATURE.name) return level > formatLevel(image) ? [record] : []
+  if (feature === FORMAT_FEATURE.name) return level > formatLevel(image) ? [record, ...migrationRecords(image)] : []
   if (feature !== ELIGIBLE_LEADER_REPLICAS) return [record]
   return level === 0 ? [record, ...clearElr()] : [...clusterMinIsrRecords({ image, settings }), record]
 

@@ -1,5 +1,5 @@
 /** Combines the metadata of a leaderless partition with the reports of its replicas. */
-import type { AssignReplicasToDirsRequestReplicaLog, NodeId } from '@kavka/protocol'
+import type { NodeId, ReportReplicaLogsRequestReplicaLog } from '@kavka/protocol'
 import type { DecisionContext } from '../decision.ts'
 import { directoryOf, hasOnlineDirectory, MIGRATING_DIRECTORY, UNASSIGNED_DIRECTORY } from '../directories.ts'
 import { syncsBeforeAcknowledging } from '../effective-configs.ts'
@@ -13,7 +13,7 @@ import { ReplicaLogState, UNKNOWN_EPOCH } from './replica-log.ts'
 import type { ReplicaLog } from './replica-log.ts'
 import { isMetadataStale } from './stale-metadata.ts'
 
-export type Report = AssignReplicasToDirsRequestReplicaLog
+export type Report = ReportReplicaLogsRequestReplicaLog
 
 /** A log that is further ahead of the metadata than this has a corrupt epoch. */
 export const EPOCHS_AHEAD_MAX = 1_000

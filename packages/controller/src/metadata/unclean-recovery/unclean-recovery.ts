@@ -8,7 +8,8 @@
  */
 import { assertPresent } from '@kavka/kernel'
 import type { LogEvent } from '@kavka/kernel'
-import type { AssignReplicasToDirsRequest, ElectLeadersRequest, NodeId, Uuid } from '@kavka/protocol'
+import type { ElectLeadersRequest, NodeId, ReportReplicaLogsRequest, Uuid } from '@kavka/protocol'
+import { ErrorCode } from '@kavka/protocol'
 import { lostSchemasGap } from '../configs/schema-id-gap.ts'
 import type { DecisionContext } from '../decision.ts'
 import { UNASSIGNED_DIRECTORY } from '../directories.ts'
@@ -82,14 +83,15 @@ export class UncleanRecovery {
     }
   }
 
-  /** Ignores a stale report, because its broker sends a new one when it learns of the change. */
-  receive(image: MetadataImage, { brokerId, brokerEpoch, replicaLogs }: AssignReplicasToDirsRequest): void {
-    if (image.brokers.get(brokerId as NodeId)?.epoch !== brokerEpoch) return
+  /** Returns an error code. Ignores a stale report, because its broker sends a new one when it learns of the change. */
+  receive(image: MetadataImage, { brokerId, brokerEpoch, replicaLogs }: ReportReplicaLogsRequest): number {
+    if (image.brokers.get(brokerId as NodeId)?.epoch !== brokerEpoch) return ErrorCode.STALE_BROKER_EPOCH
     for (const report of replicaLogs) {
       const registration = image.topics.byId.get(report.topicId)?.partitions[report.partitionIndex]
       if (registration?.leader !== null || registration.partitionEpoch !== report.partitionEpoch) continue
       this.#attemptOf(report.topicId, registration).reports.set(brokerId as NodeId, { brokerEpoch, report })
     }
+    return ErrorCode.NONE
   }
 
   /** Returns the elections that are due. If they reach `ELECTIONS_PER_PASS_MAX`, more may be due. */

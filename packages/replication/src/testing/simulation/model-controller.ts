@@ -18,12 +18,13 @@ import type {
   AlterPartitionResponse,
   AlterPartitionResponsePartitionData,
   AssignReplicasToDirsRequest,
-  AssignReplicasToDirsRequestReplicaLog,
   AssignReplicasToDirsResponse,
   BrokerEpoch,
   LeaderEpoch,
   NodeId,
   PartitionEpoch,
+  ReportReplicaLogsRequest,
+  ReportReplicaLogsRequestReplicaLog,
   Uuid,
 } from '@kavka/protocol'
 
@@ -36,7 +37,7 @@ export class ModelController {
   onChange: () => void = () => {}
   #incarnations = 0
   /** The latest report of each replica, by `broker epoch/partition`. */
-  readonly #reports = new Map<string, AssignReplicasToDirsRequestReplicaLog>()
+  readonly #reports = new Map<string, ReportReplicaLogsRequestReplicaLog>()
 
   constructor(brokers: readonly NodeId[], assignments: readonly (readonly NodeId[])[]) {
     for (const id of brokers) this.register(id)
@@ -141,7 +142,15 @@ export class ModelController {
   /** Handles a request from a broker's controller channel. */
   answer(apiKey: number, body: unknown): unknown {
     if (apiKey === ApiKey.AssignReplicasToDirs) return this.assignReplicasToDirs(body as AssignReplicasToDirsRequest)
+    if (apiKey === ApiKey.ReportReplicaLogs) return this.reportReplicaLogs(body as ReportReplicaLogsRequest)
     return this.alterPartition(body as AlterPartitionRequest)
+  }
+
+  reportReplicaLogs({ brokerId, brokerEpoch, replicaLogs }: ReportReplicaLogsRequest): { errorCode: number } {
+    if (this.brokerEpoch(brokerId as NodeId) !== brokerEpoch) return { errorCode: ErrorCode.STALE_BROKER_EPOCH }
+    for (const report of replicaLogs) this.#reports.set(`${brokerEpoch}/${report.partitionIndex}`, report)
+    this.#recover()
+    return { errorCode: ErrorCode.NONE }
   }
 
   assignReplicasToDirs(request: AssignReplicasToDirsRequest): AssignReplicasToDirsResponse {
@@ -149,9 +158,6 @@ export class ModelController {
     if (this.brokerEpoch(broker) !== request.brokerEpoch) {
       return { throttleTimeMs: 0, errorCode: ErrorCode.STALE_BROKER_EPOCH, directories: [] }
     }
-    for (const report of request.replicaLogs)
-      this.#reports.set(`${request.brokerEpoch}/${report.partitionIndex}`, report)
-    this.#recover()
     const directories = request.directories.map(({ id, topics }) => ({
       id,
       topics: topics.map(({ topicId, partitions }) => ({
