@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { checkDocumentedNames } from './tidy/documented-names.mjs'
 import { checkImportCycles } from './tidy/import-cycles.mjs'
 import { layers } from './tidy/layers.mjs'
 import { checkMarkdownLinks } from './tidy/markdown-links.mjs'
@@ -40,7 +41,7 @@ problems.push(...checkImportCycles(sources))
 const texts = files
   .filter((path) => !/\/testdata\/(?!.*\.md$)|\.png$|\/markdown-links\.test\.ts$/.test(path))
   .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }))
-problems.push(...checkMarkdownLinks(texts, files), ...checkUnusedExports(texts))
+problems.push(...checkMarkdownLinks(texts, files), ...checkDocumentedNames(texts), ...checkUnusedExports(texts))
 for (const name of Object.keys(layers)) {
   if (!existsSync(join(root, 'packages', name, 'README.md'))) problems.push(`packages/${name}: has no README.md`)
 }
