@@ -15,6 +15,7 @@ import { dayTwoSuite } from './day-two/suite.ts'
 import { runDifferential } from './differential/run.ts'
 import { recordedResponsesSuite } from './differential/suite.ts'
 import { dumpLogSuite } from './dump-log/suite.ts'
+import { nodeExamplesSuite, otherExamplesSuite } from './examples/suite.ts'
 import { fullDiskSuite } from './full-disk/suite.ts'
 import { helmSuite } from './helm/suite.ts'
 import { javaSuite } from './java/suite.ts'
@@ -47,6 +48,8 @@ const suites: readonly CompatSuite[] = [
   debianKafkaPythonSuite,
   newestKafkaPythonSuite,
   kafkajsSuite,
+  nodeExamplesSuite,
+  otherExamplesSuite,
   dumpLogSuite,
   prometheusSuite,
   consumerGroupsSuite,

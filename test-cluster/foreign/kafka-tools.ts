@@ -93,6 +93,11 @@ export function connectClasspath(): string {
   return classpathOf('connect-pom.xml', 'connect-classpath.txt')
 }
 
+/** Kafka Connect with Debezium's PostgreSQL connector. */
+export function debeziumClasspath(): string {
+  return classpathOf('debezium-pom.xml', 'debezium-classpath.txt')
+}
+
 /** The broker, clients and Streams library of Kafka 2.1, with ZooKeeper. */
 function oldKafkaClasspath(): string {
   return classpathOf('old-kafka-pom.xml', 'old-classpath.txt')

@@ -3,7 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { freePorts } from '@kavka/testkit'
 import { eventually } from '../../process/eventually.ts'
+import { codeBlocks } from '../code-blocks.ts'
 import { JavaProgram } from './java-program.ts'
+
+export const CONNECT_PAGE = 'docs/use/kafka-connect.md'
 
 /** Generous, because the JVMs share the host with three nodes. */
 const START_MS_MAX = 120_000
@@ -14,7 +17,7 @@ export class ConnectCluster {
   readonly #workers: JavaProgram[] = []
   #address = ''
 
-  async start(bootstrap: string, workers: number): Promise<void> {
+  async start(bootstrap: string, workers: number, classpath?: string): Promise<void> {
     for (const port of await freePorts(workers)) {
       const propertiesFile = join(this.directory, `worker-${port}.properties`)
       writeFileSync(
@@ -23,7 +26,9 @@ export class ConnectCluster {
           .map(([key, value]) => `${key}=${value}\n`)
           .join(''),
       )
-      this.#workers.push(new JavaProgram('org.apache.kafka.connect.cli.ConnectDistributed', propertiesFile))
+      this.#workers.push(
+        new JavaProgram('org.apache.kafka.connect.cli.ConnectDistributed', propertiesFile, undefined, classpath),
+      )
       this.#address = `http://127.0.0.1:${port}`
     }
     await eventually(async () => (await fetch(this.#address)).ok, {
@@ -69,23 +74,15 @@ export class ConnectCluster {
   }
 }
 
+/** The manual's settings, with the test's addresses and three settings that shorten the run. */
 function workerSettings(bootstrap: string, port: number): Record<string, string> {
-  const strings = 'org.apache.kafka.connect.storage.StringConverter'
+  const documented = codeBlocks(CONNECT_PAGE, 'properties')[0]!.trim().split('\n')
   return {
+    ...Object.fromEntries(documented.map((line) => line.split('=') as [string, string])),
     'bootstrap.servers': bootstrap,
-    'group.id': 'connect',
     listeners: `http://127.0.0.1:${port}`,
-    'key.converter': strings,
-    'value.converter': strings,
-    'config.storage.topic': 'connect-configs',
-    'offset.storage.topic': 'connect-offsets',
-    'status.storage.topic': 'connect-status',
-    'config.storage.replication.factor': '3',
-    'offset.storage.replication.factor': '3',
-    'status.storage.replication.factor': '3',
     'offset.storage.partitions': '5',
     'offset.flush.interval.ms': '1000',
-    'exactly.once.source.support': 'enabled',
     'plugin.discovery': 'service_load',
   }
 }

@@ -11,8 +11,9 @@ export class JavaProgram {
     mainClass: string,
     propertiesFile: string,
     flags: readonly string[] = ['-Xmx400m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'],
+    classpath = connectClasspath(),
   ) {
-    this.#process = spawn('java', [...flags, loggingFlag, '-cp', connectClasspath(), mainClass, propertiesFile], {
+    this.#process = spawn('java', [...flags, loggingFlag, '-cp', classpath, mainClass, propertiesFile], {
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     for (const stream of [this.#process.stdout!, this.#process.stderr!])

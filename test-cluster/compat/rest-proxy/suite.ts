@@ -1,7 +1,6 @@
 /** Runs the examples of docs/use/rest-proxy.md as printed: with curl, with PHP and in Chromium. */
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { promisify } from 'node:util'
 import { freePorts } from '@kavka/testkit'
@@ -11,6 +10,7 @@ import { kavkaCommand } from '../../process/node-process.ts'
 import { ProcessCluster } from '../../process/process-cluster.ts'
 import { same } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
+import { codeBlocks } from '../code-blocks.ts'
 import { ensureDebianPackages } from '../debian.ts'
 
 const PROPERTIES = {
@@ -40,8 +40,7 @@ export const restProxySuite: CompatSuite = {
 }
 
 function examples(language: string): readonly string[] {
-  const page = readFileSync(new URL('../../../docs/use/rest-proxy.md', import.meta.url), 'utf8')
-  return Array.from(page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\``, 'gms')), ([, code]) => code!)
+  return codeBlocks('docs/use/rest-proxy.md', language)
 }
 
 async function withCluster(
