@@ -31,6 +31,7 @@ export const SCRIPTED_SWARM: SwarmOptions = {
     syncMsMax: 0,
     storeWriteMs: 1,
     tailCacheBytes: 2_000,
+    journalFileBytes: 65_536,
     capacityBytes: 2 ** 40,
     hasDirectReads: false,
   },

@@ -51,6 +51,8 @@ export interface SwarmOptions {
     readonly syncMsMax: number
     readonly storeWriteMs: number
     readonly tailCacheBytes: number
+    /** Small, so that the journal reuses its files and can fill up within a run. */
+    readonly journalFileBytes: number
     readonly capacityBytes: number
     readonly hasDirectReads: boolean
   }
@@ -125,6 +127,7 @@ export const faultKinds = [
   'clog',
   'reset',
   'bit-flip',
+  'corrupt-journal',
   'create-topic',
   'delete-topic',
   'recreate-topic',
@@ -272,6 +275,7 @@ export function chooseSwarm(random: Random): SwarmOptions {
       syncMsMax: pick(0, 1, 30),
       storeWriteMs: pick(0.3, 2, 8),
       tailCacheBytes: pick(2_000, 1_000_000),
+      journalFileBytes: pick(1_024, 8_192, 65_536),
       capacityBytes: 2 ** 40,
       hasDirectReads: oneIn(2),
     },
@@ -370,6 +374,7 @@ function aboutGroup(chosen: SwarmOptions): SwarmOptions {
 export const damages: ReadonlySet<FaultKind> = new Set<FaultKind>([
   'wipe',
   'bit-flip',
+  'corrupt-journal',
   'lost-writes',
   'stale-sector',
   'misdirected-write',

@@ -10,6 +10,7 @@ import type { MemoryFileSystem } from '@kavka/testkit'
 import type { Cluster } from '../cluster.ts'
 import { damageStore, loseSynced, restoreStore, wipe } from '../node/lost-data.ts'
 import type { ObservedReplica } from '../node/observed-logs.ts'
+import { corruptJournal } from './corrupt-journal.ts'
 import type { PlannedFault } from './fault-plan.ts'
 import { restoreHiddenEnds } from './hidden-ends.ts'
 import { createsValidBatch } from './unseen-batches.ts'
@@ -70,6 +71,19 @@ export class DiskDamage {
     disk.corrupt(path, position, Buffer.from([content[position]! ^ (1 << Math.floor(dice[0]! * 8))]))
     this.#cluster.world.probes.hit('bit flipped')
     this.#cluster.world.note(`bit flipped at ${position} of ${path} of node ${id}`)
+    this.#returns(id, durationMs)
+  }
+
+  /** Cuts the power, so that only the journal has the latest records, and then corrupts or removes one of its files. */
+  journal(id: NodeId, { dice, durationMs }: PlannedFault): void {
+    const { disk, stopLosing } = this.#cluster.machine(id)
+    if (stopLosing !== null || !this.#othersHaveEverything(id)) return
+    this.#takeDown(id, null, 'power')
+    const path = corruptJournal(disk, dice)
+    if (path !== null) {
+      this.#cluster.world.probes.hit('journal corrupted')
+      this.#cluster.world.note(`${path} of node ${id} is corrupt or missing`)
+    }
     this.#returns(id, durationMs)
   }
 
@@ -239,9 +253,13 @@ export class DiskDamage {
     return true
   }
 
-  #takeDown(id: NodeId, damagedPath: string | null = null): ReturnType<Cluster['machine']> {
+  #takeDown(
+    id: NodeId,
+    damagedPath: string | null = null,
+    how: 'kill' | 'power' = 'kill',
+  ): ReturnType<Cluster['machine']> {
     const machine = this.#cluster.machine(id)
-    this.#cluster.processes.kill(id, 'kill')
+    this.#cluster.processes.kill(id, how)
     // If a node cannot read its recovery points, it scans all its logs and treats old corruption as a torn write at the
     // end of the log, as Kafka does.
     this.#cluster.replication.disks.rotted(

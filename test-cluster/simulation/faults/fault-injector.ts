@@ -119,6 +119,8 @@ export class FaultInjector {
         return this.#clockRate(id, fault)
       case 'wipe':
         return this.#damage.wipe(id, fault)
+      case 'corrupt-journal':
+        return this.#damage.journal(id, fault)
       case 'bit-flip':
         return this.#damage.bitFlip(id, fault)
       case 'rot':
@@ -493,6 +495,7 @@ function isDestructive({ kind }: PlannedFault): boolean {
     'forget-while-down',
     'wipe',
     'bit-flip',
+    'corrupt-journal',
     'rot',
     'write-error',
     'sync-error',

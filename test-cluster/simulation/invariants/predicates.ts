@@ -104,6 +104,7 @@ export const predicateNames = [
   'S10 OfflineByItsDiskAlone',
   'S11 SuccessorBeginsAnew',
   'S12 DeletedLeavesTheDisk',
+  'S13 TornJournalIsNotCorrupt',
   'B1 ObjectIsImmutable',
   'B2 CommittedObjectExists',
   'B3 ChunksDoNotOverlap',

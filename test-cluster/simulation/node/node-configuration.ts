@@ -32,7 +32,9 @@ export function configurationOf(id: NodeId, voterIds: readonly NodeId[], swarm: 
     kavkaQueuedMaxResponseBytes: swarm.memoryPoolBytes ?? config.kavkaQueuedMaxResponseBytes,
     ...(swarm.shareGroup === null ? {} : livelyShareGroups),
   }
-  return { ...settings, config: lively, quorum: { logRetainedBytes } }
+  const { journalFileBytes: fileBytes } = swarm.disk
+  const journal = { fileBytes, filesMax: 8, writeBytesMax: fileBytes / 2 }
+  return { ...settings, config: lively, quorum: { logRetainedBytes }, journal }
 }
 
 export function settingsOf(id: NodeId, properties: ReadonlyMap<string, string>): NodeSettings {

@@ -75,6 +75,8 @@ export class NodeSurroundings {
         isIn: (directory) => [...rottenFiles].some((path) => path.startsWith(`${directory}/`)),
         before: (topicPartition) => replication.disks.before(id, topicPartition),
       },
+      journalCorrupt: () =>
+        world.judge('S13 TornJournalIsNotCorrupt', replication.disks.wasEverDamaged(id), { node: id }),
       onFatal: (cause) => ends(machine, process, cause),
       ...(logger === undefined ? {} : { logger }),
     }

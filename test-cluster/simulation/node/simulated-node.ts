@@ -26,6 +26,7 @@ export interface NodeDependencies {
   readonly store: MemoryKeyValueStore
   readonly diskEvents: DiskEvents
   readonly rot: Rot
+  readonly journalCorrupt: () => void
   readonly random: Random
   /** Null if the run is judged only from outside. */
   readonly observer: (ReplicaObserver & QuorumObserver) | null
@@ -129,6 +130,7 @@ export class SimulatedNode {
       ({ event, reason, brokerId }) => {
         if (process.isAlive && event === 'broker-fenced' && reason === 'host-silent')
           this.#deps.earlyFencing.fenced(brokerId as NodeId)
+        if (event === 'journal-corrupt') this.#deps.journalCorrupt()
       },
     )
     const secrets = new SecretWatch((what) => world.fail(new Error(what), `node ${this.id} leaked a secret`))

@@ -11,6 +11,7 @@ export const probeNames = [
   'sync error',
   'disk full',
   'bit flipped',
+  'journal corrupted',
   'metadata store write lost',
   'node stopped itself',
   'link cut one way',

@@ -1,4 +1,5 @@
 /** Assembles the broker role: logs, replicas, coordinators and cluster membership. */
+import { formatLevel, FormatLevel } from '@kavka/controller'
 import { failure, isCordonedPath, LONG_MAX, Signal, success } from '@kavka/kernel'
 import type { BrokerConfig, Logger, Result } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
@@ -95,6 +96,11 @@ export async function openLogs(
       producersMax: Math.floor((deps.process.heapBytesMax * PRODUCERS_SHARE) / PRODUCER_BYTES),
       tailCacheBytesMax: config.kavkaTailCacheBytes,
       readCache: { ...logManagerDefaults.readCache, bytesMax: config.kavkaReadCacheBytes },
+      journal: {
+        ...logManagerDefaults.journal,
+        ...settings.journal,
+        isEnabled: () => formatLevel(dynamicConfig.image) >= FormatLevel.V0_5,
+      },
       openFilesMax: config.kavkaOpenFilesMax,
       cleaner: () => cleanerSettings(dynamicConfig.current),
     },

@@ -1,6 +1,7 @@
 import type { RaftOptions } from '@kavka/controller'
 import type { BrokerConfig, Metrics, NodeLayout } from '@kavka/kernel'
 import type { LoggerLevels, Readiness } from '@kavka/broker'
+import type { LogManagerOptions } from '@kavka/storage'
 import type { World } from '../world/world.ts'
 
 /** A node's validated startup configuration. */
@@ -13,6 +14,7 @@ export interface NodeSettings {
   readonly clusterId: string
   /** Options without a configuration key, for simulations. */
   readonly quorum?: Pick<Partial<RaftOptions>, 'logRetainedBytes'>
+  readonly journal?: Partial<Omit<LogManagerOptions['journal'], 'isEnabled'>>
 }
 
 /** The sources of `/metrics` and `/readyz`. */

@@ -13,6 +13,24 @@ export function registerLogDirectoryMetrics(metrics: Metrics, logs: LogManager):
     help: 'Replicas that are moving, or are queued to move, to another log directory.',
     collect: () => [[logs.moves.futures.length]],
   })
+  metrics.gauge({
+    name: 'kavka_log_journal_size_bytes',
+    help: 'Size of the journal files of a log directory.',
+    labels: ['directory'],
+    collect: () => logs.journals().map(([directory, { sizeBytes }]) => [sizeBytes, directory]),
+  })
+  metrics.observedCounter({
+    name: 'kavka_log_journal_written_bytes_total',
+    help: 'Bytes of records that were synced through the journal instead of their own segments.',
+    labels: ['directory'],
+    collect: () => logs.journals().map(([directory, { writtenBytes }]) => [writtenBytes, directory]),
+  })
+  metrics.observedCounter({
+    name: 'kavka_log_journal_overflows_total',
+    help: 'Writes that waited for a sync of their own segment because the journal was full.',
+    labels: ['directory'],
+    collect: () => logs.journals().map(([directory, { overflows }]) => [overflows, directory]),
+  })
   metrics.observedCounter({
     name: 'kavka_log_directory_move_bytes_total',
     help: 'Bytes copied for moves between log directories.',

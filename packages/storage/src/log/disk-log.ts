@@ -71,6 +71,11 @@ export class DiskLog implements PartitionLog {
     return this.#state.directory
   }
 
+  /** `topic-partition` */
+  get name(): string {
+    return this.#state.name
+  }
+
   get topicId(): Uuid {
     return this.#state.topicId
   }
@@ -278,13 +283,14 @@ export class DiskLog implements PartitionLog {
     log.reconfigure(config)
     // With per-record durability only synced records count. Sync without waiting for an append, or the replica would
     // fall out of the ISR.
-    if (log.isSyncedByRecord && log.recoveryPoint < log.logEndOffset) log.writer.requestSync()
+    if (log.isSyncedByRecord && log.durableEndOffset < log.logEndOffset) log.writer.requestSync()
     log.notifyDurable()
   }
 
   /** Syncs if unsynced data is older than `flush.ms`. */
   syncWhenOverdue(): void {
-    const { writer, config } = this.#state
+    const { writer, config, logEndOffset } = this.#state
+    if (writer.durableEndOffset >= logEndOffset && !writer.hasDirtyNames) return
     if (writer.hasUnsynced && writer.unsyncedMs() >= config.flushMs) writer.requestSync()
   }
 

@@ -168,7 +168,7 @@ export class LogState {
   }
 
   get durableEndOffset(): number {
-    const end = this.isSyncedByRecord ? this.writer.syncedEndOffset : this.writer.pacedEndOffset
+    const end = this.isSyncedByRecord ? this.writer.durableEndOffset : this.writer.pacedEndOffset
     return Math.min(end, this.logEndOffset)
   }
 
@@ -184,7 +184,7 @@ export class LogState {
     return Math.max(firstUnstable, logStartOffset)
   }
 
-  /** The offset up to which the log is synced. */
+  /** The offset up to which the segments are synced. */
   get recoveryPoint(): number {
     return Math.min(this.writer.syncedEndOffset, this.logEndOffset)
   }

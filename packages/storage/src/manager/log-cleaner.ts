@@ -110,7 +110,7 @@ export class LogCleaner {
       const logs = [...store.logs].filter((log) => log.cleaner.isCoordinatorLog)
       const sealed = logs.filter((log) => log.cleaner.sealForCoordinator())
       if (sealed.length > 0)
-        await store.checkpointRecoveryPoints(0, sealed).catch((error: unknown) => store.directory.fail(error))
+        await store.checkpointRecoveryPoints(sealed).catch((error: unknown) => store.directory.fail(error))
       isDue ||= logs.some(
         (log) =>
           log.cleaner.range()?.isDue === true && !log.cleaner.isUncleanable(this.#dependencies.scheduler.monotonicMs()),

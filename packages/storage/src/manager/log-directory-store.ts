@@ -1,6 +1,6 @@
 /** The manager's view of one log directory: its lock, identity, checkpoint files and logs. */
 import { makeDirectoryDurably, success } from '@kavka/kernel'
-import type { FileSystem, Logger, Random, Result } from '@kavka/kernel'
+import type { FileSystem, Logger, Random, Result, Scheduler } from '@kavka/kernel'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import { parseOffset, parseTopicId } from '../files/checkpoint-text.ts'
@@ -9,11 +9,15 @@ import { hasCleanShutdown, readBrokerEpoch, UNCLEAN_BROKER_EPOCH } from '../file
 import { lockDirectory, wasKilledSinceBoot } from '../files/directory-lock.ts'
 import type { LockPorts } from '../files/directory-lock.ts'
 import { PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
+import { CheckpointQueue } from './checkpoint-queue.ts'
 import { CompactionCheckpoints } from './compaction-checkpoints.ts'
 import { DepartedNames } from './departed-names.ts'
 import { identify } from './directory-identity.ts'
-import type { LogManagerOptions, UnsavedBounds } from './log-manager-options.ts'
+import type { LogManagerOptions } from './log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
+import { journalFileName } from '../log/journal/journal-files.ts'
+import { Journal } from '../log/journal/journal.ts'
+import type { TickEnd } from '../log/sync/tick-end.ts'
 import { LogDirectory } from '../log-directory.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
 import type { LogCheckpoints } from '../files/log-checkpoints.ts'
@@ -25,6 +29,8 @@ export interface StorePorts extends LockPorts {
   readonly fs: FileSystem
   readonly random: Random
   readonly logger: Logger
+  readonly scheduler: Scheduler
+  readonly tickEnd: TickEnd
 }
 
 interface DirectoryLock {
@@ -70,6 +76,7 @@ class StoreStatus implements LogDirectoryStatus {
 export class LogDirectoryStore {
   readonly directory: LogDirectory
   readonly logs = new Set<DiskLog>()
+  readonly journal: Journal
   readonly shutdown: 'clean' | 'unclean'
   /** The previous process ended uncleanly, and the host has not rebooted since. */
   readonly wasKilled: boolean
@@ -94,16 +101,13 @@ export class LogDirectoryStore {
   /** A backup of the topic IDs in case a `partition.metadata` file is corrupt. Kafka ignores this file. */
   readonly #topicIdFile: PartitionCheckpointFile<Uuid>
   readonly #unlock: () => void
-  readonly #unsaved: UnsavedBounds
+  readonly #checkpointQueue: CheckpointQueue<DiskLog>
 
-  private constructor(
-    directory: LogDirectory,
-    lock: DirectoryLock,
-    unsaved: UnsavedBounds,
-    { fs, logger }: StorePorts,
-  ) {
+  private constructor(directory: LogDirectory, lock: DirectoryLock, options: LogManagerOptions, ports: StorePorts) {
+    const { fs, logger } = ports
     this.directory = directory
-    this.#unsaved = unsaved
+    this.journal = new Journal(options.journal, { ...ports, logDirectory: directory })
+    this.#checkpointQueue = new CheckpointQueue(this.logs, options.unsaved)
     this.#unlock = lock.unlock
     this.wasKilled = lock.wasKilled
     const { path } = directory
@@ -118,7 +122,9 @@ export class LogDirectoryStore {
     this.highWatermarks = this.#highWatermarkFile.readOrEmpty(logger)
     this.logStartOffsets = this.#logStartFile.readOrEmpty(logger)
     this.topicIds = this.#topicIdFile.readOrEmpty(logger)
-    this.shutdown = hasCleanShutdown(fs, path) ? 'clean' : 'unclean'
+    // A release without the journal leaves the clean shutdown marker beside it, if it is started by mistake.
+    const hasJournal = fs.exists(`${path}/${journalFileName(0)}`)
+    this.shutdown = hasCleanShutdown(fs, path) && !hasJournal ? 'clean' : 'unclean'
     this.#previousBrokerEpoch = readBrokerEpoch(fs, path)
   }
 
@@ -138,7 +144,7 @@ export class LogDirectoryStore {
     // or a power failure could restore the old files.
     if (!hasCleanShutdown(fs, path)) fs.syncDirectory(path)
     const directory = new LogDirectory({ path, directoryId: identified.value }, { logger })
-    return success(new LogDirectoryStore(directory, { unlock: locked.value, wasKilled }, options.unsaved, ports))
+    return success(new LogDirectoryStore(directory, { unlock: locked.value, wasKilled }, options, ports))
   }
 
   /** -1 after an unclean shutdown, or if startup has found records missing. The controller then trusts no replica. */
@@ -160,29 +166,38 @@ export class LogDirectoryStore {
     this.#recoveryPointFile.replace(this.#entries((log) => log.recordedPoint))
   }
 
-  /**
-   * Advances the recovery points of logs with at least `unsavedBytesMin` uncheckpointed bytes. A concurrent call joins
-   * the running checkpoint.
-   */
-  checkpointRecoveryPoints(unsavedBytesMin: number, logs: Iterable<DiskLog> = this.logs): Promise<void> {
-    this.#checkpointing ??= this.#checkpointLogs(unsavedBytesMin, logs).finally(() => {
+  /** Advances the recovery points of the logs. A concurrent call joins the running checkpoint. */
+  checkpointRecoveryPoints(logs: readonly DiskLog[], isRecorded = true): Promise<void> {
+    this.#checkpointing ??= this.#checkpointLogs(logs, isRecorded).finally(() => {
       this.#checkpointing = null
     })
     return this.#checkpointing
   }
 
-  /** Takes extra checkpoints under heavy writes, to bound the recovery time. */
-  async checkpointWhenMuchIsUnsaved(): Promise<void> {
-    if (this.#checkpointing !== null) return
-    let total = 0
-    let most = 0
-    for (const { unsavedBytes } of this.logs) {
-      total += unsavedBytes
-      most = Math.max(most, unsavedBytes)
+  /** Queues all logs with new records for a checkpoint. */
+  beginCheckpoints(): Promise<void> {
+    this.#checkpointQueue.intervalPassed()
+    return this.continueCheckpoints()
+  }
+
+  async continueCheckpoints(): Promise<void> {
+    this.#forgetRepaired()
+    const step = this.#checkpointing === null ? this.#checkpointQueue.nextStep() : null
+    if (step !== null) await this.checkpointRecoveryPoints(step.logs, step.isRecorded)
+  }
+
+  /** Call this after the logs are closed. */
+  async closeJournal(): Promise<void> {
+    try {
+      if (this.directory.state === 'online') this.#forgetRepaired()
+    } catch (error) {
+      this.directory.fail(error)
     }
-    const { noticedBytes, bytesMax, logBytesMin } = this.#unsaved
-    const min = total >= bytesMax ? 1 : logBytesMin
-    if (total >= noticedBytes && most >= min) await this.checkpointRecoveryPoints(min)
+    await this.journal.close(new Set(Array.from(this.logs, ({ directory }) => directory)))
+  }
+
+  #forgetRepaired(): void {
+    this.journal.forgetRepaired(() => [...this.logs].filter((log) => log.needsRecovery))
   }
 
   /** If a partition directory disappears, its topic ID shows that the high watermark is not that of a deleted topic. */
@@ -230,6 +245,7 @@ export class LogDirectoryStore {
     this.logs.add(log)
     this.highWatermarks.set(name, highWatermark)
     try {
+      this.journal.revoke(log)
       if (this.#departed.mayInclude(name)) return this.forgetDeparted(name)
       this.recordRecoveryPoints()
       this.recordBounds()
@@ -243,6 +259,7 @@ export class LogDirectoryStore {
 
   release(log: DiskLog): void {
     this.logs.delete(log)
+    this.journal.erase(log)
     this.noteDeparted(topicPartitionName(log.topicPartition))
   }
 
@@ -293,10 +310,10 @@ export class LogDirectoryStore {
     }
   }
 
-  async #checkpointLogs(unsavedBytesMin: number, logs: Iterable<DiskLog>): Promise<void> {
-    const due = [...logs].filter((log) => log.unsavedBytes >= unsavedBytesMin && log.isCheckpointDue)
+  async #checkpointLogs(logs: readonly DiskLog[], isRecorded: boolean): Promise<void> {
+    const due = logs.filter((log) => log.isCheckpointDue)
     await forEachConcurrently(due, CHECKPOINTS_AT_ONCE, (log) => log.checkpoint())
-    if (this.directory.state === 'offline') return
+    if (this.directory.state === 'offline' || !isRecorded) return
     await this.#topicIdFile.replaceInBackground(this.#topicIds())
     // Read the recovery points before the write starts. A concurrent truncation then sees that it must lower the
     // recovery point, and the truncation's write takes precedence.

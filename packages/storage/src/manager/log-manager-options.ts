@@ -1,12 +1,13 @@
 import type { NodeId } from '@kavka/protocol'
 import type { ReadCacheOptions } from '../log/read/read-cache.ts'
+import type { JournalOptions } from '../log/journal/journal.ts'
 import type { LogConfig } from '../log-config.ts'
 
 /** Thresholds for the data above the recovery points that trigger a checkpoint ahead of schedule. */
 export interface UnsavedBounds {
   /** Per directory: below this, no extra checkpoint is taken. */
   readonly noticedBytes: number
-  /** Per directory: above this, every log with new data is checkpointed. */
+  /** Per directory: above this, every log with new data is queued for a checkpoint. */
   readonly bytesMax: number
   /**
    * The minimum number of bytes per log that triggers an extra checkpoint of that log while the directory is below
@@ -53,6 +54,7 @@ export interface LogManagerOptions {
   /** The memory for the indexes of sealed segments, shared by all logs. */
   readonly indexBytesMax: number
   readonly unsaved: UnsavedBounds
+  readonly journal: JournalOptions
   /** Returns the current `log.cleaner.*` settings. */
   readonly cleaner: () => LogCleanerSettings
   /** `num.recovery.threads.per.data.dir`: the number of logs recovered concurrently. */
@@ -90,6 +92,13 @@ export const logManagerDefaults = {
   readCache: { bytesMax: 64 * MEBIBYTE, readBytesMin: 64 * 1024 },
   indexBytesMax: 64 * MEBIBYTE,
   unsaved: { noticedBytes: 64 * MEBIBYTE, bytesMax: 512 * MEBIBYTE, logBytesMin: 16 * MEBIBYTE },
+  journal: {
+    isEnabled: (): boolean => true,
+    fileBytes: 4 * MEBIBYTE,
+    filesMax: 64,
+    writeBytesMax: 96 * 1024,
+    soleWritesMax: 64,
+  },
   cleaner: () => cleanerDefaults,
   recoveriesAtOnceMax: 2,
   openFilesMax: 4_096,

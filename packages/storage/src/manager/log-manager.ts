@@ -29,6 +29,9 @@ import type { CleaningRunner } from '../log/cleaner/cleaning-runner.ts'
 import { ReadCache } from '../log/read/read-cache.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import type { SyncQueue } from '../log/sync/sync-queue.ts'
+import { TickEnd } from '../log/sync/tick-end.ts'
+import type { JournalStatistics } from '../log/journal/journal.ts'
+import { replayJournal } from './journal-replay.ts'
 import { forEachConcurrently } from './for-each-concurrently.ts'
 import { openLogDirectories } from './open-log-directories.ts'
 import type { LogStartupError, OpenedLogDirectories } from './open-log-directories.ts'
@@ -87,7 +90,7 @@ export class LogManager {
   private constructor(
     { stores, unusable }: OpenedLogDirectories,
     options: LogManagerOptions,
-    deps: LogManagerDeps,
+    deps: LogManagerDeps & { readonly tickEnd: TickEnd },
     room: DescriptorRetryFileSystem,
     guard: SpaceGuardFileSystem,
   ) {
@@ -108,10 +111,11 @@ export class LogManager {
       files: this.#files,
       scheduler,
       logger,
+      tickEnd: deps.tickEnd,
       batchWorkers: deps.batchWorkers,
       readCache: this.readCache,
     })
-    this.#syncQueues = Array.from(ports.values(), ({ syncQueue }) => syncQueue)
+    this.#syncQueues = [...ports].flatMap(([{ journal }, { syncQueue }]) => [syncQueue, journal.syncQueue])
     this.moves = new LogMoves({
       ...deps,
       stores,
@@ -155,9 +159,10 @@ export class LogManager {
     const guard = new SpaceGuardFileSystem({ disk: deps.fs })
     const room = new DescriptorRetryFileSystem({ disk: guard })
     const { fs: disk, processes = systemProcesses, lockFile = withoutFileLock, mountPointOf = () => null } = deps
-    const opened = openLogDirectories(options, { ...deps, fs: room, disk, processes, lockFile, mountPointOf })
+    const shared = { ...deps, tickEnd: new TickEnd(deps) }
+    const opened = openLogDirectories(options, { ...shared, fs: room, disk, processes, lockFile, mountPointOf })
     if (!opened.ok) return opened
-    const manager = new LogManager(opened.value, options, deps, room, guard)
+    const manager = new LogManager(opened.value, options, shared, room, guard)
     const problem = await manager.#openLogs()
     if (problem !== null) {
       manager.#abandon()
@@ -190,6 +195,10 @@ export class LogManager {
       const sizeBytes = state === 'online' ? setAsideBytes(this.#fs, path) : null
       return sizeBytes === null ? [] : [[path, sizeBytes] as const]
     })
+  }
+
+  journals(): (readonly [directory: string, statistics: JournalStatistics])[] {
+    return this.#stores.map(({ directory, journal }) => [directory.path, journal.statistics])
   }
 
   isCordoned(path: string): boolean {
@@ -288,6 +297,7 @@ export class LogManager {
     await forEachConcurrently(this.#logs.all(), CLOSING_MAX, async ({ log, store }) => {
       if (!(await log.close()) || log.needsRecovery) unclean.add(store)
     })
+    await Promise.all(this.#stores.map((store) => store.closeJournal()))
     this.readCache.clear()
     this.#files.closeAll()
     for (const store of this.#stores) {
@@ -310,6 +320,7 @@ export class LogManager {
     for (const store of this.#stores) {
       if (store.directory.state === 'offline') continue
       try {
+        await replayJournal(store, { ...this.#deps, fs: this.#fs, files: this.#files })
         const bin = this.#bins.get(store)!
         bin.open()
         removeUnfinishedCopies(this.#fs, store.directory.path)

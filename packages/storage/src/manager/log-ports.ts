@@ -1,6 +1,6 @@
 /**
- * Creates the resources that logs share. Caches, open files and the end-of-tick writer are per node; the sync queue is
- * per directory.
+ * Creates the resources that logs share. Caches, open files and the end-of-tick writer are per node; the sync queue and
+ * the journal are per directory.
  */
 import type { FileSystem, Logger, Scheduler } from '@kavka/kernel'
 import type { OpenFiles } from '../files/open-files.ts'
@@ -17,7 +17,7 @@ import { Segment } from '../log/segment/segment.ts'
 import type { SegmentOptions } from '../log/segment/segment.ts'
 import { SyncQueue } from '../log/sync/sync-queue.ts'
 import { TailCache } from '../log/read/tail-cache.ts'
-import { TickEnd } from '../log/sync/tick-end.ts'
+import type { TickEnd } from '../log/sync/tick-end.ts'
 import type { DeletionGate } from '../log/deletion/deletion-gate.ts'
 
 /** Concurrent syncs per directory. This exceeds the thread pool size, so no thread is idle. */
@@ -32,6 +32,7 @@ export interface SharedPorts {
   readonly files: OpenFiles
   readonly scheduler: Scheduler
   readonly logger: Logger
+  readonly tickEnd: TickEnd
   readonly gate: DeletionGate
   readonly readCache: ReadCache
   readonly batchWorkers?: BatchWorkers | undefined
@@ -48,7 +49,6 @@ export function createLogPorts(
   const segmentPorts = { ...base, clock: scheduler, indexMemory }
   const shared = {
     ...base,
-    tickEnd: new TickEnd({ scheduler }),
     tailCache: new TailCache({ bytesMax: options.tailCacheBytesMax }),
     readMemory: new ReadMemory({ pieceBytes: READ_PIECE_BYTES, idlePiecesMax: IDLE_READ_PIECES_MAX }),
     nameSyncs: new NameSyncs({ fs }),
@@ -58,6 +58,7 @@ export function createLogPorts(
   const portsOf = (store: LogDirectoryStore): DiskLogPorts => ({
     ...shared,
     logDirectory: store.directory,
+    journal: store.journal,
     syncQueue: new SyncQueue({ logsAtOnceMax: SYNCS_AT_ONCE }, { scheduler }),
     recordRecoveryPoints: () => store.recordRecoveryPoints(),
     recordBounds: () => store.recordBounds(),

@@ -140,7 +140,10 @@ export class LogTrash {
     const partitions = new Set(logs.map(({ partition }) => partition))
     bin.markStray(topicId, ({ partition }) => partitions.has(partition))
     bin.add(topicId, logs)
-    for (const [directory, entry] of entries) fs.rename(directory, bin.pathOf(topicId, entry))
+    for (const [directory, entry] of entries) {
+      fs.rename(directory, bin.pathOf(topicId, entry))
+      bin.store.journal.trashed({ topicId, name: topicPartitionName(entry) }, bin.pathOf(topicId, entry))
+    }
   }
 
   /** Reads each log of the topic in the trash. Verification never changes a log. */
@@ -211,6 +214,8 @@ export class LogTrash {
       return null
     }
     bin.store.forgetDeparted(name)
+    bin.store.journal.revoke({ topicId, name: topicPartitionName(entry) })
+    bin.store.journal.revoke({ topicId: topic.id, name })
     // In the trash, the directory name has the topic ID. The file matters only after the rename.
     replaceFileDurably(fs, `${from}/${PARTITION_METADATA_FILE}`, formatPartitionMetadata(topic.id))
     fs.rename(from, to)

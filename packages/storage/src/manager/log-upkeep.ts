@@ -6,7 +6,7 @@ import type { LogManagerOptions } from './log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import { boundProducers } from './producer-bound.ts'
 
-/** The interval for checking uncheckpointed bytes and the number of producers. */
+/** The interval between checkpoint steps, and for checking the number of producers. */
 const BOUNDS_CHECK_INTERVAL_MS = 1_000
 
 export interface UpkeepSubjects {
@@ -30,7 +30,7 @@ export function startUpkeep(
       if (store.directory.state === 'online') act(store).catch((error: unknown) => store.directory.fail(error))
     }
   }
-  const checkpointWhenMuchIsUnsaved = onStores((store) => store.checkpointWhenMuchIsUnsaved())
+  const continueCheckpoints = onStores((store) => store.continueCheckpoints())
   return [
     every(scheduler, options.retentionCheckIntervalMs, applyRetention),
     every(
@@ -40,7 +40,7 @@ export function startUpkeep(
     ),
     every(scheduler, BOUNDS_CHECK_INTERVAL_MS, () => {
       boundProducers(logs(), options.producersMax)
-      checkpointWhenMuchIsUnsaved()
+      continueCheckpoints()
     }),
     every(
       scheduler,
@@ -57,7 +57,7 @@ export function startUpkeep(
     every(
       scheduler,
       options.recoveryPointCheckpointIntervalMs,
-      onStores((store) => store.checkpointRecoveryPoints(0)),
+      onStores((store) => store.beginCheckpoints()),
     ),
     every(
       scheduler,

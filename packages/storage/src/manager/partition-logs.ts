@@ -254,7 +254,9 @@ export class PartitionLogs {
     const topicPartition = { topic, partition }
     const config = this.#options.configOf(topic)
     const { indexIntervalBytes } = config
-    const options = { directory, partition: topicPartitionName(topicPartition), ...lastRun, indexIntervalBytes }
+    const name = topicPartitionName(topicPartition)
+    const incompleteEndOffset = store.journal.incompleteEndOffset({ topicId, name })
+    const options = { directory, partition: name, ...lastRun, indexIntervalBytes, incompleteEndOffset }
     const loaded = await loadLog({ ...saved, ...options, topicPartition, topicId }, this.#ports.get(store)!)
     const own = { topicPartition, topicId, config, checkpoints: saved }
     return this.#newDiskLog(store, own, loaded, directory)
@@ -332,6 +334,7 @@ export class PartitionLogs {
     const partition = topicPartitionName(topicPartition)
     const directory = `${store.directory.path}/${partition}`
     store.forgetDeparted(partition)
+    store.journal.revoke({ topicId, name: partition })
     this.#fs.makeDirectory(directory)
     this.#fs.writeFile(`${directory}/${PARTITION_METADATA_FILE}`, formatPartitionMetadata(topicId))
     const { indexIntervalBytes } = config
@@ -354,6 +357,7 @@ export class PartitionLogs {
     this.#moveAway(held, (directory) => {
       const id = Buffer.from(this.#dependencies.random.bytes(16)).toString('hex')
       const path = `${held.store.directory.path}/${leavingDirectoryName(held.log.topicPartition, id, 'stray')}`
+      held.store.journal.revoke(held.log)
       this.#fs.rename(directory, path)
       return path
     })

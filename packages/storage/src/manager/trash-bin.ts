@@ -4,6 +4,7 @@
  * move was incomplete. The methods throw file system errors.
  */
 import type { FileSystem, Logger, Random } from '@kavka/kernel'
+import { topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { leavingDirectoryName } from '../files/log-directory-names.ts'
 import {
@@ -160,6 +161,7 @@ export class TrashBin {
     this.#remove(topicId, isMeant, (path, log) => {
       if (log.sizeBytes === 0) return this.#eraseDirectory(path, 'empty', 0)
       const stray = `${this.path}/${leavingDirectoryName(log, Buffer.from(random.bytes(16)).toString('hex'), 'stray')}`
+      this.store.journal.revoke({ topicId, name: topicPartitionName(log) })
       fs.rename(path, stray)
       logger.warn({ path: stray, topicId }, 'Marking a log in the trash as stray because its topic uses another log')
     })

@@ -18,7 +18,7 @@ import { BatchView } from '../log/batches/batch-view.ts'
 import type { DiskLog } from '../log/disk-log.ts'
 import type { LogManagerOptions } from '../manager/log-manager-options.ts'
 import { dieAfter } from './dying-process.ts'
-import { LogFixture } from './log-fixture.ts'
+import { journalForSeed, LogFixture } from './log-fixture.ts'
 
 const KEYS = 12
 /** More keys than fit in the small offset map. */
@@ -98,6 +98,7 @@ export class Story {
       },
       manager: {
         ...manager,
+        journal: journalForSeed(seed),
         // With some seeds, the interval is long, so that a large amount of synced data is above the recovery point.
         recoveryPointCheckpointIntervalMs: seed % 11 === 9 ? 200 : 15,
         tailCacheBytesMax: seed % 2 === 0 ? 0 : 1_000_000,

@@ -2,3 +2,4 @@
 export { indexProblemOf, segmentBasesIn, segmentContentOf } from './segment-index-rules.ts'
 export type { SegmentContent, SegmentStage } from './segment-index-rules.ts'
 export { LogFixture } from './log-fixture.ts'
+export { durableContent } from './journaled-content.ts'

@@ -1,6 +1,6 @@
 /** A LogManager with an in-memory disk and a virtual clock, for tests. */
 import { seededRandom, silentLogger } from '@kavka/kernel'
-import type { FileSystem, Random, Scheduler } from '@kavka/kernel'
+import type { FileSystem, Logger, Random, Scheduler } from '@kavka/kernel'
 import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import { MemoryFileSystem, VirtualScheduler, topicDefaults } from '@kavka/testkit'
 import type { LogConfig } from '../log-config.ts'
@@ -17,10 +17,18 @@ export interface LogFixtureOptions {
   readonly config?: Partial<LogConfig>
   readonly manager?: Partial<LogManagerOptions>
   readonly wallMsAtStart?: number
+  readonly logger?: Logger
   readonly seed?: number
   readonly capacityBytes?: number
   /** By default, even seeds have direct reads. */
   readonly hasDirectReads?: boolean
+}
+
+/** With most seeds, a single log uses a small journal, which fills up and leaves some writes to the log. */
+export function journalForSeed(seed: number): LogManagerOptions['journal'] {
+  const { journal } = logManagerDefaults
+  if (seed % 7 < 2) return journal
+  return { ...journal, fileBytes: 2_048, filesMax: seed % 7, writeBytesMax: 700, soleWritesMax: Infinity }
 }
 
 export class LogFixture {
@@ -69,7 +77,8 @@ export class LogFixture {
     }
   }
 
-  tryOpen(): ReturnType<typeof LogManager.open> {
+  /** Advances the clock if startup waits for syncs. */
+  async tryOpen(): ReturnType<typeof LogManager.open> {
     const { random } = this
     const id = this.#processId
     const scheduler = this.#livingScheduler(id)
@@ -77,7 +86,12 @@ export class LogFixture {
     const fs = this.#disk
     const incarnation = (other: number): string | null => (other === id ? 'now' : null)
     const processes = { id, host: 'test', bootId: `boot-${this.#bootCount}`, incarnation }
-    return LogManager.open(this.managerOptions, { fs, scheduler, random, logger: silentLogger, processes })
+    const { logger = silentLogger } = this.#options
+    const opening = LogManager.open(this.managerOptions, { fs, scheduler, random, logger, processes })
+    let isSettled = false
+    void Promise.allSettled([opening]).then(() => (isSettled = true))
+    await this.scheduler.runUntil(() => isSettled)
+    return opening
   }
 
   /** Returns a scheduler whose callbacks do not run after the process has died. */

@@ -5,6 +5,7 @@ import { verifyBatchCrc } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { LogConfig, LogManagerOptions } from '@kavka/storage'
+import { durableContent } from '@kavka/storage/testing'
 import { MemoryFileSystem } from '@kavka/testkit'
 import { decodeBatches } from './model-batch.ts'
 import type { ModelBatch } from './model-batch.ts'
@@ -58,6 +59,7 @@ export class SimulatedDisk extends MemoryFileSystem {
       {
         ...logManagerDefaults,
         logDirs: [LOG_DIR],
+        journal: { ...logManagerDefaults.journal, fileBytes: 16 * 1024 },
         ...manager,
         clusterId: 'simulated',
         nodeId: id,
@@ -81,7 +83,7 @@ export class SimulatedDisk extends MemoryFileSystem {
 
   /** The batches that would survive a power failure. */
   durableBatches(partition: number): ModelBatch[] {
-    return this.#segments(partition).flatMap((path) => decodeBatches(this.peekDurable(path)))
+    return this.#segments(partition).flatMap((path) => decodeBatches(durableContent(this, path)))
   }
 
   /** Inverts the checksum. The invariants can still identify the batch, but the log cannot correct it. */

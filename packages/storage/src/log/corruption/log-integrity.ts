@@ -27,7 +27,10 @@ export interface CorruptPlace {
 /** What loading a log has found. */
 export interface FoundCorruption {
   readonly places: readonly CorruptPlace[]
-  /** The offset that the log once reached, if it now ends before that offset. */
+  /**
+   * The offset that the log once reached, if it now ends before that offset. It is the log end offset if an unknown
+   * number of records may be missing.
+   */
   readonly missingEndOffset: number | null
 }
 
@@ -129,7 +132,11 @@ export class LogIntegrity {
 
   #reportMissingTail(endOffset: number): LogCorruption {
     const { logEndOffset, segments, directory } = this.#log
-    const message = `${directory} ends at offset ${logEndOffset}, but its checkpoints show that it had records up to offset ${endOffset - 1}`
+    const evidence =
+      endOffset > logEndOffset
+        ? `but its checkpoints show that it had records up to offset ${endOffset - 1}`
+        : 'and any later records were lost with the corrupt journal of its log directory'
+    const message = `${directory} ends at offset ${logEndOffset}, ${evidence}`
     const { logPath: path, sizeBytes: position } = segments.active
     return this.#report({ found: 'missing-tail', path, position, offset: logEndOffset, message })
   }

@@ -81,7 +81,6 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
   if (places.length > 0) producers.noteGap()
   const lostOffsets = new LostOffsets(options.directory, names, ports)
   lostOffsets.dropFrom(logEndOffset)
-  const durableEnd = durableEndOf(options)
   const recoveryPoint = Math.min(trustedBelow === TRUST_ALL ? logEndOffset : options.recoveryPoint, logEndOffset)
   if (recoveryPoint < logEndOffset) writeTailAgain(segments, recoveryPoint, ports.files, verified)
   return {
@@ -98,8 +97,14 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
     hasUnsyncedCut: trustedBelow !== TRUST_ALL,
     isRecovered: trustedBelow !== TRUST_ALL && isBehindPoint(segments, logEndOffset, recoveryPoint),
     epochsChanged: formatLeaderEpochs(epochs.entries) !== known.text,
-    corruption: { places, missingEndOffset: durableEnd > logEndOffset ? durableEnd : null },
+    corruption: { places, missingEndOffset: missingEndOffset(options, logEndOffset) },
   }
+}
+
+function missingEndOffset(options: LoadOptions, logEndOffset: number): number | null {
+  const durableEnd = durableEndOf(options)
+  if (durableEnd > logEndOffset) return durableEnd
+  return options.incompleteEndOffset === null ? null : logEndOffset
 }
 
 interface ProducerParts {

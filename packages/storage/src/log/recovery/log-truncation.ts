@@ -177,6 +177,7 @@ export class LogTruncation {
 
   #cutSegment({ segment, position, endOffset }: LogCut, files: Truncation): void {
     const log = this.#log
+    log.writer.revokeJournaled(segment)
     files.truncateSegment(segment, position)
     const file = log.ports.files.file(segment.logPath)
     const { indexIntervalBytes } = log.config

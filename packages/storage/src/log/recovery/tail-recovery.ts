@@ -35,8 +35,8 @@ interface RecoveredLog {
 }
 
 /** The checkpoints show that the log once reached this offset. */
-export function durableEndOf({ recoveryPoint, highWatermark }: LoadOptions): number {
-  return Math.max(recoveryPoint, highWatermark)
+export function durableEndOf({ recoveryPoint, highWatermark, incompleteEndOffset }: LoadOptions): number {
+  return Math.max(recoveryPoint, highWatermark, incompleteEndOffset ?? 0)
 }
 
 export function recoverTail(log: RecoveredLog, options: LoadOptions, ports: LoadPorts): Promise<Recovered> {

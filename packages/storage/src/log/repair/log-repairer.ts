@@ -74,6 +74,7 @@ export class LogRepairer implements LogRepair {
     const endOffset = integrity.missingEndOffset
     if (endOffset === null) return
     this.forgetMissingTail()
+    if (endOffset === firstOffset) return
     const batch = lossBatch({ firstOffset, endOffset, leaderEpoch }, log.ports.scheduler.wallMs())
     if (this.#appender.asFollower(batch, leaderEpoch).kind !== 'appended') return
     integrity.clearRemovedCorruption()

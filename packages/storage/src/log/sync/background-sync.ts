@@ -27,6 +27,16 @@ export function syncFile(fs: FileSystem, path: string): Promise<void> {
   })
 }
 
+/** Blocks the event loop. */
+export function syncFileNow(fs: FileSystem, path: string): void {
+  const file = fs.open(path, 'read-write')
+  try {
+    file.syncSync()
+  } finally {
+    file.close()
+  }
+}
+
 /** Directory syncs. Concurrent requests for the same directory share one sync. */
 export class NameSyncs {
   readonly #fs: FileSystem

@@ -1,9 +1,10 @@
 /**
  * Group commit for one log. The appends of an event-loop tick are written together at its end and then synced together.
- * At most one sync is in flight (see `SyncQueue`); later appends go into the next one.
+ * The journal of the log directory syncs them where that pays. Otherwise the log syncs its own files, with at most one
+ * sync in flight (see `SyncQueue`); later appends go into the next one.
  */
 import { assert } from '@kavka/kernel'
-import type { File, FileSystem, Scheduler } from '@kavka/kernel'
+import type { FileSystem, Scheduler } from '@kavka/kernel'
 import { INDEX_SUFFIXES } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
 import { syncFile, syncOpenFile } from './background-sync.ts'
@@ -12,11 +13,8 @@ import type { LogDirectory } from '../../log-directory.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { SyncedLog, SyncQueue } from './sync-queue.ts'
 import type { TickEnd } from './tick-end.ts'
-
-/** Larger synchronous writes block the event loop for tens of milliseconds during a background sync. */
-const WRITE_BYTES_MAX = 256 * 1024
-/** Linux takes 1024 buffers in one writev. */
-const WRITE_BUFFERS_MAX = 512
+import { writeRun } from './write-run.ts'
+import type { JournaledWriter, LogAddress, StagedRun, WriterJournal } from './writer-journal.ts'
 
 export interface LogWriterOptions {
   /** The log end offset. The log is durable up to `syncedEndOffset`. */
@@ -32,20 +30,14 @@ export interface LogWriterPorts {
   readonly scheduler: Scheduler
   readonly syncQueue: SyncQueue
   readonly nameSyncs: NameSyncs
+  readonly journal: WriterJournal
 }
 
 /** The log that is written. */
-export interface WrittenLog {
+export interface WrittenLog extends LogAddress {
   readonly config: { readonly flushMessages: number }
   /** Called when a write or sync has advanced an end offset. */
   notifyDurable(): void
-}
-
-interface StagedRun {
-  readonly segment: Segment
-  readonly position: number
-  readonly buffers: Buffer[]
-  sizeBytes: number
 }
 
 /** What the in-flight sync covers. */
@@ -56,7 +48,7 @@ interface SyncInFlight {
   readonly coversNames: boolean
 }
 
-export class LogWriter implements SyncedLog {
+export class LogWriter implements SyncedLog, JournaledWriter {
   #ports: LogWriterPorts
   readonly #log: WrittenLog
   #staged: StagedRun[] = []
@@ -65,6 +57,11 @@ export class LogWriter implements SyncedLog {
   #writtenEndOffset: number
   #syncedEndOffset: number
   #pacedEndOffset: number
+  /** The end of the last write that the journal has not taken. */
+  #unjournaledEndOffset: number
+  /** The end of the last write that is durable in the journal. */
+  #journaledEndOffset = 0
+  #durableEndOffset: number
   /** Log files written since the last sync began. */
   #dirtySegments: Segment[] = []
   /** Sealed indexes and snapshots that the next sync must cover. */
@@ -88,6 +85,8 @@ export class LogWriter implements SyncedLog {
     this.#writtenEndOffset = options.endOffset
     this.#pacedEndOffset = options.endOffset
     this.#syncedEndOffset = options.syncedEndOffset
+    this.#unjournaledEndOffset = options.endOffset
+    this.#durableEndOffset = options.syncedEndOffset
     this.#ports = ports
     this.#lastSyncMs = ports.scheduler.monotonicMs()
   }
@@ -102,10 +101,19 @@ export class LogWriter implements SyncedLog {
    * the disk, which would make the kernel block the writes of the event loop.
    */
   get pacedEndOffset(): number {
-    return Math.max(this.#pacedEndOffset, this.#syncedEndOffset)
+    return Math.max(this.#pacedEndOffset, this.#durableEndOffset)
   }
 
-  /** The log is durable up to this offset, including the indexes and snapshots of all earlier segments. */
+  /** The records below this offset survive a power failure, in their segments or in the journal. */
+  get durableEndOffset(): number {
+    return this.#durableEndOffset
+  }
+
+  get generation(): number {
+    return this.#generation
+  }
+
+  /** The log's own files are synced up to this offset, including the indexes and snapshots of all earlier segments. */
   get syncedEndOffset(): number {
     return this.#syncedEndOffset
   }
@@ -126,13 +134,17 @@ export class LogWriter implements SyncedLog {
   }
 
   get #isSyncDue(): boolean {
-    return this.#writtenEndOffset - this.#syncedEndOffset >= this.#log.config.flushMessages
+    return this.#unjournaledEndOffset - this.#syncedEndOffset >= this.#log.config.flushMessages
   }
 
-  /** True if the in-flight sync covers everything written. */
+  get #awaitsNames(): boolean {
+    return this.hasDirtyNames || this.#syncInFlight?.coversNames === true
+  }
+
+  /** True if the in-flight sync covers everything that the journal has not taken. */
   get #isCovered(): boolean {
     const syncing = this.#syncInFlight
-    return syncing !== null && syncing.generation === this.#generation && syncing.target === this.#writtenEndOffset
+    return syncing !== null && syncing.generation === this.#generation && syncing.target >= this.#unjournaledEndOffset
   }
 
   /** How long ago the last sync began. */
@@ -169,8 +181,14 @@ export class LogWriter implements SyncedLog {
     if (!this.#dirtyDirectories.includes(path)) this.#dirtyDirectories.push(path)
   }
 
-  /** Removes a deleted segment's files from the next sync. */
+  /** Call this before the segment is truncated. Throws file system errors. */
+  revokeJournaled(segment: Segment): void {
+    this.#ports.journal.revoke(this.#log, segment)
+  }
+
+  /** Call this before the segment is deleted or replaced. Throws file system errors. */
   forget(segment: Segment): void {
+    this.revokeJournaled(segment)
     this.#dirtySegments = this.#dirtySegments.filter((dirty) => dirty !== segment)
     const gone = INDEX_SUFFIXES.map((suffix) => segment.path(suffix))
     this.#dirtyPaths = this.#dirtyPaths.filter((path) => !gone.includes(path))
@@ -196,6 +214,7 @@ export class LogWriter implements SyncedLog {
       return false
     }
     this.#writtenEndOffset = this.#stagedEndOffset
+    if (!this.#offerToJournal(staged)) this.#unjournaledEndOffset = this.#writtenEndOffset
     this.#pace()
     this.#log.notifyDurable()
     return true
@@ -213,7 +232,7 @@ export class LogWriter implements SyncedLog {
     else syncQueue.requestBackground(this)
   }
 
-  /** Resolves when all earlier appends are durable, or with false if the log has failed or is abandoned. */
+  /** Resolves when the segments are synced, or with false if the log has failed or is abandoned. */
   async sync(): Promise<boolean> {
     if (!this.write()) return false
     const target = this.#writtenEndOffset
@@ -222,8 +241,7 @@ export class LogWriter implements SyncedLog {
     // Wait only for the target offset, because ongoing appends keep segments dirty. A concurrent truncation can lower
     // the target.
     const isBehind = (): boolean => this.#syncedEndOffset < Math.min(target, this.#writtenEndOffset)
-    const hasNames = (): boolean => this.hasDirtyNames || this.#syncInFlight?.coversNames === true
-    while (canSync() && (isBehind() || hasNames())) {
+    while (canSync() && (isBehind() || this.#awaitsNames)) {
       await new Promise<void>((resolve) => {
         this.#onSyncEnded.push(resolve)
         this.requestSync()
@@ -243,6 +261,9 @@ export class LogWriter implements SyncedLog {
     this.#writtenEndOffset = endOffset
     this.#pacedEndOffset = endOffset
     this.#syncedEndOffset = Math.min(this.#syncedEndOffset, endOffset)
+    this.#unjournaledEndOffset = endOffset
+    this.#journaledEndOffset = 0
+    this.#durableEndOffset = Math.min(this.#durableEndOffset, endOffset)
     // An in-flight sync does not count after a truncation, and no further append may arrive to trigger another.
     if (this.#isSyncDue) this.requestSync()
   }
@@ -266,6 +287,15 @@ export class LogWriter implements SyncedLog {
     this.#discardPending()
     this.#ports = ports
     this.#syncedEndOffset = this.#writtenEndOffset
+    this.#advanceDurable()
+  }
+
+  /** For the journal. */
+  journaled(endOffset: number): void {
+    if (this.#isAbandoned) return
+    this.#journaledEndOffset = Math.max(this.#journaledEndOffset, endOffset)
+    this.#advanceDurable()
+    this.#log.notifyDurable()
   }
 
   /** For SyncQueue. */
@@ -297,11 +327,24 @@ export class LogWriter implements SyncedLog {
     const isSynced = this.#ports.logDirectory.failure === null && !this.#isAbandoned
     if (isSynced) {
       if (generation === this.#generation && target > this.#syncedEndOffset) this.#syncedEndOffset = target
+      this.#advanceDurable()
       this.#pace()
       this.#log.notifyDurable()
       if (this.#syncAgain) this.requestSync()
     }
     for (const resolve of this.#onSyncEnded.splice(0)) resolve()
+  }
+
+  /** A replay only writes to existing files, so the log itself syncs a new segment or directory. */
+  #offerToJournal(runs: readonly StagedRun[]): boolean {
+    if (this.#log.config.flushMessages > 1 || runs.length > 1 || this.#awaitsNames) return false
+    return this.#ports.journal.append(this.#log, runs[0]!, this.#writtenEndOffset, this)
+  }
+
+  /** A journaled write counts only when the writes before it are durable too. */
+  #advanceDurable(): void {
+    const journaled = this.#syncedEndOffset >= this.#unjournaledEndOffset ? this.#journaledEndOffset : 0
+    this.#durableEndOffset = Math.max(this.#durableEndOffset, this.#syncedEndOffset, journaled)
   }
 
   #pace(): void {
@@ -329,30 +372,6 @@ export class LogWriter implements SyncedLog {
   #writeRun(run: StagedRun): void {
     const file = this.#ports.files.file(run.segment.logPath)
     this.coverSegment(run.segment)
-    if (run.sizeBytes <= WRITE_BYTES_MAX && run.buffers.length <= WRITE_BUFFERS_MAX)
-      file.writevSync(run.buffers, run.position)
-    else writeInPieces(file, run)
+    writeRun(file, run)
   }
-}
-
-function writeInPieces(file: File, run: StagedRun): void {
-  let { position } = run
-  let piece: Buffer[] = []
-  let pieceBytes = 0
-  const flush = (): void => {
-    if (pieceBytes > 0) file.writevSync(piece, position)
-    position += pieceBytes
-    piece = []
-    pieceBytes = 0
-  }
-  for (const buffer of run.buffers) {
-    for (let at = 0; at < buffer.length;) {
-      const part = buffer.subarray(at, at + WRITE_BYTES_MAX - pieceBytes)
-      piece.push(part)
-      pieceBytes += part.length
-      at += part.length
-      if (pieceBytes >= WRITE_BYTES_MAX || piece.length >= WRITE_BUFFERS_MAX) flush()
-    }
-  }
-  flush()
 }

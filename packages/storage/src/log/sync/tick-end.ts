@@ -14,11 +14,12 @@ export class TickEnd {
   }
 
   add(writer: TickEndWriter): void {
-    if (this.#writers.length === 0) this.#scheduler.soon(() => this.#run())
+    if (this.#writers.length === 0) this.#scheduler.soon(() => this.writeNow())
     this.#writers.push(writer)
   }
 
-  #run(): void {
+  writeNow(): void {
+    if (this.#writers.length === 0) return
     const writers = this.#writers
     this.#writers = []
     for (const writer of writers) writer.writeAtTickEnd()

@@ -123,6 +123,7 @@ export class LogMove {
     if (fs.exists(path)) return { kind: 'failed', problem: `${path} already exists` }
     target.admit(log, source.highWatermarkOf(log))
     try {
+      source.journal.revoke(log)
       fs.rename(log.directory, this.#movedPath)
       fs.syncDirectory(source.directory.path)
     } catch (error) {

@@ -6,7 +6,7 @@ import type { LeaderEpoch, Offset, Uuid } from '@kavka/protocol'
 import { BatchView } from '../../log/batches/batch-view.ts'
 import type { LogCorruption } from '../../partition-log.ts'
 import type { DiskLog } from '../../log/disk-log.ts'
-import { LogFixture, PARTITION } from '../log-fixture.ts'
+import { journalForSeed, LogFixture, PARTITION } from '../log-fixture.ts'
 import { Clients, RECORDS_MAX } from './clients.ts'
 import type { WrittenBatch } from './clients.ts'
 import {
@@ -64,6 +64,7 @@ export class OwnedLog {
         retentionMs: seed % 6 === 0 ? EXPIRED_MS : -1,
       },
       manager: {
+        journal: journalForSeed(seed),
         recoveryPointCheckpointIntervalMs: 25,
         highWatermarkCheckpointIntervalMs: 10,
         tailCacheBytesMax: seed % 2 === 0 ? 2_000 : 1_000_000,

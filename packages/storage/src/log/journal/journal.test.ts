@@ -1,0 +1,262 @@
+import type { LeaderEpoch, Offset, Uuid } from '@kavka/protocol'
+import { JournalFixture } from '../../testing/journal-fixture.ts'
+import { LOG_DIR, PARTITION, TOPIC_ID } from '../../testing/log-fixture.ts'
+
+const OTHER_ID = 'BTOGa5nsaf_-4MrZemRzFA' as Uuid
+const START = ['first', 'second']
+
+describe('syncs', () => {
+  test('200 logs share one sync, and their records survive a power failure', async () => {
+    const fixture = await JournalFixture.start({ partitions: 200, journal: { fileBytes: 256 * 1024 } })
+    const syncs = fixture.countSyncs('')
+    await fixture.writeAll('shared')
+    expect(syncs()).toBe(1)
+    await fixture.cutPower()
+    for (const partition of fixture.partitions) expect(fixture.logOf(partition).logEndOffset).toBe(3)
+    expect(fixture.errors).toEqual([])
+  })
+
+  test('segment syncs and checkpoints are spread out, and end when the logs are idle', async () => {
+    const fixture = await JournalFixture.start({ partitions: 200 })
+    await fixture.writeAll('shared')
+    const syncs = fixture.countSyncs('')
+    const perSecond: number[] = []
+    for (let second = 0; second < 150; second++) {
+      const before = syncs()
+      await fixture.scheduler.advance(1_000)
+      perSecond.push(syncs() - before)
+    }
+    expect(Math.max(...perSecond)).toBeLessThan(80)
+    expect(Math.max(...perSecond.slice(80))).toBe(0)
+    expect(fixture.logOf(199).recordedPoint).toBe(3)
+  })
+
+  test('a large write and the only busy log bypass the journal', async () => {
+    const fixture = await JournalFixture.start({ journal: { writeBytesMax: 500, soleWritesMax: 2 } })
+    await fixture.write(fixture.logOf(1), 'large'.repeat(100))
+    for (const value of ['one', 'two', 'three']) await fixture.write(fixture.logOf(0), value)
+    expect(['large'.repeat(100), 'one', 'two', 'three'].filter((value) => fixture.findInJournal(value))).toEqual([
+      'one',
+      'two',
+    ])
+  })
+
+  test('a journaled write is not durable before the large write that precedes it', async () => {
+    const fixture = await JournalFixture.start({ journal: { writeBytesMax: 500 } })
+    const log = fixture.logOf(0)
+    fixture.append(log, 'large'.repeat(100))
+    await fixture.scheduler.advance(0.2)
+    // This write waits for the log's second sync, which ends after the sync of the journal.
+    fixture.append(log, 'large'.repeat(100))
+    await fixture.scheduler.advance(0.2)
+    await fixture.write(log, 'small')
+    expect(fixture.findInJournal('small')).toBeDefined()
+    await fixture.cutPower()
+    expect(fixture.logOf(0).logEndOffset).toBe(5)
+  })
+
+  test('a full journal keeps its size, reuses its files and loses nothing', async () => {
+    const fixture = await JournalFixture.start({ journal: { fileBytes: 1_024, filesMax: 3 } })
+    for (let round = 0; round < 60; round++) await fixture.writeAll(`round ${round}`)
+    const { sizeBytes, writtenBytes, overflows } = fixture.manager.journals()[0]![1]
+    expect(sizeBytes).toBe(3 * 1_024)
+    expect(writtenBytes).toBeGreaterThan(sizeBytes)
+    expect(overflows).toBeGreaterThan(0)
+    await fixture.cutPower()
+    expect(fixture.values(fixture.logOf(2))).toHaveLength(62)
+    expect(fixture.errors).toEqual([])
+  })
+
+  test('a flush syncs the segments before it gives up their frames', async () => {
+    const fixture = await JournalFixture.start()
+    await fixture.writeAll('flushed')
+    await fixture.scheduler.advance(3_000)
+    expect(fixture.fs.readFile(`${LOG_DIR}/replay-checkpoint`).toString()).toContain('"firstFrame":1')
+    await fixture.cutPower()
+    expect(fixture.values(fixture.logOf(0))).toEqual([...START, 'flushed'])
+  })
+
+  test('a failed sync of the journal acknowledges nothing and takes the directory offline', async () => {
+    const fixture = await JournalFixture.start()
+    const log = fixture.logOf(0)
+    fixture.fs.inject({ operation: 'sync', code: 'EIO', pathIncludes: '.journal', times: 1 })
+    fixture.append(log, 'failed')
+    await fixture.settle()
+    expect([log.durableEndOffset, fixture.manager.directories[0]!.state]).toEqual([2, 'offline'])
+  })
+
+  test('after a failed sync of a segment, the journal survives the shutdown and restores the records', async () => {
+    const fixture = await JournalFixture.start()
+    await fixture.writeAll('kept')
+    fixture.fs.inject({ operation: 'sync', code: 'EIO', pathIncludes: '.log', times: 1 })
+    await fixture.scheduler.advance(3_000)
+    await fixture.close()
+    await fixture.cutPower()
+    expect(fixture.values(fixture.logOf(0))).toEqual([...START, 'kept'])
+  })
+
+  test.each([
+    ['before the upgrade is finalized', { journal: { isEnabled: () => false } }],
+    ['on a nearly full disk', { capacityBytes: 100_000 }],
+  ])('there is no journal %s', async (_, options) => {
+    const fixture = await JournalFixture.start(options)
+    await fixture.writeAll('direct')
+    expect(fixture.fs.list(LOG_DIR).filter((name) => /journal|replay/.test(name))).toEqual([])
+  })
+
+  test('a clean shutdown leaves only segments', async () => {
+    const fixture = await JournalFixture.start()
+    await fixture.writeAll('kept')
+    await fixture.close()
+    fixture.crash()
+    expect(fixture.fs.list(LOG_DIR).filter((name) => /journal|replay/.test(name))).toEqual([])
+    await fixture.open()
+    expect(fixture.values(fixture.logOf(0))).toEqual([...START, 'kept'])
+  })
+})
+
+describe('replay', () => {
+  test('a truncation is not undone, and keeps the journaled records below it', async () => {
+    const fixture = await JournalFixture.start()
+    for (const value of ['kept', 'truncated', 'also truncated']) await fixture.writeAll(value)
+    fixture.logOf(0).truncateTo(3 as Offset)
+    for (const value of ['new', 'newer']) await fixture.writeAll(value)
+    await fixture.cutPower()
+    expect(fixture.values(fixture.logOf(0))).toEqual([...START, 'kept', 'new', 'newer'])
+  })
+
+  test('an emptied log does not get its old records back', async () => {
+    const fixture = await JournalFixture.start()
+    await fixture.writeAll('old')
+    fixture.logOf(0).truncateFullyAndStartAt(0 as Offset, 'repair')
+    for (const value of START) await fixture.writeAll(value)
+    await fixture.cutPower()
+    expect(fixture.values(fixture.logOf(0))).toEqual(START)
+  })
+
+  test.each([
+    ['a re-created topic', OTHER_ID],
+    ['a replica that is assigned again', TOPIC_ID],
+  ])('%s does not get the records of its predecessor', async (_, topicId) => {
+    const fixture = await JournalFixture.start()
+    await fixture.writeAll('old')
+    fixture.manager.delete(PARTITION, 'reassignment')
+    for (const value of START) await fixture.write(fixture.logOf(0, topicId), value)
+    await fixture.cutPower()
+    expect(fixture.values(fixture.logOf(0, topicId))).toEqual(START)
+  })
+
+  test.each(['at once', 'after a flush', 'after a clean shutdown'])(
+    'a log in the trash survives a power failure %s',
+    async (when) => {
+      const fixture = await JournalFixture.start()
+      await fixture.writeAll('kept')
+      fixture.manager.trash.put(new Set([TOPIC_ID]))
+      fixture.fs.syncDirectory(LOG_DIR)
+      if (when === 'after a flush') await fixture.scheduler.advance(10_000)
+      if (when === 'after a clean shutdown') await fixture.close()
+      await fixture.cutPower()
+      const verified = fixture.manager.trash.verify(TOPIC_ID)
+      await fixture.scheduler.advance(200)
+      expect((await verified).map(({ log }) => log?.endOffset)).toEqual([3, 3, 3])
+    },
+  )
+
+  test('a log that is restored with a new topic ID keeps its journaled records', async () => {
+    const fixture = await JournalFixture.start()
+    await fixture.writeAll('kept')
+    const { trash } = fixture.manager
+    trash.put(new Set([TOPIC_ID]))
+    let isDone = false
+    trash.restore({ id: OTHER_ID, name: PARTITION.topic }, [trash.find([TOPIC_ID], 0, null)!], () => (isDone = true))
+    await fixture.scheduler.runUntil(() => isDone)
+    await fixture.cutPower()
+    expect(fixture.values(fixture.logOf(0, OTHER_ID))).toEqual([...START, 'kept'])
+  })
+
+  test.each([true, false])('a purge erases the records from the journal (other logs are busy: %s)', async (isBusy) => {
+    const fixture = await JournalFixture.start()
+    await fixture.write(fixture.logOf(0), 'secret')
+    expect(fixture.findInJournal('secret')).toBeDefined()
+    fixture.manager.delete(PARTITION, 'purge')
+    for (let step = 0; step < 50; step++) {
+      if (isBusy) await fixture.write(fixture.logOf(1 + (step % 2)), 'other')
+      await fixture.scheduler.advance(100)
+    }
+    expect(fixture.findInJournal('secret')).toBeUndefined()
+    await fixture.cutPower()
+    expect([fixture.logOf(2).logEndOffset, fixture.errors]).toEqual([isBusy ? 27 : 2, []])
+  })
+})
+
+describe('corruption', () => {
+  /** Partition 0 has three journaled records, each in its own frame. */
+  async function crashed(): Promise<JournalFixture> {
+    const fixture = await JournalFixture.start()
+    for (const value of ['one', 'two', 'three']) await fixture.write(fixture.logOf(0), value)
+    fixture.crash()
+    return fixture
+  }
+
+  function overwrite(fixture: JournalFixture, value: string, distance: number): void {
+    const { path, position } = fixture.findInJournal(value)!
+    fixture.fs.corrupt(path, position + distance, Buffer.from('##'))
+  }
+
+  const findings = (fixture: JournalFixture): unknown[] =>
+    fixture.partitions.map((partition) => fixture.logOf(partition).corruption?.found)
+  const TO_RECORD = 1
+  const TO_TABLE = -90
+
+  test.each([TO_RECORD, TO_TABLE])('a torn last frame is dropped without an error (%i)', async (distance) => {
+    const fixture = await crashed()
+    overwrite(fixture, 'three', distance)
+    await fixture.open()
+    expect([fixture.values(fixture.logOf(0)), fixture.errors]).toEqual([[...START, 'one', 'two'], []])
+  })
+
+  test.each([
+    ['record', TO_RECORD, undefined],
+    ['table', TO_TABLE, 'missing-tail'],
+  ])('a corrupt %s loses only its own offsets, which are reported', async (_, distance, ofOthers) => {
+    const fixture = await crashed()
+    overwrite(fixture, 'two', distance)
+    await fixture.open()
+    expect(findings(fixture)).toEqual(['at-start', ofOthers, ofOthers])
+    expect(fixture.logOf(0)).toMatchObject({ logEndOffset: 5, corruption: { offset: 3 } })
+    expect(fixture.fs.list(LOG_DIR).filter((name) => name.endsWith('.corrupt'))).toHaveLength(1)
+  })
+
+  test('a corrupt record is harmless if the segment has it', async () => {
+    const fixture = await JournalFixture.start()
+    for (const value of ['one', 'two']) await fixture.write(fixture.logOf(0), value)
+    fixture.kill()
+    overwrite(fixture, 'one', TO_RECORD)
+    await fixture.open()
+    expect([fixture.values(fixture.logOf(0)), fixture.errors]).toEqual([[...START, 'one', 'two'], []])
+  })
+
+  test('the replay checkpoint survives a flipped byte', async () => {
+    const fixture = await crashed()
+    fixture.fs.corrupt(`${LOG_DIR}/replay-checkpoint`, 30, Buffer.from('#'))
+    await fixture.open()
+    expect([fixture.logOf(0).logEndOffset, fixture.errors]).toEqual([5, []])
+  })
+
+  test.each(['00.journal', 'replay-checkpoint'])(
+    'without %s, each log is incomplete until it leads or follows, across restarts',
+    async (name) => {
+      const fixture = await crashed()
+      fixture.fs.removeFile(`${LOG_DIR}/${name}`)
+      await fixture.open()
+      expect(fixture.errors[0]).toContain(`${name} is missing`)
+      await fixture.cutPower()
+      expect(findings(fixture)).toEqual(['missing-tail', 'missing-tail', 'missing-tail'])
+      fixture.logOf(0).repair.skipMissingTail(1 as LeaderEpoch)
+      fixture.logOf(1).repair.forgetMissingTail()
+      await fixture.close()
+      await fixture.open()
+      expect(findings(fixture)).toEqual([undefined, undefined, 'missing-tail'])
+    },
+  )
+})

@@ -1,0 +1,215 @@
+/**
+ * The journal of one log directory. It makes the small appends of many logs durable with one write and one sync. An
+ * entry repeats bytes that are already written to a segment file, and only a recovery reads it.
+ *
+ * A frame is written only after the previous one is synced. A recovery therefore knows that only the last can be torn.
+ */
+import type { Segment } from '../segment/segment.ts'
+import type { JournaledWriter, LogAddress, StagedRun, WriterJournal } from '../sync/writer-journal.ts'
+import { syncFileNow } from '../sync/background-sync.ts'
+import { SyncQueue } from '../sync/sync-queue.ts'
+import type { SyncedLog } from '../sync/sync-queue.ts'
+import type { TickEnd } from '../sync/tick-end.ts'
+import type { JournalSize } from './journal-files.ts'
+import { entryBytes, FrameBuilder, logKey } from './journal-frame.ts'
+import { JournalSpace } from './journal-space.ts'
+import type { FrameSource, JournalSpacePorts } from './journal-space.ts'
+
+export interface JournalOptions extends JournalSize {
+  /** False while the cluster can still be rolled back to a release that would not replay the journal. */
+  readonly isEnabled: () => boolean
+  /** A larger write costs less with a sync of its own than with a second copy. */
+  readonly writeBytesMax: number
+  /** After this many consecutive writes, a log is the only busy one and cannot share a sync. */
+  readonly soleWritesMax: number
+}
+
+export interface JournalPorts extends JournalSpacePorts {
+  readonly tickEnd: TickEnd
+}
+
+export interface JournalStatistics {
+  readonly sizeBytes: number
+  readonly writtenBytes: number
+  /** The writes that had to sync their own segment because the journal had no room. */
+  readonly overflows: number
+}
+
+interface Waiter {
+  readonly writer: JournaledWriter
+  readonly generation: number
+  readonly endOffset: number
+}
+
+export class Journal implements WriterJournal, SyncedLog, FrameSource {
+  /** Its own queue, so that a frame does not wait behind the syncs of segments. */
+  readonly syncQueue: SyncQueue
+  readonly #options: JournalOptions
+  readonly #ports: JournalPorts
+  readonly #space: JournalSpace
+  readonly #frame = new FrameBuilder()
+  #nextFrame = 0
+  #waiting: Waiter[] = []
+  #syncing: Waiter[] = []
+  #isSyncRequested = false
+  #afterWrite: (() => void) | null = null
+  #onIdle: (() => void) | null = null
+  #lastWriter: JournaledWriter | null = null
+  #consecutiveWrites = Number.MAX_SAFE_INTEGER
+  #offeredBytes = 0
+  #writtenBytes = 0
+  #overflows = 0
+
+  constructor(options: JournalOptions, ports: JournalPorts) {
+    this.#options = options
+    this.#ports = ports
+    this.#space = new JournalSpace(options, this, ports)
+    this.syncQueue = new SyncQueue({ logsAtOnceMax: 1 }, ports)
+  }
+
+  get nextFrame(): number {
+    return this.#nextFrame
+  }
+
+  get offeredBytes(): number {
+    return this.#offeredBytes
+  }
+
+  get statistics(): JournalStatistics {
+    return { sizeBytes: this.#space.files.sizeBytes, writtenBytes: this.#writtenBytes, overflows: this.#overflows }
+  }
+
+  append(log: LogAddress, run: StagedRun, endOffset: number, writer: JournaledWriter): boolean {
+    const space = this.#space
+    if (this.#isSoleWriter(writer) || run.sizeBytes > this.#options.writeBytesMax) return false
+    if (!space.isActive || !this.#options.isEnabled()) return false
+    space.growIfShort()
+    if (space.files.count === 0) return false
+    const segment = space.segments.obtain(log, run.segment)
+    const sizeBytes = entryBytes(segment.address, run)
+    this.#offeredBytes += sizeBytes
+    if (!space.files.reserve(this.#frame.sizeBytes + sizeBytes)) {
+      this.#overflows++
+      return false
+    }
+    this.#frame.add(segment.id, segment.address, run, endOffset)
+    this.#writtenBytes += run.sizeBytes
+    segment.lastFrame = this.#nextFrame
+    this.#waiting.push({ writer, generation: writer.generation, endOffset })
+    this.#requestSync()
+    return true
+  }
+
+  /** Without `segment`, it revokes the whole log. That must precede any other use of its files or of its address. */
+  revoke(log: LogAddress, segment?: Segment): void {
+    const { fs, logDirectory } = this.#ports
+    const { segments } = this.#space
+    const revoked = segments.find(log).filter(({ source }) => segment === undefined || source === segment)
+    if (revoked.length === 0) return
+    // After a failed sync, the journal may have the only durable copy, and a second sync would report success.
+    if (logDirectory.failure !== null) throw logDirectory.failure
+    try {
+      for (const { path } of revoked) if (fs.exists(path)) syncFileNow(fs, path)
+      segments.revoke(log, revoked)
+      this.#space.record()
+    } catch (error) {
+      logDirectory.fail(error)
+      throw error
+    }
+  }
+
+  /** The log has moved into the trash, where a recovery also finds it. Deleting a topic thus waits for no sync. */
+  trashed(log: LogAddress, directory: string): void {
+    this.#space.segments.renamed(log, directory)
+  }
+
+  /** Overwrites the records of a log that has left, as soon as no recovery needs them. */
+  erase(log: LogAddress): void {
+    if (!this.#space.segments.departed(log)) return
+    this.#space.files.markForErasure(this.#frame.isEmpty ? this.#nextFrame - 1 : this.#nextFrame)
+    this.#space.startFlushing()
+  }
+
+  /** Takes over the result of the replay at startup. */
+  setIncomplete(incomplete: ReadonlyMap<string, number>): void {
+    for (const [key, endOffset] of incomplete) this.#space.incomplete.set(key, endOffset)
+  }
+
+  /** Returns an offset that the log had reached if it may lack records of a corrupt journal, or else null. */
+  incompleteEndOffset(log: LogAddress): number | null {
+    return this.#space.incomplete.get(logKey(log)) ?? null
+  }
+
+  /** Durably forgets the incomplete logs that `unrepaired` does not return. Throws file system errors. */
+  forgetRepaired(unrepaired: () => readonly LogAddress[]): void {
+    const { incomplete } = this.#space
+    if (incomplete.size === 0) return
+    const kept = new Set(unrepaired().map(logKey))
+    const repaired = [...incomplete.keys()].filter((key) => !kept.has(key))
+    for (const key of repaired) incomplete.delete(key)
+    if (repaired.length > 0) this.#space.record()
+  }
+
+  /** Removes the journal. Call it after closing the logs, which has synced the segments in `closedDirectories`. */
+  async close(closedDirectories: ReadonlySet<string>): Promise<void> {
+    await this.#space.stop()
+    if (this.#isSyncRequested)
+      await new Promise<void>((resolve) => {
+        this.#onIdle = resolve
+      })
+    await this.#space
+      .remove((path) => closedDirectories.has(path.slice(0, path.lastIndexOf('/'))))
+      .catch((error: unknown) => this.#ports.logDirectory.fail(error))
+  }
+
+  /** For JournalSpace. */
+  betweenFrames(action: () => void): void {
+    if (this.#frame.isEmpty) action()
+    else this.#afterWrite = action
+  }
+
+  /** For SyncQueue. */
+  async beginSync(): Promise<void> {
+    const { logDirectory, tickEnd } = this.#ports
+    const space = this.#space
+    // Include this tick's appends, which would otherwise wait for one more sync.
+    tickEnd.writeNow()
+    this.#syncing = this.#waiting
+    this.#waiting = []
+    if (logDirectory.failure !== null) return
+    try {
+      const frameNumber = this.#nextFrame++
+      const synced = space.files.write(this.#frame.finish(space.journalId, frameNumber), frameNumber).sync()
+      this.#afterWrite?.()
+      this.#afterWrite = null
+      space.startFlushing()
+      await synced
+    } catch (error) {
+      logDirectory.fail(error)
+    }
+  }
+
+  /** For SyncQueue. */
+  endSync(): void {
+    const synced = this.#syncing
+    this.#syncing = []
+    this.#isSyncRequested = false
+    if (this.#waiting.length > 0) this.#requestSync()
+    else this.#onIdle?.()
+    if (this.#ports.logDirectory.failure !== null) return
+    for (const { writer, generation, endOffset } of synced)
+      if (generation === writer.generation) writer.journaled(endOffset)
+  }
+
+  #requestSync(): void {
+    if (this.#isSyncRequested) return
+    this.#isSyncRequested = true
+    this.syncQueue.request(this)
+  }
+
+  #isSoleWriter(writer: JournaledWriter): boolean {
+    this.#consecutiveWrites = writer === (this.#lastWriter ?? writer) ? this.#consecutiveWrites + 1 : 0
+    this.#lastWriter = writer
+    return this.#consecutiveWrites >= this.#options.soleWritesMax
+  }
+}
