@@ -45,6 +45,8 @@ export interface ComparedCluster {
   log(nodeId: number): string
   /** Returns the mean counters of the nodes' disks. Only a cluster on limited disks has them. */
   diskWrites?(): DiskWrites
+  /** Lifts or restores the limit of those disks. */
+  setDisksLimited?(isLimited: boolean): void
   /** Kills the remaining processes and removes the data. */
   dispose(): Promise<void>
 }

@@ -32,6 +32,9 @@ export async function withLimitedDisks(cluster: ComparedCluster): Promise<Compar
         bytes: all.reduce((sum, { bytes }) => sum + bytes, 0) / all.length,
       }
     },
+    setDisksLimited(isLimited) {
+      for (const disk of disks.values()) disk.setLimited(isLimited)
+    },
     dispose,
   }
 }

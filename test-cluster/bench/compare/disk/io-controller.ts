@@ -11,6 +11,7 @@ export interface DiskLimit {
 export interface Throttle {
   /** Makes the limit apply to a child process. */
   addProcess(pid: number): void
+  setLimit(limit: DiskLimit): void
   /** The added processes must have exited. */
   remove(): void
 }
@@ -51,7 +52,11 @@ function version1(group: string): IoController {
       : 'The limit excludes background writeback and the ext4 journal, because the run was outside the root group of cgroup v1.',
     throttle(device, limit) {
       setRules(device, limit)
-      return { addProcess: () => {}, remove: () => setRules(device, { iops: 0, bytesPerSecond: 0 }) }
+      return {
+        addProcess: () => {},
+        setLimit: (next) => setRules(device, next),
+        remove: () => setRules(device, { iops: 0, bytesPerSecond: 0 }),
+      }
     },
   }
 }
@@ -59,18 +64,22 @@ function version1(group: string): IoController {
 function version2(root: string): IoController {
   return {
     coverage: 'The limit includes background writeback. It excludes the ext4 journal, which cgroup v2 cannot limit.',
-    throttle(device, { iops, bytesPerSecond }) {
+    throttle(device, limit) {
       const group = join(root, `kavka-bench-${device.replace(':', '-')}`)
       mkdirSync(group, { recursive: true })
-      try {
+      const setLimit = ({ iops, bytesPerSecond }: DiskLimit): void => {
         const rule = `${device} riops=${iops} wiops=${iops} rbps=${bytesPerSecond} wbps=${bytesPerSecond}`
         writeFileSync(join(group, 'io.max'), rule)
+      }
+      try {
+        setLimit(limit)
       } catch (error) {
         rmdirSync(group)
         throw error
       }
       return {
         addProcess: (pid) => writeFileSync(join(group, 'cgroup.procs'), String(pid)),
+        setLimit,
         remove: () => rmdirSync(group),
       }
     },

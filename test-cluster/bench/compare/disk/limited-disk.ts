@@ -7,6 +7,7 @@ import type { DiskLimit, Throttle } from './io-controller.ts'
 
 /** The baseline of a general-purpose cloud volume. */
 const CLOUD_VOLUME: DiskLimit = { iops: 3000, bytesPerSecond: 125e6 }
+const UNREACHABLE: DiskLimit = { iops: 1e7, bytesPerSecond: 1e11 }
 /** The image is sparse. */
 const IMAGE_BYTES = 64 * 2 ** 30
 const SECTOR_BYTES = 512
@@ -29,7 +30,7 @@ export class LimitedDisk {
   readonly #undoSteps: (() => void)[] = []
 
   /** Mounts the disk on `directory`, whose files are copied to it. */
-  constructor(directory: string, limit = CLOUD_VOLUME) {
+  constructor(directory: string) {
     const controller = findIoController()
     if (controller === null) throw new Error('the host has no cgroup I/O controller (blkio, or io with memory)')
     process.on('exit', this.dispose)
@@ -39,14 +40,14 @@ export class LimitedDisk {
       this.#undoSteps.push(() => rmSync(image))
       truncateSync(image, IMAGE_BYTES)
       run('mkfs.ext4', '-q', '-j', '-E', 'lazy_itable_init=1,lazy_journal_init=1', '-d', directory, image)
-      const lower = this.#attach(image)
-      this.#device = this.#attach(lower)
+      this.#device = this.#attach(image)
+      const upper = this.#attach(this.#device)
       // Initializing the inode tables in the background would use up the budget.
-      run('mount', '-o', 'noinit_itable', this.#device, directory)
+      run('mount', '-o', 'noinit_itable', upper, directory)
       this.#undoSteps.push(() => run('umount', '--lazy', directory))
       // Kafka rejects a log directory that contains other directories.
       rmdirSync(join(directory, 'lost+found'))
-      this.#throttle = controller.throttle(attribute(lower, 'dev'), limit)
+      this.#throttle = controller.throttle(attribute(this.#device, 'dev'), CLOUD_VOLUME)
       this.#undoSteps.push(() => this.#throttle.remove())
     } catch (error) {
       this.dispose()
@@ -58,7 +59,11 @@ export class LimitedDisk {
     this.#throttle.addProcess(pid)
   }
 
-  /** Returns the cumulative counters of the file system's device. */
+  setLimited(isLimited: boolean): void {
+    this.#throttle.setLimit(isLimited ? CLOUD_VOLUME : UNREACHABLE)
+  }
+
+  /** Returns the cumulative counters of the throttled device. Like the limit, they count a cache flush as a write. */
   writes(): DiskWrites {
     const fields = attribute(this.#device, 'stat').split(/\s+/).map(Number)
     return { operations: fields[4]!, bytes: fields[6]! * SECTOR_BYTES }

@@ -54,7 +54,9 @@ export const roundRobinMeasurements: readonly Measurement[] = [
 
 async function measure(bench: Bench, partitions: number): Promise<Figures> {
   const { cluster, sizes } = bench
-  assert(cluster.diskWrites !== undefined)
+  assert(cluster.diskWrites !== undefined && cluster.setDisksLimited !== undefined)
+  // The setup is not measured, and creating the files of 10,000 partitions would take minutes under the limit.
+  cluster.setDisksLimited(false)
   await createTopic(bench, partitions)
   const warmupRecords = Math.ceil(RATE * sizes.seconds)
   const records = 3 * warmupRecords
@@ -62,6 +64,7 @@ async function measure(bench: Bench, partitions: number): Promise<Figures> {
   // The first run warms up the nodes and writes to every partition.
   await producerPerformance({ ...run, records: Math.max(records, partitions), warmupRecords: 0 })
   await writeBack(cluster)
+  cluster.setDisksLimited(true)
   const before = cluster.diskWrites()
   const { result, usage } = await withServerUsage(cluster, () =>
     producerPerformance({ ...run, records, warmupRecords }),
