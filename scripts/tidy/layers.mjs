@@ -14,9 +14,13 @@ export const layers = {
   controller: { packages: ['kernel', 'placement', 'protocol', 'storage'], outside: [] },
   replication: { packages: ['kernel', 'protocol', 'storage', 'controller'], outside: [] },
   'object-store': { packages: ['kernel'], outside: ['aws4', '@aws-sdk/credential-provider-node'] },
+  lineage: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
   tiering: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication'], outside: [] },
-  backup: { packages: ['kernel', 'protocol', 'storage', 'controller', 'replication', 'tiering'], outside: [] },
-  link: { packages: ['kernel', 'protocol', 'client', 'controller', 'replication'], outside: ['re2js'] },
+  backup: {
+    packages: ['kernel', 'protocol', 'storage', 'controller', 'replication', 'lineage', 'tiering'],
+    outside: [],
+  },
+  link: { packages: ['kernel', 'protocol', 'client', 'controller', 'replication', 'lineage'], outside: ['re2js'] },
   transport: {
     packages: ['kernel', 'protocol', 'security', 'controller', 'replication'],
     outside: ['@grpc/grpc-js', 'protobufjs'],
@@ -65,6 +69,7 @@ export const layers = {
       'controller',
       'coordinator',
       'kernel',
+      'lineage',
       'link',
       'network',
       'object-store',

@@ -4,10 +4,10 @@ import type { Mutant } from './mutant.ts'
 export const featureMutants: readonly Mutant[] = [
   {
     name: 'a restored log keeps its producer sequences',
-    file: 'packages/replication/src/hosting/restored-log.ts',
-    find: 'log.forgetProducersBelow(nextOffset as Offset)',
+    file: 'packages/lineage/src/prepare-log.ts',
+    find: 'log.forgetProducersBelow(offset)',
     replace: 'log.forgetProducersBelow(0 as Offset)',
-    test: 'packages/replication/src/hosting/restored-log.test.ts',
+    test: 'packages/lineage/src/prepare-log.test.ts',
     title: 'a restored log gets its markers once, its log start offset, and no producer state',
   },
   {
@@ -32,11 +32,7 @@ export const featureMutants: readonly Mutant[] = [
     find: 'if (log.cleanedByAllOffset > previous.cleanedOffset) return false',
     replace: '',
     also: [
-      {
-        file: 'packages/replication/src/partition/tombstone-guard.ts',
-        find: '?? 0, backedUpOffset,',
-        replace: '?? 0,',
-      },
+      { file: 'packages/replication/src/partition/tombstone-guard.ts', find: '?? 0, holdOffset,', replace: '?? 0,' },
     ],
     test: 'packages/backup/src/create/upload-plan.test.ts',
     title: 'the backup uploads a log again that may have lost a tombstone that the backup lacks',
@@ -52,7 +48,7 @@ export const featureMutants: readonly Mutant[] = [
   {
     name: 'a linked topic accepts writes',
     file: 'packages/replication/src/requests/produce-path.ts',
-    find: 'if (partition.readOnlyReason !== null)',
+    find: 'if (readOnlyReason !== null)',
     replace: 'if (false)',
     test: 'test-cluster/simulation/link/scenarios/copy.test.ts',
     title: 'a linked topic rejects changes with an error that names the link',

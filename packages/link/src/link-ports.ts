@@ -2,7 +2,7 @@ import type { Dial, KafkaClient } from '@kavka/client'
 import type { ControllerChannel, MetadataImage } from '@kavka/controller'
 import type { BrokerConfig, Logger, Random, Scheduler, Signal, TopicConfig } from '@kavka/kernel'
 import type { LinkProgressRequest, LinkProgressResponse, NodeId, Uuid } from '@kavka/protocol'
-import type { PartitionTier, PartitionView, ReplicaManager } from '@kavka/replication'
+import type { PartitionView, ReplicaManager } from '@kavka/replication'
 
 /** The parts of a broker that cluster links use. */
 export interface LinkPorts {
@@ -32,6 +32,8 @@ export interface LinkPorts {
   readonly askProgress: (brokerId: NodeId, request: LinkProgressRequest) => Promise<LinkProgressResponse | null>
   /** The doubts of this node's schema registry about its topic. Empty if the registry is disabled. */
   readonly schemaProblems: () => Promise<readonly string[]>
-  readonly tierOf: (view: PartitionView) => PartitionTier | null
+  readonly tierOf: (
+    view: PartitionView,
+  ) => { raiseStartOffset(offset: number, timeoutMs: number): Promise<number> } | null
   readonly isDiskFull: (view: PartitionView) => boolean
 }

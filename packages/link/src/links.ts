@@ -78,7 +78,7 @@ export class Links {
       if (!byId.has(linkId) && this.#copiers.delete(linkId)) copier.disconnect()
     if (byId.size === 0) return
     const led = [...ports.replicas.partitions()].filter(
-      ({ role, readOnlyReason }) => role === 'leader' && readOnlyReason !== null,
+      ({ role, lineage }) => role === 'leader' && lineage.access === 'read-only',
     )
     const byLink = groupBy(led, ({ topicId }) => topics.get(topicId)?.linkId)
     for (const [linkId, link] of byId) {

@@ -1,4 +1,4 @@
-import type { MetadataPublisher } from '@kavka/controller'
+import type { MetadataPublisher, PartitionLineage } from '@kavka/controller'
 import type { ReplyMemory } from '@kavka/kernel'
 import type { LeaderEpoch, NodeId, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type {
@@ -11,6 +11,7 @@ import type {
   LogReadRequest,
   PartitionLog,
 } from '@kavka/storage'
+import type { RecordStore } from './record-store.ts'
 
 /** Manages the replicas on this broker. It serves request handlers and coordinators and applies metadata changes. */
 export interface ReplicaManager extends MetadataPublisher {
@@ -182,6 +183,8 @@ export interface PartitionView {
   /** The local log. Use `records` to read on behalf of clients. */
   readonly log: PartitionLog
   readonly records: RecordSource
+  readonly store: RecordStore
+  readonly lineage: PartitionLineage
   readonly role: 'leader' | 'follower' | 'offline'
   readonly leaderId: NodeId | null
   readonly leaderEpoch: LeaderEpoch
@@ -191,23 +194,13 @@ export interface PartitionView {
   readonly isUnderReplicated: boolean
   readonly isUnderMinIsr: boolean
   readonly isAtMinIsr: boolean
-  /** True while a restore fills the topic from a bucket. Clients and coordinators must not use it. */
-  readonly isLoading: boolean
-  /** Null unless a restore from a bucket has created the topic. The offsets between these two have no records. */
-  readonly backupOrigin: { readonly endOffset: number; readonly nextOffset: number } | null
-  /** The error message for writers while a cluster link copies the partition, or else null. */
-  readonly readOnlyReason: string | null
-  /** Set if a cluster link copies the partition, or has done so. */
-  readonly linkOrigin: { readonly cutOffset: number; readonly nextOffset: number } | null
-  /** True while a link's rewind has left the partition with fewer committed records than it must keep. */
-  readonly awaitsRecopy: boolean
   /** True on a leader whose high watermark covers everything that earlier leaders have committed. */
   readonly knowsCommitted: boolean
   /** On a leader: the log start offset that the follower has reported in this leader epoch, or null. */
   followerStartOffset(follower: NodeId): number | null
   /** On a leader: appends batches that already have their offsets and this leader's epoch. */
   appendCopied(batches: Buffer): FollowerAppendOutcome
-  /** On a leader: applies a new result of `backedUpOffset`. */
+  /** On a leader: applies a new result of `tombstoneHold`. */
   reviewTombstones(): void
   /** Raises the start offset of the local log. The followers of a leader do the same. */
   deleteRecordsBefore(offset: Offset): void
@@ -215,14 +208,12 @@ export interface PartitionView {
   recordsLoaded(): void
 }
 
-/** The records of a partition, on the local disk and in the bucket. */
+/** The records of a partition as clients see them. */
 export interface RecordSource {
   /** The log start offset that clients see. */
   readonly startOffset: Offset
-  /** Never waits for the bucket: the outcome then has `isLoading`, and the partition's watchers are called later. */
+  /** Never waits for a download: the outcome then has `isLoading`, and the partition's watchers are called later. */
   read(request: LogReadRequest): LogReadOutcome | Promise<LogReadOutcome>
-  /** Like `read`, but waits up to 30 s for the bucket. */
+  /** Like `read`, but waits up to 30 s for a download. */
   readOrWait(request: LogReadRequest): Promise<LogReadOutcome>
-  /** Describes unrepaired corruption that a read has found, and names the command that shows more. */
-  knownCorruption(): string | null
 }

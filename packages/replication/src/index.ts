@@ -6,6 +6,7 @@ export type {
   CurrentLeader,
   FetchPartition,
   FetchPartitionResult,
+  LeaderEpochAnswer,
   LeadershipListener,
   OffsetQuery,
   PartitionView,
@@ -13,7 +14,10 @@ export type {
   RecordSource,
   ReplicaManager,
 } from './api.ts'
-export type { PartitionTier, TierVerdict } from './tier-port.ts'
+export type { LineageRules, LogKeeper, LogOccasion, ReplicaHost } from './feature-ports.ts'
+export { RecordStore } from './record-store.ts'
+export type { LogRestart, Reading, TimestampLookup } from './record-store.ts'
+export { assignedDirectory } from './partition/replica-health.ts'
 export { epochBefore } from './core/followed-log.ts'
 export type {
   FollowerFrame,
@@ -41,4 +45,3 @@ export { FetchSessionCache } from './core/fetch-session-cache.ts'
 export type { FetchContext } from './core/fetch-session-cache.ts'
 export type { SessionFetchPartition, SessionPartitionName } from './core/fetch-session.ts'
 export type { ReplicaBatchesRequest } from './ports.ts'
-export { closingMarkers, emptyBatches, gapAndMarkers, openTransactionsOf } from './partition/filler-batches.ts'

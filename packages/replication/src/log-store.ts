@@ -1,6 +1,6 @@
 import type { Result } from '@kavka/kernel'
 import type { TopicPartition, Uuid } from '@kavka/protocol'
-import type { LogConfig, LogTrash, PartitionLog, ReplicaDeletionReason } from '@kavka/storage'
+import type { LogConfig, PartitionLog, ReplicaDeletionReason } from '@kavka/storage'
 
 /** The storage interface that the replica manager needs. The log manager implements it. */
 export interface LogStore {
@@ -28,8 +28,6 @@ export interface LogStore {
     /** The metadata assigns the partition to this directory. */
     confirm(topicPartition: TopicPartition, assigned: Uuid): void
   }
-  /** Absent if the store cannot keep the logs of deleted topics. */
-  readonly trash?: Pick<LogTrash, 'put' | 'find' | 'restore'>
   delete(topicPartition: TopicPartition, reason: ReplicaDeletionReason): void
   markStray(topicPartition: TopicPartition): void
   /** Returns 0 if there is no checkpoint. */

@@ -44,7 +44,9 @@ import type { ReplicationMetricsView } from './metrics-view.ts'
 import { listOffset, offsetForLeaderEpoch } from './requests/offset-queries.ts'
 import type { Partition } from './partition/partition.ts'
 import type { PartitionDependencies } from './partition/partition-dependencies.ts'
-import type { TierOf } from './tier-port.ts'
+import { NO_LINEAGE_RULES } from './feature-ports.ts'
+import type { LineageRules, LogKeeper } from './feature-ports.ts'
+import type { RecordStore } from './record-store.ts'
 import type { PartitionDirectory } from './requests/partition-lookup.ts'
 import type { ReadReplica, ReplicaBatchesRequest, ReplicationTransport } from './ports.ts'
 import { NOT_THROTTLED } from './streams/replication-throttle.ts'
@@ -98,10 +100,13 @@ export interface ReplicaManagerDependencies {
   readonly onDeferredReplica?: () => void
   /** Calls `readBatches` on another broker. By default, no broker responds. */
   readonly readReplica?: ReadReplica
-  /** By default, no topic has a tier. */
-  readonly tierOf?: TierOf
-  /** The backup needs the tombstones and markers from this offset on. Infinity by default. */
-  readonly backedUpOffset?: (partition: PartitionView) => number
+  readonly lineageRules?: LineageRules
+  /** By default, the logs of deleted topics are deleted. */
+  readonly keeper?: LogKeeper
+  /** Returns null for a replica that has only its local log, which is the default. */
+  readonly storeOf?: (partition: PartitionView) => RecordStore | null
+  /** Compaction keeps the tombstones and markers from this offset on. Infinity by default. */
+  readonly tombstoneHold?: (partition: PartitionView) => number
 }
 
 export class ReplicaManagerShell implements ReplicaManager {
@@ -122,11 +127,13 @@ export class ReplicaManagerShell implements ReplicaManager {
   readonly #hosting: ReplicaHosting
   readonly #isrReview: TimerHandle
   readonly #directory: PartitionDirectory
+  readonly #lineageRules: LineageRules
   #stopped = false
 
   constructor(options: ReplicaManagerOptions, dependencies: ReplicaManagerDependencies) {
     this.#options = options
-    const { scheduler, transport } = dependencies
+    const { scheduler, transport, lineageRules = NO_LINEAGE_RULES } = dependencies
+    this.#lineageRules = lineageRules
     this.#brokers = new BrokerDirectory({ listener: options.interBrokerListener })
     const directory: PartitionDirectory = {
       find: (topicPartition) => this.#hosted.find(topicPartition),
@@ -134,14 +141,18 @@ export class ReplicaManagerShell implements ReplicaManager {
     }
     this.#directory = directory
     const { parkedMax, fetchBytesMax: bytesMax } = options
-    const hasHadLink = (): boolean => this.#brokers.image.links.topics.size > 0
-    this.#produce = new ProducePath({ ...dependencies, directory, hasHadLink })
+    this.#produce = new ProducePath({
+      ...dependencies,
+      directory,
+      duplicateError: (...duplicate) => lineageRules.duplicateError(this.#brokers.image, ...duplicate),
+    })
     this.#deletions = new DeleteRecordsPath({ parkedMax }, { directory, scheduler })
     this.#fetch = new FetchPath(
       { bytesMax, parkedMax },
       {
         directory,
         scheduler,
+        lineageRules,
         isInMaintenance: () => this.#brokers.isInMaintenance(options.nodeId),
         preferredReadReplica: (partition, rack, at) => this.#preferredReplica(partition, rack, at),
       },
@@ -195,7 +206,7 @@ export class ReplicaManagerShell implements ReplicaManager {
   }
 
   offsetForLeaderEpoch(query: LeaderEpochQuery): LeaderEpochAnswer {
-    return offsetForLeaderEpoch(this.#directory, query)
+    return offsetForLeaderEpoch(this.#directory, this.#lineageRules, query)
   }
 
   deleteRecords(partitions: readonly DeleteRecordsEntry[], timeoutMs: number): Promise<readonly DeleteRecordsResult[]> {
@@ -245,7 +256,7 @@ export class ReplicaManagerShell implements ReplicaManager {
     this.#hosting.markStrayLogs()
   }
 
-  /** True while the logs of a deleted topic wait to be deleted or moved to the trash. */
+  /** True while the logs of a deleted topic wait to be deleted or given to the `LogKeeper`. */
   isRemovingLogsOf(topicId: Uuid): boolean {
     return this.#hosting.isRemovingLogsOf(topicId)
   }
@@ -323,8 +334,9 @@ export class ReplicaManagerShell implements ReplicaManager {
       scheduler,
       logger,
       readReplica,
-      tierOf: dependencies.tierOf,
-      backedUpOffset: dependencies.backedUpOffset,
+      lineageRules: this.#lineageRules,
+      storeOf: dependencies.storeOf,
+      tombstoneHold: dependencies.tombstoneHold,
       isEligible: (id, brokerEpoch) => brokers.isEligible(id, brokerEpoch),
       isRegistered: (id) => brokers.isRegistered(id),
       controllersCompareLogs: () => controllersCompareLogs(brokers.image),

@@ -28,7 +28,7 @@ export class FollowerDeletion {
     this.#dependencies = dependencies
   }
 
-  /** See `PartitionTier.mayDeleteLocallyBefore`. */
+  /** The leader's log starts at `offset`. After false, this class deletes the local records once that is safe. */
   mayDeleteBefore(offset: number): boolean {
     if (this.#isSafe(offset)) return true
     this.#held = { leaderEpoch: this.#dependencies.view.leaderEpoch, offset }

@@ -4,9 +4,11 @@
  */
 import type { TierPartition } from '@kavka/controller'
 import { batchBaseOffset, batchLeaderEpoch } from '@kavka/protocol'
-import type { TierVerdict } from '@kavka/replication'
 import { isLost } from './bucket/bucket.ts'
 import type { Outcome } from './bucket/bucket.ts'
+
+/** `consistent`: the records are uploaded or deleted. `diverged`: the bucket lacks some. `pending`: retry later. */
+type TierVerdict = 'consistent' | 'diverged' | 'pending'
 
 export interface LogComparisonDependencies {
   readonly state: () => TierPartition | null
@@ -24,7 +26,7 @@ export class LogComparison {
     this.#dependencies = dependencies
   }
 
-  /** See `PartitionTier.compare`. */
+  /** Compares the local log up to its record at `offset`, which has this leader epoch. Never waits. */
   compare(offset: number, epoch: number): TierVerdict {
     const state = this.#dependencies.state()
     if (state === null || offset >= state.endOffset) return 'pending'

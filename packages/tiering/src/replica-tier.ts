@@ -4,8 +4,8 @@ import type { Result } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
-import type { PartitionTier, PartitionView, TierVerdict } from '@kavka/replication'
-import type { LogReadOutcome, LogReadRequest, MissingBatches, ReplicaBatches, TimestampedOffset } from '@kavka/storage'
+import type { PartitionView } from '@kavka/replication'
+import type { MissingBatches, ReplicaBatches, TimestampedOffset } from '@kavka/storage'
 import { isLost } from './bucket/bucket.ts'
 import type { TierError } from './bucket/bucket.ts'
 import { partitionPrefix } from './bucket/layout.ts'
@@ -35,7 +35,7 @@ export interface TierProblem {
   readonly sinceMs: number
 }
 
-export class ReplicaTier implements PartitionTier {
+export class ReplicaTier {
   readonly tierId: Uuid
   readonly view: PartitionView
   /** Why the background work of this replica fails, or null. */
@@ -44,10 +44,10 @@ export class ReplicaTier implements PartitionTier {
   readonly followerDeletion: FollowerDeletion
   readonly #context: TieringContext
   readonly #stored: StoredPartition
-  readonly #reader: TierReader
-  readonly #comparison = new LogComparison({
+  readonly reader: TierReader
+  readonly comparison = new LogComparison({
     state: () => this.state,
-    batchesFrom: (offset) => this.#reader.batchesFrom(offset),
+    batchesFrom: (offset) => this.reader.batchesFrom(offset),
     readManifest: () => this.follow(),
   })
   readonly #downloads = new Signal()
@@ -72,7 +72,7 @@ export class ReplicaTier implements PartitionTier {
       until: (condition) => this.#until(condition),
       readManifest: () => this.follow(),
     })
-    this.#reader = new TierReader({
+    this.reader = new TierReader({
       stored,
       blocks: new PartitionBlocks(stored, context.memory, context.downloads),
       clock: context.scheduler,
@@ -88,14 +88,6 @@ export class ReplicaTier implements PartitionTier {
     return tier?.partitions.get(this.view.topicPartition.partition) ?? null
   }
 
-  read(request: LogReadRequest): LogReadOutcome | null {
-    return this.#reader.read(request)
-  }
-
-  knownLoss(): string | null {
-    return this.#reader.knownLoss()
-  }
-
   async nextDownload(timeoutMs: number): Promise<void> {
     const { count } = this.#downloads
     await this.#downloads.until(() => this.#downloads.count > count, this.#context.scheduler, timeoutMs)
@@ -105,7 +97,7 @@ export class ReplicaTier implements PartitionTier {
     const { scheduler, config } = this.#context
     const found = await new Promise<Result<TimestampedOffset | null, TierError> | null>((resolve) => {
       const timer = scheduler.after(config().remoteListOffsetsRequestTimeoutMs, () => resolve(null))
-      void this.#reader.offsetForTimestamp(timestampMs, endOffset).then((result) => {
+      void this.reader.offsetForTimestamp(timestampMs, endOffset).then((result) => {
         timer.cancel()
         resolve(result)
       })
@@ -124,19 +116,11 @@ export class ReplicaTier implements PartitionTier {
     return isLeading() ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_LEADER_OR_FOLLOWER
   }
 
-  mayDeleteLocallyBefore(offset: number): boolean {
-    return this.followerDeletion.mayDeleteBefore(offset)
-  }
-
-  compare(offset: number, epoch: number): TierVerdict {
-    return this.#comparison.compare(offset, epoch)
-  }
-
   async batchesFor({ firstOffset }: MissingBatches): Promise<ReplicaBatches> {
     const { state } = this
     if (state === null || firstOffset >= state.endOffset) return { kind: 'none' }
     if (firstOffset < state.startOffset) return { kind: 'none', nextOffset: state.startOffset }
-    const read = await this.#reader.batchesFrom(firstOffset)
+    const read = await this.reader.batchesFrom(firstOffset)
     if (read.ok) return read.value === null ? { kind: 'none' } : { kind: 'batches', records: read.value }
     this.#reportRead(read.error)
     // An object that is not found may be in a directory that is not mounted, so its records do not count as lost.
@@ -152,8 +136,8 @@ export class ReplicaTier implements PartitionTier {
   /** Runs one step of the leader's work, and returns whether another one is due. */
   async lead(): Promise<boolean> {
     const isLeading = this.#leadership()
-    const { topicId, topicPartition, isLoading } = this.view
-    if (!isLeading() || isLoading || isRehearsed(this.#context.image(), topicId)) return false
+    const { topicId, topicPartition, lineage } = this.view
+    if (!isLeading() || lineage.access === 'loading' || isRehearsed(this.#context.image(), topicId)) return false
     if (this.#leader?.epoch !== this.view.leaderEpoch) {
       const context = this.#context
       const work = new TierLeader({

@@ -13,6 +13,7 @@ import { ReplicaTier } from './replica-tier.ts'
 import { UploadMonitor } from './status/upload-monitor.ts'
 import type { ReplicaStatus } from './status/upload-monitor.ts'
 import { TierEraser } from './tier-eraser.ts'
+import { TieredRecords } from './tiered-records.ts'
 import type { TieringContext, TieringPorts } from './tiering-context.ts'
 
 export interface TieringDependencies extends TieringPorts {
@@ -34,7 +35,7 @@ export class Tiering {
   readonly #eraser: TierEraser
   readonly #monitor: UploadMonitor
   /** `active` is the state of the metadata in which the tier was looked up. */
-  readonly #replicas = new WeakMap<PartitionView, { readonly active: object; readonly tier: ReplicaTier | null }>()
+  readonly #replicas = new WeakMap<PartitionView, { readonly active: object; readonly store: TieredRecords | null }>()
   readonly #busy = new Set<ReplicaTier>()
   /** The tiers whose manifest this broker has read as a follower. */
   readonly #shared = new Set<Uuid>()
@@ -89,26 +90,24 @@ export class Tiering {
   }
 
   /** Returns null if the replica's topic has no tier. */
-  tierOf(view: PartitionView): ReplicaTier | null {
+  storeOf(view: PartitionView): TieredRecords | null {
+    if (view.log.config.remoteStorageEnable !== true) return null
     const active = this.#image.tiers.activeByTopicId
     const known = this.#replicas.get(view)
-    if (known?.active === active) return known.tier
+    if (known?.active === active) return known.store
     const tierId = tierOf(this.#image, view.topicId)?.id
-    const kept = known?.tier?.tierId === tierId ? known?.tier : undefined
-    const tier =
-      tierId === undefined
-        ? null
-        : (kept ?? new ReplicaTier(tierId, view, this.context, (one) => void this.#run(one, () => this.#lead(one))))
-    this.#replicas.set(view, { active, tier })
-    return tier
+    const kept = known?.store?.tier.tierId === tierId ? known?.store : undefined
+    const store = tierId === undefined ? null : (kept ?? this.#createStore(tierId, view))
+    this.#replicas.set(view, { active, store })
+    return store
   }
 
   /** The tiers of this broker's online replicas. */
   *replicas(): Iterable<ReplicaTier> {
     if (this.#image.tiers.activeByTopicId.size === 0) return
     for (const view of this.#dependencies.partitions()) {
-      const tier = view.role !== 'offline' && view.log.config.remoteStorageEnable === true ? this.tierOf(view) : null
-      if (tier !== null) yield tier
+      const store = view.role === 'offline' ? null : this.storeOf(view)
+      if (store !== null) yield store.tier
     }
   }
 
@@ -124,6 +123,11 @@ export class Tiering {
     memory.stop()
     this.#timer?.cancel()
     for (const store of this.#stores.values()) store.close()
+  }
+
+  #createStore(tierId: Uuid, view: PartitionView): TieredRecords {
+    const elected = (tier: ReplicaTier): void => void this.#run(tier, () => this.#lead(tier))
+    return new TieredRecords(new ReplicaTier(tierId, view, this.context, elected))
   }
 
   #round(): void {

@@ -122,7 +122,7 @@ export class LinkHistory {
       appendAsLeader: (...args) => {
         cluster.world.judge('X3 LinkedTopicIsReadOnly', !isLinked(), { nodeId, ...topicPartition, origin: args[2] })
         const { logEndOffset } = log
-        const nextOffset = node?.replicas?.partition(topicPartition)?.linkOrigin?.nextOffset ?? -1
+        const nextOffset = node?.replicas?.partition(topicPartition)?.lineage.cutoverOffset ?? -1
         cluster.world.judge('X6 OffsetSkipsNothing', logEndOffset >= nextOffset, { nodeId, logEndOffset, nextOffset })
         const outcome = appendAsLeader.apply(log, args)
         if (outcome.kind === 'appended')

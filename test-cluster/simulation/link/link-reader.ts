@@ -95,7 +95,7 @@ function isSkipped({ history }: Site, id: PartitionId, start: number, end: numbe
 /** A copy can have the compacted records of a transaction without its marker. A gap can then end at the LSO. */
 function isGap(site: Site, id: PartitionId & { readonly leader: NodeId }, start: number, end: number): boolean {
   const view = site.leaderView(id)
-  if (id.topic !== COMPACTED_TOPIC || view?.linkOrigin?.nextOffset !== -1) return false
+  if (id.topic !== COMPACTED_TOPIC || view?.lineage.access !== 'read-only') return false
   const batches = batchesIn(site.cluster.machine(id.leader).disk, view.log.directory)
   return batches.find(({ last }) => last >= start)?.base === end
 }

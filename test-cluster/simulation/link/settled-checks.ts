@@ -38,7 +38,7 @@ export async function untilQuiet(site: Site): Promise<void> {
     const log = site.leaderView(id)?.log
     if (log === undefined) return true
     // An unclean election can lose the marker of a local transaction, but none of the source's may stay open.
-    const cutoverEnd = site.leaderView(id)!.linkOrigin?.nextOffset ?? 0
+    const cutoverEnd = Math.max(0, site.leaderView(id)!.lineage.cutoverOffset)
     return log.lastStableOffset < (history.of(id).lineage.hadUncleanElection ? cutoverEnd : log.logEndOffset)
   }
   await eventually(

@@ -154,7 +154,10 @@ class Session implements UploadSession {
       return problem(
         `Partition ${topicPartitionName(waiting)} is not ready on its leader, broker ${nodeId}. Run \`kavka cluster health\``,
       )
-    const partial = partitions.find((one) => replicas.partition(one)!.awaitsRecopy)
+    const partial = partitions.find((one) => {
+      const { log, lineage } = replicas.partition(one)!
+      return log.highWatermark < lineage.recopyEndOffset
+    })
     if (partial === undefined) return DONE
     return problem(
       `Partition ${topicPartitionName(partial)} lacks records that its cluster link must copy again after a rewind. Run \`kavka link list\``,

@@ -11,7 +11,7 @@ import {
   setBaseOffsetAndLeaderEpoch,
 } from '@kavka/protocol'
 import type { LeaderEpoch } from '@kavka/protocol'
-import { emptyBatches } from '@kavka/replication'
+import { emptyBatches } from '@kavka/lineage'
 import type { PartitionView } from '@kavka/replication'
 import { blocksOf, isChunk, visitNodes } from '@kavka/tiering'
 import type { Chunk, Outcome, PartitionObjects } from '@kavka/tiering'
@@ -57,7 +57,7 @@ export class PartitionLoad {
     return (
       view.role === 'leader' &&
       view.leaderEpoch === this.#leaderEpoch &&
-      view.isLoading &&
+      view.lineage.access === 'loading' &&
       this.#context.stopped.count === 0
     )
   }

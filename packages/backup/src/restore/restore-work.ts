@@ -94,9 +94,9 @@ export class RestoreWork {
     for (const { topic, partition, view } of this.#ledPartitions(restore)) {
       const name = topicPartitionName(view.topicPartition)
       // After an unclean election, a partition that was loaded can be short again.
-      if (view.isLoading && topic.progress.get(partition)?.nextOffset !== view.log.logEndOffset)
+      if (view.lineage.access === 'loading' && topic.progress.get(partition)?.nextOffset !== view.log.logEndOffset)
         yield { kind: 'load', purpose: `restore partition ${name}`, work: () => this.#load(view, topic, stored) }
-      if (!view.isLoading && !restore.isReadOnly && inheritsObjects(image(), topic, partition))
+      if (view.lineage.access !== 'loading' && !restore.isReadOnly && inheritsObjects(image(), topic, partition))
         yield {
           kind: 'copy',
           purpose: `copy the tiered records of partition ${name}`,
@@ -116,7 +116,7 @@ export class RestoreWork {
       leaderEpoch,
       topicPartition: { partition },
     } = view
-    if (!view.isLoading || view.role !== 'leader') return DONE
+    if (view.lineage.access !== 'loading' || view.role !== 'leader') return DONE
     const loaded = await new PartitionLoad(this.#context, view, topic, stored).run()
     if (!loaded.ok && 'kind' in loaded.error && isLost(loaded.error as TierError))
       return problem(

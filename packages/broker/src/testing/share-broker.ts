@@ -1,4 +1,5 @@
 /** A fake broker for share consumer tests. It leads two partitions with one record each. */
+import { NO_LINEAGE } from '@kavka/controller'
 import { silentLogger, sleep } from '@kavka/kernel'
 import type { ShareFetchResponse } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
@@ -47,6 +48,7 @@ export async function shareBroker() {
   const records = { startOffset: 0, read: () => new Promise((resolve) => reads.push(() => resolve(read))) }
   const view = {
     role: 'leader',
+    lineage: NO_LINEAGE,
     leaderEpoch: 1,
     topicId: TOPIC_ID,
     topicPartition: { topic: 't', partition: 0 },

@@ -321,5 +321,5 @@ export interface GroupCoordinator {
 }
 
 function isAsRestored(view: PartitionView | null): boolean {
-  return view?.role === 'leader' && view.backupOrigin?.nextOffset === view.log.logEndOffset
+  return view?.role === 'leader' && view.lineage.loaded?.nextOffset === view.log.logEndOffset
 }

@@ -1,7 +1,7 @@
 /** Applies one partition of a Fetch response to the local log. */
 import { batchBaseOffset, ErrorCode } from '@kavka/protocol'
 import type { FetchResponsePartitionData } from '@kavka/protocol'
-import { openTransactionsOf } from '@kavka/replication'
+import { openTransactionsOf } from '@kavka/lineage'
 import { epochBefore, hasOtherEpoch } from '../source/source-epochs.ts'
 import { noteEmptiness } from './empty-end.ts'
 import { inspectFetched, stamped } from './fetched-run.ts'

@@ -27,7 +27,7 @@ import {
   writeBatchHeader,
 } from '@kavka/protocol'
 import type { FetchResponsePartitionData } from '@kavka/protocol'
-import { emptyBatches } from '@kavka/replication'
+import { emptyBatches } from '@kavka/lineage'
 import { withCurrentFormat } from '../source/legacy-messages.ts'
 import { epochBefore, isPossibleEpoch, withEpoch } from '../source/source-epochs.ts'
 import type { SourceEpochs } from '../source/source-epochs.ts'

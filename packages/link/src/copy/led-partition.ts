@@ -4,7 +4,7 @@ import type { LinkedTopic, PartitionUpdate } from '@kavka/controller'
 import { exponentialBackoffMs } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkedPartitionRecord, LinkPartitionProgress, LinkStopReason, Uuid } from '@kavka/protocol'
-import { openTransactionsOf } from '@kavka/replication'
+import { openTransactionsOf } from '@kavka/lineage'
 import type { PartitionView } from '@kavka/replication'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -101,7 +101,7 @@ export class LedPartition {
     return (
       view.role === 'leader' &&
       view.leaderEpoch === this.leaderEpoch &&
-      view.readOnlyReason !== null &&
+      view.lineage.access === 'read-only' &&
       ports.stopped.count === 0
     )
   }
@@ -294,7 +294,7 @@ export class LedPartition {
     // Timestamps can be in the future.
     const lagMs = Math.max(lastFetchAgeMs ?? 0, Math.round(nowMs - completeMs))
     const { confirmedMs } = isCurrent ? lag.latest! : lag
-    const corruption = view.records.knownCorruption()
+    const corruption = view.store.knownCorruption()
     return {
       ...view.topicPartition,
       topicId: view.topicId,

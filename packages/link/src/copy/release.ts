@@ -1,7 +1,7 @@
 /** Makes a partition writable after a promotion or failover. A new leader continues from the metadata and its log. */
 import { tierOf } from '@kavka/controller'
 import type { LinkedPartitionRecord } from '@kavka/protocol'
-import { closingMarkers, emptyBatches, gapAndMarkers } from '@kavka/replication'
+import { closingMarkers, emptyBatches, gapAndMarkers } from '@kavka/lineage'
 import type { LedPartition } from './led-partition.ts'
 
 /**

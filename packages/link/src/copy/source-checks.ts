@@ -2,7 +2,7 @@
 import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
 import { tierOf } from '@kavka/controller'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
-import { openTransactionsOf } from '@kavka/replication'
+import { openTransactionsOf } from '@kavka/lineage'
 import { commonEnd, epochBefore } from '../source/source-epochs.ts'
 import type { EpochEnd } from '../source/source-epochs.ts'
 import type { Source, SourceTopic } from '../source/source.ts'

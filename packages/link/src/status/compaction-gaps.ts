@@ -7,7 +7,7 @@ export function compactionGaps({ replicas }: LinkPorts): NonNullable<LinkProgres
     const { cleaner, logEndOffset } = view.log
     const endOffset = cleaner.gapsEndOffset
     const isUnexpected = cleaner.isCompacted
-      ? endOffset > logEndOffset && view.readOnlyReason === null
+      ? endOffset > logEndOffset && view.lineage.access !== 'read-only'
       : endOffset > view.records.startOffset
     return isUnexpected ? { ...view.topicPartition, endOffset } : []
   })

@@ -3,10 +3,11 @@ import { formatLevel, FormatLevel } from '@kavka/controller'
 import { failure, isCordonedPath, LONG_MAX, Signal, success } from '@kavka/kernel'
 import type { BrokerConfig, Logger, Result } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
+import { lineageRules } from '@kavka/lineage'
 import { FetchSessionCache, ReplicaManagerShell } from '@kavka/replication'
 import { LogManager, logManagerDefaults } from '@kavka/storage'
 import type { BatchWorkers, LogCleanerSettings } from '@kavka/storage'
-import { BrokerMembership, requestReplicaBatches } from '@kavka/broker'
+import { BrokerMembership, requestReplicaBatches, TrashedReplicas } from '@kavka/broker'
 import type { DynamicConfig, PlacementService } from '@kavka/broker'
 import type { NodeTransport } from '../world/node-transport.ts'
 import type { MetadataSide } from './metadata-side.ts'
@@ -158,8 +159,10 @@ export function createBrokerSide(
     // The dynamic configuration is updated before the replica manager receives the same image.
     logConfigOf: (topic) => dynamicConfig.topicConfig(topic),
     throttles: withFullDiskPause(withMoveThrottles(throttles, dynamicConfig, scheduler), dynamicConfig, logs, logger),
-    tierOf: (partition) => tiering.tierOf(partition),
-    backedUpOffset: (partition) => backup.backedUpOffset(partition),
+    lineageRules: lineageRules({ logger, scheduler }),
+    keeper: new TrashedReplicas(brandedNodeId(config.nodeId), logs),
+    storeOf: (partition) => tiering.storeOf(partition),
+    tombstoneHold: (partition) => backup.backedUpOffset(partition),
     onDeferredReplica: () => servingChanges.notify(),
     readReplica: (replica, request) => requestReplicaBatches(coordinators.channels.channel('repair'), replica, request),
   })

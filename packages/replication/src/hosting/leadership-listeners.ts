@@ -13,7 +13,7 @@ export class LeadershipListeners {
   }
 
   tell(partition: Partition, change: RoleChange): void {
-    if ((change.elected === null && change.resigned === null) || partition.isLoading) return
+    if ((change.elected === null && change.resigned === null) || partition.lineage.access === 'loading') return
     for (const listener of this.#byTopic.get(partition.topicPartition.topic) ?? []) {
       if (change.resigned !== null) listener.resigned(partition.partition, change.resigned)
       if (change.elected !== null) listener.elected(partition.partition, change.elected)

@@ -3,12 +3,12 @@
  * notifies fetchers, streams and listeners.
  */
 import type { Logger, Scheduler } from '@kavka/kernel'
-import { currentTopicId, directoryOf, formerTopicIds, moveKey } from '@kavka/controller'
+import { changedLineages, directoryOf, formerTopicIds, lineageOf, moveKey } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, PartitionRegistration, TopicImage } from '@kavka/controller'
 import { ErrorCode, errorName, ZERO_UUID } from '@kavka/protocol'
 import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import { isCorruptTopicId } from '@kavka/storage'
-import type { LogConfig, PartitionLog, ReplicaDeletionReason } from '@kavka/storage'
+import type { LogConfig, ReplicaDeletionReason } from '@kavka/storage'
 import type { BrokerDirectory } from './broker-directory.ts'
 import type { DirectoryAssignments } from '../controller-requests/directory-assignments.ts'
 import type { LogReports } from '../controller-requests/log-reports.ts'
@@ -17,21 +17,17 @@ import type { FollowerFetchers } from '../streams/follower-fetchers.ts'
 import type { HostedPartitions } from './hosted-partitions.ts'
 import type { LeaderStreams } from '../streams/leader-streams.ts'
 import type { LeadershipListeners } from './leadership-listeners.ts'
+import type { LogKeeper } from '../feature-ports.ts'
 import type { LogStore } from '../log-store.ts'
-import { applyBackupOrigin, backupOriginOf } from '../partition/backup-origin.ts'
-import { applyLinkBounds } from '../partition/link-origin.ts'
 import { Partition } from '../partition/partition.ts'
 import type { PartitionDependencies } from '../partition/partition-dependencies.ts'
 import type { PartitionKey } from '../ports.ts'
-import { followLink, followLinks } from './linked-replicas.ts'
 import { missingDirectories } from './missing-directories.ts'
 import { ReplicaCreations } from './replica-creations.ts'
 import { isReassigned, isRebuildRequested } from './replica-departures.ts'
 import type { ReplicaChange } from './replica-departures.ts'
-import { completeRestore } from './restored-log.ts'
 import { TopicDeletions } from './topic-deletions.ts'
 import type { DeletedTopic } from './topic-deletions.ts'
-import { TrashedReplicas } from './trashed-replicas.ts'
 import { assignedDirectory, isCatchingUp } from '../partition/replica-health.ts'
 
 export interface ReplicaHostingOptions {
@@ -42,6 +38,7 @@ export interface ReplicaHostingOptions {
 
 export interface ReplicaHostingDependencies {
   readonly logs: LogStore
+  readonly keeper?: LogKeeper
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly logConfigOf: (topic: string, image: MetadataImage) => LogConfig
@@ -69,7 +66,6 @@ export class ReplicaHosting {
   readonly #elections: LegacyElections
   readonly #creations: ReplicaCreations
   readonly #deletions: TopicDeletions
-  readonly #trashed: TrashedReplicas
   /** The replicas of failed disks whose new logs are not created yet, by `moveKey`. */
   readonly #rebuilds = new Set<string>()
   #isStopped = false
@@ -88,13 +84,12 @@ export class ReplicaHosting {
     this.#creations = new ReplicaCreations((key) => this.#createLate(key), dependencies)
     this.#deletions = new TopicDeletions((topics) => this.#removeLogs(topics), dependencies)
     dependencies.logs.moves?.onMoved((topicPartition) => this.#moved(topicPartition))
-    this.#trashed = new TrashedReplicas(options.nodeId, dependencies.logs, (topic) => this.#hostRestored(topic))
   }
 
   publish(image: MetadataImage, changes: MetadataChanges, previous: MetadataImage): void {
     if (this.#image === null) {
       this.#warnOfMissingDirectories(image)
-      this.#trashed.sweep(image)
+      this.#dependencies.keeper?.sweep(image)
     }
     this.#image = image
     this.#dependencies.brokers.update(image)
@@ -102,7 +97,12 @@ export class ReplicaHosting {
     this.#deletions.add(
       Array.from(changes.topicsDeleted.values(), (topic) => ({ ...this.#dropTopic(topic), isUnconfirmed })),
     )
-    this.#reconfigure(image, changes, followLinks(this.#hosted, image, previous))
+    const reconfigured = new Set<string>()
+    for (const { topicId, name, changesRetention } of changedLineages(image, previous)) {
+      for (const partition of this.#hosted.ofTopic(topicId)) this.#updateLineage(partition)
+      if (changesRetention) reconfigured.add(name)
+    }
+    this.#reconfigure(image, changes, reconfigured)
     for (const topicId of changes.topicsCreatedOrChanged) {
       const topic = image.topics.byId.get(topicId)
       if (topic !== undefined) this.#applyTopic(topic, previous.topics.byId.get(topicId), image)
@@ -119,7 +119,7 @@ export class ReplicaHosting {
   }
 
   isRemovingLogsOf(topicId: Uuid): boolean {
-    return this.#deletions.has(topicId) || this.#trashed.isRestoring(topicId)
+    return this.#deletions.has(topicId) || this.#dependencies.keeper?.isRestoring(topicId) === true
   }
 
   /** Marks logs that do not belong to an assigned replica as stray. */
@@ -229,33 +229,21 @@ export class ReplicaHosting {
 
   /** Only the creation of new logs is rate-limited. Logs that were loaded at startup are used immediately. */
   #mustWait(topic: TopicImage, { partition }: PartitionRegistration): boolean {
-    if (this.#awaitsRestore(topic, partition)) return true
+    if (this.#awaitsKeptLog(topic, partition)) return true
     if (this.#dependencies.logs.get({ topic: topic.name, partition }) !== null) return false
     return !this.#creations.admit({ topicId: topic.id, partition })
   }
 
-  #awaitsRestore(topic: TopicImage, partition: number): boolean {
-    return this.#trashed.mustWait(this.#image!, topic, partition, (restored) =>
-      this.#markPredecessorStray({ topic: topic.name, partition: restored }, topic, this.#image!),
-    )
-  }
-
-  /** The topic may have been deleted again during the restore, and another topic may be waiting for its name. */
-  #hostRestored({ id, name }: TopicImage): void {
-    if (this.#isStopped) return
-    const image = this.#image!
-    this.#trashed.sweep(image)
-    for (const topic of new Set([image.topics.byId.get(currentTopicId(image, id)), image.topics.byName.get(name)]))
-      if (topic !== undefined) this.#applyTopic(topic, topic, image)
-    const { logs } = this.#dependencies
-    for (const { topicId, topicPartition } of [...logs.logs()]) {
-      if (topicId !== id) continue
-      const replicas = image.topics.byId.get(id)?.partitions[topicPartition.partition]?.replicas
-      // The sweep has taken the logs of a topic in the trash, so the metadata no longer knows this topic.
-      if (replicas === undefined) logs.markStray(topicPartition)
-      else if (!replicas.includes(this.#options.nodeId)) logs.delete(topicPartition, 'reassignment')
-    }
-    this.#dependencies.onDeferredReplica?.()
+  #awaitsKeptLog(topic: TopicImage, partition: number): boolean {
+    const mustWait = this.#dependencies.keeper?.mustWait(this.#image!, topic, partition, {
+      image: () => (this.#isStopped ? null : this.#image),
+      makeWay: (one, index) => this.#markPredecessorStray({ topic: one.name, partition: index }, one, this.#image!),
+      host: (topics) => {
+        for (const one of topics) this.#applyTopic(one, one, this.#image!)
+        this.#dependencies.onDeferredReplica?.()
+      },
+    })
+    return mustWait === true
   }
 
   /** Uses the latest metadata, because the topic may have been deleted or the replica reassigned. */
@@ -264,15 +252,15 @@ export class ReplicaHosting {
     const topic = image.topics.byId.get(key.topicId)
     const registration = topic?.partitions[key.partition]
     if (topic === undefined || registration?.replicas.includes(this.#options.nodeId) !== true) return
-    if (this.#hosted.findById(key) !== null || this.#awaitsRestore(topic, key.partition)) return
+    if (this.#hosted.findById(key) !== null || this.#awaitsKeptLog(topic, key.partition)) return
     this.#applyPartition(this.#host(topic, registration, image), registration)
     this.#dependencies.onDeferredReplica?.()
   }
 
   #applyPartition(partition: Partition, registration: PartitionRegistration): void {
-    if (partition.isLoading) this.#followOrigin(partition, partition.hasLog ? partition.log : null)
-    if (partition.linkOrigin !== null && partition.hasLog && registration.leaderEpoch > partition.leaderEpoch)
-      applyLinkBounds(partition.log, partition.linkOrigin, registration)
+    if (partition.lineage.access === 'loading') this.#updateLineage(partition)
+    if (partition.hasLog && registration.leaderEpoch > partition.leaderEpoch)
+      this.#prepareEpoch(partition, registration)
     const stateBefore = partition.current.kind === 'offline' ? null : partition.current.state
     const change = partition.follow(registration)
     const { current } = partition
@@ -301,16 +289,14 @@ export class ReplicaHosting {
     const assigned = assignedDirectory(registration, localId)
     const config = logConfigOf(topic.name, image)
     const opened = logs.getOrCreate(topicPartition, topic.id, config, assigned, isCatchingUp(registration, localId))
-    this.#followOrigin(partition, opened.ok ? opened.value : null)
+    this.#updateLineage(partition)
     if (opened.ok) {
-      completeRestore(opened.value, image)
       partition.openLog(
         opened.value,
         logs.checkpointedHighWatermark(topicPartition),
         logs.directoryIdOf(topicPartition),
       )
-      followLink(partition, image)
-      if (partition.linkOrigin !== null) applyLinkBounds(partition.log, partition.linkOrigin, registration)
+      this.#prepareEpoch(partition, registration)
     } else {
       const { errorCode, message, movedTo } = opened.error
       if (movedTo !== undefined) partition.movedTo(movedTo)
@@ -323,15 +309,17 @@ export class ReplicaHosting {
     return partition
   }
 
-  #followOrigin(partition: Partition, log: PartitionLog | null): void {
-    const { topicId, partition: index } = partition
-    const backup = (partition.backupOrigin = backupOriginOf(this.#image!, topicId, index))
-    const trash = this.#image!.restoredTopics.byId.get(topicId)?.partitions[index]
-    partition.restoredStartOffset = Math.max(
-      trash?.logStartOffset ?? 0,
-      backup?.isLoading === false ? backup.startOffset : 0,
-    )
-    if (backup !== null && log !== null) applyBackupOrigin(log, backup)
+  #updateLineage(partition: Partition): void {
+    const { lineage: before, isInIsr, hasLog } = partition
+    partition.lineage = lineageOf(this.#image!, partition.topicId, partition.partition)
+    if (hasLog) this.#dependencies.partition.lineageRules.prepareLog(partition, { kind: 'changed', before, isInIsr })
+  }
+
+  #prepareEpoch(partition: Partition, { replicas }: PartitionRegistration): void {
+    this.#dependencies.partition.lineageRules.prepareLog(partition, {
+      kind: 'new-epoch',
+      replicaCount: replicas.length,
+    })
   }
 
   /** Marks the old log as stray if the topic was deleted and recreated while this broker was down. */
@@ -353,15 +341,17 @@ export class ReplicaHosting {
     return { id, name, partitions: partitions.map(({ topicPartition }) => topicPartition) }
   }
 
-  /** Uses the latest metadata, because a queued topic may have been purged from the trash. */
+  /** Uses the latest metadata, because a queued topic may have been purged. */
   #removeLogs(topics: readonly DeletedTopic[]): void {
+    const { keeper } = this.#dependencies
     const kept = new Set<Uuid>()
     for (const { id, partitions, isPartial = false, isUnconfirmed = false } of topics) {
-      if (!this.#trashed.isKept(id, this.#image!)) for (const one of partitions) this.#removeLog(one, id, isUnconfirmed)
-      else if (isPartial) this.#trashed.put(new Set([id]), new Set(partitions.map(({ partition }) => partition)))
+      if (keeper?.isKept(id, this.#image!) !== true)
+        for (const one of partitions) this.#removeLog(one, id, isUnconfirmed)
+      else if (isPartial) keeper.put(new Set([id]), new Set(partitions.map(({ partition }) => partition)))
       else kept.add(id)
     }
-    this.#trashed.put(kept)
+    keeper?.put(kept)
   }
 
   #removeLog(topicPartition: TopicPartition, topicId: Uuid, isUnconfirmed: boolean): void {

@@ -2,10 +2,9 @@ import type { Logger } from '@kavka/kernel'
 import { ErrorCode, errorName, topicPartitionName } from '@kavka/protocol'
 import type { Offset } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
-import { epochBefore } from '../core/followed-log.ts'
 import type { FollowerState } from '../core/follower-state.ts'
 import type { LeaderPartitionFrame } from '../ports.ts'
-import type { PartitionTier } from '../tier-port.ts'
+import type { RecordStore } from '../record-store.ts'
 import type { TombstoneGuard } from './tombstone-guard.ts'
 
 /**
@@ -17,9 +16,9 @@ export type FollowOutcome = 'advanced' | 'restarted' | 'back-off' | 'ignored'
 interface FollowerParts {
   readonly logger: Logger
   readonly tombstones: TombstoneGuard
-  readonly records: { readonly tier: PartitionTier | null }
-  /** The leader copies from another cluster, so its log can still lack the successor of a removed record. */
-  readonly isLinked: boolean
+  readonly store: RecordStore
+  /** False while the leader itself copies its log, which can then lack the successor of a removed record. */
+  readonly isLeaderComplete: boolean
 }
 
 /** Applies one partition of a leader frame to the follower's log, as decided by `FollowerState`. */
@@ -67,16 +66,11 @@ export function applyLeaderFrame(
   }
 }
 
-/** The leader has not validated the records below `startOffset`. After an unclean election, the bucket can differ. */
 function startOver(startOffset: Offset, state: FollowerState, log: PartitionLog, parts: FollowerParts): FollowOutcome {
-  const committedEnd = Math.min(startOffset, log.highWatermark)
-  const tier = log.logStartOffset < committedEnd ? parts.records.tier : null
-  const verdict = tier?.compare(committedEnd - 1, epochBefore(log, committedEnd) ?? -1)
-  if (verdict === 'pending') return 'back-off'
-  if (verdict === 'consistent' && tier?.mayDeleteLocallyBefore(startOffset) === false) return 'back-off'
+  const restart = parts.store.planRestart(startOffset)
+  if (restart === null) return 'back-off'
   noteTruncation(startOffset, 'out-of-range', state, log, parts.logger)
-  if (verdict === 'diverged') log.truncateFullyAndStartAt(startOffset, 'tier-divergence', tier?.state?.startOffset)
-  else log.truncateFullyAndStartAt(startOffset, 'out-of-range')
+  log.truncateFullyAndStartAt(startOffset, restart.reason, restart.keptOffset)
   return 'restarted'
 }
 
@@ -117,15 +111,17 @@ function observe(
   frame: LeaderPartitionFrame,
   state: FollowerState,
   log: PartitionLog,
-  { records, isLinked, tombstones }: FollowerParts,
+  { store, isLeaderComplete, tombstones }: FollowerParts,
 ): void {
   const highWatermark = state.highWatermarkAfter(frame, log)
   if (highWatermark !== null) log.updateHighWatermark(highWatermark)
   const logStart = state.logStartAfter(frame, log)
-  if (logStart !== null && records.tier?.mayDeleteLocallyBefore(logStart) !== false) log.advanceLogStartOffset(logStart)
+  if (logStart !== null) store.followLogStart(logStart)
   log.cleaner.noteCommitted(frame.highWatermark)
-  if (!isLinked) tombstones.reportLostSuccessors(frame, log)
-  if (!isLinked && log.logEndOffset >= frame.logEndOffset) log.cleaner.caughtUp()
+  if (isLeaderComplete) {
+    tombstones.reportLostSuccessors(frame, log)
+    if (log.logEndOffset >= frame.logEndOffset) log.cleaner.caughtUp()
+  }
   if (frame.cleanedByAllOffset !== undefined) log.cleaner.allowRemovalBelow(frame.cleanedByAllOffset)
 }
 

@@ -1,12 +1,11 @@
 /**
  * Repairs the corrupt log of a leader that cannot fail over, because it is the only member of the ISR. The leader asks
- * the other replicas and the bucket for the missing batches, so replicas that are corrupt in different places lose
+ * the other replicas and its store for the missing batches, so replicas that are corrupt in different places lose
  * nothing. Records count as lost only when all of them have responded without the batches.
  */
 import type { Logger, Scheduler } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { MissingBatches, PartitionLog, ReplicaBatches } from '@kavka/storage'
-import type { PartitionTier } from '../tier-port.ts'
 
 const RETRY_MS = 2_000
 
@@ -18,7 +17,7 @@ export interface LeaderRepairDependencies {
   /** The other replicas whose brokers are registered. */
   readonly otherReplicas: () => readonly NodeId[]
   readonly readReplica: (replica: NodeId, missing: MissingBatches) => Promise<ReplicaBatches>
-  readonly tier: () => PartitionTier | null
+  readonly readStore: (missing: MissingBatches) => Promise<ReplicaBatches>
   readonly repaired: () => void
 }
 
@@ -58,9 +57,9 @@ export class LeaderRepair {
       if (response.kind === 'unknown') absent.push(replica)
       else nextOffset = Math.min(nextOffset, response.nextOffset ?? Infinity)
     }
-    const uploaded = (await this.#dependencies.tier()?.batchesFor(missing)) ?? { kind: 'none' }
-    if (uploaded.kind !== 'none') return uploaded
-    nextOffset = Math.min(nextOffset, uploaded.nextOffset ?? Infinity)
+    const stored = await this.#dependencies.readStore(missing)
+    if (stored.kind !== 'none') return stored
+    nextOffset = Math.min(nextOffset, stored.nextOffset ?? Infinity)
     if (absent.length > 0) this.#reportWaiting(absent, missing)
     // A former leader must not decide that records are lost.
     if (absent.length > 0 || this.#dependencies.soleLog() === null) return { kind: 'unknown' }

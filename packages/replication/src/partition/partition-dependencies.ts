@@ -3,7 +3,8 @@ import type { Logger, Scheduler } from '@kavka/kernel'
 import type { NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import type { IsrProposal } from '../core/leader-state.ts'
 import type { ReadReplica } from '../ports.ts'
-import type { TierOf } from '../tier-port.ts'
+import type { LineageRules } from '../feature-ports.ts'
+import type { RecordStore } from '../record-store.ts'
 import type { KnownBrokers } from './legacy-new-disk.ts'
 import type { BrokerKnowledge } from './partition-role.ts'
 
@@ -37,6 +38,7 @@ export interface PartitionDependencies<Partition> extends BrokerKnowledge, Known
   readonly logger: Logger
   readonly events: PartitionEvents<Partition>
   readonly readReplica: ReadReplica
-  readonly tierOf?: TierOf | undefined
-  readonly backedUpOffset?: ((partition: Partition) => number) | undefined
+  readonly lineageRules: LineageRules
+  readonly storeOf?: ((partition: Partition) => RecordStore | null) | undefined
+  readonly tombstoneHold?: ((partition: Partition) => number) | undefined
 }

@@ -1,15 +1,11 @@
 /** The identity, the metadata and the role of a replica, and the facts that follow from them without its log. */
+import { NO_LINEAGE } from '@kavka/controller'
 import type { PartitionRegistration } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
-import type { PartitionLog } from '@kavka/storage'
 import type { LeaderEpoch, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CurrentLeader } from '../api.ts'
 import { UNKNOWN_POSITION } from '../core/follower-progress.ts'
 import type { LeaderState } from '../core/leader-state.ts'
-import { sourceEpochEnd } from './backup-origin.ts'
-import type { BackupOrigin } from './backup-origin.ts'
-import { linkEpochEnd } from './link-origin.ts'
-import type { LinkOrigin } from './link-origin.ts'
 import type { PartitionOptions } from './partition-dependencies.ts'
 import type { PartitionRole } from './partition-role.ts'
 
@@ -17,10 +13,7 @@ export abstract class PartitionStatus {
   readonly topicPartition: TopicPartition
   readonly name: string
   readonly topicId: Uuid
-  backupOrigin: BackupOrigin | null = null
-  /** The log start offset of a completed restore, from the trash or a backup. */
-  restoredStartOffset = 0
-  linkOrigin: LinkOrigin | null = null
+  lineage = NO_LINEAGE
   readonly #localId: NodeId
   #registration: PartitionRegistration
   #current: PartitionRole = { kind: 'follower', state: null }
@@ -75,28 +68,6 @@ export abstract class PartitionStatus {
 
   get isInIsr(): boolean {
     return this.isr.includes(this.#localId)
-  }
-
-  abstract get log(): PartitionLog
-
-  /** The error message for writers while a cluster link copies the partition, or else null. */
-  get readOnlyReason(): string | null {
-    return this.linkOrigin?.readOnlyReason ?? null
-  }
-
-  get awaitsRecopy(): boolean {
-    if (this.linkOrigin?.readOnlyReason == null) return false
-    const { isRewinding, rewindOffset, gapEndOffset } = this.linkOrigin
-    return this.log.highWatermark < Math.max(isRewinding ? rewindOffset : 0, gapEndOffset)
-  }
-
-  /** Returns the end offset of a leader epoch that clients know from another cluster, or null for any other epoch. */
-  foreignEpochEnd(epoch: number): number | null {
-    return sourceEpochEnd(this.backupOrigin, epoch) ?? linkEpochEnd(this.linkOrigin, epoch, this.log)
-  }
-
-  get isLoading(): boolean {
-    return this.backupOrigin?.isLoading === true
   }
 
   get knowsCommitted(): boolean {

@@ -27,7 +27,7 @@ import type { RoleChange } from './partition-role.ts'
 import type { PartitionDependencies, PartitionOptions } from './partition-dependencies.ts'
 import { PartitionRecords } from './partition-records.ts'
 import { PartitionStatus } from './partition-status.ts'
-import { startLeading } from './leader-start.ts'
+import { RecordStore } from '../record-store.ts'
 import { PartitionWaiters } from './partition-waiters.ts'
 import type { LeaderPartitionFrame } from '../ports.ts'
 import type { NewDirectoryAction } from './legacy-new-disk.ts'
@@ -38,7 +38,7 @@ import { TombstoneGuard } from './tombstone-guard.ts'
 
 export class Partition extends PartitionStatus implements PartitionView {
   readonly waiters = new PartitionWaiters()
-  readonly records: PartitionRecords
+  readonly records: PartitionRecords = new PartitionRecords(this)
   readonly #options: PartitionOptions
   readonly #dependencies: PartitionDependencies<Partition>
   readonly #health: ReplicaHealth
@@ -46,6 +46,7 @@ export class Partition extends PartitionStatus implements PartitionView {
   readonly #tombstones: TombstoneGuard
   #repair: LeaderRepair | null = null
   #log: PartitionLog | null = null
+  #localStore: RecordStore | null = null
 
   constructor(
     options: PartitionOptions,
@@ -55,7 +56,6 @@ export class Partition extends PartitionStatus implements PartitionView {
     super(options, registration)
     this.#options = options
     this.#dependencies = dependencies
-    this.records = new PartitionRecords(this, dependencies.tierOf)
     this.#health = new ReplicaHealth(options.localId, registration, options.isRebuilding)
     this.#tombstones = new TombstoneGuard({ localId: options.localId, partition: this.name }, dependencies.logger)
     this.#verification = new LeaderVerification({
@@ -73,6 +73,10 @@ export class Partition extends PartitionStatus implements PartitionView {
   get log(): PartitionLog {
     assert(this.#log !== null, 'an offline partition has no log', { partition: this.name })
     return this.#log
+  }
+
+  get store(): RecordStore {
+    return this.#dependencies.storeOf?.(this) ?? (this.#localStore ??= new RecordStore(this.log))
   }
 
   get highWatermark(): Offset {
@@ -142,6 +146,7 @@ export class Partition extends PartitionStatus implements PartitionView {
   openLog(log: PartitionLog, checkpointedHighWatermark: number, directory: Uuid | null): void {
     assert(this.#log === null, 'opened twice', { partition: this.name })
     this.#log = log
+    this.#dependencies.lineageRules.prepareLog(this, { kind: 'opened' })
     this.#health.opened(log, directory)
     const known = Math.min(checkpointedHighWatermark, log.logEndOffset)
     if (known > log.highWatermark) log.updateHighWatermark(known as Offset)
@@ -278,8 +283,8 @@ export class Partition extends PartitionStatus implements PartitionView {
     const outcome = applyLeaderFrame(frame, current.state, this.log, {
       logger: this.#dependencies.logger,
       tombstones: this.#tombstones,
-      records: this.records,
-      isLinked: this.readOnlyReason !== null,
+      store: this.store,
+      isLeaderComplete: this.lineage.access !== 'read-only',
     })
     if (this.log.highWatermark !== before) this.waiters.wakeFetches()
     return outcome
@@ -331,7 +336,7 @@ export class Partition extends PartitionStatus implements PartitionView {
       soleLog: () => (this.leaderState !== null && this.isr.length === 1 ? this.log : null),
       otherReplicas: () => this.replicas.filter((id) => id !== this.#options.localId && isRegistered(id)),
       readReplica: (replica, missing) => readReplica(replica, { topicId, partition, ...missing }),
-      tier: () => this.records.tier,
+      readStore: (missing) => this.store.batchesFor(missing),
       repaired: () => {
         this.#verification.reset()
         events.verified(this)
@@ -360,7 +365,11 @@ export class Partition extends PartitionStatus implements PartitionView {
 
   #becomeLeader(registration: PartitionRegistration): void {
     const log = this.log
-    startLeading(this, registration.leaderEpoch, this.#dependencies)
+    this.#dependencies.lineageRules.prepareLog(this, { kind: 'elected' })
+    log.assignEpochStart(registration.leaderEpoch)
+    log.repair?.skipMissingTail(registration.leaderEpoch)
+    this.store.elected()
+    this.#dependencies.lineageRules.prepareLog(this, { kind: 'leading' })
     const { localId, lagMsMax } = this.#options
     const state = leaderStateAt(
       { localId, lagMsMax, nowMs: this.#nowMs(), log },
@@ -368,8 +377,8 @@ export class Partition extends PartitionStatus implements PartitionView {
       this.#dependencies,
     )
     this.setRole({ kind: 'leader', state })
-    // A reversed link gives the offsets of pending writes to the records of its source.
-    if (this.readOnlyReason !== null) this.#failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER)
+    // A partition that has become read-only gives the offsets of pending writes to copied records.
+    if (this.lineage.access === 'read-only') this.#failAll(ErrorCode.NOT_LEADER_OR_FOLLOWER)
     else if (registration.leaderRecovery === 'recovering') log.cleaner.electedUnclean()
     else log.cleaner.caughtUp()
     this.#tombstones.reset()
@@ -393,7 +402,7 @@ export class Partition extends PartitionStatus implements PartitionView {
   reviewTombstones(): void {
     if (this.leaderState === null) return
     const { cleanedByAllOffset } = this.log.cleaner
-    this.#tombstones.review(this.log, this.replicas, this.#dependencies.backedUpOffset?.(this))
+    this.#tombstones.review(this.log, this.replicas, this.#dependencies.tombstoneHold?.(this))
     if (this.log.cleaner.cleanedByAllOffset !== cleanedByAllOffset) this.waiters.notifyProgress()
   }
 

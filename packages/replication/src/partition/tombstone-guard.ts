@@ -41,12 +41,12 @@ export class TombstoneGuard {
     return true
   }
 
-  /** Called on the leader after a report, a compaction or a reassignment. The backup counts as a replica. */
-  review(log: PartitionLog, replicas: readonly NodeId[], backedUpOffset = Infinity): void {
+  /** Called on the leader after a report, a compaction or a reassignment. The hold counts as a replica. */
+  review(log: PartitionLog, replicas: readonly NodeId[], holdOffset = Infinity): void {
     for (const id of this.#reported.keys()) if (!replicas.includes(id)) this.#reported.delete(id)
     const followers = replicas.filter((id) => id !== this.#localId)
     log.cleaner.allowRemovalBelow(
-      Math.min(log.cleaner.cleanedEndOffset ?? 0, backedUpOffset, ...followers.map((id) => this.#cleanedBy(id))),
+      Math.min(log.cleaner.cleanedEndOffset ?? 0, holdOffset, ...followers.map((id) => this.#cleanedBy(id))),
     )
     this.#logBlockers(this.blockers(log, replicas))
   }

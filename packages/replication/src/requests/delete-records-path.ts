@@ -1,6 +1,6 @@
 /**
  * Handles DeleteRecords. Raises the log start offset of partitions that this broker leads, and waits until the new
- * offset is durable on every live replica. For a tiered topic, the controller stores the offset first.
+ * offset is durable on every live replica. The `RecordStore` can add a step before that.
  */
 import type { Scheduler } from '@kavka/kernel'
 import { ErrorCode, offset } from '@kavka/protocol'
@@ -25,7 +25,7 @@ export interface DeleteRecordsResult {
   readonly lowWatermark: number
 }
 
-/** `errorCode` is the result of the step in the tier. */
+/** `errorCode` is the result of the step in the store. */
 type LocalEntry = DeleteRecordsEntry & { readonly errorCode?: number }
 
 type Deletion =
@@ -49,23 +49,20 @@ export class DeleteRecordsPath {
   }
 
   async delete(entries: readonly DeleteRecordsEntry[], timeoutMs: number): Promise<readonly DeleteRecordsResult[]> {
-    const steps = entries.map((entry) => this.#deleteInTier(entry, timeoutMs))
+    const steps = entries.map((entry) => this.#deleteInStore(entry, timeoutMs))
     if (steps.every((step) => step === null)) return this.#deleteLocally(entries, timeoutMs)
     const startedMs = this.#scheduler.monotonicMs()
     const remaining = await Promise.all(steps.map((step, index) => step ?? Promise.resolve(entries[index]!)))
     return this.#deleteLocally(remaining, Math.max(0, timeoutMs - (this.#scheduler.monotonicMs() - startedMs)))
   }
 
-  /** Returns null if the partition has no tier, or if the local step refuses the entry. */
-  #deleteInTier(entry: DeleteRecordsEntry, timeoutMs: number): Promise<LocalEntry> | null {
+  /** Returns null if the store needs no step, or if the local step refuses the entry. */
+  #deleteInStore(entry: DeleteRecordsEntry, timeoutMs: number): Promise<LocalEntry> | null {
     const found = findLed(this.#directory, entry.topicPartition)
     if (found.kind === 'error' || problemWith(found.partition, found.state, entry.offset) !== null) return null
-    const { tier, startOffset } = found.partition.records
-    if (tier === null) return null
     const offset = entry.offset === -1 ? found.state.highWatermark : entry.offset
-    return tier
-      .raiseStartOffset(Math.max(offset, startOffset), timeoutMs)
-      .then((errorCode) => ({ ...entry, offset, errorCode }))
+    const step = found.partition.store.raiseStartOffset(offset, timeoutMs)
+    return step?.then((errorCode) => ({ ...entry, offset, errorCode })) ?? null
   }
 
   async #deleteLocally(entries: readonly LocalEntry[], timeoutMs: number): Promise<readonly DeleteRecordsResult[]> {
@@ -128,7 +125,7 @@ export class DeleteRecordsPath {
 }
 
 function problemWith(partition: Partition, state: LeaderState, wanted: number): number | null {
-  if (partition.readOnlyReason !== null) return ErrorCode.POLICY_VIOLATION
+  if (partition.lineage.access === 'read-only') return ErrorCode.POLICY_VIOLATION
   const { cleanupPolicy } = partition.log.config
   // An empty cleanup policy retains everything, so DeleteRecords must be allowed to free space.
   if (cleanupPolicy.includes('compact') && !cleanupPolicy.includes('delete')) return ErrorCode.POLICY_VIOLATION

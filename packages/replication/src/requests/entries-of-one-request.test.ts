@@ -1,3 +1,4 @@
+import { NO_LINEAGE } from '@kavka/controller'
 import { ErrorCode, nodeId } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
 import type { Partition } from '../partition/partition.ts'
@@ -17,7 +18,7 @@ function partition(onAppend: () => void = () => {}) {
     highWatermark: 0,
     leaderState: { isUnderMinIsr: false },
     role: 'leader',
-    readOnlyReason: null,
+    lineage: NO_LINEAGE,
     current: { kind: 'leader' },
     log: {},
     records: { startOffset: 0 },

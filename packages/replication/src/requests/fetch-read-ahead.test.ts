@@ -1,3 +1,4 @@
+import { NO_LINEAGE } from '@kavka/controller'
 import { ErrorCode, nodeId } from '@kavka/protocol'
 import type { LogReadOutcome, LogReadRequest } from '@kavka/storage'
 import type { FetchParameters } from '../api.ts'
@@ -30,12 +31,11 @@ function partitionOf(log: SlowLog): Partition {
     log,
     records: { startOffset: 0, read: (request: LogReadRequest) => log.read(request) },
     role: 'leader',
-    readOnlyReason: null,
+    lineage: NO_LINEAGE,
     current: { kind: 'leader' },
     leaderEpoch: 3,
     highWatermark: 50,
     visibleEnd: () => 50,
-    foreignEpochEnd: () => null,
     currentLeader: { leaderId: nodeId(1), leaderEpoch: 3 },
   }
   return partition as unknown as Partition

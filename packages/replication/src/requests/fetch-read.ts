@@ -7,10 +7,12 @@ import { validatePosition } from '../core/divergence.ts'
 import { FetchReadAhead, giveBack, READS_AHEAD_MAX } from './fetch-read-ahead.ts'
 import { checkLeaderEpoch, findHosted, hasOtherTopicId } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
+import type { LineageRules } from '../feature-ports.ts'
 import type { Partition } from '../partition/partition.ts'
 
 export interface FetchReadDependencies {
   readonly directory: PartitionDirectory
+  readonly lineageRules?: LineageRules
   /**
    * Returns null to read from this broker. Called only on leaders, for consumers that support follower fetching
    * (KIP-392).
@@ -215,15 +217,12 @@ export class FetchRead {
     }
     if (wanted.fetchOffset < partition.records.startOffset && !partition.records.isInDeletedGap(wanted.fetchOffset))
       return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
-    // Uploaded records are never truncated, so a position among them cannot diverge.
-    const isRemote = wanted.fetchOffset < partition.log.logStartOffset
-    const isForeign = wanted.fetchOffset <= (partition.foreignEpochEnd(wanted.lastFetchedEpoch) ?? -1)
-    // A consumer that comes from the source of a link waits until its records arrive.
-    const isAheadOfLink = partition.readOnlyReason !== null && wanted.lastFetchedEpoch < 0
-    const verdict =
-      isRemote || isForeign || isAheadOfLink
-        ? null
-        : validatePosition(partition.log, wanted.fetchOffset, wanted.lastFetchedEpoch)
+    const { fetchOffset, lastFetchedEpoch } = wanted
+    // The records before the local log are never truncated, so a position among them cannot diverge.
+    const isValid =
+      fetchOffset < partition.log.logStartOffset ||
+      this.#dependencies.lineageRules?.acceptsPosition(partition, fetchOffset, lastFetchedEpoch) === true
+    const verdict = isValid ? null : validatePosition(partition.log, fetchOffset, lastFetchedEpoch)
     if (verdict?.kind === 'out-of-range') return settled(failure(ErrorCode.OFFSET_OUT_OF_RANGE, null))
     if (verdict?.kind === 'diverging') {
       const { epoch, endOffset } = verdict

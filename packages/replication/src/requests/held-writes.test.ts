@@ -1,3 +1,4 @@
+import { NO_LINEAGE } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import { VirtualScheduler } from '@kavka/testkit'
 import { PartitionWaiters } from '../partition/partition-waiters.ts'
@@ -13,7 +14,7 @@ function write(acks: 1 | -1, durableEndOffset = 1) {
     highWatermark: 0,
     leaderState: { isUnderMinIsr: false },
     role: 'leader',
-    readOnlyReason: null,
+    lineage: NO_LINEAGE,
     current: { kind: 'leader' },
     log: { durableEndOffset },
     records: { startOffset: 0 },

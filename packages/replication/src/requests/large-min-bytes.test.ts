@@ -1,3 +1,4 @@
+import { NO_LINEAGE } from '@kavka/controller'
 import { nodeId } from '@kavka/protocol'
 import type { LogReadOutcome, LogReadRequest } from '@kavka/storage'
 import { VirtualScheduler } from '@kavka/testkit'
@@ -29,12 +30,11 @@ function world() {
     records: { startOffset: 0, read },
     waiters,
     role: 'leader',
-    readOnlyReason: null,
+    lineage: NO_LINEAGE,
     current: { kind: 'leader' },
     leaderEpoch: 3,
     highWatermark: 50,
     visibleEnd: () => 50,
-    foreignEpochEnd: () => null,
     currentLeader: { leaderId: nodeId(1), leaderEpoch: 3 },
   } as unknown as Partition
   const directory = { find: () => partition, leaderOf: () => ({ leaderId: nodeId(1), leaderEpoch: 3 as never }) }

@@ -6,9 +6,9 @@ import type { LeaderEpochAnswer, LeaderEpochQuery, OffsetAnswer, OffsetQuery } f
 import { epochBefore } from '../core/followed-log.ts'
 import { checkLeaderEpoch, findLed } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
-import { epochEndForLink } from '../partition/link-origin.ts'
+import type { LineageRules } from '../feature-ports.ts'
 import type { Partition } from '../partition/partition.ts'
-import type { TimestampLookup } from '../partition/partition-records.ts'
+import type { TimestampLookup } from '../record-store.ts'
 
 /** Special ListOffsets timestamps that denote a position. */
 export const LATEST = -1
@@ -33,41 +33,39 @@ export async function listOffset(directory: PartitionDirectory, query: OffsetQue
     case EARLIEST_LOCAL:
       return positionAt(partition.log, Math.max(partition.log.logStartOffset, partition.records.startOffset))
     case LATEST_TIERED: {
-      const state = partition.records.tier?.state
-      return state != null && state.lastEpoch >= 0 ? at(state.endOffset - 1, -1, state.lastEpoch) : at(-1, -1, -1)
+      const state = partition.store.uploaded
+      return state !== null && state.lastEpoch >= 0 ? at(state.endOffset - 1, -1, state.lastEpoch) : at(-1, -1, -1)
     }
     case EARLIEST_PENDING_UPLOAD: {
-      const { log, records } = partition
+      const { log, store } = partition
       if (log.config.remoteStorageEnable !== true) return at(-1, -1, -1)
-      return positionAt(log, records.tier?.state?.endOffset ?? records.startOffset)
+      return positionAt(log, store.uploaded?.endOffset ?? store.startOffset)
     }
     case MAX_TIMESTAMP:
-      return visible(partition, query, await partition.records.offsetOfMaxTimestamp())
+      return visible(partition, query, await partition.store.offsetOfMaxTimestamp())
     default:
       if (query.timestamp < 0) return failed(ErrorCode.UNSUPPORTED_VERSION)
-      return visible(partition, query, await partition.records.offsetForTimestamp(query.timestamp))
+      return visible(partition, query, await partition.store.offsetForTimestamp(query.timestamp))
   }
 }
 
 /** Returns the largest epoch that is not above the requested one, and its end offset. */
-export function offsetForLeaderEpoch(directory: PartitionDirectory, query: LeaderEpochQuery): LeaderEpochAnswer {
+export function offsetForLeaderEpoch(
+  directory: PartitionDirectory,
+  rules: LineageRules,
+  query: LeaderEpochQuery,
+): LeaderEpochAnswer {
   const found = findLed(directory, query.topicPartition)
   if (found.kind === 'error') return { errorCode: found.errorCode, leaderEpoch: -1, endOffset: -1 }
   const fenced = checkLeaderEpoch(found.partition, query.currentLeaderEpoch)
   if (fenced !== null) return { errorCode: fenced.errorCode, leaderEpoch: -1, endOffset: -1 }
   const { partition } = found
-  // A second standby keeps its records until this log is complete again.
-  if (query.isLink === true && partition.awaitsRecopy)
-    return { errorCode: ErrorCode.OFFSET_NOT_AVAILABLE, leaderEpoch: -1, endOffset: -1 }
-  const sourceEnd =
-    query.isLink === true
-      ? epochEndForLink(partition.linkOrigin, query.leaderEpoch, partition.log)
-      : partition.foreignEpochEnd(query.leaderEpoch)
-  if (sourceEnd !== null) return { errorCode: ErrorCode.NONE, leaderEpoch: query.leaderEpoch, endOffset: sourceEnd }
+  const inherited = rules.epochEnd(partition, query)
+  if (inherited !== null) return inherited
   const end = query.leaderEpoch < 0 ? null : partition.log.endOffsetForEpoch(query.leaderEpoch as LeaderEpoch)
   if (end === null) return { errorCode: ErrorCode.NONE, leaderEpoch: -1, endOffset: -1 }
   // A copied log can start inside its first batch. A consumer that went back to that batch would be out of range.
-  const endOffset = query.isLink === true ? end.endOffset : Math.max(end.endOffset, partition.log.logStartOffset)
+  const endOffset = Math.max(end.endOffset, partition.log.logStartOffset)
   return { errorCode: ErrorCode.NONE, leaderEpoch: end.epoch, endOffset }
 }
 

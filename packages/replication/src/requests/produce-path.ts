@@ -1,6 +1,8 @@
 /** Appends records for clients and coordinators, and waits until the records are durable. */
 import type { Scheduler } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
+import type { Offset } from '@kavka/protocol'
+import type { PartitionLog } from '@kavka/storage'
 import type { AppendEntry, AppendRequest, AppendResult, CurrentLeader } from '../api.ts'
 import { Purgatory } from '../core/purgatory.ts'
 import { HeldWrites } from './held-writes.ts'
@@ -8,7 +10,6 @@ import { findLed, hasOtherTopicId } from './partition-lookup.ts'
 import type { PartitionDirectory } from './partition-lookup.ts'
 import type { Partition } from '../partition/partition.ts'
 import { PendingRequest } from './pending-request.ts'
-import { producerIdCollision } from './producer-id-collision.ts'
 import { PurgatoryTimer } from './purgatory-timer.ts'
 
 /**
@@ -29,20 +30,22 @@ const byLog: ReadonlySet<number> = new Set([
 
 const NO_RECORD_ERRORS: AppendResult['recordErrors'] = []
 
+type DuplicateError = (log: PartitionLog, offset: Offset, batch: Buffer) => string | null
+
 export class ProducePath {
   readonly purgatory: Purgatory
   readonly #timer: PurgatoryTimer
   readonly #directory: PartitionDirectory
   readonly #scheduler: Scheduler
   readonly #mayBeFencedEarly: () => boolean
-  readonly #hasHadLink: () => boolean
+  readonly #duplicateError: DuplicateError
   readonly #held: HeldWrites
 
   constructor(dependencies: {
     readonly directory: PartitionDirectory
     readonly scheduler: Scheduler
     readonly mayBeFencedEarly?: () => boolean
-    readonly hasHadLink?: () => boolean
+    readonly duplicateError?: DuplicateError
   }) {
     // The per-connection limit on in-flight requests already bounds this purgatory. Rejecting a batch here would
     // reorder records.
@@ -51,7 +54,7 @@ export class ProducePath {
     this.#directory = dependencies.directory
     this.#scheduler = dependencies.scheduler
     this.#mayBeFencedEarly = dependencies.mayBeFencedEarly ?? (() => false)
-    this.#hasHadLink = dependencies.hasHadLink ?? (() => false)
+    this.#duplicateError = dependencies.duplicateError ?? (() => null)
     this.#held = new HeldWrites({ scheduler: this.#scheduler, mustHold: this.#mayBeFencedEarly })
   }
 
@@ -110,7 +113,8 @@ export class ProducePath {
     if (found.kind === 'error') return refusal(found.errorCode, null, found.currentLeader)
     const { partition, state } = found
     if (hasOtherTopicId(partition, entry.topicId)) return refusal(ErrorCode.UNKNOWN_TOPIC_ID, null, null)
-    if (partition.readOnlyReason !== null) return refusal(ErrorCode.POLICY_VIOLATION, partition.readOnlyReason, null)
+    const { readOnlyReason } = partition.lineage
+    if (readOnlyReason !== null) return refusal(ErrorCode.POLICY_VIOLATION, readOnlyReason, null)
     if (request.origin === 'client' && partition.isHandingOver) {
       return refusal(
         ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -140,8 +144,8 @@ export class ProducePath {
         recordErrors: outcome.recordErrors,
       }
     }
-    if (outcome.kind === 'duplicate' && this.#hasHadLink()) {
-      const collision = producerIdCollision(partition.log, outcome.firstOffset, entry.records)
+    if (outcome.kind === 'duplicate') {
+      const collision = this.#duplicateError(partition.log, outcome.firstOffset, entry.records)
       if (collision !== null) return refusal(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, collision, null)
     }
     const endOffset = outcome.lastOffset + 1

@@ -354,7 +354,7 @@ export class FollowerFetcher {
     for (const followed of this.#toSend) {
       if (positions.length === POSITIONS_PER_FRAME_MAX) break
       this.#toSend.delete(followed)
-      if (followed.announce === 'now' && followed.hosted.hasLog && followed.hosted.records.awaitsProducers()) {
+      if (followed.announce === 'now' && followed.hosted.hasLog && followed.hosted.store.awaitsProducers()) {
         this.#announceLater(followed)
         continue
       }

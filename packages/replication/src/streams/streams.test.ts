@@ -6,6 +6,7 @@ import { VirtualScheduler, topicDefaults } from '@kavka/testkit'
 import { RetryBackoff } from '../core/retry-backoff.ts'
 import { FollowerFetcher } from './follower-fetcher.ts'
 import { LeaderStreams } from './leader-streams.ts'
+import { NO_LINEAGE_RULES } from '../feature-ports.ts'
 import { Partition } from '../partition/partition.ts'
 import type { FollowerFrame, FollowerHello, FollowerPosition, FollowerStreamEvents, LeaderFrame } from '../ports.ts'
 import { createReplicationCounters } from '../replication-counters.ts'
@@ -35,6 +36,7 @@ function partitionAt(localId: typeof one, number: number, logs: LogManager, sche
     {
       scheduler,
       logger: silentLogger,
+      lineageRules: NO_LINEAGE_RULES,
       isEligible: () => true,
       isAlive: () => true,
       controllersCompareLogs: () => true,

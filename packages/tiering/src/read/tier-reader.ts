@@ -46,7 +46,7 @@ export class TierReader {
     this.#dependencies = dependencies
   }
 
-  /** See `PartitionTier.read`. */
+  /** Returns downloaded records, or starts a download. Null if the bucket has no records from the start offset on. */
   read(request: LogReadRequest): LogReadOutcome | null {
     const { blocks, state, clock } = this.#dependencies
     const { startOffset } = request
@@ -68,7 +68,7 @@ export class TierReader {
     return { kind: 'failed', errorCode: errorCodeOf(failed.error), message: failed.error.message }
   }
 
-  /** See `PartitionTier.knownLoss`. */
+  /** The error of a read that found a missing or corrupt object. The call repeats that read, to notice a repair. */
   knownLoss(): string | null {
     const { state, clock } = this.#dependencies
     const [first] = this.#losses
@@ -91,7 +91,7 @@ export class TierReader {
     return success(readBlock(found.value.content, { ...range, minimum: 'none' }).records[0] ?? null)
   }
 
-  /** See `PartitionTier.offsetForTimestamp`. */
+  /** Finds the first record below `endOffset` that has at least this timestamp. */
   async offsetForTimestamp(fromMs: number, endOffset: number): Outcome<TimestampedOffset | null> {
     const { state, batchWorkers } = this.#dependencies
     for (let offsetMin = state()?.startOffset ?? 0; offsetMin < endOffset;) {

@@ -1,9 +1,8 @@
 /** Adjusts the committed offsets and leader epochs that OffsetFetch returns for the topics of links and restores. */
-import { copyEpochOf, formerTopicIds, tierOf, topicFromBackup } from '@kavka/controller'
-import type { MetadataImage } from '@kavka/controller'
+import { offsetLineageOf } from '@kavka/controller'
+import type { MetadataImage, OffsetLineage } from '@kavka/controller'
 import type { OffsetFetchResult } from '@kavka/coordinator'
 import { ClientRole, UNCHANGED_COPY_EPOCH } from '@kavka/protocol'
-import type { LinkedPartitionRecord, Uuid } from '@kavka/protocol'
 
 type Committed = OffsetFetchResult['topics'][number]['partitions'][number]
 
@@ -13,40 +12,23 @@ export function withInheritedOffsets(
   image: MetadataImage,
   clientRole: number | undefined,
 ): OffsetFetchResult {
-  const { links, restores, topics } = image
-  if (links.topics.size === 0 && restores.topics.size === 0) return result
+  const reader = clientRole === ClientRole.LOCAL_LINK ? 'copier' : 'client'
   return {
     ...result,
     topics: result.topics.map((topic) => {
-      const topicId = topics.byName.get(topic.name)?.id
+      const topicId = image.topics.byName.get(topic.name)?.id
       if (topicId === undefined) return topic
-      const linked = [...formerTopicIds(image, topicId), topicId].map((id) => links.topics.get(id)).findLast(Boolean)
-      const restored = topicFromBackup(image, topicId)
       const partitions = topic.partitions.map((one) => {
-        const record = linked?.partitions.get(one.partitionIndex)
-        const point = restored?.partitions[one.partitionIndex]
-        if (record === undefined) return raised(one, (point?.tier ?? point)?.startOffset ?? 0)
-        // The local link compares and replaces the stored offsets, also after a reversal.
-        if (clientRole === ClientRole.LOCAL_LINK) return capped(one, record, record.nextOffset)
-        const { startOffset, nextOffset } =
-          linked?.state === 'discarded'
-            ? boundsAfterTrash(image, topicId, one.partitionIndex)
-            : { startOffset: record.groupStartOffset, nextOffset: record.nextOffset }
-        const clamped = capped(raised(one, startOffset), record, nextOffset)
-        if (clientRole === ClientRole.REMOTE_LINK && one.committedLeaderEpoch === copyEpochOf(record))
+        const lineage = offsetLineageOf(image, topicId, one.partitionIndex, reader)
+        const clamped = capped(raised(one, lineage.startOffset), lineage)
+        if (clientRole === ClientRole.REMOTE_LINK && one.committedLeaderEpoch === lineage.copyEpoch)
           return { ...clamped, committedLeaderEpoch: UNCHANGED_COPY_EPOCH }
-        return withoutLinkEpoch(clamped, record)
+        const isHidden = lineage.hidesEpoch(clamped.committedOffset, clamped.committedLeaderEpoch)
+        return isHidden ? { ...clamped, committedLeaderEpoch: -1 } : clamped
       })
       return { ...topic, partitions }
     }),
   }
-}
-
-/** A former copy becomes writable without a failover. Its restore records only the start of the local log. */
-function boundsAfterTrash(image: MetadataImage, topicId: Uuid, partition: number) {
-  const { logStartOffset = 0, nextOffset = -1 } = image.restoredTopics.byId.get(topicId)?.partitions[partition] ?? {}
-  const tier = tierOf(image, topicId)?.partitions.get(partition)
-  return { startOffset: Math.min(tier?.startOffset ?? logStartOffset, nextOffset), nextOffset }
 }
 
 /**
@@ -60,23 +42,8 @@ function raised(committed: Committed, startOffset: number): Committed {
 }
 
 /** An unclean election before the cutover can leave a copied offset among the offsets that new records get. */
-function capped(committed: Committed, record: LinkedPartitionRecord, nextOffset: number): Committed {
-  const isCopy = committed.committedLeaderEpoch === copyEpochOf(record)
+function capped(committed: Committed, { copyEpoch, nextOffset }: OffsetLineage): Committed {
+  const isCopy = committed.committedLeaderEpoch === copyEpoch
   const isAhead = isCopy && nextOffset >= 0 && committed.committedOffset > nextOffset
   return isAhead ? { ...committed, committedOffset: nextOffset, metadata: '' } : committed
-}
-
-/**
- * A cluster link marks its copies of committed offsets with a leader epoch that no record has. Clients do not get it,
- * because some commit it again, and the link would then replace or delete their offsets. They also get no epoch for an
- * offset among the records from before a reversal: librdkafka never commits a position with a lower epoch.
- */
-function withoutLinkEpoch(committed: Committed, record: LinkedPartitionRecord): Committed {
-  const { committedLeaderEpoch: epoch, committedOffset } = committed
-  const isHidden = (epoch > record.formerEpoch && epoch < record.firstEpoch) || committedOffset < record.formerEndOffset
-  // After a rewind that has emptied the log, an older epoch ends below the log start offset.
-  const isAtStart = committedOffset > 0 && committedOffset === record.groupStartOffset
-  // Such a rewind also gives a new epoch to the records that it has kept, which would look like their truncation.
-  const isKept = committedOffset <= (record.rewoundEnds.find((end) => epoch <= end.epoch)?.endOffset ?? -1)
-  return isHidden || isAtStart || isKept ? { ...committed, committedLeaderEpoch: -1 } : committed
 }

@@ -1,4 +1,5 @@
 /** A fake replica manager with one in-memory partition. The test controls the append results. */
+import { NO_LINEAGE } from '@kavka/controller'
 import { batchRecordCount, ErrorCode, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import type {
@@ -91,7 +92,12 @@ export class ScriptedReplicas {
       { logEndOffset: { get: () => this.logEndOffset } },
     )
     const view = Object.defineProperties(
-      { topicPartition: { topic: this.topic, partition: 0 }, log, records: { startOffset: 0, read: log.read } },
+      {
+        topicPartition: { topic: this.topic, partition: 0 },
+        log,
+        lineage: NO_LINEAGE,
+        records: { startOffset: 0, read: log.read },
+      },
       { role: { get: () => this.role }, highWatermark: { get: () => this.highWatermark } },
     )
     return view as unknown as PartitionView

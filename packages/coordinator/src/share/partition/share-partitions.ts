@@ -136,7 +136,7 @@ export class SharePartitions {
     if (topic.partitions[partition] === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     const view = this.#dependencies.replicas.partition({ topic: topic.name, partition })
     if (view?.role === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR
-    return view?.role === 'leader' && view.topicId === topicId && !view.isLoading
+    return view?.role === 'leader' && view.topicId === topicId && view.lineage.access !== 'loading'
       ? view
       : ErrorCode.NOT_LEADER_OR_FOLLOWER
   }

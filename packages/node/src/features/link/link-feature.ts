@@ -35,7 +35,7 @@ export function linkFeature(host: FeatureHost, tiering: Tiering, layout: NodeLay
     local: ownClient(layout, assertPresent(connector, 'the listeners exist before any link')),
     askProgress: (brokerId, request) => channels.channel('links').request(brokerId, 'LinkProgress', request),
     schemaProblems: async () => (await deps.schemaRegistry.current?.problems()) ?? [],
-    tierOf: (view) => tiering.tierOf(view),
+    tierOf: (view) => tiering.storeOf(view)?.tier ?? null,
     isDiskFull: ({ log }) => {
       const space = logs.spaceOf(dirname(log.directory))
       return space !== null && roomForCopies(space) <= 0

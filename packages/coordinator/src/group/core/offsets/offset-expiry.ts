@@ -1,4 +1,4 @@
-import { topicFromBackup } from '@kavka/controller'
+import { offsetRetentionStartMs } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
 import { redriveGroupOf } from '@kavka/protocol'
 import type { GroupRules } from '../group-rules.ts'
@@ -19,7 +19,7 @@ export function expiredOffsets(
     // Without these offsets, the next redrive would send the whole DLQ again. The offsets are deleted together with the
     // topic.
     if (group.groupId === redriveGroupOf(topic)) continue
-    if (wallMs - linkedUntilMs(image, topic) < retentionMs) continue
+    if (wallMs - offsetRetentionStartMs(image, topic) < retentionMs) continue
     for (const [partition, committed] of partitions) {
       if (!isExpired(group, committed, wallMs, retentionMs)) continue
       if (offsets.hasPendingTransaction(topic, partition) || offsets.isInFlight(topic, partition)) continue
@@ -27,23 +27,6 @@ export function expiredOffsets(
     }
   }
   return expired
-}
-
-/**
- * A group can be active in the source of a cluster link without changing its offset. The copy of that offset must last
- * until the group moves here, so its retention counts from the cutover, or from a later restore from the trash.
- * A restore point does not show which topics were linked, so it counts as the cutover of all.
- */
-function linkedUntilMs(image: MetadataImage, name: string): number {
-  const { links, topics, restores, restoredTopics } = image
-  const topicId = topics.byName.get(name)?.id
-  if (topicId === undefined) return -Infinity
-  const linked = links.topics.get(topicId)
-  if (linked !== undefined) return linked.state === 'linked' ? Infinity : linked.cutoverMs
-  const restored = restoredTopics.byId.get(topicId)
-  if (restored?.formerIds.some((id) => links.topics.has(id)) === true) return restored.restoredAtMs
-  const origin = topicFromBackup(image, topicId)
-  return (origin && restores.byId.get(origin.restoreId))?.timeMs ?? -Infinity
 }
 
 function isExpired(group: GroupRules, committed: CommittedOffset, wallMs: number, retentionMs: number): boolean {

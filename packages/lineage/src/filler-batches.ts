@@ -1,7 +1,7 @@
-/** Batches that a leader appends in place of records and transaction markers that it lacks. */
-import type { TierPartition } from '@kavka/controller'
+/** Batches that a replica appends in place of records and transaction markers that it lacks. */
+import type { PartitionLineage, TierPartition } from '@kavka/controller'
 import { buildBatch, buildEndTransactionMarker } from '@kavka/protocol'
-import type { PartitionLog, ProducerStateView } from '@kavka/storage'
+import type { LogTiering, PartitionLog, ProducerStateView } from '@kavka/storage'
 
 interface Stamp {
   readonly partitionLeaderEpoch: number
@@ -10,6 +10,10 @@ interface Stamp {
 
 export interface Marker extends Pick<ProducerStateView, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'> {
   readonly outcome: 'commit' | 'abort'
+}
+
+export interface TransactionFacts extends Pick<PartitionLog, 'activeProducers'> {
+  readonly tiering?: Pick<LogTiering, 'producersWithoutMarker'> | undefined
 }
 
 /** The offset delta of a batch is a 32-bit integer. */
@@ -29,7 +33,7 @@ export function emptyBatches(
   return batches
 }
 
-export function openTransactionsOf(log: PartitionLog): ProducerStateView[] {
+export function openTransactionsOf(log: TransactionFacts): ProducerStateView[] {
   return log.activeProducers.filter(({ currentTransactionStartOffset }) => currentTransactionStartOffset >= 0)
 }
 
@@ -37,7 +41,7 @@ export function openTransactionsOf(log: PartitionLog): ProducerStateView[] {
  * The markers that an unclean election has lost, of transactions that have uploaded records. The bucket serves those
  * records with the original outcome, so a replica or cluster link that has them must get the same one.
  */
-function lostMarkers(log: PartitionLog, tier: TierPartition | null): Marker[] {
+function lostMarkers(log: TransactionFacts, tier: TierPartition | null): Marker[] {
   if (tier === null || tier.spanningTransactions.length === 0) return []
   const producerIds = tier.spanningTransactions.map(({ producerId }) => producerId)
   const lost = new Set(log.tiering?.producersWithoutMarker(producerIds, tier.endOffset))
@@ -54,7 +58,7 @@ function lostMarkers(log: PartitionLog, tier: TierPartition | null): Marker[] {
 
 /** The lost markers, and an abort marker for each other transaction in `open`. */
 export function closingMarkers(
-  log: PartitionLog,
+  log: TransactionFacts,
   tier: TierPartition | null,
   open = openTransactionsOf(log),
 ): Marker[] {
@@ -81,4 +85,15 @@ export function gapAndMarkers(
     }),
   )
   return Buffer.concat([...emptyBatches(log.logEndOffset, markersOffset, { ...stamp, timestamp: -1 }), ...batches])
+}
+
+/** The missing transaction markers, and empty batches for the offsets of lost records, which must not be reused. */
+export function closingBatches(closing: NonNullable<PartitionLineage['closing']>): Buffer {
+  const { endOffset, nextOffset, markers } = closing
+  const stamp = { partitionLeaderEpoch: closing.restoreEpoch, timestamp: closing.timestamp }
+  const batches = markers.map((marker, index) => {
+    const outcome = marker.isCommitted ? 'commit' : 'abort'
+    return buildEndTransactionMarker({ ...marker, ...stamp, outcome, baseOffset: endOffset + index })
+  })
+  return Buffer.concat([...batches, ...emptyBatches(endOffset + markers.length, nextOffset, stamp)])
 }

@@ -2,28 +2,25 @@
 import { currentTopicId, formerTopicIds, isRestoredEmpty, isWrittenAfterDeletion } from '@kavka/controller'
 import type { MetadataImage, TopicImage } from '@kavka/controller'
 import type { NodeId, Uuid } from '@kavka/protocol'
-import type { WantedLog } from '@kavka/storage'
-import type { LogStore } from '../log-store.ts'
-import { assignedDirectory } from '../partition/replica-health.ts'
+import { assignedDirectory } from '@kavka/replication'
+import type { LogKeeper, ReplicaHost } from '@kavka/replication'
+import type { LogManager, WantedLog } from '@kavka/storage'
 
-export class TrashedReplicas {
+export class TrashedReplicas implements LogKeeper {
   readonly #localId: NodeId
-  readonly #logs: LogStore
-  readonly #onRestored: (topic: TopicImage) => void
+  readonly #logs: LogManager
   /** The names of the topics whose logs are being restored, by topic ID. */
   readonly #restoring = new Map<Uuid, string>()
 
-  /** The metadata may have changed by the time of `onRestored`. */
-  constructor(localId: NodeId, logs: LogStore, onRestored: (topic: TopicImage) => void) {
+  constructor(localId: NodeId, logs: LogManager) {
     this.#localId = localId
     this.#logs = logs
-    this.#onRestored = onRestored
   }
 
   /** Whether the logs of a topic that the metadata reports as deleted must be kept. It may already be restored. */
   isKept(topicId: Uuid, image: MetadataImage): boolean {
     const id = currentTopicId(image, topicId)
-    return this.#logs.trash !== undefined && (image.trash.has(id) || image.topics.byId.has(id))
+    return image.trash.has(id) || image.topics.byId.has(id)
   }
 
   isRestoring(topicId: Uuid): boolean {
@@ -31,7 +28,7 @@ export class TrashedReplicas {
   }
 
   put(topicIds: ReadonlySet<Uuid>, partitions?: ReadonlySet<number>): void {
-    if (topicIds.size > 0) this.#logs.trash?.put(topicIds, partitions)
+    if (topicIds.size > 0) this.#logs.trash.put(topicIds, partitions)
   }
 
   /** Trashes the logs of topics that were deleted, and possibly restored, while they were not hosted. */
@@ -49,24 +46,35 @@ export class TrashedReplicas {
   }
 
   /** Whether the replica must wait for a restore. Starts the restore if the trash has the replica's log. */
-  mustWait(
-    image: MetadataImage,
-    topic: TopicImage,
-    partition: number,
-    beforeRestore: (partition: number) => void,
-  ): boolean {
+  mustWait(image: MetadataImage, topic: TopicImage, partition: number, host: ReplicaHost): boolean {
     const formerIds = formerTopicIds(image, topic.id)
     for (const [id, name] of this.#restoring)
       if (id === topic.id || name === topic.name || formerIds.includes(id)) return true
     if (this.#wanted(image, topic, partition) === null) return false
     const logs = topic.partitions.flatMap((one) => this.#wanted(image, topic, one.partition) ?? [])
-    for (const log of logs) beforeRestore(log.partition)
+    for (const log of logs) host.makeWay(topic, log.partition)
     this.#restoring.set(topic.id, topic.name)
-    this.#logs.trash!.restore(topic, logs, () => {
+    this.#logs.trash.restore(topic, logs, () => {
       this.#restoring.delete(topic.id)
-      this.#onRestored(topic)
+      this.#hostRestored(topic, host)
     })
     return true
+  }
+
+  /** The topic may have been deleted again during the restore, and another topic may be waiting for its name. */
+  #hostRestored({ id, name }: TopicImage, host: ReplicaHost): void {
+    const image = host.image()
+    if (image === null) return
+    this.sweep(image)
+    const { byId, byName } = image.topics
+    host.host(new Set([byId.get(currentTopicId(image, id)), byName.get(name)].filter((topic) => topic !== undefined)))
+    for (const { topicId, topicPartition } of [...this.#logs.logs()]) {
+      if (topicId !== id) continue
+      const replicas = byId.get(id)?.partitions[topicPartition.partition]?.replicas
+      // The sweep has taken the logs of a topic in the trash, so the metadata no longer knows this topic.
+      if (replicas === undefined) this.#logs.markStray(topicPartition)
+      else if (!replicas.includes(this.#localId)) this.#logs.delete(topicPartition, 'reassignment')
+    }
   }
 
   /** Returns the log in the trash that becomes this broker's replica, if there is one. */
@@ -78,6 +86,6 @@ export class TrashedReplicas {
     const formerIds = restored === undefined || isRestoredEmpty(restored) ? [] : formerTopicIds(image, topic.id)
     // Version 0.3.0 restored a topic with the same ID. An older metadata backup also has the same ID.
     const newestFirst = [topic.id, ...formerIds.toReversed()]
-    return this.#logs.trash?.find(newestFirst, partition, assignedDirectory(registration, this.#localId)) ?? null
+    return this.#logs.trash.find(newestFirst, partition, assignedDirectory(registration, this.#localId))
   }
 }
