@@ -141,7 +141,7 @@ export class JournalFiles {
     this.#free.push(file)
   }
 
-  /** Marks the files that hold, or will hold, the frames up to `frameNumber`. They stay usable until they are erased. */
+  /** Marks the files that hold, or will hold, the frames up to `frameNumber`. They stay usable meanwhile. */
   markForErasure(frameNumber: number): void {
     this.#eraseThroughFrame = frameNumber
     for (const file of this.#all) file.mustBeErased ||= file.lastFrame >= 0

@@ -159,7 +159,7 @@ export class JournalSpace {
     })
   }
 
-  /** Uses its own descriptors. Linux reports a failed write once per descriptor, and the log's syncs must see it too. */
+  /** Uses its own descriptors. Linux reports a failed write once per descriptor, and the log must see it too. */
   #sync(segments: readonly JournaledSegment[]): Promise<unknown> {
     return Promise.all(segments.map(({ path }) => syncFile(this.#ports.fs, path)))
   }
