@@ -3,6 +3,14 @@ import type { Mutant } from './mutant.ts'
 
 export const featureMutants: readonly Mutant[] = [
   {
+    name: 'older metadata erases a tier that was restored during a bucket outage',
+    file: 'packages/tiering/src/tier-eraser.ts',
+    find: '!this.#awaitsBrokers(tier)',
+    replace: 'true',
+    test: 'test-cluster/simulation/tiering/trash-scenarios.test.ts',
+    title: 'restored during a bucket outage, on another broker',
+  },
+  {
     name: 'a restored log keeps its producer sequences',
     file: 'packages/lineage/src/prepare-log.ts',
     find: 'log.forgetProducersBelow(offset)',

@@ -3,7 +3,8 @@
  * with the lowest ID does this. A tier that the metadata does not mention is never deleted, because it may belong to
  * another cluster or a newer state.
  */
-import { BUCKET_FEATURE, nodeRequest } from '@kavka/controller'
+import { BUCKET_FEATURE, currentTopicId, nodeRequest } from '@kavka/controller'
+import type { Tier } from '@kavka/controller'
 import { ApiKey } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { OUTDATED_VERSION_GAP, tierPrefix } from './bucket/layout.ts'
@@ -15,6 +16,8 @@ import type { TieringContext } from './tiering-context.ts'
 const UPLOADS_END_MS = 120_000
 /** A tier that is kept is listed again only this often. */
 const KEPT_CHECK_MS = 3_600_000
+/** The controller's clock decides when a trash entry expires. */
+const CLOCK_SKEW_MS_MAX = 60_000
 const REQUEST_TIMEOUT_MS = 10_000
 
 export class TierEraser {
@@ -31,7 +34,9 @@ export class TierEraser {
     if (this.#isRunning) return
     const { image, scheduler, stopped } = this.#context
     const firstPoint = image().backup.current?.firstSequence ?? Infinity
-    const deleting = [...image().tiers.byId.values()].filter((tier) => tier.isDeleting && tier.lastPoint < firstPoint)
+    const deleting = [...image().tiers.byId.values()].filter(
+      (tier) => tier.isDeleting && tier.lastPoint < firstPoint && !this.#awaitsBrokers(tier),
+    )
     const nowMs = scheduler.monotonicMs()
     this.#firstSeenMs = new Map(deleting.map(({ id }) => [id, this.#firstSeenMs.get(id) ?? nowMs]))
     if (deleting.length === 0 || !this.#isResponsible()) return
@@ -68,6 +73,16 @@ export class TierEraser {
     if (!isQuiet) return
     const message = { apiKey: ApiKey.RemoveTier, apiVersion: 0, body: { tierId } }
     await controller.request(nodeRequest(nodeId, message), REQUEST_TIMEOUT_MS)
+  }
+
+  /**
+   * The bucket does not show a restore that happened during its outage, but the replicas do. An expired topic therefore
+   * keeps its objects until every broker has confirmed the erasure. A purge by the operator does not wait.
+   */
+  #awaitsBrokers({ topicId }: Tier): boolean {
+    const { image, calendar } = this.#context
+    const entry = image().trash.get(currentTopicId(image(), topicId))
+    return entry !== undefined && calendar.wallMs() + CLOCK_SKEW_MS_MAX >= entry.topic.expiresAtMs
   }
 
   #isUnknown(tierId: Uuid, { partition, attempt }: ListedManifest): boolean {

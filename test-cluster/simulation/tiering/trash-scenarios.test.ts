@@ -1,11 +1,14 @@
 /** Scripted scenarios of a tiered topic that is restored from the trash. */
+import { dirname } from 'node:path/posix'
 import type { NodeId } from '@kavka/protocol'
 import { Commands } from '../operator/commands.ts'
+import { filesIn } from '../operator/disk-copies.ts'
 import { TASK_INTERVAL_MS, TIERED, withTieredCluster } from './tiered-cluster.ts'
 import type { TieredCluster } from './tiered-cluster.ts'
 
 const NODE = 1 as NodeId
-const OPTIONS = { properties: { 'kavka.topic.trash.retention.ms': '20000' } }
+const RETENTION_MS = 20_000
+const OPTIONS = { properties: { 'kavka.topic.trash.retention.ms': String(RETENTION_MS) } }
 const SEVERAL_ROUNDS_MS = 4 * TASK_INTERVAL_MS
 
 async function kavka({ client, cluster }: TieredCluster, line: string): Promise<void> {
@@ -19,22 +22,25 @@ async function upload(cluster: TieredCluster, count: number): Promise<void> {
   await cluster.untilRemote('orders')
 }
 
-/** Returns a function that starts the node with a backup of the metadata in which the topic is in the trash. */
+/** Returns a function that starts the nodes with a backup of the metadata in which the topic is in the trash. */
 async function deleteAndBackUp(cluster: TieredCluster, count: number): Promise<() => Promise<void>> {
   const { hosts } = cluster
-  await cluster.createTopic('orders', TIERED)
+  await cluster.createTopic('orders', TIERED, hosts.members.slice(-1))
   await cluster.until(() => hosts.image.tiers.byId.size > 0)
   await upload(cluster, count)
   await kavka(cluster, 'topic delete orders --yes')
-  await hosts.stop(NODE, 'clean')
-  const backup = new Map(cluster.cluster.machine(NODE).store.content)
+  const stopAll = async (): Promise<void> => {
+    for (const id of hosts.members.toReversed()) await hosts.stop(id, 'clean')
+  }
+  await stopAll()
+  const backups = hosts.members.map((id) => [id, new Map(cluster.cluster.machine(id).store.content)] as const)
   await cluster.heal()
   return async () => {
     await cluster.sleep(SEVERAL_ROUNDS_MS)
-    await hosts.stop(NODE, 'clean')
-    hosts.replaceStore(NODE, backup)
+    await stopAll()
+    for (const [id, backup] of backups) hosts.replaceStore(id, backup)
     cluster.cluster.bucket.isRewound = true
-    hosts.start(NODE)
+    hosts.startAll()
     const tiers = () => [...(cluster.cluster.node(NODE)?.loader?.publishedImage.tiers.byId.values() ?? [])]
     await cluster.until(() => tiers().some(({ isDeleting }) => isDeleting))
     await cluster.sleep(SEVERAL_ROUNDS_MS)
@@ -56,6 +62,33 @@ test.each([
       expect(cluster.chunkOffsets()).toEqual(chunks)
     }),
 )
+
+test.each([
+  { replicas: 'the erasing broker', nodeCount: 1 },
+  { replicas: 'another broker', nodeCount: 2 },
+])('older metadata keeps a tier that was restored during a bucket outage, on $replicas', ({ nodeCount }) =>
+  withTieredCluster({ ...OPTIONS, nodeCount }, async (cluster) => {
+    const expireInBackup = await deleteAndBackUp(cluster, 1)
+    cluster.bucket.faults.outage = true
+    await kavka(cluster, 'topic restore orders --as archive')
+    await expireInBackup()
+    cluster.bucket.faults.outage = false
+    await cluster.sleep(RETENTION_MS)
+    expect(cluster.chunkOffsets()).toEqual([0])
+
+    const { disk } = cluster.cluster.machine(nodeCount as NodeId)
+    const strays = [...filesIn(disk)].filter((path) => path.endsWith('-stray/partition.metadata'))
+    for (const path of strays) disk.removeDirectory(dirname(path))
+    await cluster.until(() => cluster.bucket.keys().length === 0)
+  }),
+)
+
+test('a tier is erased when its trash entry expires', () =>
+  withTieredCluster(OPTIONS, async (cluster) => {
+    await deleteAndBackUp(cluster, 1)
+    expect(cluster.chunkOffsets()).toEqual([0])
+    await cluster.until(() => cluster.bucket.keys().length === 0)
+  }))
 
 test('a restarted leader finishes recording the restore', () =>
   withTieredCluster(OPTIONS, async (cluster) => {

@@ -4,7 +4,7 @@
  */
 import { currentTopicId, formerTopicIds, isWrittenAfterDeletion, lostTopicIds } from '@kavka/controller'
 import type { MetadataChanges, MetadataImage, TopicImage } from '@kavka/controller'
-import type { BrokerConfig, Logger, TimerHandle } from '@kavka/kernel'
+import type { BrokerConfig, TimerHandle } from '@kavka/kernel'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { LogManager, TrashEviction } from '@kavka/storage'
 import { TrashReports } from './trash-reports.ts'
@@ -17,8 +17,7 @@ const ERASURES_PER_TICK_MAX = 4
 const LOGS_PER_ERASURE_MAX = 128
 
 export interface TrashKeeperDependencies extends TrashReportsDependencies {
-  readonly logs: Pick<LogManager, 'trash' | 'get' | 'directories'>
-  readonly logger: Logger
+  readonly logs: Pick<LogManager, 'trash' | 'get' | 'logs' | 'directories'>
   config(): Pick<BrokerConfig, 'kavkaTopicTrashMinFreeDiskPercent' | 'transactionMaxTimeoutMs'>
 }
 

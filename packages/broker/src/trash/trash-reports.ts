@@ -1,10 +1,11 @@
 /** Tells the controller which replicas this broker's trash contains, and verifies them when a restore begins. */
 import { checkRestoreIsSupported, formerTopicIds, isRestoredEmpty } from '@kavka/controller'
 import type { MetadataImage, TrashEntry } from '@kavka/controller'
-import type { BrokerConfig, Scheduler } from '@kavka/kernel'
+import type { BrokerConfig, Logger, Scheduler } from '@kavka/kernel'
 import type { NodeId, TrashNote, TrashReportRecord, Uuid } from '@kavka/protocol'
 import type { LogManager, TrashedReplica, VerifiedReplica } from '@kavka/storage'
 import type { SendTrashNotes } from './trash-notes.ts'
+import { UnknownRestores } from './unknown-restores.ts'
 import { unverifiedReplica, verifiedReplica } from './verify-replica.ts'
 import type { ReportedReplica } from './verify-replica.ts'
 
@@ -13,7 +14,8 @@ const ABORT_MS_MAX = 60_000
 const REPLICAS_PER_REQUEST_MAX = 10_000
 
 export interface TrashReportsDependencies {
-  readonly logs: Pick<LogManager, 'trash' | 'directories'>
+  readonly logs: Pick<LogManager, 'trash' | 'logs' | 'directories'>
+  readonly logger: Logger
   readonly scheduler: Scheduler
   readonly send: SendTrashNotes
   config(): Pick<BrokerConfig, 'transactionMaxTimeoutMs'>
@@ -33,6 +35,7 @@ export class TrashReports {
   readonly #deps: TrashReportsDependencies
   readonly #onProgress: (since: MetadataImage | null) => void
   readonly #verified = new Map<Uuid, Verified>()
+  readonly #unknownRestores: UnknownRestores
   #isReporting = false
 
   /** `onProgress` is called with null after a verification, and with the reported image after a report. */
@@ -40,9 +43,11 @@ export class TrashReports {
     this.#nodeId = nodeId
     this.#deps = deps
     this.#onProgress = onProgress
+    this.#unknownRestores = new UnknownRestores(deps)
   }
 
   sendDue(image: MetadataImage): void {
+    this.#unknownRestores.observe(image)
     for (const [topicId, { entry }] of this.#verified)
       if (!isSameAttempt(image.trash.get(topicId), entry)) this.#verified.delete(topicId)
     const notes: TrashNote[] = []
@@ -78,6 +83,7 @@ export class TrashReports {
       // The controller forgets a purged topic after the last report. A disk that returns later would keep its records.
       if (entry.state === 'purged' && logs.directories.some(({ state }) => state === 'offline')) return null
       if (known?.replicas.length === held.length) return null
+      if (all.length === 0 && this.#unknownRestores.isSuspected(image, entry)) return null
       return { ...header, attempt: 0, replicas: held.map(unverifiedReplica) }
     }
     const replicas = this.#verifiedReplicas(image, entry, topicIds)

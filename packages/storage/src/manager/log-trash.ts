@@ -15,6 +15,7 @@ import type { DiskLog } from '../log/disk-log.ts'
 import { inspectLog } from '../log/recovery/log-inspection.ts'
 import type { InspectedLog } from '../log/recovery/log-inspection.ts'
 import type { HeldLog } from './held-logs.ts'
+import { inactiveLogs } from './inactive-logs.ts'
 import type { InactiveLog } from './inactive-logs.ts'
 import type { PartitionLogs } from './partition-logs.ts'
 import type { TrashBin } from './trash-bin.ts'
@@ -235,6 +236,10 @@ export class LogTrash {
   /** Erases the directories of purged topics that are neither live nor in the trash. */
   eraseInactive(kinds: readonly InactiveLog['kind'][], isMeant: (log: InactiveLog) => boolean): void {
     for (const bin of this.#bins) bin.guarded(() => bin.eraseInactive(kinds, isMeant))
+  }
+
+  strayLogs(): InactiveLog[] {
+    return this.#bins.flatMap((bin) => bin.guarded(() => inactiveLogs(this.#deps.fs, bin.path, ['stray'])) ?? [])
   }
 
   /** Resolves when no log is being verified or restored. */
