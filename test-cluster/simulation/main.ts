@@ -49,6 +49,7 @@ async function replay(seed: number): Promise<number> {
     console.log(
       `SEED=${seed} holds: ${result.events} events, ${(result.simulatedMs / 1_000).toFixed(1)} s, hash ${result.hash}`,
     )
+    for (const [name, count] of result.exempted) console.log(`  exemption used ${count} times: ${name}`)
     return again.hash === result.hash ? 0 : 1
   }
   const smallest = values['no-shrink'] === true ? result : await shrink(result, { runsMax: SHRINK_RUNS_MAX })

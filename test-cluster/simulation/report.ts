@@ -1,5 +1,6 @@
 /** Formats the summary of simulation runs. */
 import { describeFault } from './faults/fault-plan.ts'
+import { exemptionNames } from './invariants/exemptions.ts'
 import { ILLEGAL_STATE, predicateNames } from './invariants/predicates.ts'
 import type { PredicateName } from './invariants/predicates.ts'
 import type { RunResult } from './simulate.ts'
@@ -26,6 +27,7 @@ export class Tally {
   readonly #byTempo = new Map<string, Played>()
   readonly #probes = new Map<ProbeName, number>()
   readonly #judged = new Map<PredicateName, number>()
+  readonly #exempted = new Map(exemptionNames.map((name) => [name, 0]))
   readonly #startedMs = performance.now()
   #lastProgressMs = this.#startedMs
 
@@ -33,7 +35,7 @@ export class Tally {
     this.#workers = options.workers
   }
 
-  add({ swarm, simulatedMs, events, acknowledged, faults, cpuMs, probes, judged }: PlayedSeed): void {
+  add({ swarm, simulatedMs, events, acknowledged, faults, cpuMs, probes, judged, exempted }: PlayedSeed): void {
     const kind = swarm.link !== null ? 'link' : swarm.operator === null ? swarm.tempo.kind : 'operator'
     const ofTempo = this.#byTempo.get(kind) ?? nothingPlayed()
     this.#byTempo.set(kind, ofTempo)
@@ -46,6 +48,7 @@ export class Tally {
       played.cpuMs += cpuMs
     }
     for (const [name, count] of probes) this.#probes.set(name, (this.#probes.get(name) ?? 0) + count)
+    for (const [name, count] of exempted) this.#exempted.set(name, this.#exempted.get(name)! + count)
     for (const [name, count] of judged) this.#judged.set(name, (this.#judged.get(name) ?? 0) + count)
   }
 
@@ -89,6 +92,8 @@ export class Tally {
       'predicates judged:',
       ...table(this.#judged),
       this.unjudged.length === 0 ? 'every invariant was evaluated' : `never judged: ${this.unjudged.join(', ')}`,
+      'exemptions used:',
+      ...table(this.#exempted),
       'rare paths reached:',
       ...table(this.#probes),
       this.unreached.length === 0 ? 'every rare path was reached' : `never reached: ${this.unreached.join(', ')}`,

@@ -30,6 +30,7 @@ import { SHARED_TOPIC } from './share-groups/shared-topic.ts'
 import { swarmOf } from './swarm-of-seed.ts'
 import type { SwarmOptions } from './swarm.ts'
 import type { ProbeName } from './world/probes.ts'
+import type { ExemptionName } from './invariants/exemptions.ts'
 import type { PredicateName } from './invariants/predicates.ts'
 import { tierSettingsOf } from './tiering/tier-load.ts'
 import { TierRun } from './tiering/tier-run.ts'
@@ -59,6 +60,7 @@ export interface RunResult {
   readonly log: readonly string[]
   readonly probes: ReadonlyMap<ProbeName, number>
   readonly judged: ReadonlyMap<PredicateName, number>
+  readonly exempted: ReadonlyMap<ExemptionName, number>
   readonly acknowledged: number
   readonly faults: number
 }
@@ -377,6 +379,7 @@ class Run {
       log: world.log,
       probes: world.probes.counts,
       judged: world.judged,
+      exempted: world.exempted,
       acknowledged,
       faults: this.#operator?.stepsTaken ?? this.#injector.injected,
     }

@@ -71,7 +71,7 @@ export function byCommittedLogs(cluster: Cluster): JudgePoint {
 
 /** For the operator profile, in which each transaction has its own producer epoch. */
 export function byLedger(scene: Scene): JudgePoint {
-  const { world, ledger, history } = scene
+  const { world, ledger } = scene
   return (point, beganMs) => {
     if (ledger.isMetadataRewound) return
     const lineageOf = ({ topicId }: PointLog) => ledger.lineageOf(topicId, scene.image)
@@ -93,7 +93,7 @@ export function byLedger(scene: Scene): JudgePoint {
     if (!ledger.areCoordinatorsIntact) return
     const intact = point.logs.filter((log) => {
       const lineage = lineageOf(log)
-      return lineage === null || (lineage.isExact && !lineage.mayReuseOffsets && history.areOutcomesKept(lineage))
+      return lineage === null || lineage.hasLostNothing
     })
     for (const [name, outcomes] of transactionsIn(intact, (batch) => `${batch.producerId}/${batch.producerEpoch}`))
       judgeWhole(world, point, name, outcomes)

@@ -38,8 +38,8 @@ export interface StoredPoint extends Summary {
   readonly keys: ReadonlySet<string>
 }
 
-/** True once a fault may have destroyed a transaction marker of the topic on all replicas. */
-export type MayLoseMarkers = (topicId: Uuid) => boolean
+/** True once a fault may have destroyed a transaction marker of the partition on all replicas. */
+export type MayLoseMarkers = (topicId: Uuid, partition: number) => boolean
 
 interface Content {
   readonly topics: readonly {
@@ -59,12 +59,16 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary, mayLoseMa
   const pointKey = `${prefix}${attemptNameOf({ manifestVersion: summary.sequence, manifestAttempt: summary.attempt })}point.json`
   const content = contentOf<Content>(bucket, pointKey) ?? { topics: [], logs: [] }
   const keys = new Set([pointKey])
-  const read = (manifest: ManifestName, keyOf: (name: string) => string, tieredTopicId?: Uuid): StoredBatch[] => {
+  const read = (
+    manifest: ManifestName,
+    keyOf: (name: string) => string,
+    tier?: { readonly mayLackMarkers: boolean },
+  ): StoredBatch[] => {
     const stored = readManifest(bucket, manifest, keyOf)
     for (const key of stored.keys) keys.add(key)
     const chunks = stored.chunks.map(({ key }) => storedBatchesOf(bucket.peek(key) ?? Buffer.alloc(0)))
-    if (tieredTopicId === undefined) return chunks.flat()
-    const batches = mayLoseMarkers(tieredTopicId) ? chunks.flatMap(flagUnfinished) : chunks.flat()
+    if (tier === undefined) return chunks.flat()
+    const batches = tier.mayLackMarkers ? chunks.flatMap(flagUnfinished) : chunks.flat()
     return withTieredOutcomes(batches, bucket, stored.keys)
   }
   const logs = content.logs.map(({ tier, ...log }): PointLog => {
@@ -76,7 +80,10 @@ export function readPoint(bucket: MemoryObjectStore, summary: Summary, mayLoseMa
       return places.find((key) => bucket.peek(key) !== undefined) ?? places[0]!
     }
     const startOffset = Math.min(log.startOffset, tier?.startOffset ?? Infinity)
-    const tiered = startOffset < log.startOffset ? read(tier!, tierKeyOf, topicId) : []
+    const tiered =
+      startOffset < log.startOffset
+        ? read(tier!, tierKeyOf, { mayLackMarkers: mayLoseMarkers(topicId, partition) })
+        : []
     const own = read(log, (name) => prefix + name.replace('/', `/${topicId}-${partition}/`))
     const batches = [
       ...tiered.filter(({ last }) => last >= startOffset),

@@ -60,12 +60,16 @@ export class LinkGroup {
     if (raisesOffsets && offset >= 0 && startOffset === history.of(id).copiedStartOffset && this.#raisesOffsets(id))
       cluster.world.judge('X6 OffsetIsInRange', offset >= startOffset, { name, ...id, offset, startOffset })
     // The group never sees a record that the cleaner has removed, but the other cluster may still have it.
-    if (id.topic !== COMPACTED_TOPIC && !lineage.hadUncleanElection) {
+    if (id.topic !== COMPACTED_TOPIC) {
       // A link raises the offsets before it repeats a deletion of its source, so it can still serve those records.
       const record = cluster.image.links.topics.get(id.topicId)?.partitions.get(id.partition)
       const deletedEnd = record?.cutOffset === -1 ? Math.min(record.groupStartOffset, lineage.trimmedOffset) : 0
       const skipped = content.records.find(
-        (one) => one.offset >= deletedEnd && one.offset < offset && !processed.has(one.value),
+        (one) =>
+          one.offset >= deletedEnd &&
+          one.offset < offset &&
+          !processed.has(one.value) &&
+          !cluster.world.exempts(lineage.electionExemptionAt(one.offset)),
       )
       cluster.world.judge('X6 OffsetSkipsNothing', skipped === undefined, {
         name,

@@ -5,6 +5,7 @@ import type { PartitionLog } from '@kavka/storage'
 import { plainRecordsOf, storedBatchesOf } from '../backup/record-history.ts'
 import type { PlainRecord, StoredBatch } from '../backup/record-history.ts'
 import type { Cluster } from '../cluster.ts'
+import type { ExemptionName } from '../invariants/exemptions.ts'
 import { LINKED_TOPICS } from './link-load.ts'
 
 export interface PartitionId extends TopicPartition {
@@ -28,10 +29,30 @@ export class Lineage {
   readonly written: PlainRecord[] = []
   /** The highest log start offset of a writable replica. */
   trimmedOffset = 0
-  hadUncleanElection = false
-  hasSkippedTombstones = false
+  /** The offsets that each unclean election may have lost, reused, or separated from their transaction marker. */
+  readonly elections: { readonly start: number; end: number }[] = []
+  /** The records below this offset may have missed a tombstone or a marker, because the operator chose `skip`. */
+  skippedEnd = 0
 
   readonly #commitMarkers: StoredBatch[] = []
+
+  get hadUncleanElection(): boolean {
+    return this.elections.length > 0
+  }
+
+  get writtenEnd(): number {
+    return this.written.reduce((end, { offset }) => Math.max(end, offset + 1), 0)
+  }
+
+  electionExemptionAt(offset: number): ExemptionName | null {
+    return this.elections.some(({ start, end }) => offset >= start && offset < end)
+      ? 'link: offset lost in an election'
+      : null
+  }
+
+  exemptionAt(offset: number): ExemptionName | null {
+    return offset < this.skippedEnd ? 'link: offset before a skip' : this.electionExemptionAt(offset)
+  }
 
   /** A leader writes a lost commit marker again if the transaction has records in tiered storage. */
   restoreMarker(batch: StoredBatch, logEndOffset: number): void {
@@ -133,12 +154,12 @@ export class LinkHistory {
         const { highWatermark, highWatermarkEpoch = 0, lineage } = history()
         const view = node?.replicas?.partition(topicPartition)
         const { logEndOffset } = log
-        if (view?.role === 'leader' && view.leaderEpoch >= highWatermarkEpoch && !lineage.hadUncleanElection)
-          cluster.world.judge('P6 NoCommittedLoss', logEndOffset >= highWatermark, {
-            nodeId,
-            logEndOffset,
-            highWatermark,
-          })
+        if (view?.role === 'leader' && view.leaderEpoch >= highWatermarkEpoch)
+          cluster.world.judge(
+            'P6 NoCommittedLoss',
+            logEndOffset >= highWatermark || cluster.world.exempts(lineage.electionExemptionAt(highWatermark - 1)),
+            { nodeId, logEndOffset, highWatermark },
+          )
         if (!isLinked() && log.config.remoteStorageEnable === true)
           for (const batch of storedBatchesOf(Buffer.from(args[0]))) lineage.restoreMarker(batch, logEndOffset)
         return appendAsFollower.apply(log, args)

@@ -118,8 +118,8 @@ export function judgeBatches({ name, history, cluster }: Site, id: PartitionId, 
 }
 
 function judgeOutcome({ name, history, cluster }: Site, id: PartitionId, record: PlainRecord): void {
-  const { hadUncleanElection, hasSkippedTombstones } = history.of(id).lineage
-  // Both can lose an abort marker.
-  if (hadUncleanElection || hasSkippedTombstones) return
-  cluster.world.judge('X1 AbortedIsNotServed', !history.unconfirmed.has(record.value), () => ({ name, ...id, record }))
+  const { world } = cluster
+  const holds =
+    !history.unconfirmed.has(record.value) || world.exempts(history.of(id).lineage.exemptionAt(record.offset))
+  world.judge('X1 AbortedIsNotServed', holds, () => ({ name, ...id, record }))
 }

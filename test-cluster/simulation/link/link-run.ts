@@ -238,18 +238,22 @@ export class LinkRun {
     await eventually(target, 'X9 AccessArrives', target.access.expectChangesOf(source.access, isIntact))
     const verdicts = await this.#operator.verify()
     for (const [copy, origin] of pairs) {
-      const { hasSkippedTombstones, hadUncleanElection } = this.#history.of(copy).lineage
-      if (hasSkippedTombstones || hadUncleanElection) continue
+      const { lineage } = this.#history.of(copy)
       const found = verdicts.find(({ topic, partition }) => topic === copy.topic && partition === copy.partition)
       // Retention and DeleteRecords also run in the former primary, until the reversal.
       const wasTrimmed = found?.message?.startsWith('This cluster has deleted') === true
-      this.#world.judge('X2 CopyEqualsSource', found?.verdict !== 'different' || wasTrimmed, { verify: found })
+      // `judgeCopies` has compared the records. This check only detects false alarms of the command.
+      const exemption = lineage.hadUncleanElection ? 'link: offset lost in an election' : lineage.exemptionAt(0)
+      const holds = found?.verdict !== 'different' || wasTrimmed || this.#world.exempts(exemption)
+      this.#world.judge('X2 CopyEqualsSource', holds, { verify: found })
       const followed = this.#groups.get(source)!.slice(0, this.#operator.hasMovedShareGroup ? 1 : undefined)
       for (const [index, group] of followed.entries())
         await eventually(target, 'X6 OffsetArrives', async () => {
           const theirs = await group.committed(origin)
           const ours = await this.#groups.get(target)![index]!.committed(copy)
-          return ours !== null && theirs !== null && ours >= theirs
+          return ours !== null &&
+            theirs !== null &&
+            (ours >= theirs || this.#world.exempts(lineage.exemptionAt(theirs - 1)))
             ? null
             : `group ${index} in ${copy.topic}-${copy.partition}: ${ours} of ${theirs}`
         })

@@ -3,6 +3,7 @@ import { readOnlyReason } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { liveRecords } from '../backup/record-history.ts'
 import type { PlainRecord } from '../backup/record-history.ts'
+import type { ExemptionName } from '../invariants/exemptions.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
 import { unhealthy } from '../invariants/cluster-health.ts'
 import { textOf } from '../invariants/storage/cleaned-logs.ts'
@@ -68,9 +69,16 @@ export async function judgeCopies(target: Site, source: Site): Promise<(readonly
       const isStopped = pairs().every(
         ([{ topicId, partition }]) => topicId !== copy.topicId || partition !== copy.partition,
       )
-      if (isStopped || history.of(copy).lineage.hasSkippedTombstones) return null
+      if (isStopped) return null
       const [ours, theirs] = await Promise.all([contentOf(target, copy), contentOf(source, origin)])
-      return differenceOf(copy, ours, theirs, history.of(copy).lineage.trimmedOffset)
+      const { trimmedOffset, skippedEnd } = history.of(copy).lineage
+      const difference = differenceOf(copy, ours, theirs, trimmedOffset)
+      if (difference === null || skippedEnd === 0) return difference
+      const afterSkip = (content: Content): Content => ({ ...content, startOffset: skippedEnd })
+      const isHanging = Math.min(ours.endOffset, theirs.endOffset) < skippedEnd
+      const later = isHanging ? null : differenceOf(copy, afterSkip(ours), afterSkip(theirs), skippedEnd)
+      if (later === null) cluster.world.exempts('link: offset before a skip')
+      return later
     })
   }
   return pairs()
@@ -122,10 +130,24 @@ export async function judgeOwed(site: Site, id: PartitionId): Promise<void> {
   const { world } = site.cluster
   const { owed, lineage, rewinds } = site.history.of(id)
   const wanted = [...owed.values()]
-  const { records, startOffset } = await contentOf(site, id)
-  if (lineage.hadUncleanElection || lineage.hasSkippedTombstones) return
-  const values = records.flatMap(({ value }) => value ?? [])
-  const twice = values.find((value, index) => values.indexOf(value) < index)
+  // The producer's next marker can end a hanging transaction during the read.
+  const wasHanging = mayHang(site, id)
+  const { records, startOffset, endOffset } = await contentOf(site, id)
+  const twice = records.find(
+    ({ value, offset }) =>
+      value !== null &&
+      records.some((later) => later.value === value && later.offset > offset) &&
+      !world.exempts(lineage.electionExemptionAt(offset)),
+  )
+  const exemptionOf = ({ key, offset }: PlainRecord): ExemptionName | null => {
+    // The cleaner may have removed the record in favor of a later one, which is then lost or unreadable.
+    const later =
+      id.topic === COMPACTED_TOPIC ? lineage.written.filter((one) => one.key === key && one.offset > offset) : []
+    const offsets = [offset, ...later.map((one) => one.offset)]
+    const own = offsets.map((one) => lineage.exemptionAt(one)).find((name) => name !== null)
+    const isHidden = Math.max(...offsets) >= endOffset && (wasHanging || mayHang(site, id))
+    return own ?? (isHidden ? 'link: behind a hanging transaction' : null)
+  }
   world.judge('X5 RecordIsStoredOnce', twice === undefined, { site: site.name, ...id, twice })
   const isReplaced = ({ key, offset }: PlainRecord): boolean =>
     id.topic === COMPACTED_TOPIC &&
@@ -139,13 +161,25 @@ export async function judgeOwed(site: Site, id: PartitionId): Promise<void> {
     if (rewind !== undefined || record.offset < firstOffset) continue
     const isKept = records.some(({ offset, value }) => offset === record.offset && value === record.value)
     const name = record.cause === 'promoted' ? 'X4 PromotionLosesNothing' : 'X5 RecordIsStoredOnce'
-    world.judge(name, isKept || isReplaced(record), () => ({ site: site.name, ...id, record, startOffset }))
+    world.judge(name, isKept || isReplaced(record) || world.exempts(exemptionOf(record)), () => ({
+      site: site.name,
+      ...id,
+      record,
+      startOffset,
+    }))
   }
   if (id.topic !== COMPACTED_TOPIC && diverged.length > 0) judgeSetAside(site, id, diverged)
 }
 
-function judgeSetAside({ cluster, name }: Site, id: PartitionId, diverged: readonly OwedRecord[]): void {
-  if (cluster.nodeIds.some((nodeId) => cluster.replication.disks.wasEverDamaged(nodeId))) return
+function mayHang(site: Site, id: PartitionId): boolean {
+  const { hadUncleanElection, skippedEnd } = site.history.of(id).lineage
+  const log = site.leaderView(id)?.log
+  return (hadUncleanElection || skippedEnd > 0) && log !== undefined && log.lastStableOffset < log.logEndOffset
+}
+
+function judgeSetAside({ cluster, name, history }: Site, id: PartitionId, diverged: readonly OwedRecord[]): void {
+  const isDamaged = cluster.nodeIds.some((nodeId) => cluster.replication.disks.wasEverDamaged(nodeId))
+  const { lineage } = history.of(id)
   const files = cluster.nodeIds.flatMap((nodeId) => {
     const { disk } = cluster.machine(nodeId)
     return [...filesIn(disk)]
@@ -155,7 +189,10 @@ function judgeSetAside({ cluster, name }: Site, id: PartitionId, diverged: reado
   for (const record of diverged)
     cluster.world.judge(
       'X7 DivergedIsSetAside',
-      files.some((bytes) => bytes.includes(record.value!)),
+      files.some((bytes) => bytes.includes(record.value!)) ||
+        cluster.world.exempts(
+          lineage.electionExemptionAt(record.offset) ?? (isDamaged ? 'link: set-aside record destroyed' : null),
+        ),
       { name, ...id, record },
     )
 }

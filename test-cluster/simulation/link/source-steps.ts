@@ -116,11 +116,18 @@ export async function electUnclean(
     cluster.image.topics.byId.get(topic.id)?.partitions[0]!.leader === null &&
     cluster.node(follower)?.isServing === true
   if (await site.until(isDue, ELECTION_MS_MAX)) {
-    partition.lineage.hadUncleanElection = true
+    const stableEnds = cluster.image.topics.byId
+      .get(topic.id)!
+      .partitions[0]!.replicas.filter((id) => id !== leader)
+      .map((id) => cluster.node(id)?.logs?.get({ topic: name, partition: 0 })?.lastStableOffset ?? 0)
+    // The request is retried, so the election can happen at any time until the command ends.
+    const affected = { start: Math.min(...stableEnds), end: Infinity }
+    partition.lineage.elections.push(affected)
     partition.mayHaveShrunk = true
     const body = { electionType: UNCLEAN_ELECTION, topicPartitions: [{ topic: name, partitions: [0] }] }
     world.probes.hit('unclean election requested')
     await commands.withClient('unclean election', (client) => client.toController('ElectLeaders', body))
+    affected.end = Math.max(partition.highWatermark, partition.lineage.writtenEnd)
   }
   processes.restartLater(leader, 0)
 }

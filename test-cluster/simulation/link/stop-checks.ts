@@ -63,7 +63,8 @@ export function watchLinks(target: Site, source: Site): void {
         end: record.startOffset,
       }
     }
-    if (record.acceptedOffset >= 0) lineage.hasSkippedTombstones = true
+    if (record.acceptedOffset >= 0 && record.acceptedOffset !== before?.acceptedOffset)
+      lineage.skippedEnd = Math.max(lineage.skippedEnd, record.acceptedOffset, lineage.writtenEnd)
     if (stopReason === '' || stopReason === before?.stopReason) return
     world.note(`${name} stops: ${stopMessage}`)
     const isGone = !source.cluster.image.topics.byId.has(topic.sourceTopicId)

@@ -57,7 +57,8 @@ export class CopyChecks {
       if (ack.claim === 'nothing') continue
       const key = keyOf(ack)
       const isThere = this.#copies.has(key)
-      if (!isThere && (this.#destroyed.has(key) || this.mayBeErased(ack.lineage))) ack.claim = 'nothing'
+      const exemption = this.#destroyed.has(key) ? 'last copy destroyed' : null
+      if (!isThere && (this.mayBeErased(ack.lineage) || this.#cluster.world.exempts(exemption))) ack.claim = 'nothing'
       else
         this.#cluster.world.judge(predicate, isThere || ack.isTrimmed, () => ({
           lost: describeAck(ack),
@@ -83,7 +84,9 @@ export class CopyChecks {
       const isServable = (copy: Copy): boolean => isUploaded(copy) || (isOfReplica(copy) && this.#isAssigned(copy, ack))
       if (ack.claim === 'nothing' || left.some(isServable)) continue
       ack.claim = left.length === 0 ? 'nothing' : 'kept'
-      if (!ack.isTrimmed) ack.lineage.mayReuseOffsets = true
+      if (ack.isTrimmed) continue
+      ack.lineage.shortened.add(ack.batch.partition)
+      if (left.length === 0) this.#cluster.world.exempts('last copy destroyed')
     }
   }
 

@@ -1,9 +1,11 @@
 /** Disks are replaced, and bytes flip on them. */
+import { dirname } from 'node:path/posix'
 import type { Random } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import { filesIn, isDiscarded } from './disk-copies.ts'
 import { startInAnyOrder } from './node-steps.ts'
 import { pickFrom, pickIfAny } from './operator-load.ts'
+import { ALL_PARTITIONS } from './scene.ts'
 import type { Scene, Step } from './scene.ts'
 
 const HEADER_BYTES = 61
@@ -22,15 +24,16 @@ export const replaceDisk: Step = async (scene, random) => {
 
 /** Runs `erase`, and gives up what only these nodes are certain to have besides the clients' records. */
 export function loseDisks(scene: Scene, ids: readonly NodeId[], erase: () => void): void {
-  const { ledger, image, hosts } = scene
+  const { ledger, image, hosts, world } = scene
   const isLost = (id: NodeId): boolean => ids.includes(id) || hosts.suspects.has(id)
   for (const { id, partitions } of image.topics.byId.values()) {
-    if (partitions.every(({ isr, elr }) => ![...isr, ...elr].every(isLost))) continue
+    const lost = partitions.flatMap(({ partition, isr, elr }) => ([...isr, ...elr].every(isLost) ? [partition] : []))
+    if (lost.length === 0) continue
     const lineage = ledger.lineageOf(id, image)
     if (lineage === null) ledger.areCoordinatorsIntact = false
-    else lineage.giveUpTail()
+    else lineage.giveUpTails(lost, world.nowMs)
   }
-  for (const lineage of ledger.lineages) if (lineage.isDeleted) lineage.giveUpTail()
+  for (const lineage of ledger.lineages) if (lineage.isDeleted) lineage.giveUpTails(ALL_PARTITIONS, world.nowMs)
   for (const id of ids) hosts.suspects.add(id)
   scene.copies.destroying(erase)
 }
@@ -71,7 +74,7 @@ function flipByte(scene: Scene, random: Random): void {
   const corrupt = (): void => disk.corrupt(path, position, flipped.subarray(position, position + 1))
   if (isSegment) return loseDisks(scene, [id], corrupt)
   corrupt()
-  if (path.endsWith('/log-start-offset-checkpoint')) loseTrims(scene, id)
+  if (path.endsWith('/log-start-offset-checkpoint')) loseTrims(scene, id, dirname(path))
   // A node may refuse a file that it cannot rebuild. The operator then corrects the file.
   const earlier = hosts.repairs.get(id)
   hosts.repairs.set(id, () => {
@@ -83,12 +86,13 @@ function flipByte(scene: Scene, random: Random): void {
 }
 
 /** Without tiered storage, a restarted replica has no other source for its log start offset than the checkpoint. */
-function loseTrims({ topics, cluster, image }: Scene, id: NodeId): void {
+function loseTrims({ topics, cluster, image }: Scene, id: NodeId, directory: string): void {
   const node = cluster.node(id)
-  for (const { id: topicId, lineage, partitions } of topics)
+  const lost = () => (node?.process.isAlive === true ? null : 'trim lost with its checkpoint')
+  for (const { id: topicId, name, lineage } of topics)
     for (const [partition, trim] of image.tiers.activeByTopicId.has(topicId) ? [] : lineage.trims)
-      if (partitions[partition]?.replicas.includes(id) === true)
-        lineage.trims.set(partition, { ...trim, isBinding: () => trim.isBinding() && node?.process.isAlive === true })
+      if (cluster.machine(id).disk.exists(`${directory}/${name}-${partition}`))
+        lineage.trims.set(partition, { ...trim, exemption: () => trim.exemption() ?? lost() })
 }
 
 /** The partition number that a file belongs to, with or without the topic's name, which a restore can change. */

@@ -46,7 +46,7 @@ function giveUpAbsent(scene: Scene, topic: TopicImage, partitions: readonly numb
   const { ledger, copies, image } = scene
   const lineage = ledger.lineageOf(topic.id, image)
   if (lineage === null) return void (ledger.areCoordinatorsIntact = false)
-  lineage.giveUpTail()
+  lineage.giveUpTails(partitions, scene.world.nowMs)
   for (const ack of lineage.acks) {
     const { partition, count } = ack.batch
     if (ack.claim !== 'served' || !partitions.includes(partition)) continue

@@ -4,6 +4,7 @@ import { describeAck, keyOf } from './ledger.ts'
 import type { Ack, LiveTopic } from './ledger.ts'
 import { electLeaderless } from './election-steps.ts'
 import type { Reader } from './reader.ts'
+import { ALL_PARTITIONS } from './scene.ts'
 import type { Scene } from './scene.ts'
 import { listTrash, restoreTopic } from './topic-steps.ts'
 import type { TransactionalWriter } from './transactional-writer.ts'
@@ -24,7 +25,10 @@ export async function judgeAtTheEnd(scene: Scene, reader: Reader, pipeline: Tran
       await restoreTopic(scene, topic, `restored-${index}`, true)
   // A transaction that has lost its marker or its coordinator delays a restore for `transaction.max.timeout.ms`.
   const waiting = ((await listTrash(scene)) ?? [])
-    .filter(({ restore, lineage }) => (restore?.openTransactions ?? 0) > 0 && !scene.history.areOutcomesKept(lineage))
+    .filter(
+      ({ restore, lineage }) =>
+        (restore?.openTransactions ?? 0) > 0 && ALL_PARTITIONS.some((one) => scene.history.mayHang(lineage, one)),
+    )
     .map(({ lineage }) => lineage)
   await heal(scene)
   copies.audit()
@@ -80,7 +84,7 @@ async function heal(scene: Scene): Promise<void> {
 async function judgeServed(scene: Scene, reader: Reader, topic: LiveTopic, partition: number): Promise<void> {
   const { world, history, copies } = scene
   const { lineage } = topic
-  const isolation = history.areOutcomesKept(lineage) ? 'committed' : 'uncommitted'
+  const isolation = history.mayHang(lineage, partition) ? 'uncommitted' : 'committed'
   const untilMs = world.nowMs + READ_MS_MAX
   let missing: Ack[] = []
   let problem: string | null = null
@@ -90,10 +94,12 @@ async function judgeServed(scene: Scene, reader: Reader, topic: LiveTopic, parti
     const target = info && { topic: topic.name, partition, ...info }
     const read = target && (await reader.read(target, null, isolation))
     problem = read === null ? 'no metadata' : read.problem
-    missing = lineage.acks.filter(
-      (ack) => ack.batch.partition === partition && history.isOwed(ack) && read?.batches.has(keyOf(ack)) !== true,
+    const absent = lineage.acks.filter(
+      (ack) => ack.batch.partition === partition && read?.batches.has(keyOf(ack)) !== true,
     )
+    missing = absent.filter((ack) => history.isOwed(ack))
     if (missing.length === 0 && target !== null) {
+      for (const ack of absent) history.notServed(ack)
       await reader.consume(target)
       break
     }

@@ -1,8 +1,9 @@
 /** D2, D4, D5 and D6: the responses that clients get, compared with the ledger. */
 import type { ConsumerRecord } from '@kavka/client'
+import type { ExemptionName } from '../invariants/exemptions.ts'
 import type { World } from '../world/world.ts'
 import { describeAck, keyOf } from './ledger.ts'
-import type { Ack, Batch, Ledger, Lineage } from './ledger.ts'
+import type { Ack, Batch, Ledger, Lineage, Trim } from './ledger.ts'
 
 export interface Read {
   readonly lineage: Lineage
@@ -65,13 +66,17 @@ export class HistoryChecks {
     world.judge('D2 RecordStaysInItsTopic', isOwn && (only === null || only.lineage === lineage), details)
     if (only !== null) world.judge('D2 RecordKeepsItsOffset', only.base + index === offset, details)
     const trim = lineage.trims.get(partition)
-    if (trim !== undefined && trim.atMs < startedMs && trim.isBinding() && lineage.isExact)
-      world.judge('D5 TrimmedStaysGone', offset >= trim.offset || batch.createdMs > trim.atMs, () => ({
+    if (trim !== undefined && trim.atMs < startedMs) {
+      const holds = offset >= trim.offset || batch.createdMs > trim.atMs
+      world.judge('D5 TrimmedStaysGone', holds || world.exempts(trimExemption(lineage, partition, trim)), () => ({
         ...details(),
         trim,
       }))
-    if (isolation === 'committed' && batch.transaction !== null && this.areOutcomesKept(lineage))
-      world.judge('D5 AbortedStaysGone', batch.transaction.state !== 'open', details)
+    }
+    if (isolation === 'committed' && batch.transaction !== null) {
+      const holds = batch.transaction.state !== 'open'
+      world.judge('D5 AbortedStaysGone', holds || world.exempts(this.#outcomeExemption(lineage, batch)), details)
+    }
     return index === batch.count - 1 ? keyOf({ batch, base: offset - index }) : null
   }
 
@@ -82,16 +87,18 @@ export class HistoryChecks {
         ack.batch.partition === partition &&
         (ack.firstUntrimmed ?? ack.base) < offset &&
         !lineage.consumed.has(keyOf(ack)) &&
-        this.isOwed(ack),
+        this.isOwed(ack) &&
+        !this.#world.exempts(reuseExemption(ack)),
     )
     this.#world.judge('D6 GroupSkipsNothing', skipped === undefined, () => ({ offset, skipped: describeAck(skipped!) }))
   }
 
   /** D6: `found` is the transaction whose offset the coordinator returned as stable, or -1. */
   transactionalOffset(lineage: Lineage, committedBefore: number, found: number): void {
-    if (!this.#ledger.areCoordinatorsIntact || !lineage.isExact) return
     const state = this.#ledger.transactions[found]?.state
-    this.#world.judge('D6 TransactionalOffsetHolds', found >= committedBefore && state !== 'open', {
+    const holds = found >= committedBefore && state !== 'open'
+    const exemption = this.#coordinatorExemption() ?? (lineage.hasLostNothing ? null : 'offset of lost records')
+    this.#world.judge('D6 TransactionalOffsetHolds', holds || this.#world.exempts(exemption), {
       lineage: lineage.number,
       committedBefore,
       found,
@@ -100,12 +107,48 @@ export class HistoryChecks {
   }
 
   /** True if a `read_committed` consumer must get the batch. */
-  isOwed({ claim, isTrimmed, isMarkerLost, lineage, batch: { transaction } }: Ack): boolean {
-    if (claim !== 'served' || isTrimmed || isMarkerLost === true) return false
-    return transaction === null || (transaction.state === 'committed' && this.areOutcomesKept(lineage))
+  isOwed(ack: Ack): boolean {
+    return isConsumable(ack) && this.#exemption(ack) === null
   }
 
-  areOutcomesKept({ mayLoseMarkers }: Lineage): boolean {
-    return this.#ledger.areCoordinatorsIntact && !mayLoseMarkers
+  /** Counts the exemption, if any, that excuses the absence of the batch from the final read. */
+  notServed(ack: Ack): void {
+    if (isConsumable(ack)) this.#world.exempts(this.#exemption(ack))
   }
+
+  /** A transaction that has lost its marker or its coordinator holds the last stable offset back. */
+  mayHang(lineage: Lineage, partition: number): boolean {
+    return !this.#ledger.areCoordinatorsIntact || lineage.tailLostMs.has(partition)
+  }
+
+  #exemption({ claim, isMarkerLost, lineage, batch }: Ack): ExemptionName | null {
+    if (claim !== 'served') return 'replica given up'
+    if (isMarkerLost === true) return 'transaction marker lost'
+    return batch.transaction === null ? null : this.#outcomeExemption(lineage, batch)
+  }
+
+  #outcomeExemption(lineage: Lineage, { partition, createdMs }: Batch): ExemptionName | null {
+    return lineage.isTailLostSince(partition, createdMs) ? 'transaction marker lost' : this.#coordinatorExemption()
+  }
+
+  #coordinatorExemption(): ExemptionName | null {
+    return this.#ledger.areCoordinatorsIntact ? null : 'coordinator state lost'
+  }
+}
+
+function isConsumable({ isTrimmed, batch: { transaction } }: Ack): boolean {
+  return !isTrimmed && (transaction === null || transaction.state === 'committed')
+}
+
+function trimExemption(lineage: Lineage, partition: number, trim: Trim): ExemptionName | null {
+  const isLost = lineage.isTailLostSince(partition, trim.atMs) || trim.atMs <= (lineage.lossyRestoreMs ?? -1)
+  return isLost ? 'trim lost with its replicas' : trim.exemption()
+}
+
+function reuseExemption({ lineage, batch: { partition }, base, atMs }: Ack): ExemptionName | null {
+  const wasCut = lineage.tailLostMs.has(partition) || lineage.shortened.has(partition)
+  const wasPassed = lineage.positions.some(
+    (one) => one.partition === partition && one.offset > base && one.startedMs < atMs,
+  )
+  return wasCut && wasPassed ? 'offset reused' : null
 }

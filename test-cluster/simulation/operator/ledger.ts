@@ -2,6 +2,7 @@
 import type { MetadataImage, TopicImage } from '@kavka/controller'
 import { buildBatch } from '@kavka/protocol'
 import type { BatchOptions, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
+import type { ExemptionName } from '../invariants/exemptions.ts'
 
 /** A topic from its creation on, through all its restores, whatever names and IDs they give to it. */
 export class Lineage {
@@ -17,12 +18,17 @@ export class Lineage {
   readonly unawareNodes = new Set<NodeId>()
   /** The brokers that had a replica at the last deletion. Empty if the trash is disabled. */
   holders: readonly NodeId[] = []
-  /** False once an operation has been allowed to lose offsets of groups, or to bring trimmed records back. */
-  isExact = true
-  /** True once a disk failure or an unclean election may have cut the end of a log, as it does in Kafka. */
-  mayReuseOffsets = false
-  /** True once a transaction marker may be lost, which voids the outcomes of the topic's transactions. */
-  mayLoseMarkers = false
+  /** When a restore was last allowed to lose data. */
+  lossyRestoreMs: number | null = null
+  /**
+   * By partition, when a disk failure or an unclean election last may have cut the end of the log, with the transaction
+   * markers and the log start offset that only it knew.
+   */
+  readonly tailLostMs = new Map<number, number>()
+  /** The partitions in which a fault has destroyed all replicas of a batch. */
+  readonly shortened = new Set<number>()
+  /** The offsets that the group has tried to commit, each with the start of the read that reached it. */
+  readonly positions: { readonly partition: number; readonly offset: number; readonly startedMs: number }[] = []
   /** By partition. */
   readonly trims = new Map<number, Trim>()
   /** The last committed transaction that has sent an offset for the topic. */
@@ -32,11 +38,16 @@ export class Lineage {
     this.number = number
   }
 
-  /** The end of a log may be gone, with the transaction markers and the log start offset that only it knew. */
-  giveUpTail(): void {
-    this.isExact = false
-    this.mayReuseOffsets = true
-    this.mayLoseMarkers = true
+  get hasLostNothing(): boolean {
+    return this.lossyRestoreMs === null && this.tailLostMs.size + this.shortened.size === 0
+  }
+
+  giveUpTails(partitions: readonly number[], nowMs: number): void {
+    for (const partition of partitions) this.tailLostMs.set(partition, nowMs)
+  }
+
+  isTailLostSince(partition: number, sinceMs: number): boolean {
+    return sinceMs <= (this.tailLostMs.get(partition) ?? -1)
   }
 }
 
@@ -48,8 +59,8 @@ export interface LiveTopic extends TopicImage {
 export interface Trim {
   readonly offset: number
   readonly atMs: number
-  /** As in Kafka, a replica that was away knows nothing of it, and may be elected once the leader has stopped. */
-  isBinding(): boolean
+  /** Returns why a replica that does not know of the trim may lead by now, or null. */
+  exemption(): ExemptionName | null
 }
 
 export interface Transaction {

@@ -5,6 +5,7 @@ import type { NodeId } from '@kavka/protocol'
 import { loseDisks } from './disk-steps.ts'
 import { startInAnyOrder } from './node-steps.ts'
 import { pickFrom } from './operator-load.ts'
+import { ALL_PARTITIONS } from './scene.ts'
 import type { Scene, Step } from './scene.ts'
 import { deleteAny, recreate, restore } from './topic-steps.ts'
 
@@ -113,7 +114,7 @@ export const olderMetadata: Step = async (scene, random) => {
   for (const [index, id] of hosts.members.entries()) hosts.replaceStore(id, backups[index]!)
   // The backup knows nothing of the later topics, leaders and producers. Only the bytes must survive.
   for (const ack of ledger.acks()) if (ack.claim === 'served') ack.claim = 'kept'
-  for (const lineage of ledger.lineages) lineage.giveUpTail()
+  for (const lineage of ledger.lineages) lineage.giveUpTails(ALL_PARTITIONS, world.nowMs)
   ledger.areCoordinatorsIntact = false
   ledger.isMetadataRewound = true
   cluster.bucket.isRewound = true

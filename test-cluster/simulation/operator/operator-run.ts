@@ -109,7 +109,7 @@ export class OperatorRun {
         cluster.swarm.backup,
         cluster,
         byLedger(scene),
-        (id) => scene.ledger.lineageOf(id, scene.image)?.mayLoseMarkers === true,
+        (id, partition) => scene.ledger.lineageOf(id, scene.image)?.tailLostMs.has(partition) === true,
       )
     for (const name of TOPIC_NAMES.slice(0, 2)) await create(scene, name)
     const reader = new Reader(scene, 101)

@@ -57,7 +57,7 @@ export class Reader {
 
   /** Continues from the group's offset, and commits the new position. */
   async consume(target: Target): Promise<void> {
-    const { ledger, history } = this.#scene
+    const { ledger, history, world } = this.#scene
     const { topicId, partition } = target
     const groups = [{ groupId: GROUP, topics: [{ topicId, partitionIndexes: [partition] }] }]
     const answer = await this.#group.ask<OffsetFetchResponse>(
@@ -67,10 +67,12 @@ export class Reader {
     const lineage = ledger.lineageOf(topicId, this.#scene.image)
     if (answer === null || lineage === null) return
     const { committedOffset } = answer.groups[0]!.topics[0]!.partitions[0]!
-    if (!lineage.isDeleted && !lineage.mayReuseOffsets) history.groupOffset(lineage, partition, committedOffset)
+    if (!lineage.isDeleted) history.groupOffset(lineage, partition, committedOffset)
+    const startedMs = world.nowMs
     const { batches, nextOffset } = await this.read(target, committedOffset < 0 ? null : committedOffset, 'committed')
     for (const key of batches) lineage.consumed.add(key)
     if (nextOffset <= committedOffset) return
+    lineage.positions.push({ partition, offset: nextOffset, startedMs })
     const topics = [{ topicId, partitions: [{ partitionIndex: partition, committedOffset: nextOffset }] }]
     await this.#group.ask<OffsetCommitResponse>(
       { apiKey: ApiKey.OffsetCommit, apiVersion: 10, body: { groupId: GROUP, topics } },

@@ -18,6 +18,7 @@ export type Step = (scene: Scene, random: Random) => Promise<void>
 /** The names that topics are created and restored with, and that the clients use. */
 export const TOPIC_NAMES = ['orders', 'jobs', 'archive'] as const
 export const PARTITION_COUNT = 2
+export const ALL_PARTITIONS = Array.from({ length: PARTITION_COUNT }, (_, partition) => partition)
 
 const OPERATOR_ADDRESS = 90
 const POLL_MS = 200

@@ -72,7 +72,7 @@ export async function restoreTopic(scene: Scene, topic: Trashed, name: string, m
       const decided = copies.copiesWithOutcome(ack)
       if (decided.length > 0 && decided.every(({ node }) => absent.includes(node))) ack.isMarkerLost = true
     }
-    lineage.isExact = false
+    lineage.lossyRestoreMs = world.nowMs
     output = await commands.kavka(`${line} --allow-data-loss`)
     if (output !== null) world.probes.hit('topic restored with data loss')
   }
@@ -224,8 +224,8 @@ export async function trimTopic(scene: Scene, { name, lineage }: LiveTopic, rand
   if (output === null || state?.leader == null) return
   const isKnownToAll = state.replicas.every((id) => state.isr.includes(id) && hosts.isCurrent(id))
   const leader = cluster.node(state.leader)
-  const isBinding = (): boolean => isKnownToAll || leader?.process.isAlive === true
-  lineage.trims.set(partition, { offset, atMs: world.nowMs, isBinding })
+  const exemption = () => (isKnownToAll || leader?.process.isAlive === true ? null : 'trim missed by a replica')
+  lineage.trims.set(partition, { offset, atMs: world.nowMs, exemption })
 }
 
 function confirmPurge({ world, hosts }: Scene, lineage: Lineage): void {

@@ -7,6 +7,7 @@ import { seededRandom } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
 import { MemoryObjectStore, VirtualScheduler } from '@kavka/testkit'
 import type { Universe } from '@kavka/testkit'
+import type { ExemptionName } from '../invariants/exemptions.ts'
 import { ILLEGAL_STATE } from '../invariants/predicates.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
 import { EventHash, hashOf } from './event-hash.ts'
@@ -39,6 +40,8 @@ export class World implements Universe {
   readonly #log: { readonly atMs: number; readonly text: string }[] = []
   /** How many times each invariant was evaluated. An invariant that is never evaluated is untested. */
   readonly #judged = new Map<PredicateName, { count: number }>()
+  /** How many failed checks each exemption has excused. */
+  readonly exempted = new Map<ExemptionName, number>()
   violation: Violation | null = null
   events = 0
   /** False for the invariants that assume more than this run guarantees. */
@@ -84,6 +87,12 @@ export class World implements Universe {
     if (known === undefined) this.#judged.set(predicate, { count: 1 })
     else known.count++
     if (!holds) this.#violate(predicate, JSON.stringify(typeof details === 'function' ? details() : details))
+  }
+
+  /** Counts a use of the exemption, if there is one. Call it only for a failed check: `holds || world.exempts(…)`. */
+  exempts(name: ExemptionName | null): boolean {
+    if (name !== null) this.exempted.set(name, (this.exempted.get(name) ?? 0) + 1)
+    return name !== null
   }
 
   /** Adds the results of a world that has continued this run. */

@@ -1,0 +1,34 @@
+/**
+ * The cases in which a failed check is not a violation. Each one names information that a fault or the operator has
+ * destroyed, and covers only the records that depend on it.
+ */
+export const exemptionNames = [
+  /** A fault overwrote or erased the only intact copy of the batch. */
+  'last copy destroyed',
+  /** The operator went on without the only replicas that have the batch, or a fault destroyed them. */
+  'replica given up',
+  /** The batch precedes a loss in its partition, which can include the marker of its transaction. */
+  'transaction marker lost',
+  /** A coordinator's log lost records. It can have held the state of any transaction or group. */
+  'coordinator state lost',
+  /** The group had passed the offset before a shortened log assigned it again. */
+  'offset reused',
+  /** A transactional offset refers to a topic that has lost records. */
+  'offset of lost records',
+  /** A replica was away during the trim, and the leader that could have told it has stopped. */
+  'trim missed by a replica',
+  /** The replicas that knew of the trim were lost or given up after it. */
+  'trim lost with its replicas',
+  /** A flipped byte hit a replica's only record of its log start offset, and the process has ended since. */
+  'trim lost with its checkpoint',
+  /** The offset was in use before an unclean election, but was not stable on the replicas that could win. */
+  'link: offset lost in an election',
+  /** The offset precedes the operator's decision to copy across expired tombstones and markers. */
+  'link: offset before a skip',
+  /** A transaction that has lost its marker in one of those two ways holds the last stable offset below the record. */
+  'link: behind a hanging transaction',
+  /** A fault has damaged a disk, and set-aside records are not replicated. */
+  'link: set-aside record destroyed',
+] as const
+
+export type ExemptionName = (typeof exemptionNames)[number]
