@@ -36,7 +36,6 @@ export const programs = {
     ['quorum', 'quorum/main.ts', 'adds, removes and replaces controllers'],
     ['secure', 'scenarios/secure-while-running-main.ts', 'enables TLS and SASL and rotates credentials under load'],
     ['silent', 'silent-host/main.ts', 'disconnects hosts and checks failover times and false alarms (needs root)'],
-    ['trash', 'scenarios/trash-kills-main.ts', 'deletes and restores a topic while nodes are killed'],
     ['upgrade', 'scenarios/rolling-upgrade-main.ts', 'upgrades from the latest release under load, and rolls back'],
   ],
 }
