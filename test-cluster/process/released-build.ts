@@ -10,7 +10,7 @@ export const LATEST_RELEASE = 'c79fe36f'
 /** The last release without a dynamic quorum and without silent host detection. */
 export const STATIC_QUORUM_RELEASE = '549924f9'
 
-const repository = fileURLToPath(new URL('../..', import.meta.url))
+export const repository = fileURLToPath(new URL('../..', import.meta.url))
 
 /** Returns the path of the commit's `kavka` command. An existing build is reused. */
 export function buildOf(commit: string, log: (line: string) => void = () => {}): string {
@@ -21,8 +21,7 @@ export function buildOf(commit: string, log: (line: string) => void = () => {}):
     log(`building ${commit} in ${folder} …`)
     rmSync(folder, { recursive: true, force: true })
     mkdirSync(folder, { recursive: true })
-    const archive = execFileSync('git', ['archive', id], { cwd: repository, maxBuffer: 2 ** 30 })
-    execFileSync('tar', ['-x'], { cwd: folder, input: archive })
+    extract(id, folder)
     const npm = (...args: string[]): unknown =>
       execFileSync('npm', args, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] })
     npm('ci', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error')
@@ -31,6 +30,11 @@ export function buildOf(commit: string, log: (line: string) => void = () => {}):
     writeFileSync(stamp, '')
   }
   return commandIn(folder)!
+}
+
+export function extract(commit: string, folder: string): void {
+  const archive = execFileSync('git', ['archive', idOf(commit)], { cwd: repository, maxBuffer: 2 ** 30 })
+  execFileSync('tar', ['-x'], { cwd: folder, input: archive })
 }
 
 /** Returns the path of the `kavka` command in a checkout, if there is one. Early versions used an .mjs file. */

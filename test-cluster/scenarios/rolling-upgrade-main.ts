@@ -1,19 +1,20 @@
 // `npm run scenario -- upgrade [--from COMMIT|DIRECTORY] [--rest-seconds N]`: upgrades, rolls back, upgrades again and
-// finalizes under load, from an earlier commit or a built checkout. `--build-only` just builds that commit.
+// finalizes under load, from an earlier commit or a built checkout.
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { quickBuild } from '../process/quick-build.ts'
 import { buildOf, commandIn, LATEST_RELEASE } from '../process/released-build.ts'
 import { rollingUpgrade } from './rolling-upgrade.ts'
 
 const { values } = parseArgs({
-  options: {
-    from: { type: 'string', default: LATEST_RELEASE },
-    'rest-seconds': { type: 'string', default: '5' },
-    'build-only': { type: 'boolean' },
-  },
+  options: { from: { type: 'string', default: LATEST_RELEASE }, 'rest-seconds': { type: 'string', default: '5' } },
 })
 const log = (line: string): void => console.log(line)
-const from = commandIn(values.from) ?? buildOf(values.from, log)
-if (values['build-only']) process.exit(0)
+const folder = mkdtempSync(join(tmpdir(), 'kavka-release-'))
+process.on('exit', () => rmSync(folder, { recursive: true }))
+const from = (values.from === LATEST_RELEASE ? quickBuild(folder) : commandIn(values.from)) ?? buildOf(values.from, log)
 const report = await rollingUpgrade({ from, restMs: Number(values['rest-seconds']) * 1000, log })
 console.log(JSON.stringify(report))
 const {

@@ -89,7 +89,7 @@ export async function rollingUpgrade({ from, restMs, log = () => {} }: UpgradeOp
     }
     for (const step of RESTARTS) {
       await restart(step)
-      if (step[1] === 'new') await checkUnfinalized(cluster)
+      if (step === RESTARTS[0] || step === RESTARTS.at(-1)) await checkUnfinalized(cluster)
     }
     await finalize(cluster)
     await checkRollbackFails(cluster.node(2), from)
