@@ -107,11 +107,8 @@ export async function createMetadataSide(
   const addresses = voterAddressesOf(settings, { ...deps, ownEndpoints: () => endpoints })
   const controller = createController(settings, deps, { loader, probe: transport.probe, quorum, addresses })
   const remote: ControllerTransport = transport.controllerChannel(controller)
-  const channel = withLegacyForms(
-    remote,
-    () => loader.image.controllers.get(quorum.role.leaderId ?? (-1 as NodeId)),
-    () => formatLevel(loader.image),
-  )
+  const leader = () => loader.image.controllers.get(quorum.role.leaderId ?? (-1 as NodeId))
+  const channel = withLegacyForms(remote, leader, () => formatLevel(loader.image))
   const detector: SilentHostDetector = createDetector(settings, deps, { peers, quorum, controller, loader })
   const membership = new VoterMembership(
     {
