@@ -88,11 +88,8 @@ export async function createMetadataSide(
 ): Promise<MetadataSide> {
   const { scheduler, loggers, transport } = deps
   const store = await openStore(settings, deps)
-  const loader = new MetadataLoader({
-    codec: protobufRecordCodec,
-    scheduler,
-    log: loggers.get('org.apache.kafka.image.loader.MetadataLoader'),
-  })
+  const loaderLog = loggers.get('org.apache.kafka.image.loader.MetadataLoader')
+  const loader = new MetadataLoader({ codec: protobufRecordCodec, scheduler, log: loaderLog })
   const imageChanges = new Signal()
   loader.addPublisher({ publish: () => imageChanges.notify() })
   const roleChanges = new Signal()
