@@ -26,16 +26,20 @@ export const programs = {
     ['year', 'bench/year/main.ts', 'memory and disk growth of two nodes in a year of virtual time'],
   ],
   scenario: [
-    ['kill', 'scenarios/kill-brokers-main.ts', 'kills random nodes under load and reports each write outage'],
+    ['kill', 'scenarios/kill/main.ts', 'kills random nodes under load and reports each write outage'],
     ['link-from-kafka', 'scenarios/link-from-kafka/main.ts', 'migrates from Apache Kafka 4.3 and 2.1 and returns'],
     [
       'link-sequences',
       'simulation/link/sequences/main.ts',
       'simulates random sequences of events in a linked partition',
     ],
-    ['quorum', 'quorum/main.ts', 'adds, removes and replaces controllers'],
-    ['secure', 'scenarios/secure-while-running-main.ts', 'enables TLS and SASL and rotates credentials under load'],
-    ['silent', 'silent-host/main.ts', 'disconnects hosts and checks failover times and false alarms (needs root)'],
-    ['upgrade', 'scenarios/rolling-upgrade-main.ts', 'upgrades from the latest release under load, and rolls back'],
+    ['quorum', 'scenarios/quorum/main.ts', 'adds, removes and replaces controllers'],
+    ['secure', 'scenarios/secure/main.ts', 'enables TLS and SASL and rotates credentials under load'],
+    [
+      'silent',
+      'scenarios/silent-host/main.ts',
+      'disconnects hosts and checks failover times and false alarms (needs root)',
+    ],
+    ['upgrade', 'scenarios/upgrade/main.ts', 'upgrades from the latest release under load, and rolls back'],
   ],
 }

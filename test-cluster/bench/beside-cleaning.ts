@@ -2,8 +2,8 @@
 // alternating between an active and a paused cleaner. `--nodes N` uses N nodes and up to three replicas, which must
 // stay in the ISR.
 import { parseArgs } from 'node:util'
-import { ClusterClient } from '../client/cluster-client.ts'
-import { ProcessCluster } from '../process/process-cluster.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
+import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { consumeLoad } from './consume-load.ts'
 import { writeByKey } from './keyed-load.ts'
 import { produceLoad } from './produce-load.ts'

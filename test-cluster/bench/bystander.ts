@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { buildBatch, errorName } from '@kavka/protocol'
-import { ClusterClient } from '../client/cluster-client.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
 import { Latencies } from './latencies.ts'
 
 const PERIOD_MS = 5

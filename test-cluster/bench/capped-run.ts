@@ -1,8 +1,8 @@
 /** Runs a cluster under a memory cap, and prints a table with the time, memory and longest stall of each operation. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { kavkaCommand } from '../process/node-process.ts'
-import type { ProcessCluster } from '../process/process-cluster.ts'
+import { kavkaCommand } from '../support/process/node-process.ts'
+import type { ProcessCluster } from '../support/process/process-cluster.ts'
 import { StallProbe } from './stall-probe.ts'
 
 /** Work that follows an operation counts toward its stall and memory, but not toward its time. */

@@ -1,6 +1,6 @@
 import type { BrokerConnection } from '@kavka/client'
 import { batchLastOffset, batchesIn, buildBatch, errorName } from '@kavka/protocol'
-import { ClusterClient } from '../client/cluster-client.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
 import { Latencies } from './latencies.ts'
 
 export interface EndToEndOptions {

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import { loadClientConfig, readPropertiesFile, securityOf, UNSECURED } from '@kavka/client'
 import type { ConnectionSecurity } from '@kavka/client'
-import { openConnection } from '../client/open-connection.ts'
+import { openConnection } from '../support/client/open-connection.ts'
 
 const INTERVAL_MS = 50
 

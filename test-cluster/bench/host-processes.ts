@@ -1,7 +1,7 @@
 // `npm run bench -- processes [--rounds N --seconds N]`: compares one broker process with two (`kavka.processes`).
 import { parseArgs } from 'node:util'
-import { ClusterClient } from '../client/cluster-client.ts'
-import { HostProcess } from '../process/host-process.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
+import { HostProcess } from '../support/process/host-process.ts'
 import { usageOf } from './process-usage.ts'
 import { produceLoad } from './produce-load.ts'
 

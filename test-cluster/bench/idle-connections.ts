@@ -5,9 +5,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { loadClientConfig, readPropertiesFile, securityOf, UNSECURED } from '@kavka/client'
 import type { BrokerConnection } from '@kavka/client'
-import { openConnection } from '../client/open-connection.ts'
-import { ProcessCluster } from '../process/process-cluster.ts'
-import { secureCluster } from '../process/secure-cluster.ts'
+import { openConnection } from '../support/client/open-connection.ts'
+import { ProcessCluster } from '../support/process/process-cluster.ts'
+import { secureCluster } from '../support/process/secure-cluster.ts'
 import { usageOf } from './process-usage.ts'
 
 const OPENING_AT_ONCE = 50

@@ -1,6 +1,6 @@
 // `npm run bench -- [load] [--bootstrap HOST:PORT,…] [--seconds N]`: benchmarks a running cluster from this host.
 import { parseArgs } from 'node:util'
-import { ClusterClient } from '../client/cluster-client.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
 import { consumeLoad } from './consume-load.ts'
 import { endToEnd } from './end-to-end.ts'
 import { processesByPort, usageOf } from './process-usage.ts'

@@ -2,8 +2,8 @@
 // and one running search, in alternating rounds on one three-node cluster.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { ClusterClient } from '../client/cluster-client.ts'
-import { ProcessCluster } from '../process/process-cluster.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
+import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { summarize } from './compare/statistics.ts'
 import { produceLoad } from './produce-load.ts'
 

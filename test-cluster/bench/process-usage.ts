@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { inodesOf, portsByInode, processIds } from '../process/listening-ports.ts'
+import { inodesOf, portsByInode, processIds } from '../support/process/listening-ports.ts'
 
 /** The cumulative resource usage of a process. */
 export interface Usage {

@@ -1,6 +1,6 @@
 import { batchRecordCount, buildBatch, errorName } from '@kavka/protocol'
-import { ClusterClient } from '../client/cluster-client.ts'
-import { openConnection } from '../client/open-connection.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
+import { openConnection } from '../support/client/open-connection.ts'
 import { Latencies } from './latencies.ts'
 
 interface GeneratedBatch {

@@ -1,9 +1,9 @@
 // `npm run bench -- reads [--rounds N --megabytes N --baseline PATH]`: the broker's CPU cost of serving consumers.
 import { parseArgs } from 'node:util'
 import { batchesIn, batchLastOffset, buildBatch, errorName } from '@kavka/protocol'
-import { ClusterClient } from '../client/cluster-client.ts'
-import { openConnection } from '../client/open-connection.ts'
-import { ProcessCluster } from '../process/process-cluster.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
+import { openConnection } from '../support/client/open-connection.ts'
+import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { evictFromPageCache, loadIntoPageCache, segmentsOf } from './compare/page-cache.ts'
 import { summarize } from './compare/statistics.ts'
 import { cpuMillisecondsOf } from './process-usage.ts'

@@ -3,9 +3,9 @@
 // commits. With `--resume`, members continue in their generation instead of rebalancing.
 import { parseArgs } from 'node:util'
 import { coordinatorPartitionFor, GROUP_METADATA_TOPIC } from '@kavka/protocol'
-import { ClusterClient } from '../client/cluster-client.ts'
-import { eventually } from '../process/eventually.ts'
-import { ProcessCluster } from '../process/process-cluster.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
+import { eventually } from '../support/process/eventually.ts'
+import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { CappedRun, cappedRunOptions } from './capped-run.ts'
 import { RejoiningMember } from './rejoining-member.ts'
 

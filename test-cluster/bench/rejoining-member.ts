@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { BrokerConnection } from '@kavka/client'
 import { ErrorCode, errorName } from '@kavka/protocol'
 import type { ConsumerGroupHeartbeatResponse } from '@kavka/protocol'
-import type { ClusterClient } from '../client/cluster-client.ts'
-import { openConnection } from '../client/open-connection.ts'
+import type { ClusterClient } from '../support/client/cluster-client.ts'
+import { openConnection } from '../support/client/open-connection.ts'
 
 /** The defaults of the Java client. */
 const RETRY_BACKOFF_MS = 100

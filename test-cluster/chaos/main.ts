@@ -1,7 +1,7 @@
 // `npm run chaos`: injects faults into a cluster while clients produce and consume, and checks its guarantees.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ClusterClient } from '../client/cluster-client.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
 import { parseChaosOptions, usage } from './chaos-options.ts'
 import type { ChaosSettings } from './chaos-options.ts'
 import { ChaosRun } from './chaos-run.ts'

@@ -1,4 +1,4 @@
-import type { CommandResult } from '../foreign/kafka-tools.ts'
+import type { CommandResult } from '../support/apache-kafka/kafka-tools.ts'
 
 /** One compatibility check for a third-party client. `run` throws if it fails. */
 export interface CompatCheck {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { canInstallPackages, installPackages } from '../process/debian-packages.ts'
+import { canInstallPackages, installPackages } from '../support/process/debian-packages.ts'
 
 /** Installs Debian packages if the probe command fails and the host allows installation. */
 export function ensureDebianPackages(

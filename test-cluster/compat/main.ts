@@ -3,7 +3,7 @@
 // `npm run compat -- --differential [--recorded] [WORD …]`: see differential/README.md.
 import { spawn } from 'node:child_process'
 import { inspect, parseArgs } from 'node:util'
-import { ProcessCluster } from '../process/process-cluster.ts'
+import { ProcessCluster } from '../support/process/process-cluster.ts'
 import { avroSuite } from './avro/suite.ts'
 import { schemaFormatsSuite } from './schema-formats/suite.ts'
 import type { CompatSuite } from './check.ts'

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { chromium } from 'playwright-core'
 import type { Browser } from 'playwright-core'
-import { canInstallPackages, installPackages } from '../process/debian-packages.ts'
+import { canInstallPackages, installPackages } from '../support/process/debian-packages.ts'
 
 function findChromium(): string {
   return process.env['CHROMIUM'] ?? spawnSync('sh', ['-c', 'command -v chromium'], { encoding: 'utf8' }).stdout.trim()

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { freePorts } from '@kavka/testkit'
-import { eventually } from '../process/eventually.ts'
-import { kavkaCommand } from '../process/node-process.ts'
-import { ProcessCluster } from '../process/process-cluster.ts'
+import { eventually } from '../support/process/eventually.ts'
+import { kavkaCommand } from '../support/process/node-process.ts'
+import { ProcessCluster } from '../support/process/process-cluster.ts'
 
 export const PASSWORDS = { admin: 'admin-password', intern: 'intern-password' } as const
 export type User = keyof typeof PASSWORDS

@@ -1,4 +1,4 @@
-import { ClusterClient } from '../client/cluster-client.ts'
+import { ClusterClient } from '../support/client/cluster-client.ts'
 import { arriveLate } from '../compat/transactions/abandoned-transaction.ts'
 import type { ConsoleCluster } from './console-cluster.ts'
 

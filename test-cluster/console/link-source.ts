@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { alterLink, createTopics, deleteTopics, describeLinks, KafkaClient, stoppedPartitionsOf } from '@kavka/client'
-import { eventually } from '../process/eventually.ts'
-import { ProcessCluster } from '../process/process-cluster.ts'
-import { runKavka } from '../process/run-kavka.ts'
+import { eventually } from '../support/process/eventually.ts'
+import { ProcessCluster } from '../support/process/process-cluster.ts'
+import { runKavka } from '../support/process/run-kavka.ts'
 import type { ConsoleCluster } from './console-cluster.ts'
 
 interface LinkSource {

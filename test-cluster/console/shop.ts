@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AcknowledgeType, commitOffsets, Consumer, Producer, ShareConsumer } from '@kavka/client'
 import type { ClientProperties, ProducerRecord } from '@kavka/client'
-import { eventually } from '../process/eventually.ts'
+import { eventually } from '../support/process/eventually.ts'
 import type { ConsoleCluster } from './console-cluster.ts'
 
 export const MARKUP = '<img src=x onerror=alert(1)>'

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { kafkaClasspath, loggingFlag } from '../../foreign/kafka-tools.ts'
+import { kafkaClasspath, loggingFlag } from '../../support/apache-kafka/kafka-tools.ts'
 import { summarize } from '../compare/statistics.ts'
 
 /** Only the last log is measured. The earlier ones warm up the JIT compiler. */

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { KafkaClient, listTrash, purgeTopic, readPropertiesFile, throwUnlessNone } from '@kavka/client'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { isKavka } from './clusters/compared-cluster.ts'
 import type { ComparedCluster, Side } from './clusters/compared-cluster.ts'
 import { firstWrites } from './load/first-writes.ts'

@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os'
 import { dirname } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ClusterClient } from '../../client/cluster-client.ts'
+import { ClusterClient } from '../../support/client/cluster-client.ts'
 import type { ComparedCluster, Side } from './clusters/compared-cluster.ts'
 import { clusterFor } from './clusters/pass-cluster.ts'
 import type { LaunchOptions } from './clusters/pass-cluster.ts'

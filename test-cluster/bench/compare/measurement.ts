@@ -1,4 +1,4 @@
-import type { ClusterClient } from '../../client/cluster-client.ts'
+import type { ClusterClient } from '../../support/client/cluster-client.ts'
 import type { ComparedCluster, Side } from './clusters/compared-cluster.ts'
 import type { TlsProtocol } from './clusters/tls.ts'
 

@@ -2,7 +2,7 @@ import { createReadStream, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { runCommand } from '../../foreign/kafka-tools.ts'
+import { runCommand } from '../../support/apache-kafka/kafka-tools.ts'
 
 /** Syncs the directory's file system, so that writeback from one measurement does not slow down the next. */
 export async function settleDisk(directory: string): Promise<void> {

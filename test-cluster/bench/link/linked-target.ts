@@ -1,7 +1,7 @@
 import { alterLink, KafkaClient, offsetsAt, OffsetTime, throwFirstError, createTopics } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
-import { eventually } from '../../process/eventually.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 
 /** Runs one measurement with a new Kavka cluster. */
 export async function withTarget<T>(

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { loadavg } from 'node:os'
-import { brokerFlags, KafkaCluster } from '../../foreign/kafka-cluster.ts'
+import { brokerFlags, KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
 import { compareOnBacklog } from './backlog.ts'
 import { DISTANT_LISTENER, measureDistantLag } from './distant-lag.ts'
 import { measureWritePause } from './write-pause.ts'

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { Producer } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
-import type { KafkaCluster } from '../../foreign/kafka-cluster.ts'
-import { eventually } from '../../process/eventually.ts'
-import { runKavka } from '../../process/run-kavka.ts'
+import type { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { runKavka } from '../../support/process/run-kavka.ts'
 import { createTopic, linkTopic, recordsIn, withTarget } from './linked-target.ts'
 
 const TOPIC = 'wide'

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { alarmsIn } from '../checkers/clean-logs.ts'
 import { LoopDisk } from '../machine/loop-disk.ts'
 import type { Machine } from '../machine/machine.ts'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
-import type { NodeProcess } from '../../process/node-process.ts'
-import { eventually } from '../../process/eventually.ts'
+import type { NodeProcess } from '../../support/process/node-process.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { childrenOf, isAlive, signalEach } from '../machine/child-processes.ts'
 import type { LoopDisk } from '../machine/loop-disk.ts'
 import type { NodeClock } from '../machine/node-clock.ts'

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 import type { AddressInfo, Server, Socket } from 'node:net'
 import { freePorts } from '@kavka/testkit'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { HoldingProxy } from './holding-proxy.ts'
 
 const started: { close(): unknown }[] = []

@@ -2,7 +2,7 @@
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Random } from '@kavka/kernel'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import type { ChaosNode } from '../cluster/chaos-cluster.ts'
 import { run } from '../machine/commands.ts'
 import { SyscallFaults } from '../machine/syscall-faults.ts'

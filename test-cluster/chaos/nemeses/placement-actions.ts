@@ -4,7 +4,7 @@
  */
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { erase } from '../operator/operator.ts'
 import type { Operator } from '../operator/operator.ts'
 import { maybeKill, operatorAction } from './operator-action.ts'

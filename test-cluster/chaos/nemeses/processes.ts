@@ -1,6 +1,6 @@
 /** Process nemeses: kill, pause and restart. */
 import type { ChaosNode } from '../cluster/chaos-cluster.ts'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { childrenOf, isAlive, signalEach } from '../machine/child-processes.ts'
 import { anyNode, describeNode, someLeader } from './nemesis.ts'
 import type { Nemesis, Stage } from './nemesis.ts'

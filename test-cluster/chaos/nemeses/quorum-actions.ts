@@ -1,7 +1,7 @@
 /** The operator recovers the quorum, formats a node again, or restores an older metadata backup. */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import type { OperatedNode } from '../cluster/chaos-cluster.ts'
 import { erase, METADATA_DIRECTORY } from '../operator/operator.ts'
 import type { Operator } from '../operator/operator.ts'

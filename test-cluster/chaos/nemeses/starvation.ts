@@ -1,4 +1,4 @@
-import { earlyFencings } from '../../process/early-fencings.ts'
+import { earlyFencings } from '../../support/process/early-fencings.ts'
 import { ManagedNode } from '../cluster/managed-node.ts'
 import { starve } from '../machine/cpu-hogs.ts'
 import { describeNode, someLeader } from './nemesis.ts'

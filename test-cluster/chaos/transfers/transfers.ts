@@ -2,7 +2,7 @@
 import { Consumer, fetchCommitted, KafkaClient, listOffsets, OffsetTime, Producer } from '@kavka/client'
 import type { ConsumerRecord } from '@kavka/client'
 import type { TopicPartition } from '@kavka/protocol'
-import { ClusterClient } from '../../client/cluster-client.ts'
+import { ClusterClient } from '../../support/client/cluster-client.ts'
 import type { CheckResult } from '../checkers/checker.ts'
 import { resultOf } from '../checkers/checker.ts'
 import { pauseMs } from '../workload/patience.ts'

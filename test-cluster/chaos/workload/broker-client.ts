@@ -1,7 +1,7 @@
 import { ConnectionLostError } from '@kavka/client'
 import type { BrokerConnection, RequestOf, ResponseOf } from '@kavka/client'
 import type { ApiName, Encodable } from '@kavka/protocol'
-import { openConnection } from '../../client/open-connection.ts'
+import { openConnection } from '../../support/client/open-connection.ts'
 import type { ClusterView } from './cluster-view.ts'
 
 /** The request was never sent, so it definitely had no effect. */

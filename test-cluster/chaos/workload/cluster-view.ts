@@ -1,7 +1,7 @@
 import type { BrokerConnection } from '@kavka/client'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { MetadataResponse, Uuid } from '@kavka/protocol'
-import { openConnection } from '../../client/open-connection.ts'
+import { openConnection } from '../../support/client/open-connection.ts'
 import type { PartitionView } from '../history/operation.ts'
 import type { HistoryRecorder } from '../history/recorder.ts'
 import { pauseMs } from './patience.ts'

@@ -1,6 +1,6 @@
 /** The group types that a cluster supports. An external cluster may be older or have them disabled. */
 import { ErrorCode } from '@kavka/protocol'
-import type { ClusterClient } from '../../client/cluster-client.ts'
+import type { ClusterClient } from '../../support/client/cluster-client.ts'
 
 export interface ServedGroups {
   readonly share: boolean

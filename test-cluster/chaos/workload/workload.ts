@@ -1,4 +1,4 @@
-import { ClusterClient } from '../../client/cluster-client.ts'
+import { ClusterClient } from '../../support/client/cluster-client.ts'
 import { HistoryRecorder } from '../history/recorder.ts'
 import { ClusterView } from './cluster-view.ts'
 import type { ClientProcess, WorkloadContext } from './client-process.ts'

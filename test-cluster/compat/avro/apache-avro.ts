@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { avroPair } from '@kavka/schemas/testing'
-import { avroClasspath } from '../../foreign/kafka-tools.ts'
+import { avroClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 
 /** Returns one line of `AvroOracle.java` for each generated pair, from seed 1. */
 export function askApacheAvro(pairs: number): string[] {

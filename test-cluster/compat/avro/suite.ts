@@ -1,6 +1,6 @@
 /** Compares Kavka's Avro implementation with Apache Avro's Java library on generated pairs of schemas. */
 import { differencesFromApacheAvro } from '@kavka/schemas/testing'
-import { avroClasspath } from '../../foreign/kafka-tools.ts'
+import { avroClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 import { same, type CompatSuite } from '../check.ts'
 import { askApacheAvro } from './apache-avro.ts'
 

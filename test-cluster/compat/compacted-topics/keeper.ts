@@ -1,9 +1,9 @@
 import { cpSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
-import { KafkaCluster } from '../../foreign/kafka-cluster.ts'
-import { eventually } from '../../process/eventually.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { SEGMENT_BYTES, TOPIC } from './latest-values.ts'
 
 const properties = {

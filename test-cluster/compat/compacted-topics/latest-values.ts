@@ -1,7 +1,7 @@
 /** Repeatedly overwrites the same keys and reads the latest value of each. */
 import { Kafka, logLevel } from 'kafkajs'
 import type { Message, Producer } from 'kafkajs'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 
 export const TOPIC = 'latest'
 export const SEGMENT_BYTES = 1_048_576

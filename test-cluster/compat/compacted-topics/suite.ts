@@ -2,7 +2,7 @@
  * Copies the files of a compacted topic between Apache Kafka and Kavka in both directions, and checks that the target
  * keeps compacting it.
  */
-import { kafkaClasspath } from '../../foreign/kafka-tools.ts'
+import { kafkaClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 import { same } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 import { Keeper } from './keeper.ts'

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { same } from '../check.ts'
 import { RollingKillCluster } from '../transactions/rolling-kill-cluster.ts'
 import { ConnectCluster } from './connect-cluster.ts'

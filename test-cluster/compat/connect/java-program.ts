@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
-import { connectClasspath, loggingFlag } from '../../foreign/kafka-tools.ts'
+import { connectClasspath, loggingFlag } from '../../support/apache-kafka/kafka-tools.ts'
 
 /** A long-running Kafka Connect process. */
 export class JavaProgram {

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { Kafka, logLevel } from 'kafkajs'
-import { KafkaCluster } from '../../foreign/kafka-cluster.ts'
-import { eventually } from '../../process/eventually.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { same } from '../check.ts'
 import { MirrorMaker } from './mirror-maker.ts'
 

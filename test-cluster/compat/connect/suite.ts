@@ -1,4 +1,4 @@
-import { connectClasspath } from '../../foreign/kafka-tools.ts'
+import { connectClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 import type { CompatSuite } from '../check.ts'
 import { copyFileThroughTopic } from './file-through-topic.ts'
 import { moveFromKafka } from './move-from-kafka.ts'

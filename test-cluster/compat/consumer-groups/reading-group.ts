@@ -4,8 +4,8 @@
  */
 import { Kafka, logLevel } from 'kafkajs'
 import type { Producer } from 'kafkajs'
-import { eventually } from '../../process/eventually.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { Member } from './member.ts'
 import type { Client } from './member.ts'
 import { ReadLog } from './read-log.ts'

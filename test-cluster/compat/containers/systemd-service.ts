@@ -1,4 +1,4 @@
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { same } from '../check.ts'
 import { ask, podman } from './container-engine.ts'
 import { buildMachineImage } from './images.ts'

@@ -2,8 +2,8 @@
  * A transactional load with a consumer of each group type. librdkafka writes payments and a compacted topic, and reads
  * the payments in a classic, a consumer and a share group. Kafka Streams counts in a streams group.
  */
-import type { ClusterClient } from '../../client/cluster-client.ts'
-import { eventually } from '../../process/eventually.ts'
+import type { ClusterClient } from '../../support/client/cluster-client.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { same } from '../check.ts'
 import { CountingApplication } from '../streams/application.ts'
 import { ReportingProgram } from '../reporting-program.ts'

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict'
 import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ClusterClient } from '../../client/cluster-client.ts'
-import { runTool } from '../../foreign/kafka-tools.ts'
-import { eventually } from '../../process/eventually.ts'
-import type { QuorumOperator } from '../../quorum/quorum-operator.ts'
-import { diskOf, untilVerified } from '../../scenarios/log-directory-moves.ts'
+import type { ClusterClient } from '../../support/client/cluster-client.ts'
+import { runTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import type { QuorumOperator } from '../../scenarios/quorum/quorum-operator.ts'
+import { diskOf, untilVerified } from '../../support/load/log-directory-moves.ts'
 import { succeeded } from '../check.ts'
 
 export interface Step {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { kafkaCache, kafkaVersion, RECORDED_KAFKA_VERSION } from '../../foreign/kafka-tools.ts'
+import { kafkaCache, kafkaVersion, RECORDED_KAFKA_VERSION } from '../../support/apache-kafka/kafka-tools.ts'
 import type { Comparable } from './comparable.ts'
 import type { Observations } from './observe.ts'
 

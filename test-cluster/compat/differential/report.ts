@@ -1,4 +1,4 @@
-import { kafkaVersion, RECORDED_KAFKA_VERSION } from '../../foreign/kafka-tools.ts'
+import { kafkaVersion, RECORDED_KAFKA_VERSION } from '../../support/apache-kafka/kafka-tools.ts'
 import { acceptedDifferences } from './accepted-differences.ts'
 import { acceptedInKafka44 } from './accepted-in-4.4.ts'
 import { isAccepted } from './accepted.ts'

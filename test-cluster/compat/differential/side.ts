@@ -14,7 +14,7 @@ import {
   metadataResponseCodec,
 } from '@kavka/protocol'
 import type { CreateTopicsRequest, Encodable, MessageCodec, Uuid } from '@kavka/protocol'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { CLIENT_ID, Exchange } from './exchange.ts'
 import type { Reaction } from './exchange.ts'
 import { logIn } from './login.ts'

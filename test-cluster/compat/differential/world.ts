@@ -1,6 +1,6 @@
 import { freePorts } from '@kavka/testkit'
-import { KafkaCluster } from '../../foreign/kafka-cluster.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import type { ApiCases } from './case.ts'
 import { Side } from './side.ts'
 import type { Node } from './side.ts'

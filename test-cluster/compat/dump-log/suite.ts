@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { ClusterClient } from '../../client/cluster-client.ts'
-import { kafkaClasspath, runTool } from '../../foreign/kafka-tools.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
-import { PartitionWriter } from '../../scenarios/partition-writer.ts'
+import { ClusterClient } from '../../support/client/cluster-client.ts'
+import { kafkaClasspath, runTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
+import { PartitionWriter } from '../../support/load/partition-writer.ts'
 import { succeeded } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 

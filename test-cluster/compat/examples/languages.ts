@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { kafkaClasspath, toolFlags } from '../../foreign/kafka-tools.ts'
+import { kafkaClasspath, toolFlags } from '../../support/apache-kafka/kafka-tools.ts'
 import { ensureDebianPackages } from '../debian.ts'
 import { cacheDirectory } from '../npm-package.ts'
 import { pythonWith } from '../python-environment.ts'

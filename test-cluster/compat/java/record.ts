@@ -2,7 +2,7 @@
 // test-cluster/compat/java/record.ts`
 import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { KafkaCluster } from '../../foreign/kafka-cluster.ts'
+import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
 import { transcribe } from './transcript.ts'
 
 const kafka = await KafkaCluster.start()

@@ -1,4 +1,4 @@
-import type { KafkaTool } from '../../foreign/kafka-tools.ts'
+import type { KafkaTool } from '../../support/apache-kafka/kafka-tools.ts'
 
 /** One command of a session with Apache Kafka's tools. */
 export interface SessionStep {

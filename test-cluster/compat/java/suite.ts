@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { kafkaClasspath } from '../../foreign/kafka-tools.ts'
+import { kafkaClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 import type { CompatSuite } from '../check.ts'
 import { departures } from './departures.ts'
 import { transcribe } from './transcript.ts'

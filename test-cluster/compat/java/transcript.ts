@@ -1,4 +1,4 @@
-import { runTool } from '../../foreign/kafka-tools.ts'
+import { runTool } from '../../support/apache-kafka/kafka-tools.ts'
 import { session } from './session.ts'
 import type { SessionStep } from './session.ts'
 

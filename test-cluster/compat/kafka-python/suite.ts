@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { runCommand } from '../../foreign/kafka-tools.ts'
+import { runCommand } from '../../support/apache-kafka/kafka-tools.ts'
 import { freshName, same, succeeded } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 import { ensureDebianPackages } from '../debian.ts'

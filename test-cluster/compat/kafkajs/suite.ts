@@ -1,6 +1,6 @@
 import { CompressionTypes, Kafka, logLevel } from 'kafkajs'
 import type { Consumer } from 'kafkajs'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { freshName, same } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 

@@ -1,4 +1,4 @@
-import { runCommand } from '../../foreign/kafka-tools.ts'
+import { runCommand } from '../../support/apache-kafka/kafka-tools.ts'
 import { ensureDebianPackages } from '../debian.ts'
 import { freshName, same, succeeded } from '../check.ts'
 import type { CompatSuite } from '../check.ts'

@@ -1,6 +1,6 @@
 /** Installation, restarts, configuration mistakes and lost volumes. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { same } from '../check.ts'
 import { isReady, NAME } from './release.ts'
 import type { Release } from './release.ts'

@@ -1,6 +1,6 @@
 /** One Helm release of the chart, in a namespace that enforces the restricted Pod Security Standard. */
 import { fileURLToPath } from 'node:url'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { same } from '../check.ts'
 import { chart } from '../helm/helm.ts'
 import type { Kubernetes } from './kubernetes.ts'

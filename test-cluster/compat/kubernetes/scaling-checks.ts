@@ -1,8 +1,8 @@
 /** Changes of the cluster's size, which the chart's Jobs apply, and upgrades from earlier releases. */
 import { writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { eventually } from '../../process/eventually.ts'
-import { buildOf, LATEST_RELEASE, STATIC_QUORUM_RELEASE } from '../../process/released-build.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { buildOf, LATEST_RELEASE, STATIC_QUORUM_RELEASE } from '../../support/process/released-build.ts'
 import { same } from '../check.ts'
 import { IMAGE_TAG, NAME, SMALL } from './release.ts'
 import type { Release } from './release.ts'

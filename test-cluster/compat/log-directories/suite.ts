@@ -1,15 +1,15 @@
 /** Apache Kafka's own tools move replicas between log directories and cordon a directory, under load. */
-import { kafkaClasspath, runTool } from '../../foreign/kafka-tools.ts'
-import { eventually } from '../../process/eventually.ts'
+import { kafkaClasspath, runTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import {
   directoriesOn,
   diskOf,
   planFor,
   startWithTwoDisks,
   untilVerified,
-} from '../../scenarios/log-directory-moves.ts'
-import type { Reassign } from '../../scenarios/log-directory-moves.ts'
-import { WriteLoad } from '../../scenarios/write-load.ts'
+} from '../../support/load/log-directory-moves.ts'
+import type { Reassign } from '../../support/load/log-directory-moves.ts'
+import { WriteLoad } from '../../support/load/write-load.ts'
 import { same, succeeded } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 

@@ -1,8 +1,8 @@
 /** Registry clients write Avro, Protobuf and JSON records with references, and each reads the records of all. */
 import { Consumer, Producer } from '@kavka/client'
-import { runCommand } from '../../foreign/kafka-tools.ts'
-import { eventually } from '../../process/eventually.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { runCommand } from '../../support/apache-kafka/kafka-tools.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { same, succeeded } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 import { pythonWith } from '../python-environment.ts'

@@ -1,10 +1,10 @@
 /** A cluster secured with `kavka secure --acls`. Its users and ACLs are created with Kafka's own tools. */
 import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ToolHost } from '../../foreign/tool-host.ts'
-import type { CommandResult, KafkaTool } from '../../foreign/kafka-tools.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
-import { secureCluster } from '../../process/secure-cluster.ts'
+import { ToolHost } from '../../support/apache-kafka/tool-host.ts'
+import type { CommandResult, KafkaTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
+import { secureCluster } from '../../support/process/secure-cluster.ts'
 import { succeeded } from '../check.ts'
 import { TokenIssuer } from './token-issuer.ts'
 

@@ -2,9 +2,9 @@
  * Tests third-party clients against a cluster secured with `kavka secure`: every SASL mechanism, ACLs and quotas,
  * including during certificate renewal and broker kills.
  */
-import type { ProcessCluster } from '../../process/process-cluster.ts'
-import { secureCluster } from '../../process/secure-cluster.ts'
-import { eventually } from '../../process/eventually.ts'
+import type { ProcessCluster } from '../../support/process/process-cluster.ts'
+import { secureCluster } from '../../support/process/secure-cluster.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { freshName, same } from '../check.ts'
 import type { CompatCheck, CompatSuite } from '../check.ts'
 import { ensureDebianPackages } from '../debian.ts'

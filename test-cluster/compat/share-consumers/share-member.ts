@@ -7,7 +7,7 @@ import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { kafkaClasspath, spawnTool } from '../../foreign/kafka-tools.ts'
+import { kafkaClasspath, spawnTool } from '../../support/apache-kafka/kafka-tools.ts'
 import { pythonWith } from '../python-environment.ts'
 import type { Deliveries } from './deliveries.ts'
 

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
-import { spawnTool } from '../../foreign/kafka-tools.ts'
+import { spawnTool } from '../../support/apache-kafka/kafka-tools.ts'
 
 interface Told {
   readonly name: string

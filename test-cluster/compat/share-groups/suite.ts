@@ -1,6 +1,6 @@
 import { KafkaClient, describeShareGroupOffsets } from '@kavka/client'
-import { kafkaClasspath, runTool } from '../../foreign/kafka-tools.ts'
-import { eventually } from '../../process/eventually.ts'
+import { kafkaClasspath, runTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { freshName, same, succeeded } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 import { RollingKillCluster } from '../transactions/rolling-kill-cluster.ts'

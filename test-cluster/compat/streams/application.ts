@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { loggingFlag, streamsClasspath } from '../../foreign/kafka-tools.ts'
+import { loggingFlag, streamsClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 
 /** The instances of `CountingApplication.java`. */
 export class CountingApplication {

@@ -1,5 +1,5 @@
-import { streamsClasspath } from '../../foreign/kafka-tools.ts'
-import { eventually } from '../../process/eventually.ts'
+import { streamsClasspath } from '../../support/apache-kafka/kafka-tools.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { same } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 import { RollingKillCluster } from '../transactions/rolling-kill-cluster.ts'

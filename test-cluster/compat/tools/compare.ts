@@ -1,7 +1,7 @@
 // Replays recorded sessions with Kavka's tools and prints the differences. Usage: `node
 // test-cluster/compat/tools/compare.ts [--brief] [--bootstrap HOST:PORT,…] [NAME …]`
 import { parseArgs } from 'node:util'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { differencesIn } from './differences.ts'
 import { propertiesOf, sessions } from './sessions.ts'
 

@@ -1,5 +1,5 @@
 import { runTool } from '@kavka/tools'
-import type { CommandResult } from '../../foreign/kafka-tools.ts'
+import type { CommandResult } from '../../support/apache-kafka/kafka-tools.ts'
 
 /** Runs one of Kavka's own commands in this process. */
 export async function runHere(tool: string, args: readonly string[], input: string): Promise<CommandResult> {

@@ -1,4 +1,4 @@
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import type { CompatSuite } from '../check.ts'
 import { differencesIn } from './differences.ts'
 import { runHere } from './run-here.ts'

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CommandResult } from '../../foreign/kafka-tools.ts'
+import type { CommandResult } from '../../support/apache-kafka/kafka-tools.ts'
 import { goldenDirectories, normalize } from './normalize.ts'
 
 /**

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { buildBatch, errorName } from '@kavka/protocol'
-import type { ClusterClient } from '../../client/cluster-client.ts'
-import { eventually } from '../../process/eventually.ts'
+import type { ClusterClient } from '../../support/client/cluster-client.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { pythonWith } from '../python-environment.ts'
 import { pythonArguments } from './outcome.ts'
 

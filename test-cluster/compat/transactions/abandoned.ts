@@ -2,7 +2,7 @@
  * Uses Kafka's and Kavka's `kafka-transactions` to end the transactions of killed producers, while brokers are killed
  * in rotation.
  */
-import { ToolHost } from '../../foreign/tool-host.ts'
+import { ToolHost } from '../../support/apache-kafka/tool-host.ts'
 import { succeeded } from '../check.ts'
 import { runHere } from '../tools/run-here.ts'
 import { Operator } from './operator.ts'

@@ -4,8 +4,8 @@ import type { ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { Kafka, logLevel } from 'kafkajs'
 import type { Admin } from 'kafkajs'
-import { spawnTool } from '../../foreign/kafka-tools.ts'
-import { eventually } from '../../process/eventually.ts'
+import { spawnTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { GoProgram } from '../go-program.ts'
 
 const kafkajsCopier = fileURLToPath(new URL('kafkajs-copier.ts', import.meta.url))

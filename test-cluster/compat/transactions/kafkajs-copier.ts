@@ -5,7 +5,7 @@
  */
 import { Kafka, logLevel } from 'kafkajs'
 import type { Batch, EachBatchPayload, KafkaMessage, Producer } from 'kafkajs'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 
 /** Copies batches in sequential transactions. */
 class Copier {

@@ -1,6 +1,6 @@
 import { TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import { same } from '../check.ts'
-import type { ClusterClient } from '../../client/cluster-client.ts'
+import type { ClusterClient } from '../../support/client/cluster-client.ts'
 import { abandon, arriveLate } from './abandoned-transaction.ts'
 import type { Row, TransactionsCommand } from './transactions-command.ts'
 

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { runCommand } from '../../foreign/kafka-tools.ts'
+import { runCommand } from '../../support/apache-kafka/kafka-tools.ts'
 import { same, succeeded } from '../check.ts'
 import { pythonWith } from '../python-environment.ts'
 

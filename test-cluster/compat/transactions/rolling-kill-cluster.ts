@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises'
-import { ClusterClient } from '../../client/cluster-client.ts'
+import { ClusterClient } from '../../support/client/cluster-client.ts'
 import type { MetadataResponseMetadataResponsePartition } from '@kavka/protocol'
-import { eventually } from '../../process/eventually.ts'
-import type { NodeProcess } from '../../process/node-process.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import type { NodeProcess } from '../../support/process/node-process.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 
 /** Generous, because the clients share the host with the starting node. */
 const START_MS_MAX = 60_000

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loggingFlag, runCommand, streamsClasspath } from '../../foreign/kafka-tools.ts'
+import { loggingFlag, runCommand, streamsClasspath } from '../../support/apache-kafka/kafka-tools.ts'
 import { succeeded } from '../check.ts'
 import { RollingKillCluster } from './rolling-kill-cluster.ts'
 

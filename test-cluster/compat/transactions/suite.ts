@@ -1,4 +1,4 @@
-import { kafkaClasspath, runTool } from '../../foreign/kafka-tools.ts'
+import { kafkaClasspath, runTool } from '../../support/apache-kafka/kafka-tools.ts'
 import { same, succeeded } from '../check.ts'
 import type { CompatSuite } from '../check.ts'
 import { pythonWith } from '../python-environment.ts'

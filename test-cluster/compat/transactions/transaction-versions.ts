@@ -1,5 +1,5 @@
-import { runTool } from '../../foreign/kafka-tools.ts'
-import { eventually } from '../../process/eventually.ts'
+import { runTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { succeeded } from '../check.ts'
 
 const steps = [

@@ -1,4 +1,4 @@
-import type { CommandResult } from '../../foreign/kafka-tools.ts'
+import type { CommandResult } from '../../support/apache-kafka/kafka-tools.ts'
 
 /** Runs one implementation of `kafka-transactions` with the given arguments. */
 export type RunTransactions = (args: readonly string[]) => Promise<CommandResult>

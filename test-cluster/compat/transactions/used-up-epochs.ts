@@ -1,8 +1,8 @@
 import { errorName } from '@kavka/protocol'
-import { ClusterClient } from '../../client/cluster-client.ts'
-import { runTool } from '../../foreign/kafka-tools.ts'
-import { eventually } from '../../process/eventually.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
+import { ClusterClient } from '../../support/client/cluster-client.ts'
+import { runTool } from '../../support/apache-kafka/kafka-tools.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
 import { same, succeeded } from '../check.ts'
 import { outcome } from './outcome.ts'
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { eventually } from '../../process/eventually.ts'
+import { eventually } from '../../support/process/eventually.ts'
 import { hangTransaction } from '../hanging-transaction.ts'
 import type { Tasks } from '../visit.ts'
 

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { Consumer } from '@kavka/client'
-import { oldKafkaArguments, streamsClasspath, toolFlags } from '../../foreign/kafka-tools.ts'
+import { oldKafkaArguments, streamsClasspath, toolFlags } from '../../support/apache-kafka/kafka-tools.ts'
 import { launchConsumers, LIBRARIES } from './consumers.ts'
 import type { Migration } from './migration.ts'
 import { dump, valuesByKey, write } from './records.ts'

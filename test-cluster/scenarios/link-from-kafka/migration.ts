@@ -3,11 +3,11 @@ import { createTopics, describeLinks, KafkaClient, throwFirstError } from '@kavk
 import type { LinkStatus } from '@kavka/protocol'
 import { freePorts } from '@kavka/testkit'
 import { ReportingProgram } from '../../compat/reporting-program.ts'
-import { KafkaCluster } from '../../foreign/kafka-cluster.ts'
-import { ZooKeeper } from '../../foreign/zookeeper.ts'
-import { eventually } from '../../process/eventually.ts'
-import { ProcessCluster } from '../../process/process-cluster.ts'
-import { runKavka } from '../../process/run-kavka.ts'
+import { KafkaCluster } from '../../support/apache-kafka/kafka-cluster.ts'
+import { ZooKeeper } from '../../support/apache-kafka/zookeeper.ts'
+import { eventually } from '../../support/process/eventually.ts'
+import { ProcessCluster } from '../../support/process/process-cluster.ts'
+import { runKavka } from '../../support/process/run-kavka.ts'
 
 /** They run in reverse order at the end. */
 export type Cleanups = (() => unknown)[]

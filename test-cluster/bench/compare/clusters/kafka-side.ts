@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, renameSync } from 'node:fs'
-import { KafkaCluster, brokerFlags } from '../../../foreign/kafka-cluster.ts'
-import { kafkaCache } from '../../../foreign/kafka-tools.ts'
+import { KafkaCluster, brokerFlags } from '../../../support/apache-kafka/kafka-cluster.ts'
+import { kafkaCache } from '../../../support/apache-kafka/kafka-tools.ts'
 import type { ComparedCluster } from './compared-cluster.ts'
 import { untilClusterReady } from './whole-cluster.ts'
 

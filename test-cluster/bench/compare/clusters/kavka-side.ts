@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs'
-import { ProcessCluster } from '../../../process/process-cluster.ts'
-import { buildOf, commandIn, LATEST_RELEASE } from '../../../process/released-build.ts'
+import { ProcessCluster } from '../../../support/process/process-cluster.ts'
+import { buildOf, commandIn, LATEST_RELEASE } from '../../../support/process/released-build.ts'
 import type { ComparedCluster, Side } from './compared-cluster.ts'
 import type { SideOptions } from './kafka-side.ts'
 

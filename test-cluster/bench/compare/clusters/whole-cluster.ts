@@ -1,5 +1,5 @@
-import { ClusterClient } from '../../../client/cluster-client.ts'
-import { eventually } from '../../../process/eventually.ts'
+import { ClusterClient } from '../../../support/client/cluster-client.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { addressOf } from './compared-cluster.ts'
 import type { ComparedCluster } from './compared-cluster.ts'
 

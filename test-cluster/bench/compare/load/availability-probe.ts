@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ClusterClient } from '../../../client/cluster-client.ts'
-import { PartitionWriter } from '../../../scenarios/partition-writer.ts'
+import { ClusterClient } from '../../../support/client/cluster-client.ts'
+import { PartitionWriter } from '../../../support/load/partition-writer.ts'
 
 /**
  * The interval between two records on one partition. It is shorter than the gaps that are measured, but long enough to

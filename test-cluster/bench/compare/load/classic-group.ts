@@ -1,8 +1,8 @@
 import type { BrokerConnection } from '@kavka/client'
 import { errorName } from '@kavka/protocol'
-import type { ClusterClient } from '../../../client/cluster-client.ts'
-import { openConnection } from '../../../client/open-connection.ts'
-import { eventually } from '../../../process/eventually.ts'
+import type { ClusterClient } from '../../../support/client/cluster-client.ts'
+import { openConnection } from '../../../support/client/open-connection.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { Latencies } from '../../latencies.ts'
 
 const GROUP = 0

@@ -1,5 +1,5 @@
-import { eventually } from '../../../process/eventually.ts'
-import { PartitionWriter } from '../../../scenarios/partition-writer.ts'
+import { eventually } from '../../../support/process/eventually.ts'
+import { PartitionWriter } from '../../../support/load/partition-writer.ts'
 import type { Bench } from '../measurement.ts'
 
 const WRITE_MS_MAX = 1_200_000

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { BrokerConnection } from '@kavka/client'
 import { buildBatch, errorName } from '@kavka/protocol'
-import type { ClusterClient } from '../../../client/cluster-client.ts'
-import { openConnection } from '../../../client/open-connection.ts'
+import type { ClusterClient } from '../../../support/client/cluster-client.ts'
+import { openConnection } from '../../../support/client/open-connection.ts'
 import { Latencies } from '../../latencies.ts'
 
 export interface RequestLoad {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ClusterClient } from '../../../client/cluster-client.ts'
+import { ClusterClient } from '../../../support/client/cluster-client.ts'
 import { addressOf } from '../clusters/compared-cluster.ts'
 import type { ComparedCluster } from '../clusters/compared-cluster.ts'
 import type { SeenPartition } from '../clusters/whole-cluster.ts'

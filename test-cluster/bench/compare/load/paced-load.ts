@@ -8,8 +8,8 @@
  */
 import type { BrokerConnection } from '@kavka/client'
 import { batchLastOffset, batchesIn, buildBatch, errorName } from '@kavka/protocol'
-import { ClusterClient } from '../../../client/cluster-client.ts'
-import { openConnection } from '../../../client/open-connection.ts'
+import { ClusterClient } from '../../../support/client/cluster-client.ts'
+import { openConnection } from '../../../support/client/open-connection.ts'
 import { Latencies } from '../../latencies.ts'
 
 export interface PacedLoadOptions {

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { kafkaClasspath, loggingFlag } from '../../../foreign/kafka-tools.ts'
+import { kafkaClasspath, loggingFlag } from '../../../support/apache-kafka/kafka-tools.ts'
 import { loadFlags } from '../tools/load-flags.ts'
 
 export interface ProductionLoadOptions {

@@ -1,7 +1,7 @@
 import type { BrokerConnection } from '@kavka/client'
 import { batchLastOffset, batchesIn, errorName } from '@kavka/protocol'
-import { ClusterClient } from '../../../client/cluster-client.ts'
-import { openConnection } from '../../../client/open-connection.ts'
+import { ClusterClient } from '../../../support/client/cluster-client.ts'
+import { openConnection } from '../../../support/client/open-connection.ts'
 import { produceLoad } from '../../produce-load.ts'
 
 export interface TailLoadOptions {

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import { kafkaClasspath, loggingFlag, runCommand } from '../../../foreign/kafka-tools.ts'
+import { kafkaClasspath, loggingFlag, runCommand } from '../../../support/apache-kafka/kafka-tools.ts'
 import { Latencies } from '../../latencies.ts'
 import { loadFlags, TOOL_MS_MAX } from '../tools/load-flags.ts'
 

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { writeByKey } from '../../keyed-load.ts'
 import { bothSides } from '../measurement.ts'
 import type { Measurement } from '../measurement.ts'

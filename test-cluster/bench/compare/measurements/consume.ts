@@ -1,4 +1,4 @@
-import { ToolHost } from '../../../foreign/tool-host.ts'
+import { ToolHost } from '../../../support/apache-kafka/tool-host.ts'
 import { addressed } from '../clusters/compared-cluster.ts'
 import { evictFromPageCache, loadIntoPageCache, segmentsOf } from '../page-cache.ts'
 import { bothSides } from '../measurement.ts'

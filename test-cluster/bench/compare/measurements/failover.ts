@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { allInSync } from '../clusters/whole-cluster.ts'
 import { comparedTopic } from '../compared-topic.ts'
 import { AvailabilityProbe } from '../load/availability-probe.ts'

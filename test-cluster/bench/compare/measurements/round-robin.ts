@@ -1,7 +1,7 @@
 /** A low rate over many partitions on a limited disk. Round robin spreads the records as keys do. */
 import assert from 'node:assert/strict'
 import { throwUnlessNone } from '@kavka/client'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { addressed } from '../clusters/compared-cluster.ts'
 import type { ComparedCluster } from '../clusters/compared-cluster.ts'
 import { allInSync } from '../clusters/whole-cluster.ts'

@@ -1,5 +1,5 @@
-import { runTool } from '../../../foreign/kafka-tools.ts'
-import type { ToolHost } from '../../../foreign/tool-host.ts'
+import { runTool } from '../../../support/apache-kafka/kafka-tools.ts'
+import type { ToolHost } from '../../../support/apache-kafka/tool-host.ts'
 import { connecting, TOOL_MS_MAX, loadFlags } from './load-flags.ts'
 
 export interface ConsumerRun {

@@ -1,4 +1,4 @@
-import { runTool } from '../../../foreign/kafka-tools.ts'
+import { runTool } from '../../../support/apache-kafka/kafka-tools.ts'
 import { TOOL_MS_MAX, loadFlags } from './load-flags.ts'
 
 export interface EndToEndRun {

@@ -18,7 +18,7 @@ import {
   metadataResponseCodec,
   unregisterBrokerRequestCodec,
 } from '@kavka/protocol'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { casesOf, scenario } from '../case.ts'
 import { MARKER } from '../side.ts'
 import type { Node, Side } from '../side.ts'

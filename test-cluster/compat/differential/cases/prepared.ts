@@ -9,7 +9,7 @@ import {
   produceResponseCodec,
 } from '@kavka/protocol'
 import type { BatchOptions, RecordToWrite, Uuid } from '@kavka/protocol'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { RECORDS_BEFORE_START_MS } from '../comparable.ts'
 import type { Setting } from '../case.ts'
 import { MARKER } from '../side.ts'

@@ -1,6 +1,6 @@
 import { describeProducersRequestCodec, initProducerIdRequestCodec, initProducerIdResponseCodec } from '@kavka/protocol'
 import type { Encodable, InitProducerIdRequest } from '@kavka/protocol'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { casesOf, scenario } from '../case.ts'
 import { record, write } from './prepared.ts'
 

@@ -20,7 +20,7 @@ import {
   shareGroupHeartbeatResponseCodec,
 } from '@kavka/protocol'
 import type { AlterShareGroupOffsetsRequest, Encodable, ShareGroupHeartbeatRequest } from '@kavka/protocol'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { casesOf, scenario } from '../case.ts'
 import type { Case, Setting } from '../case.ts'
 import type { Side } from '../side.ts'

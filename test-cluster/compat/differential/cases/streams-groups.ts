@@ -11,7 +11,7 @@ import {
   streamsGroupHeartbeatResponseCodec,
 } from '@kavka/protocol'
 import type { Encodable, StreamsGroupHeartbeatRequest } from '@kavka/protocol'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { casesOf, scenario } from '../case.ts'
 import type { Case, Setting } from '../case.ts'
 import { stable } from './groups.ts'

@@ -11,7 +11,7 @@ import {
   initProducerIdRequestCodec,
   initProducerIdResponseCodec,
 } from '@kavka/protocol'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import type { Setting } from '../case.ts'
 import type { Side } from '../side.ts'
 

@@ -16,7 +16,7 @@ import {
   txnOffsetCommitResponseCodec,
 } from '@kavka/protocol'
 import type { BatchOptions, Encodable, OffsetFetchRequest, ProduceRequest } from '@kavka/protocol'
-import { eventually } from '../../../process/eventually.ts'
+import { eventually } from '../../../support/process/eventually.ts'
 import { casesOf, scenario } from '../case.ts'
 import type { Setting } from '../case.ts'
 import type { Side } from '../side.ts'

@@ -1,0 +1,54 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { kavkaCommand } from '../support/process/node-process.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'kavka-unit-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+function installService(...args: string[]): {
+  readonly status: number | null
+  readonly stdout: string
+  readonly stderr: string
+} {
+  return spawnSync(process.execPath, [kavkaCommand, 'install-service', ...args], { encoding: 'utf8' })
+}
+
+function fileWith(logDirs: string): string {
+  const file = join(folder, 'server.properties')
+  writeFileSync(file, `process.roles=broker,controller\nnode.id=1\nlog.dirs=${logDirs}\n`)
+  return file
+}
+
+/** `deploy/systemd/kavka.service` is the unit file for distribution packages. */
+test('the unit in deploy/ matches the installed one', () => {
+  const file = fileWith('/var/lib/kavka')
+  const packaged = installService(file, '--print')
+    .stdout.replace(process.execPath, '/usr/bin/node')
+    .replace(kavkaCommand, '/usr/lib/node_modules/kavka/packages/kavka/bin/kavka.cjs')
+    .replace(file, '/etc/kavka/server.properties')
+  expect(packaged).toBe(
+    readFileSync(fileURLToPath(new URL('../../deploy/systemd/kavka.service', import.meta.url)), 'utf8'),
+  )
+})
+
+test('systemd accepts the unit, even with spaces and special characters in paths', () => {
+  const unit = join(folder, 'kavka.service')
+  writeFileSync(unit, installService(fileWith('/srv/my data/100%,/srv/$HOME'), '--print').stdout)
+  expect(readFileSync(unit, 'utf8')).toContain('ReadWritePaths="/srv/my data/100%%" /srv/$HOME')
+  const { status, stderr, error } = spawnSync('systemd-analyze', ['verify', '--man=no', unit], { encoding: 'utf8' })
+  if (error !== undefined) throw new Error('this test needs systemd-analyze, of the package systemd', { cause: error })
+  expect([status, stderr]).toEqual([0, ''])
+})
+
+test.each([
+  ['/tmp/kafka-logs', 'which is cleared at boot; use a persistent directory, such as log.dirs=/var/lib/kavka'],
+  ['data/node-1', 'which is a relative path'],
+])('rejects a data directory in %s', (logDirs, sentence) => {
+  expect(installService(fileWith(logDirs), '--print')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(sentence),
+  })
+})
