@@ -8,6 +8,12 @@ import type { NodeId, Uuid } from '@kavka/protocol'
 
 export const META_PROPERTIES_FILE = 'meta.properties'
 
+/**
+ * The version while the directory has a journal. Kafka and earlier releases reject it. They would otherwise recover the
+ * logs without the journal, and could delete segments that it needs.
+ */
+const JOURNAL_VERSION = '1+journal'
+
 export interface MetaProperties {
   readonly clusterId: string
   readonly nodeId: NodeId
@@ -18,7 +24,7 @@ export interface MetaProperties {
 /** The error message does not include the file name. */
 export function parseMetaProperties(text: string): Result<MetaProperties, string> {
   const properties = parseProperties(text)
-  const version = properties.get('version')
+  const version = properties.get('version')?.replace(JOURNAL_VERSION, '1')
   if (version !== '0' && version !== '1') return failure(`its version is ${version ?? 'missing'}, expected 1`)
   const nodeIdText = properties.get(version === '1' ? 'node.id' : 'broker.id')
   const nodeId = Number(nodeIdText)
@@ -35,9 +41,23 @@ export function parseMetaProperties(text: string): Result<MetaProperties, string
   })
 }
 
-export function formatMetaProperties(meta: MetaProperties): string {
+export function formatMetaProperties(meta: MetaProperties, version = '1'): string {
   const directory = meta.directoryId === null ? '' : `directory.id=${meta.directoryId}\n`
-  return `version=1\ncluster.id=${meta.clusterId}\nnode.id=${meta.nodeId}\n${directory}`
+  return `version=${version}\ncluster.id=${meta.clusterId}\nnode.id=${meta.nodeId}\n${directory}`
+}
+
+export function isMarkedAsJournaled(fs: FileSystem, directory: string): boolean {
+  return (
+    parseProperties(fs.readFile(`${directory}/${META_PROPERTIES_FILE}`).toString()).get('version') === JOURNAL_VERSION
+  )
+}
+
+/** Durably changes the version of a log directory. */
+export function markAsJournaled(fs: FileSystem, directory: string, isJournaled: boolean): void {
+  const owner = readOwner(fs, directory)
+  if (owner === null || isMarkedAsJournaled(fs, directory) === isJournaled) return
+  const text = formatMetaProperties(owner, isJournaled ? JOURNAL_VERSION : '1')
+  replaceFileDurably(fs, `${directory}/${META_PROPERTIES_FILE}`, text)
 }
 
 /** The subset of Java's properties format that such files use: `key=value` or `key:value`, `#` and `!` comments. */

@@ -7,6 +7,7 @@ import type { FileSystem, Logger, Random } from '@kavka/kernel'
 import { crc32c } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { offsetFileName, parsePartitionDirectory } from '../files/log-directory-names.ts'
+import { isMarkedAsJournaled } from '../files/meta-properties.ts'
 import type { OpenFiles } from '../files/open-files.ts'
 import { isCorruptTopicId } from '../files/partition-metadata.ts'
 import { trashedDirectoryName } from '../files/trash-manifest.ts'
@@ -46,7 +47,8 @@ export async function replayJournal(store: LogDirectoryStore, ports: ReplayPorts
   const { fs, logger } = ports
   const { path: directory } = store.directory
   const stored = readReplayCheckpoint(fs, directory)
-  if (stored === 'missing' && listJournalFiles(fs, directory).length === 0) return
+  const hadJournal = isMarkedAsJournaled(fs, directory) || listJournalFiles(fs, directory).length > 0
+  if (stored === 'missing' && !hadJournal) return
   const checkpoint = typeof stored === 'string' ? NOTHING_TO_REPLAY : stored
   const journal = readJournal(fs, directory, checkpoint)
   const gaps = typeof stored === 'string' ? [`${REPLAY_CHECKPOINT_FILE} is ${stored}`] : journal.gaps

@@ -15,7 +15,6 @@ import { DepartedNames } from './departed-names.ts'
 import { identify } from './directory-identity.ts'
 import type { LogManagerOptions } from './log-manager-options.ts'
 import type { DiskLog } from '../log/disk-log.ts'
-import { journalFileName } from '../log/journal/journal-files.ts'
 import { Journal } from '../log/journal/journal.ts'
 import type { TickEnd } from '../log/sync/tick-end.ts'
 import { LogDirectory } from '../log-directory.ts'
@@ -122,9 +121,7 @@ export class LogDirectoryStore {
     this.highWatermarks = this.#highWatermarkFile.readOrEmpty(logger)
     this.logStartOffsets = this.#logStartFile.readOrEmpty(logger)
     this.topicIds = this.#topicIdFile.readOrEmpty(logger)
-    // A release without the journal leaves the clean shutdown marker beside it, if it is started by mistake.
-    const hasJournal = fs.exists(`${path}/${journalFileName(0)}`)
-    this.shutdown = hasCleanShutdown(fs, path) && !hasJournal ? 'clean' : 'unclean'
+    this.shutdown = hasCleanShutdown(fs, path) ? 'clean' : 'unclean'
     this.#previousBrokerEpoch = readBrokerEpoch(fs, path)
   }
 

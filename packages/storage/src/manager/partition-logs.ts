@@ -9,6 +9,7 @@ import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { DelayedRemovals } from './delayed-removals.ts'
 import { leavingDirectoryName } from '../files/log-directory-names.ts'
 import { formatPartitionMetadata, isCorruptTopicId, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
+import { trashedDirectoryName } from '../files/trash-manifest.ts'
 import { NO_CHECKPOINTS } from '../files/log-checkpoints.ts'
 import type { LogCheckpoints } from '../files/log-checkpoints.ts'
 import { findLogs, isNodeDirectory, readTopicId } from './found-logs.ts'
@@ -200,7 +201,13 @@ export class PartitionLogs {
   }
 
   remove(held: HeldLog, reason: ReplicaDeletionReason): void {
-    const path = this.#moveAway(held, (directory) => this.#dependencies.gate.markDirectoryDeleted(directory, reason))
+    const { log, store } = held
+    const path = this.#moveAway(held, (directory) => {
+      // A replay would take a log with the same topic ID in the trash for this one.
+      if (this.#fs.exists(`${store.directory.path}/${trashedDirectoryName(log.topicId, log.topicPartition)}`))
+        store.journal.revoke(log)
+      return this.#dependencies.gate.markDirectoryDeleted(directory, reason)
+    })
     if (path !== null) this.#dependencies.removals.directory(path, held.log.config.fileDeleteDelayMs)
   }
 

@@ -70,7 +70,7 @@ export class JournalFixture extends LogFixture {
   }
 
   /** The values in the segment files of a log. */
-  values({ directory }: DiskLog): string[] {
+  values({ directory }: Pick<DiskLog, 'directory'>): string[] {
     const names = this.fs.list(directory).filter((name) => name.endsWith('.log'))
     const text = names.map((name) => this.fs.peek(`${directory}/${name}`).toString('latin1')).join('')
     return Array.from(text.matchAll(/<([a-z0-9 ]{3,})>/g), ([, value]) => value!)

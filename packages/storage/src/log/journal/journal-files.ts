@@ -5,6 +5,7 @@
 import { assert, isDiskError, replaceFileDurably } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
 import { removeAuxiliaryFile } from '../../files/auxiliary-files.ts'
+import { markAsJournaled } from '../../files/meta-properties.ts'
 import { JOURNAL_ID_BYTES } from './journal-frame.ts'
 import { formatReplayCheckpoint, NOTHING_TO_REPLAY, REPLAY_CHECKPOINT_FILE } from './replay-checkpoint.ts'
 import type { ReplayCheckpoint } from './replay-checkpoint.ts'
@@ -43,6 +44,7 @@ export function removeJournal(fs: FileSystem, directory: string, incomplete: Rep
   replaceFileDurably(fs, checkpoint, formatReplayCheckpoint({ ...NOTHING_TO_REPLAY, incomplete }))
   for (const name of listJournalFiles(fs, directory)) removeAuxiliaryFile(fs, `${directory}/${name}`)
   fs.syncDirectory(directory)
+  markAsJournaled(fs, directory, false)
   if (incomplete.length === 0) removeAuxiliaryFile(fs, checkpoint)
 }
 

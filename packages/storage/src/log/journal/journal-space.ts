@@ -3,6 +3,7 @@
  * segments so that files can be reused, and erases the records of departed logs. An idle journal has no work.
  */
 import type { FileSystem, Random, Scheduler } from '@kavka/kernel'
+import { markAsJournaled } from '../../files/meta-properties.ts'
 import { ReplacedFile } from '../../files/replaced-file.ts'
 import type { LogDirectory } from '../../log-directory.ts'
 import { syncFile } from '../sync/background-sync.ts'
@@ -35,6 +36,8 @@ export interface FrameSource {
   readonly offeredBytes: number
   /** Runs `action` as soon as no entry is waiting to be written. */
   betweenFrames(action: () => void): void
+  /** Called in each step of a flush. */
+  confirmIfIdle(): void
 }
 
 export class JournalSpace {
@@ -123,7 +126,10 @@ export class JournalSpace {
   async #grow(): Promise<void> {
     const { files } = this
     const fits = files.sizeBytes < files.capacityBytes()
-    if (fits && files.count === 0) await this.#recordInBackground()
+    if (fits && files.count === 0) {
+      await this.#recordInBackground()
+      markAsJournaled(this.#ports.fs, this.#ports.logDirectory.path, true)
+    }
     const file = fits && this.isActive ? await files.create(this.journalId) : null
     if (file === null) {
       this.#growthDueMs = this.#ports.scheduler.monotonicMs() + GROWTH_RETRY_MS
@@ -144,6 +150,7 @@ export class JournalSpace {
     const startMs = scheduler.monotonicMs()
     for (let share = 0; share < 1;) {
       await this.#pause()
+      if (this.isActive) frames.confirmIfIdle()
       const elapsedMs = scheduler.monotonicMs() - startMs
       share = dueShare({ ...facts, elapsedMs, offeredBytes: frames.offeredBytes - offeredBefore })
       while (this.isActive && left.length > facts.segmentCount * (1 - share))

@@ -162,6 +162,17 @@ describe('replay', () => {
     },
   )
 
+  test('a deleted log is not replayed into a log in the trash with the same topic ID', async () => {
+    const fixture = await JournalFixture.start()
+    fixture.manager.trash.put(new Set([TOPIC_ID]))
+    for (const value of ['other', 'deleted']) await fixture.writeAll(value)
+    fixture.manager.delete(PARTITION, 'reassignment')
+    fixture.kill()
+    await fixture.open()
+    const trashed = fixture.fs.list(LOG_DIR).find((name) => /^golden-0.*-trash$/.test(name))
+    expect(fixture.values({ directory: `${LOG_DIR}/${trashed}` })).toEqual(START)
+  })
+
   test('a log that is restored with a new topic ID keeps its journaled records', async () => {
     const fixture = await JournalFixture.start()
     await fixture.writeAll('kept')
@@ -225,6 +236,32 @@ describe('corruption', () => {
     expect(findings(fixture)).toEqual(['at-start', ofOthers, ofOthers])
     expect(fixture.logOf(0)).toMatchObject({ logEndOffset: 5, corruption: { offset: 3 } })
     expect(fixture.fs.list(LOG_DIR).filter((name) => name.endsWith('.corrupt'))).toHaveLength(1)
+  })
+
+  test.each([TO_RECORD, TO_TABLE])(
+    'corruption in the last frame of an idle journal is not taken for a torn write (%i)',
+    async (distance) => {
+      const fixture = await JournalFixture.start()
+      // With many partitions, the flush reaches this segment much later.
+      fixture.fs.loseSyncs('.log')
+      await fixture.write(fixture.logOf(0), 'last')
+      await fixture.scheduler.advance(250)
+      fixture.crash()
+      overwrite(fixture, 'last', distance)
+      await fixture.open()
+      expect(fixture.logOf(0).corruption).toMatchObject({ offset: 2 })
+    },
+  )
+
+  test('meta.properties locks out earlier releases while there is a journal, and shows that all of it is missing', async () => {
+    const fixture = await crashed()
+    const version = (): string => fixture.fs.readFile(`${LOG_DIR}/meta.properties`).toString().split('\n')[0]!
+    expect(version()).toBe('version=1+journal')
+    for (const name of ['00.journal', 'replay-checkpoint']) fixture.fs.removeFile(`${LOG_DIR}/${name}`)
+    await fixture.open()
+    fixture.logOf(0).repair.skipMissingTail(1 as LeaderEpoch)
+    expect(fixture.errors.at(-1)).toContain('golden-0 continues at offset 2. If it had later records, they were lost')
+    expect(version()).toBe('version=1')
   })
 
   test('a corrupt record is harmless if the segment has it', async () => {

@@ -52,6 +52,10 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
   #waiting: Waiter[] = []
   #syncing: Waiter[] = []
   #isSyncRequested = false
+  /** Room is reserved for a frame that is not written yet. */
+  #hasPendingFrame = false
+  #isConfirmed = true
+  #nextFrameAtCheck = 0
   #afterWrite: (() => void) | null = null
   #onIdle: (() => void) | null = null
   #lastWriter: JournaledWriter | null = null
@@ -164,8 +168,15 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
 
   /** For JournalSpace. */
   betweenFrames(action: () => void): void {
-    if (this.#frame.isEmpty) action()
-    else this.#afterWrite = action
+    if (this.#hasPendingFrame) this.#afterWrite = action
+    else action()
+  }
+
+  /** Follows the last frame with an empty one, so that a recovery cannot mistake its corruption for a torn write. */
+  confirmIfIdle(): void {
+    const isIdle = !this.#isSyncRequested && this.#nextFrameAtCheck === this.#nextFrame
+    this.#nextFrameAtCheck = this.#nextFrame
+    if (isIdle && !this.#isConfirmed && this.#space.files.reserve(this.#frame.sizeBytes)) this.#requestSync()
   }
 
   /** For SyncQueue. */
@@ -176,6 +187,8 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
     tickEnd.writeNow()
     this.#syncing = this.#waiting
     this.#waiting = []
+    this.#hasPendingFrame = false
+    this.#isConfirmed = this.#frame.isEmpty
     if (logDirectory.failure !== null) return
     try {
       const frameNumber = this.#nextFrame++
@@ -202,6 +215,7 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
   }
 
   #requestSync(): void {
+    this.#hasPendingFrame = true
     if (this.#isSyncRequested) return
     this.#isSyncRequested = true
     this.syncQueue.request(this)

@@ -74,7 +74,7 @@ export class LogRepairer implements LogRepair {
     const endOffset = integrity.missingEndOffset
     if (endOffset === null) return
     this.forgetMissingTail()
-    if (endOffset === firstOffset) return
+    if (endOffset === firstOffset) return this.#reportUnknownLoss(firstOffset)
     const batch = lossBatch({ firstOffset, endOffset, leaderEpoch }, log.ports.scheduler.wallMs())
     if (this.#appender.asFollower(batch, leaderEpoch).kind !== 'appended') return
     integrity.clearRemovedCorruption()
@@ -114,6 +114,15 @@ export class LogRepairer implements LogRepair {
       for (const path of segment.writeIndexes()) writer.coverPath(path)
     writer.coverDirectory(directory)
     writer.requestSync()
+  }
+
+  #reportUnknownLoss(firstOffset: number): void {
+    const { name: partition, ports } = this.#log
+    ports.logger.error(
+      { event: 'records-possibly-lost', partition, firstOffset },
+      `Partition ${partition} continues at offset ${firstOffset}. If it had later records, they were lost with ` +
+        'the journal of its log directory, and new records reuse their offsets',
+    )
   }
 
   #reportLoss(from: number, endOffset: number, cause: string): void {
