@@ -114,7 +114,9 @@ export class Processes {
     void node.start().then(
       (problem) => {
         if (!process.isAlive) return
-        if (damage !== null) this.#judgeDamagedStore(id, damage.key, problem)
+        // Healing can also repair the store before the node has read it.
+        if (damage !== null && (problem !== null || machine.storeDamage !== null))
+          this.#judgeDamagedStore(id, damage.key, problem)
         if (problem === null) return
         world.note(`node ${id} cannot start: ${problem}`)
         this.#refused(machine, problem, damage !== null)
