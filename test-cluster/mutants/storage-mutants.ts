@@ -189,15 +189,15 @@ export const storageMutants: readonly Mutant[] = [
     file: 'packages/storage/src/log/sync/log-writer.ts',
     find: '    this.revokeJournaled(segment)\n',
     replace: '',
-    test: 'packages/storage/src/log/journal/journal.test.ts',
-    title: 'an emptied log does not get',
+    test: 'packages/storage/src/log/journal/stale-entries.test.ts',
+    title: 'an emptied log',
   },
   {
     name: 'the journal replays into a replica that is assigned again',
     file: 'packages/storage/src/manager/partition-logs.ts',
     find: '    store.journal.revoke({ topicId, name: partition })\n',
     replace: '',
-    test: 'packages/storage/src/log/journal/journal.test.ts',
+    test: 'packages/storage/src/log/journal/stale-entries.test.ts',
     title: 'a replica that is assigned again',
   },
   {
