@@ -4,7 +4,6 @@
  */
 import { replaceFileDurably } from '@kavka/kernel'
 import type { FileSystem, Logger, Random } from '@kavka/kernel'
-import { crc32c } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { offsetFileName, parsePartitionDirectory } from '../files/log-directory-names.ts'
 import { isMarkedAsJournaled } from '../files/meta-properties.ts'
@@ -12,7 +11,7 @@ import type { OpenFiles } from '../files/open-files.ts'
 import { isCorruptTopicId } from '../files/partition-metadata.ts'
 import { trashedDirectoryName } from '../files/trash-manifest.ts'
 import { listJournalFiles, removeJournal } from '../log/journal/journal-files.ts'
-import { decodeAddress, logKey } from '../log/journal/journal-frame.ts'
+import { decodeAddress, logKey, matchesChecksum } from '../log/journal/journal-frame.ts'
 import type { JournalEntry, SegmentAddress } from '../log/journal/journal-frame.ts'
 import { readJournal } from '../log/journal/journal-reader.ts'
 import {
@@ -105,10 +104,10 @@ class Replay {
     if (position > target.sizeBytes && !this.distrusted.has(target.log)) return
     const file = this.#ports.files.file(target.path)
     let { records } = entry
-    if (crc32c(records) !== crc) {
+    if (!matchesChecksum(records, crc)) {
       const inSegment = Buffer.alloc(records.length)
       file.readSync(inSegment, 0, inSegment.length, position)
-      if (crc32c(inSegment) === crc) records = inSegment
+      if (matchesChecksum(inSegment, crc)) records = inSegment
       else if (mayBeTorn) return
       // The recovery of the log finds out which batches are corrupt, and keeps the others.
       else this.distrusted.add(target.log)

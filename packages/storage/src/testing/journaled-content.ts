@@ -1,7 +1,6 @@
 import { basename, dirname } from 'node:path'
-import { crc32c } from '@kavka/protocol'
 import type { MemoryFileSystem } from '@kavka/testkit'
-import { decodeAddress } from '../log/journal/journal-frame.ts'
+import { decodeAddress, matchesChecksum } from '../log/journal/journal-frame.ts'
 import { readJournal } from '../log/journal/journal-reader.ts'
 import { readReplayCheckpoint } from '../log/journal/replay-checkpoint.ts'
 
@@ -14,7 +13,7 @@ export function durableContent(disk: MemoryFileSystem, path: string): Buffer {
   if (typeof checkpoint === 'string') return content
   for (const { entry } of readJournal(durable, logDirectory, checkpoint).entries()) {
     const { position, records, crc } = entry
-    if (position > content.length || crc32c(records) !== crc) continue
+    if (position > content.length || !matchesChecksum(records, crc)) continue
     const { name, baseOffset } = decodeAddress(entry.address)
     if (name === basename(dirname(path)) && baseOffset === Number.parseInt(basename(path)))
       content = Buffer.concat([content.subarray(0, position), records, content.subarray(position + records.length)])

@@ -2,17 +2,19 @@
  * The format of a journal frame, which is the unit of one write and one sync. All integers are big-endian.
  *
  *   frame:  journal ID (8)  CRC-32C of the rest up to the records (4)  number (6)  table length (4)  table  records
- *   table:  for each entry: segment ID (6)  position (6)  end offset (float64)  length (4)  CRC-32C of its records (4)
+ *   table:  for each entry: segment ID (6)  position (6)  end offset (float64)  length (4)  `prefixChecksum` (4)
  *           address length (2)  address
  *
  * The table has its own checksum, so corrupt records can still be attributed to their partition. The journal ID is
  * random, so the records of a client cannot imitate a frame.
  */
-import { crc32c } from '@kavka/protocol'
+import { batchesIn, batchSizeBytes, crc32c, verifyBatchCrc } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import type { LogAddress } from '../sync/writer-journal.ts'
 
 export const JOURNAL_ID_BYTES = 8
+/** The start of a record batch, up to and including its own CRC. */
+const BATCH_PREFIX_BYTES = 21
 const FRAME = { crc: 8, number: 12, tableBytes: 18, table: 22 } as const
 const ENTRY = { segmentId: 0, position: 6, endOffset: 12, length: 20, crc: 24, addressBytes: 28, address: 30 } as const
 
@@ -82,7 +84,7 @@ export class FrameBuilder {
     head.writeUIntBE(written.position, at + ENTRY.position, 6)
     head.writeDoubleBE(endOffset, at + ENTRY.endOffset)
     head.writeUInt32BE(written.sizeBytes, at + ENTRY.length)
-    head.writeUInt32BE(crc32c(records, start, this.#recordBytes), at + ENTRY.crc)
+    head.writeUInt32BE(prefixChecksum(records, start, this.#recordBytes), at + ENTRY.crc)
     head.writeUInt16BE(address.length, at + ENTRY.addressBytes)
     head.set(address, at + ENTRY.address)
   }
@@ -99,6 +101,20 @@ export class FrameBuilder {
     this.#recordBytes = 0
     return [head, records]
   }
+}
+
+/** The CRC of each batch covers the rest. A second pass over the records would double the checksum work. */
+function prefixChecksum(batches: Buffer, start: number, end: number): number {
+  let checksum = 0
+  for (let at = start; at < end; at += batchSizeBytes(batches, at))
+    checksum = (Math.imul(checksum, 31) + crc32c(batches, at, at + BATCH_PREFIX_BYTES)) >>> 0
+  return checksum
+}
+
+/** Whether these are the bytes that an entry with this checksum was written for. */
+export function matchesChecksum(records: Buffer, crc: number): boolean {
+  for (const step of batchesIn(records)) if (step.kind !== 'complete' || !verifyBatchCrc(records, step.at)) return false
+  return prefixChecksum(records, 0, records.length) === crc
 }
 
 function grown(buffer: Buffer, sizeBytes: number): Buffer {

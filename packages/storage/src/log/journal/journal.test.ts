@@ -217,6 +217,7 @@ describe('corruption', () => {
   const findings = (fixture: JournalFixture): unknown[] =>
     fixture.partitions.map((partition) => fixture.logOf(partition).corruption?.found)
   const TO_RECORD = 1
+  const TO_LEADER_EPOCH = -57
   const TO_TABLE = -90
 
   test.each([TO_RECORD, TO_TABLE])('a torn last frame is dropped without an error (%i)', async (distance) => {
@@ -264,14 +265,19 @@ describe('corruption', () => {
     expect(version()).toBe('version=1')
   })
 
-  test('a corrupt record is harmless if the segment has it', async () => {
-    const fixture = await JournalFixture.start()
-    for (const value of ['one', 'two']) await fixture.write(fixture.logOf(0), value)
-    fixture.kill()
-    overwrite(fixture, 'one', TO_RECORD)
-    await fixture.open()
-    expect([fixture.values(fixture.logOf(0)), fixture.errors]).toEqual([[...START, 'one', 'two'], []])
-  })
+  test.each([TO_RECORD, TO_LEADER_EPOCH])(
+    'a corrupt batch is harmless if the segment has it (%i)',
+    async (distance) => {
+      const fixture = await JournalFixture.start()
+      for (const value of ['one', 'two']) await fixture.write(fixture.logOf(0), value)
+      fixture.kill()
+      overwrite(fixture, 'one', distance)
+      const segment = `${LOG_DIR}/golden-0/${'0'.repeat(20)}.log`
+      const written = fixture.fs.peek(segment)
+      await fixture.open()
+      expect([fixture.fs.peekDurable(segment), fixture.errors]).toEqual([written, []])
+    },
+  )
 
   test('the replay checkpoint survives a flipped byte', async () => {
     const fixture = await crashed()
