@@ -13,24 +13,7 @@ export function registerLogDirectoryMetrics(metrics: Metrics, logs: LogManager):
     help: 'Replicas that are moving, or are queued to move, to another log directory.',
     collect: () => [[logs.moves.futures.length]],
   })
-  metrics.gauge({
-    name: 'kavka_log_journal_size_bytes',
-    help: 'Size of the journal files of a log directory.',
-    labels: ['directory'],
-    collect: () => logs.journals().map(([directory, { sizeBytes }]) => [sizeBytes, directory]),
-  })
-  metrics.observedCounter({
-    name: 'kavka_log_journal_written_bytes_total',
-    help: 'Bytes of records that were synced through the journal instead of their own segments.',
-    labels: ['directory'],
-    collect: () => logs.journals().map(([directory, { writtenBytes }]) => [writtenBytes, directory]),
-  })
-  metrics.observedCounter({
-    name: 'kavka_log_journal_overflows_total',
-    help: 'Writes that waited for a sync of their own segment because the journal was full.',
-    labels: ['directory'],
-    collect: () => logs.journals().map(([directory, { overflows }]) => [overflows, directory]),
-  })
+  registerJournalMetrics(metrics, logs)
   metrics.observedCounter({
     name: 'kavka_log_directory_move_bytes_total',
     help: 'Bytes copied for moves between log directories.',
@@ -53,5 +36,32 @@ export function registerLogDirectoryMetrics(metrics: Metrics, logs: LogManager):
     name: 'kavka_log_read_cache_hit_bytes_total',
     help: 'Bytes that were served from the read cache (kavka.read.cache.bytes).',
     collect: () => [[logs.readCache.servedBytesTotal]],
+  })
+}
+
+function registerJournalMetrics(metrics: Metrics, logs: LogManager): void {
+  metrics.gauge({
+    name: 'kavka_log_journal_size_bytes',
+    help: 'Size of the journal files of a log directory.',
+    labels: ['directory'],
+    collect: () => logs.journals().map(([directory, { sizeBytes }]) => [sizeBytes, directory]),
+  })
+  metrics.gauge({
+    name: 'kavka_log_journal_incomplete_replicas',
+    help: 'Replicas that may have lacked records when this broker started, because the journal was corrupt or missing.',
+    labels: ['directory'],
+    collect: () => logs.journals().map(([directory, { incompleteAtStartup }]) => [incompleteAtStartup, directory]),
+  })
+  metrics.observedCounter({
+    name: 'kavka_log_journal_written_bytes_total',
+    help: 'Bytes of records that were synced through the journal instead of their own segments.',
+    labels: ['directory'],
+    collect: () => logs.journals().map(([directory, { writtenBytes }]) => [writtenBytes, directory]),
+  })
+  metrics.observedCounter({
+    name: 'kavka_log_journal_overflows_total',
+    help: 'Writes that waited for a sync of their own segment because the journal was full.',
+    labels: ['directory'],
+    collect: () => logs.journals().map(([directory, { overflows }]) => [overflows, directory]),
   })
 }

@@ -61,8 +61,8 @@ export async function replayJournal(store: LogDirectoryStore, ports: ReplayPorts
     logger.error(
       { event: 'journal-corrupt', directory, partitions: replay.distrusted.size },
       `The journal of log directory ${directory} is corrupt: ${gaps.join('; ') || 'records have a checksum mismatch'}. ` +
-        `${replay.distrusted.size} replicas may lack acknowledged records, and are repaired from other replicas where ` +
-        `possible. The remaining journal files are kept as *${suffix}; remove them after you have checked the disk`,
+        `Replicas that may lack acknowledged records: ${replay.distrusted.size}. Other replicas repair them if possible. ` +
+        `Any journal files are renamed to *${suffix}, and may hold the only copy of records that are reported as lost`,
     )
     const replayed = formatReplayCheckpoint({ ...NOTHING_TO_REPLAY, incomplete: [...incomplete] })
     replaceFileDurably(fs, `${directory}/${REPLAY_CHECKPOINT_FILE}`, replayed)

@@ -263,6 +263,7 @@ describe('corruption', () => {
     fixture.logOf(0).repair.skipMissingTail(1 as LeaderEpoch)
     expect(fixture.errors.at(-1)).toContain('golden-0 continues at offset 2. If it had later records, they were lost')
     expect(version()).toBe('version=1')
+    expect(fixture.manager.journals()[0]![1].incompleteAtStartup).toBe(3)
   })
 
   test.each([TO_RECORD, TO_LEADER_EPOCH])(

@@ -33,6 +33,8 @@ export interface JournalStatistics {
   readonly writtenBytes: number
   /** The writes that had to sync their own segment because the journal had no room. */
   readonly overflows: number
+  /** The logs that a corrupt journal had left incomplete at startup. */
+  readonly incompleteAtStartup: number
 }
 
 interface Waiter {
@@ -63,6 +65,7 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
   #offeredBytes = 0
   #writtenBytes = 0
   #overflows = 0
+  #incompleteAtStartup = 0
 
   constructor(options: JournalOptions, ports: JournalPorts) {
     this.#options = options
@@ -80,7 +83,12 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
   }
 
   get statistics(): JournalStatistics {
-    return { sizeBytes: this.#space.files.sizeBytes, writtenBytes: this.#writtenBytes, overflows: this.#overflows }
+    return {
+      sizeBytes: this.#space.files.sizeBytes,
+      writtenBytes: this.#writtenBytes,
+      overflows: this.#overflows,
+      incompleteAtStartup: this.#incompleteAtStartup,
+    }
   }
 
   append(log: LogAddress, run: StagedRun, endOffset: number, writer: JournaledWriter): boolean {
@@ -93,7 +101,7 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
     const sizeBytes = entryBytes(segment.address, run)
     this.#offeredBytes += sizeBytes
     if (!space.files.reserve(this.#frame.sizeBytes + sizeBytes)) {
-      this.#overflows++
+      if (this.#writtenBytes > 0) this.#overflows++
       return false
     }
     this.#frame.add(segment.id, segment.address, run, endOffset)
@@ -136,6 +144,7 @@ export class Journal implements WriterJournal, SyncedLog, FrameSource {
 
   /** Takes over the result of the replay at startup. */
   setIncomplete(incomplete: ReadonlyMap<string, number>): void {
+    this.#incompleteAtStartup = incomplete.size
     for (const [key, endOffset] of incomplete) this.#space.incomplete.set(key, endOffset)
   }
 
