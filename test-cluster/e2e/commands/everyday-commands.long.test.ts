@@ -202,7 +202,9 @@ test('errors for common mistakes name the cause and the fix', async () => {
     expect(await errorOf('config set broker 1 listener.name.plaintext.max.conections=9')).toContain(
       'did you mean max.connections',
     )
-    expect(await errorOf('cluster helth')).toContain('(info, health, rebalance, grow) nor an existing directory')
+    expect(await errorOf('cluster helth')).toContain(
+      '(info, health, rebalance, grow, upgrade) nor an existing directory',
+    )
     expect(await errorOf('config set broker 7 log.retention.ms=3600000')).toBe(
       'kavka: broker 7 is not running; running brokers: 1\n',
     )
