@@ -69,9 +69,9 @@ function build(home: string, root: string): void {
     npm_config_nodedir: headersOfNode(root),
     JOBS: jobs,
     BUILD_LIBRDKAFKA: '0',
-    CPATH: join(librdkafka, 'include/librdkafka'),
-    LIBRARY_PATH: join(librdkafka, 'lib'),
-    LDFLAGS: `-Wl,-rpath,${join(librdkafka, 'lib')}`,
+    // These paths must precede those of a librdkafka that is installed on the host.
+    CXX: `g++ -I${join(librdkafka, 'include/librdkafka')}`,
+    LDFLAGS: `-L${join(librdkafka, 'lib')} -Wl,-rpath,${join(librdkafka, 'lib')}`,
     CFLAGS: '-O0',
     CXXFLAGS: '-O0',
   })
