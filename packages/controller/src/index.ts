@@ -55,6 +55,7 @@ export type {
   HostProbe,
   LivenessProbe,
 } from './ports.ts'
+export { ClusterClock } from './liveness/cluster-clock.ts'
 export type { LivenessMessage, LivenessPeers } from './liveness/messages.ts'
 export { SilentHostDetector } from './liveness/silent-host-detector.ts'
 export type { VoterLease } from './liveness/voter-lease.ts'

@@ -4,6 +4,17 @@ export interface Clock {
   wallMs(): number
   /** Milliseconds from an arbitrary start, never decreasing, for deadlines and durations. Fractional. */
   monotonicMs(): number
+  /** Whether the other nodes confirm `wallMs`. Absent if this clock is not compared. Read it with `expiryTimeMs`. */
+  isConfirmed?(): boolean
+}
+
+/**
+ * The current time for every decision that deletes by wall time. It is -Infinity while the cluster does not confirm the
+ * clock, so that nothing is old enough to expire.
+ */
+export function expiryTimeMs(clock: Clock): number {
+  const nowMs = clock.wallMs()
+  return clock.isConfirmed?.() === false ? -Infinity : nowMs
 }
 
 /** A pending callback. Calling `cancel` twice, or after the callback ran, has no effect. */

@@ -5,6 +5,7 @@
 import { AssertionError, failure, success } from '@kavka/kernel'
 import type { ListenerLayout, Result } from '@kavka/kernel'
 import { AUDIT_LOGGER, AuditTrail, emptyImage, modeOf } from '@kavka/controller'
+import type { ClusterClock } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
 import {
   ClientGate,
@@ -23,6 +24,7 @@ import { registerSecurityMetrics } from './metrics/security-metrics.ts'
 import { bindListener } from './assembly/bind-listener.ts'
 import { createReporter } from './assembly/broker-reporter.ts'
 import { createBrokerSide, openLogs } from './assembly/broker-side.ts'
+import { clocksOf, withClusterTime } from './assembly/cluster-time.ts'
 import { Fatality } from './assembly/fatality.ts'
 import { findCluster } from './assembly/find-cluster.ts'
 import { followMetadata } from './assembly/follow-metadata.ts'
@@ -157,6 +159,7 @@ async function bringUp(
 /** The services that the parts of a node share. Each part declares the ones that it uses. */
 interface SharedServices extends NodeDependencies, SecuredNode {
   readonly loggers: LoggerLevels
+  readonly clusterClock: ClusterClock
   readonly audit: AuditTrail
   readonly batchWorkers: BatchWorkers
   readonly incarnation: Incarnation
@@ -201,6 +204,7 @@ async function openState(
   const schemaRegistry: SchemaRegistrySlot = { current: null }
   const deps = {
     ...world,
+    ...clocksOf(configured, world, loggers),
     loggers,
     audit,
     schemaRegistry,
@@ -216,7 +220,7 @@ async function openState(
     { logger: loggers.get('kafka.server.DynamicBrokerConfig') },
   )
   const configuredVoters = votersOf(configured, quorumFile)
-  const secured = await secureNode(configured, { ...deps, dynamicConfig, voters: configuredVoters })
+  const secured = await secureNode(configured, { ...withClusterTime(deps), dynamicConfig, voters: configuredVoters })
   if (!secured.ok) return secured
   const { nodeSecurity, trust } = secured.value
   stops.add(() => nodeSecurity.stop())
@@ -289,9 +293,13 @@ function createEndpoints(
       listeners: () => listeners,
     })
   const peerServices: PeerServices = new Map()
-  const tables = createTables(settings, metadata, broker, topicMeters, { ...deps, reporter, peerServices })
+  const tables = createTables(settings, metadata, broker, topicMeters, {
+    ...withClusterTime(deps),
+    reporter,
+    peerServices,
+  })
   const nodeListeners = createListeners(settings, {
-    ...deps,
+    ...withClusterTime(deps),
     ...nodeQuotas,
     meters,
     image: () => loader.image,

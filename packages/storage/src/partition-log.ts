@@ -102,6 +102,8 @@ export interface PartitionLog {
   /** Resolves with true once the current log start offset is durable, and with false if the log directory failed. */
   syncLogStartOffset(): Promise<boolean>
 
+  /** A log without a replica applies retention as a leader does. */
+  attachReplica(replica: LogReplica): void
   /** Called after a write or a sync moved `durableEndOffset`. One listener; set by the owner of the replica. */
   onDurable(listener: () => void): void
   /** Called when the log directory fails. All later appends fail with KAFKA_STORAGE_ERROR. */
@@ -370,4 +372,12 @@ export interface ProducerStateView {
   readonly lastTimestampMs: number
   readonly coordinatorEpoch: number
   readonly currentTransactionStartOffset: number
+}
+
+/** The facts about a replica that its log needs before it deletes records. */
+export interface LogReplica {
+  /** Only a leader deletes by time. A follower deletes the records below the leader's log start offset. */
+  isLeader(): boolean
+  /** Called after retention has deleted segments. */
+  onRetention(): void
 }

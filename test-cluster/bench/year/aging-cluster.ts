@@ -107,6 +107,7 @@ export class AgingCluster {
     const started = await startNode(settingsOf(nodeId), {
       scheduler: process,
       calendar: process,
+      isClockShared: true,
       random: seededRandom(nodeId),
       logger: silentLogger,
       metrics,

@@ -1,4 +1,5 @@
 /** The runner expires the points from the oldest on. Nothing else deletes an object that a point uses. */
+import { expiryTimeMs } from '@kavka/kernel'
 import { runnerOf } from '@kavka/controller'
 import type { BackupPoint, BackupState } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
@@ -57,7 +58,7 @@ export class PointExpiry {
     const { kavkaBackupEnable, kavkaBackupRetentionMs } = config()
     if (oldest === undefined) return kavkaBackupEnable ? null : backup
     const isReplaced = next !== undefined && (!oldest.isComplete || (this.#published()?.sequence ?? 0) > firstSequence)
-    const ageMs = ageOfOldest(backup, calendar.wallMs())
+    const ageMs = ageOfOldest(backup, expiryTimeMs(calendar))
     const isOld = ageMs >= kavkaBackupRetentionMs || points.size > POINTS_MAX || (!oldest.isComplete && isReplaced)
     const isRead = [...image().restores.byId.values()].some(
       (one) => one.backupId === backupId && one.sequence === firstSequence && one.state !== 'complete',

@@ -9,6 +9,8 @@ export interface Ping {
   readonly brokerEpoch: number
   /** The voters that the lease is based on, sorted. */
   readonly voters: readonly NodeId[]
+  /** The sender's wall clock. Null if its release does not compare clocks. */
+  readonly wallMs: number | null
 }
 
 /** Renews the voter lease of the node that sent the ping, and reports the brokers that this voter has lost. */
@@ -19,6 +21,13 @@ export interface Pong {
   readonly epoch: LeaderEpoch
   readonly voters: readonly NodeId[]
   readonly lost: readonly LostBroker[]
+  /** See `ClusterClock.readings`. Empty if the voter's release does not compare clocks. */
+  readonly clocks: readonly ClockReading[]
+}
+
+export interface ClockReading {
+  readonly nodeId: NodeId
+  readonly wallMs: number
 }
 
 /** A broker that has sent nothing to a voter for `silentMs`, and whose host did not answer that voter's probes. */

@@ -5,6 +5,7 @@ import type { MetadataImage } from '../metadata/image.ts'
 import { VoterDirectory } from '../quorum/voter-directory.ts'
 import { settingsOf } from '../testing/test-cluster.ts'
 import type { SilenceEvidence } from './evidence.ts'
+import { ClusterClock } from './cluster-clock.ts'
 import { SilentHostDetector } from './silent-host-detector.ts'
 
 interface Layout {
@@ -81,6 +82,10 @@ class Nodes {
       { nodeId, config: settingsOf(properties).config },
       {
         scheduler,
+        clock: new ClusterClock(
+          { nodeId, skewMsMax: 60_000, isShared: false },
+          { clock: scheduler, log: silentLogger },
+        ),
         random: seededRandom(nodeId),
         log: silentLogger,
         voters,

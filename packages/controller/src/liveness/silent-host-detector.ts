@@ -2,6 +2,7 @@
  * Detects hosts that have lost power or their network, long before the session timeout. Every node pings the voters.
  * A node that has lost the quorum leader looks for a new one. The active controller collects the reports of the other
  * voters, and fences a broker that a majority has lost. See "Silent hosts" in docs/ARCHITECTURE.md.
+ * The pings also carry the wall clocks, so they are sent even if the detection is disabled.
  */
 import { brokerConfigKeys, every } from '@kavka/kernel'
 import type { BrokerConfig, Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
@@ -11,6 +12,7 @@ import { probedEndpoints } from '../metadata/brokers/probed-endpoints.ts'
 import type { HostProbe, ProbeAddress } from '../ports.ts'
 import type { VoterDirectory } from '../quorum/voter-directory.ts'
 import { VoterSet } from '../raft/quorum.ts'
+import type { ClusterClock } from './cluster-clock.ts'
 import { evidenceAgainst, isMassFailure } from './evidence.ts'
 import type { SilenceEvidence, WitnessReport } from './evidence.ts'
 import { areSameVoters } from './messages.ts'
@@ -32,6 +34,7 @@ export interface SilentHostDetectorOptions {
 
 export interface SilentHostDetectorDependencies {
   readonly scheduler: Scheduler
+  readonly clock: ClusterClock
   readonly random: Random
   readonly log: Logger
   readonly probe: HostProbe
@@ -52,7 +55,7 @@ export class SilentHostDetector {
   readonly #sessionTimeoutMs: number
   readonly #deps: SilentHostDetectorDependencies
   readonly #watch: SilenceWatch
-  readonly #pings = new Map<number, SendTime>()
+  readonly #pings = new Map<number, SendTime & { readonly renewsLease: boolean }>()
   /** The latest report of each other voter in the current epoch. */
   readonly #reports = new Map<NodeId, WitnessReport>()
   /** The voters according to a pong. */
@@ -83,10 +86,18 @@ export class SilentHostDetector {
   }
 
   start(): void {
-    if (!this.#isEnabled) return
+    const { clock } = this.#deps
+    if (!this.#isEnabled && clock.isShared) return
+    clock.start(() => [...this.#deps.image().brokers.keys()].some((id) => id !== this.#nodeId && !this.#voters.has(id)))
     // A response to an earlier process of this node must not match a ping of this one.
     this.#sequence = this.#deps.random.below(2 ** 30)
     this.#pinging = every(this.#deps.scheduler, PING_INTERVAL_MS, () => this.#ping())
+    this.compareClocks()
+  }
+
+  /** Call it when a voter becomes reachable, so that a starting node knows the time before it stores timestamps. */
+  compareClocks(): void {
+    if (this.#pinging !== null && !this.#deps.clock.isConfirmed) this.#ping('clocks-only')
   }
 
   stop(): void {
@@ -100,11 +111,12 @@ export class SilentHostDetector {
   setEpoch(epoch: LeaderEpoch): void {
     if (epoch !== this.#epoch) this.#reports.clear()
     this.#epoch = epoch
+    this.compareClocks()
   }
 
   /** A node on which detection is disabled still responds to pings, because the leases of other nodes need that. */
   receive(from: NodeId, message: LivenessMessage): void {
-    if (this.#pinging !== null) this.#watch.heard(from, message.kind === 'ping' ? message : null)
+    if (this.#pinging !== null && this.#detects) this.#watch.heard(from, message.kind === 'ping' ? message : null)
     if (message.kind === 'ping') this.#respond(from, message)
     else if (this.#pinging !== null) this.#onPong(from, message)
   }
@@ -115,32 +127,50 @@ export class SilentHostDetector {
     return set.ids.length > 0 ? set : this.#reportedVoters
   }
 
-  #ping(): void {
-    const { scheduler, voters, peers } = this.#deps
+  get #detects(): boolean {
     const { ids } = this.#voters
-    if (ids.length > 0 && ids.length < VOTERS_MIN && !this.lease.isAccepted) return
+    return this.#isEnabled && (ids.length === 0 || ids.length >= VOTERS_MIN || this.lease.isAccepted)
+  }
+
+  #ping(purpose: 'all' | 'clocks-only' = 'all'): void {
+    const { scheduler, voters, peers, clock } = this.#deps
+    const { ids } = this.#voters
+    const renewsLease = purpose === 'all' && this.#detects
+    if (!renewsLease && clock.isShared) return
+    clock.setVoters(ids)
     const sequence = this.#sequence++
-    const sent = { sentMs: scheduler.monotonicMs(), sentWallMs: scheduler.wallMs() }
+    const sent = { sentMs: scheduler.monotonicMs(), sentWallMs: scheduler.wallMs(), renewsLease }
     this.#pings.set(sequence, sent)
     this.#pings.delete(sequence - PINGS_KEPT)
     const brokerEpoch = this.lease.isAccepted ? this.#deps.brokerEpoch() : -1
-    const ping: Ping = { kind: 'ping', sequence, brokerEpoch, voters: ids }
+    const ping: Ping = { kind: 'ping', sequence, brokerEpoch, voters: ids, wallMs: Math.round(sent.sentWallMs) }
     for (const id of ids.length > 0 ? ids : voters.contacts) {
+      const isLegacy = id !== this.#nodeId && peers.sendLiveness(id, ping) === 'unsupported'
+      if (isLegacy) clock.onLegacyVoter(id)
       // A voter of an older version is never a witness, so it cannot end the lease.
-      if (id === this.#nodeId || peers.sendLiveness(id, ping) === 'unsupported') this.lease.answered(id, sent)
+      if (renewsLease && (id === this.#nodeId || isLegacy)) this.lease.answered(id, sent)
     }
   }
 
-  #respond(to: NodeId, { sequence }: Ping): void {
+  #respond(to: NodeId, { sequence, wallMs }: Ping): void {
+    const { clock, peers } = this.#deps
+    clock.onPing(to, wallMs)
+    const clocks = clock.readings()
     const voters = this.#deps.voters.set.ids
-    this.#deps.peers.sendLiveness(to, { kind: 'pong', sequence, epoch: this.#epoch, voters, lost: this.#lost() })
+    peers.sendLiveness(to, { kind: 'pong', sequence, epoch: this.#epoch, voters, lost: this.#lost(), clocks })
   }
 
-  #onPong(voterId: NodeId, { sequence, epoch, voters, lost }: Pong): void {
+  #onPong(voterId: NodeId, { sequence, epoch, voters, lost, clocks }: Pong): void {
     const sent = this.#pings.get(sequence)
+    if (sent === undefined) return
+    this.#deps.clock.onPong(voterId, clocks, sent.sentMs)
     // In a later epoch, the voter may have reported this broker to a controller that its heartbeats do not reach yet.
-    if (sent === undefined || epoch > this.#epoch) return
-    if (this.#voters.ids.length === 0) this.#reportedVoters = new VoterSet([...new Set(voters)])
+    if (epoch > this.#epoch) return
+    if (this.#voters.ids.length === 0 && voters.length > 0) {
+      this.#reportedVoters = new VoterSet([...new Set(voters)])
+      this.compareClocks()
+    }
+    if (!sent.renewsLease) return
     this.lease.answered(voterId, sent)
     if (this.#deps.controller?.isActive !== true || epoch !== this.#epoch) return
     if (lost.length === 0 || !areSameVoters(voters, this.#voters.ids)) return void this.#reports.delete(voterId)

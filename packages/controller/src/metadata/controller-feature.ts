@@ -18,7 +18,7 @@ export interface ControllerFeature extends FeatureRules {
     readonly cause: { readonly reason: string; readonly description: string }
     readonly wakesOn?: MetadataRecord['kind']
     isDue(image: MetadataImage): boolean
-    records(context: DecisionContext, nowMs: number): MetadataRecord[]
+    records(context: DecisionContext, nowMs: number, expiryTimeMs: number): MetadataRecord[]
   }
   events?(records: readonly MetadataRecord[], before: MetadataImage): Iterable<LogEvent>
 }

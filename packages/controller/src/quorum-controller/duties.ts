@@ -1,4 +1,6 @@
 /** Background operations that the active controller queues by itself. */
+import { expiryTimeMs } from '@kavka/kernel'
+import type { Clock } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import type { SilenceEvidence } from '../liveness/evidence.ts'
 import { VOTER_LEASE_MS } from '../liveness/timing.ts'
@@ -98,9 +100,12 @@ export function uncleanRecoveryDuty(recovery: UncleanRecovery, again: () => void
 }
 
 /** Returns the upkeep of the optional features that may be due. */
-export function topicDuties(image: MetadataImage, nowMs: number): Operation[] {
+export function topicDuties(image: MetadataImage, clock: Clock): Operation[] {
+  const [nowMs, expiryMs] = [clock.wallMs(), expiryTimeMs(clock)]
   return optionalFeatures.flatMap(({ upkeep }) =>
-    upkeep?.isDue(image) ? [duty(upkeep.cause, (context) => decided(upkeep.records(context, nowMs), null))] : [],
+    upkeep?.isDue(image)
+      ? [duty(upkeep.cause, (context) => decided(upkeep.records(context, nowMs, expiryMs), null))]
+      : [],
   )
 }
 

@@ -75,6 +75,8 @@ export interface QuorumControllerDependencies {
   readonly codec: RecordCodec
   readonly probe: LivenessProbe
   readonly scheduler: Scheduler
+  /** The clock for stored timestamps and their expiry. Defaults to `scheduler`. */
+  readonly calendar?: Scheduler
   readonly random: Random
   readonly log: Logger
   readonly audit: AuditTrail
@@ -129,7 +131,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
       reachability: this.#reachability,
       onReachable: (brokers) => this.#onReachable(brokers),
       recovery: this.#recovery,
-      scheduler,
+      scheduler: dependencies.calendar ?? scheduler,
       quorum,
       authorizer: authorizerOf(config),
       audit,
@@ -403,7 +405,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
 
   #tendTopics(): void {
     const image = this.#queue()?.speculativeImage
-    if (image !== undefined) for (const due of topicDuties(image, this.#deps.scheduler.wallMs())) this.#run(due)
+    if (image !== undefined) for (const due of topicDuties(image, this.#services.scheduler)) this.#run(due)
   }
 
   /** As in Kafka, every election outside the ISR and ELR counts as unclean. */

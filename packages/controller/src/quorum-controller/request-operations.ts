@@ -1,4 +1,5 @@
 /** Maps each API key that the active controller handles to its decision function. */
+import { expiryTimeMs } from '@kavka/kernel'
 import type { Scheduler } from '@kavka/kernel'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type {
@@ -236,7 +237,16 @@ function ofTokens(decide: (context: TokenContext, body: never) => Decision<unkno
       )
     }
     return decide(
-      { ...context, principal, legacyPrincipal, apiVersion, nowMs: scheduler.wallMs(), keys, mayCreateFor },
+      {
+        ...context,
+        principal,
+        legacyPrincipal,
+        apiVersion,
+        nowMs: scheduler.wallMs(),
+        expiryTimeMs: expiryTimeMs(scheduler),
+        keys,
+        mayCreateFor,
+      },
       body as never,
     )
   }

@@ -27,6 +27,8 @@ export interface CoordinatorCore {
 /** A reading of both clocks. Deadlines use monotonic time, and records use wall-clock time. */
 export interface Now {
   readonly wallMs: number
+  /** The wall time for deletions, from the kernel's `expiryTimeMs`. Defaults to `wallMs`. */
+  readonly expiryTimeMs?: number
   readonly monotonicMs: number
 }
 

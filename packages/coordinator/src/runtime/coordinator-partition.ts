@@ -1,4 +1,4 @@
-import { DeadlineTimer, logEvent } from '@kavka/kernel'
+import { DeadlineTimer, expiryTimeMs, logEvent } from '@kavka/kernel'
 import type { Logger, Scheduler, Signal } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { PartitionView, ReplicaManager } from '@kavka/replication'
@@ -255,7 +255,7 @@ export class CoordinatorPartition<Core extends CoordinatorCore> {
 
   #now(): Now {
     const { calendar } = this.#dependencies
-    return { wallMs: calendar.wallMs(), monotonicMs: calendar.monotonicMs() }
+    return { wallMs: calendar.wallMs(), expiryTimeMs: expiryTimeMs(calendar), monotonicMs: calendar.monotonicMs() }
   }
 }
 

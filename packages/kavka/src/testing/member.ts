@@ -139,6 +139,7 @@ export class Member {
     const started = await startNode(settings, {
       scheduler: process,
       calendar: current.aging,
+      isClockShared: true,
       random,
       controllerRandom,
       logger,

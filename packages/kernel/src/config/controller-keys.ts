@@ -105,6 +105,11 @@ export const controllerKeys = {
     default: 'auto',
     doc: 'Whether a broker is fenced before broker.session.timeout.ms if a majority of at least three controllers receive nothing from it and its host answers no probe. auto means on, unless broker.session.timeout.ms or controller.quorum.fetch.timeout.ms is above its default. A node with off is never fenced early and reports no other node.',
   }),
+  kavkaClockSkewMaxMs: int('kavka.clock.skew.max.ms', {
+    default: 60000,
+    min: 10000,
+    doc: 'A node whose clock differs from the majority by more than this deletes nothing by time, and takes its timestamps from the majority.',
+  }),
   initialBrokerRegistrationTimeoutMs: int('initial.broker.registration.timeout.ms', {
     default: 60000,
     min: 1,

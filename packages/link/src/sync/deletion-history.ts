@@ -1,4 +1,5 @@
 /** Remembers the offsets that a link has deleted, because it cannot tell a deletion in the source from a loss. */
+import { expiryTimeMs } from '@kavka/kernel'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -52,7 +53,7 @@ export class DeletionHistory {
 
   /** Drops old and repeated entries, and those whose partitions all have offsets in the source again. */
   prune(sourceGroups: readonly GroupOffsets[]): Promise<void> {
-    const oldestMs = this.#ports.calendar.wallMs() - KEPT_MS
+    const oldestMs = expiryTimeMs(this.#ports.calendar) - KEPT_MS
     const current = new Map(sourceGroups.map(({ groupId, offsets }) => [groupId, offsets]))
     const kept = new Map<string, Entry>()
     for (const entry of this.#latestFirst) {

@@ -16,6 +16,7 @@ import {
 } from '@kavka/controller'
 import type {
   AuditTrail,
+  ClusterClock,
   ControllerChannel,
   LivenessProbe,
   QuorumDriverOptions,
@@ -54,6 +55,7 @@ export interface MetadataSide {
   /** The channel to the active controller. */
   readonly channel: ControllerChannel
   readonly voterLease: VoterLease
+  readonly clock: Pick<ClusterClock, 'offsetMs' | 'isConfirmed'>
   /** Joins the quorum. Messages received earlier are ignored. */
   start(bound: readonly ListenerLayout[]): Promise<void>
   /** See VoterMembership. */
@@ -76,6 +78,7 @@ interface MetadataSideDependencies
   readonly logger: Logger
   readonly voters: VoterDirectory<NodeAddress>
   readonly transport: NodeTransport
+  readonly clusterClock: ClusterClock
   readonly audit: AuditTrail
   readonly incarnation: { readonly id: Uuid; readonly brokerEpoch: number }
   /** Reports a fatal error. */
@@ -123,6 +126,7 @@ export async function createMetadataSide(
     controller,
     channel,
     voterLease: detector.lease,
+    clock: deps.clusterClock,
     isJoiningQuorum: () => membership.isJoining,
     quorumState: () => quorum.state,
     quorumTraffic: () => peers.traffic,
@@ -191,7 +195,10 @@ function createQuorum(
   const { store, stateMachine, detector } = parts
   const peers: QuorumTransport = transport.quorumPeers({
     receive: (message) => quorum.receive(message),
-    peerReachable: (peer) => quorum.peerReachable(peer),
+    peerReachable: (peer) => {
+      detector().compareClocks()
+      quorum.peerReachable(peer)
+    },
     receiveLiveness: (from, message) => detector().receive(from, message),
     peerUnreachable: (peer) => {
       detector().lease.voterDown(peer)
@@ -216,7 +223,7 @@ function createQuorum(
 /** Returns null without the controller role. */
 function createController(
   settings: NodeSettings,
-  { scheduler, random, controllerRandom = random, loggers, audit, fs }: MetadataSideDependencies,
+  { scheduler, random, controllerRandom = random, loggers, audit, fs, clusterClock }: MetadataSideDependencies,
   parts: {
     readonly quorum: QuorumDriver
     readonly loader: MetadataLoader
@@ -232,6 +239,7 @@ function createController(
     ...parts,
     codec: protobufRecordCodec,
     scheduler,
+    calendar: clusterClock.corrected(scheduler),
     random: controllerRandom,
     log,
     audit,
@@ -240,7 +248,7 @@ function createController(
 
 function createDetector(
   settings: NodeSettings,
-  { scheduler, random, voters, loggers, transport, incarnation }: MetadataSideDependencies,
+  { scheduler, random, voters, loggers, transport, incarnation, clusterClock }: MetadataSideDependencies,
   { loader, ...parts }: Pick<MetadataSide, 'loader' | 'quorum' | 'controller'> & { readonly peers: QuorumTransport },
 ): SilentHostDetector {
   return new SilentHostDetector(
@@ -248,6 +256,7 @@ function createDetector(
     {
       ...parts,
       scheduler,
+      clock: clusterClock,
       random,
       voters,
       log: loggers.get('org.apache.kafka.raft.KafkaRaftClient'),

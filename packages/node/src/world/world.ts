@@ -21,6 +21,8 @@ export interface World {
   readonly scheduler: Scheduler
   /** The clock for retention and for offset and session expiry. Same as `scheduler`, unless a test advances it. */
   readonly calendar: Scheduler
+  /** True if all nodes of the cluster read the same clocks, so that they need not compare them. */
+  readonly isClockShared?: boolean
   readonly random: Random
   /**
    * The controller's source of randomness for IDs and replica placement. Defaults to `random`. A separate random

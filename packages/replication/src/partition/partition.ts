@@ -150,6 +150,7 @@ export class Partition extends PartitionStatus implements PartitionView {
     this.#health.opened(log, directory)
     const known = Math.min(checkpointedHighWatermark, log.logEndOffset)
     if (known > log.highWatermark) log.updateHighWatermark(known as Offset)
+    log.attachReplica({ isLeader: () => this.leaderState !== null, onRetention: () => this.waiters.notifyProgress() })
     log.onDurable(() => this.#madeDurable())
     log.cleaner.onCleaned(() =>
       this.role === 'follower' ? this.#dependencies.events.acknowledge(this) : this.reviewTombstones(),

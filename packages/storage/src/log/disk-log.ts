@@ -2,7 +2,7 @@
  * The on-disk implementation of `PartitionLog`: a facade over `LogState` and the operations on it. `LogWriter` writes
  * the files, and `log-file-reads.ts` reads them.
  */
-import { assert } from '@kavka/kernel'
+import { assert, expiryTimeMs } from '@kavka/kernel'
 import { ErrorCode } from '@kavka/protocol'
 import type { LeaderEpoch, Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CheckedRecords } from './batches/record-check.ts'
@@ -16,6 +16,7 @@ import type {
   LogCorruption,
   LogReadOutcome,
   LogReadRequest,
+  LogReplica,
   PartitionLog,
   ProducerStateView,
   TimestampedOffset,
@@ -301,12 +302,18 @@ export class DiskLog implements PartitionLog {
   applyRetention(): readonly string[] {
     const log = this.#state
     if (log.unavailable() !== null || !log.access.canApplyRetention) return []
-    return log.guarded(() => deleteOldSegments(log)) ?? []
+    const files = log.guarded(() => deleteOldSegments(log)) ?? []
+    if (files.length > 0) log.replica?.onRetention()
+    return files
+  }
+
+  attachReplica(replica: LogReplica): void {
+    this.#state.replica = replica
   }
 
   removeExpiredProducers(): void {
     const { producers, ports, options } = this.#state
-    producers.removeExpired(ports.scheduler.wallMs(), options.producerIdExpirationMs())
+    producers.removeExpired(expiryTimeMs(ports.scheduler), options.producerIdExpirationMs())
   }
 
   /** See ProducerState. */

@@ -11,7 +11,7 @@ import { INDEX_SUFFIXES } from '../files/log-directory-names.ts'
 import { formatPartitionMetadata, isCorruptTopicId, PARTITION_METADATA_FILE } from '../files/partition-metadata.ts'
 import type { BatchWorkers } from './batch-workers/batch-workers.ts'
 import type { LogConfig } from '../log-config.ts'
-import type { LogCorruption } from '../partition-log.ts'
+import type { LogCorruption, LogReplica } from '../partition-log.ts'
 import type { LoadedLog } from './recovery/loaded-log.ts'
 import { LogWriter } from './sync/log-writer.ts'
 import type { LogWriterPorts } from './sync/log-writer.ts'
@@ -88,6 +88,7 @@ export class LogState {
   #topicId: Uuid
   #config: LogConfig
   /** A loaded log has default settings until the metadata arrives. Its first records may be in the bucket. */
+  replica: LogReplica | null = null
   #mayBeTiered: boolean
   #isClosed = false
   #durableListener: () => void = () => {}

@@ -2,7 +2,7 @@
  * The work of a partition's leader in one leader epoch: uploads, retention of both tiers, and deletion of obsolete
  * objects. A step writes new objects, has the controller commit their manifest, and only then deletes anything.
  */
-import { failure, success } from '@kavka/kernel'
+import { expiryTimeMs, failure, success } from '@kavka/kernel'
 import type { Clock, Logger, Random, Result, TopicConfig } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
@@ -235,7 +235,7 @@ export class TierLeader {
     const segments = log.tiering!.segments()
     const isReadOnly = config().remoteLogCopyDisable
     const limits = isReadOnly ? totalLimits(config()) : localLimits(config())
-    const expiredEnd = expiredLocalEnd(segments, limits, log.lastStableOffset, clock.wallMs())
+    const expiredEnd = expiredLocalEnd(segments, limits, log.lastStableOffset, expiryTimeMs(clock))
     if (expiredEnd <= log.logStartOffset) return success(undefined)
     if (expiredEnd > segments.at(-1)!.baseOffset) log.tiering!.roll()
     // Without uploads, local records expire in place, after all older records in the bucket.
@@ -270,7 +270,7 @@ export class TierLeader {
         : newAttempt(tier.manifestVersion + 1, random, tier)
     const draft = new ManifestDraft(nodes, attempt)
     const bounds = { ...tier, sizeBytes: sizeOf(nodes) }
-    const expiry = expiryOf(bounds, view.log.tiering!.segments(), totalLimits(config()), clock.wallMs())
+    const expiry = expiryOf(bounds, view.log.tiering!.segments(), totalLimits(config()), expiryTimeMs(clock))
     const expired = this.#dependencies.isInheriting() ? IDLE : await draft.expire(expiry, stored.readPage)
     if (!expired.ok) return expired
     const wasContested = this.#isContested

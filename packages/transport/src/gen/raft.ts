@@ -314,6 +314,7 @@ export interface Ping {
   readonly sequence: number
   readonly brokerEpoch: number
   readonly voters: readonly number[]
+  readonly wallMs: number | null
 }
 
 export function encodePing(message: Ping, writer: Writer): Writer {
@@ -324,6 +325,7 @@ export function encodePing(message: Ping, writer: Writer): Writer {
     for (const element of message.voters) writer.int32(element)
     writer.ldelim()
   }
+  if (message.wallMs !== null) writer.uint32(32).int64(message.wallMs)
   return writer
 }
 
@@ -331,6 +333,7 @@ export function decodePing(reader: Reader, end: number): Ping {
   let sequence: number = 0
   let brokerEpoch: number = 0
   const voters: number[] = []
+  let wallMs: number | null = null
   while (reader.pos < end) {
     const tag = reader.uint32()
     switch (tag) {
@@ -348,18 +351,22 @@ export function decodePing(reader: Reader, end: number): Ping {
         while (reader.pos < packedEnd) roomFor(voters).push(reader.int32())
         break
       }
+      case 32:
+        wallMs = safeInteger(reader.int64())
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
-  return { sequence, brokerEpoch, voters }
+  return { sequence, brokerEpoch, voters, wallMs }
 }
 
 export interface Pong {
   readonly sequence: number
   readonly voters: readonly number[]
   readonly lost: readonly LostBroker[]
+  readonly clocks: readonly ClockReading[]
 }
 
 export function encodePong(message: Pong, writer: Writer): Writer {
@@ -370,6 +377,7 @@ export function encodePong(message: Pong, writer: Writer): Writer {
     writer.ldelim()
   }
   for (const element of message.lost) encodeLostBroker(element, writer.uint32(26).fork()).ldelim()
+  for (const element of message.clocks) encodeClockReading(element, writer.uint32(34).fork()).ldelim()
   return writer
 }
 
@@ -377,6 +385,7 @@ export function decodePong(reader: Reader, end: number): Pong {
   let sequence: number = 0
   const voters: number[] = []
   const lost: LostBroker[] = []
+  const clocks: ClockReading[] = []
   while (reader.pos < end) {
     const tag = reader.uint32()
     switch (tag) {
@@ -394,12 +403,46 @@ export function decodePong(reader: Reader, end: number): Pong {
       case 26:
         roomFor(lost).push(decodeLostBroker(reader, reader.uint32() + reader.pos))
         break
+      case 34:
+        roomFor(clocks).push(decodeClockReading(reader, reader.uint32() + reader.pos))
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
-  return { sequence, voters, lost }
+  return { sequence, voters, lost, clocks }
+}
+
+export interface ClockReading {
+  readonly nodeId: number
+  readonly wallMs: number
+}
+
+export function encodeClockReading(message: ClockReading, writer: Writer): Writer {
+  if (message.nodeId !== 0) writer.uint32(8).int32(message.nodeId)
+  if (message.wallMs !== 0) writer.uint32(16).int64(message.wallMs)
+  return writer
+}
+
+export function decodeClockReading(reader: Reader, end: number): ClockReading {
+  let nodeId: number = 0
+  let wallMs: number = 0
+  while (reader.pos < end) {
+    const tag = reader.uint32()
+    switch (tag) {
+      case 8:
+        nodeId = reader.int32()
+        break
+      case 16:
+        wallMs = safeInteger(reader.int64())
+        break
+      default:
+        reader.skipType(tag & 7)
+    }
+  }
+  exactEnd(reader, end)
+  return { nodeId, wallMs }
 }
 
 export interface LostBroker {

@@ -24,5 +24,6 @@ export function decodeExchanged(bytes: Uint8Array): RaftMessage | (LivenessMessa
   if (body?.kind !== 'pong') return raftMessageFrom(message)
   const { sequence, voters } = body.value
   const lost = body.value.lost.map((broker) => ({ ...broker, brokerId: broker.brokerId as NodeId }))
-  return { kind: 'pong', from, sequence, epoch: message.epoch as LeaderEpoch, voters: voters as NodeId[], lost }
+  const clocks = body.value.clocks.map((clock) => ({ ...clock, nodeId: clock.nodeId as NodeId }))
+  return { kind: 'pong', from, sequence, epoch: message.epoch as LeaderEpoch, voters: voters as NodeId[], lost, clocks }
 }

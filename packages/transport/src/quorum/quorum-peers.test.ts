@@ -313,7 +313,13 @@ test('an idle stream stays open', async () => {
 }, 20_000)
 
 describe('pings', () => {
-  const ping: LivenessMessage = { kind: 'ping', sequence: 7, brokerEpoch: -1, voters: [1, 2, 3] as NodeId[] }
+  const ping: LivenessMessage = {
+    kind: 'ping',
+    sequence: 7,
+    brokerEpoch: -1,
+    voters: [1, 2, 3] as NodeId[],
+    wallMs: 1.8e12,
+  }
 
   test('a ping and its pong share the quorum stream', async () => {
     const seen: LivenessMessage[] = []
@@ -325,7 +331,14 @@ describe('pings', () => {
     expect(node.peers.sendLiveness(voter.id, ping)).toBe('attempted')
     await until(() => seen.length === 1)
     const lost = [{ brokerId: 3 as NodeId, brokerEpoch: 12, silentMs: 1_600 }]
-    const pong: LivenessMessage = { kind: 'pong', sequence: 7, epoch: 4 as LeaderEpoch, voters: ping.voters, lost }
+    const pong: LivenessMessage = {
+      kind: 'pong',
+      sequence: 7,
+      epoch: 4 as LeaderEpoch,
+      voters: ping.voters,
+      lost,
+      clocks: [{ nodeId: voter.id, wallMs: 1.8e12 }],
+    }
     voter.peers.sendLiveness(node.id, pong)
     await until(() => seen.length === 2)
     expect(seen).toMatchObject([ping, pong])

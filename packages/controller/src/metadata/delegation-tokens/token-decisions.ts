@@ -25,6 +25,8 @@ export interface TokenContext extends DecisionContext {
   readonly legacyPrincipal?: string | undefined
   readonly apiVersion: number
   readonly nowMs: number
+  /** The time by which expired tokens are removed. Defaults to `nowMs`. */
+  readonly expiryTimeMs?: number
   /** Null if `delegation.token.secret.key` is not set. */
   readonly keys: TokenKeys | null
   /** Whether the requester may create tokens for the given owner. */
@@ -164,9 +166,9 @@ function endingAt(
 }
 
 /** Expired tokens cannot authenticate. They are removed when the next token is created. */
-function removalsOfExpired({ image, nowMs }: TokenContext): MetadataRecord[] {
+function removalsOfExpired({ image, nowMs, expiryTimeMs = nowMs }: TokenContext): MetadataRecord[] {
   return [...image.delegationTokens.values()]
-    .filter((token) => isExpired(token, nowMs))
+    .filter((token) => isExpired(token, expiryTimeMs))
     .map(({ tokenId }) => ({ kind: 'remove-delegation-token', tokenId }))
 }
 

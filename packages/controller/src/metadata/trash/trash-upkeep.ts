@@ -23,7 +23,7 @@ const RECORDS_PER_PASS_MAX = 1_000
 const PARTITIONS_NAMED_MAX = 10
 
 /** Returns the next step as one atomic batch, or no records if nothing is due. */
-export function trashUpkeep(context: DecisionContext, nowMs: number): MetadataRecord[] {
+export function trashUpkeep(context: DecisionContext, nowMs: number, expiryTimeMs = nowMs): MetadataRecord[] {
   const { image } = context
   const records: MetadataRecord[] = []
   let partitions = 0
@@ -37,7 +37,7 @@ export function trashUpkeep(context: DecisionContext, nowMs: number): MetadataRe
       if (restore.length > 0) return restore
     } else if (entry.state === 'purged' && (isErased(image, entry) || excess > 2))
       records.push(trashStateRecord(entry, { state: 'removed' }))
-    else if (entry.state === 'kept' && nowMs >= entry.topic.expiresAtMs)
+    else if (entry.state === 'kept' && expiryTimeMs >= entry.topic.expiresAtMs)
       records.push(trashStateRecord(entry, { state: 'purged' }))
     else if (entry.state === 'kept' && excess > 1)
       records.push(trashStateRecord(entry, { state: 'purged', problem: isExpendable ? null : TRASH_FULL }))

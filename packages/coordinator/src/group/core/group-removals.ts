@@ -154,7 +154,8 @@ export class GroupRemovals {
     for (const group of this.#table.all()) {
       if (group.isDead || this.#writes.isWriting(group.groupId)) continue
       const offsets = this.#table.offsets(group.groupId)
-      const expired = offsets === null ? [] : expiredOffsets(group, offsets, now.wallMs, retentionMs, image)
+      const expired =
+        offsets === null ? [] : expiredOffsets(group, offsets, now.expiryTimeMs ?? now.wallMs, retentionMs, image)
       const erasable = group.isAbandoned && offsets?.knowsMoreThan(expired.length) !== true
       if (erasable && expired.length <= EXPIRED_PARTITIONS_PER_APPEND_MAX) this.#eraseGroup(group, now, () => {})
       else this.#appendOffsetTombstones(group.groupId, expired, (count) => this.#reportExpired(group.groupId, count))

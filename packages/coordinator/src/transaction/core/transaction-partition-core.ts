@@ -351,7 +351,7 @@ export class TransactionPartitionCore implements CoordinatorCore {
   /**
    * Timestamps in the log come from the wall clock of the broker that wrote them. This broker's clock may be behind
    * that clock or may jump. Each timeout is therefore converted to monotonic time once, and never exceeds its
-   * configured length.
+   * configured length. With an unconfirmed clock, the whole timeout starts again.
    */
   #schedule(entry: TransactionEntry, now: Now): void {
     const { current, due } = entry
@@ -360,7 +360,7 @@ export class TransactionPartitionCore implements CoordinatorCore {
     const sinceWallMs = isOpen ? current.startedWallMs : current.updatedWallMs
     const lengthMs = isOpen ? current.timeoutMs : this.#options.idExpirationMs
     if (due === null || due.sinceWallMs !== sinceWallMs || due.lengthMs !== lengthMs) {
-      const leftMs = Math.min(lengthMs, Math.max(0, sinceWallMs + lengthMs - now.wallMs))
+      const leftMs = Math.min(lengthMs, Math.max(0, sinceWallMs + lengthMs - (now.expiryTimeMs ?? now.wallMs)))
       entry.due = { sinceWallMs, lengthMs, atMs: now.monotonicMs + leftMs }
     }
     this.#deadlines.schedule(entry.deadline, entry.due!.atMs)

@@ -170,7 +170,7 @@ class LogCleaning {
   }
 
   #newFilter(producers: BatchFilterOptions['producers']): BatchFilter {
-    const { aborted, firstDirtyOffset, nowMs, deleteRetentionMs, removableEndOffset } = this.#job
+    const { aborted, firstDirtyOffset, nowMs, expiryTimeMs, deleteRetentionMs, removableEndOffset } = this.#job
     const transactions = new CleanedTransactions(aborted)
     return new BatchFilter({
       latest: this.#latest,
@@ -179,6 +179,7 @@ class LogCleaning {
       producers,
       firstDirtyOffset,
       nowMs,
+      expiryTimeMs,
       deleteRetentionMs,
       removableEndOffset,
     })

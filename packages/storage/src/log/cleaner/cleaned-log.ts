@@ -1,6 +1,7 @@
 /**
  * The cleaner's view of a log. It determines the cleanable range, builds the job for a pass, and swaps in the result.
  */
+import { expiryTimeMs } from '@kavka/kernel'
 import { isInternalTopic } from '@kavka/protocol'
 import type { LogCompaction } from '../../partition-log.ts'
 import { rollSegment } from '../append/segment-roll.ts'
@@ -145,7 +146,7 @@ export class CleanedLog implements LogCompaction {
       cleanableRange(
         { segments: segments.all, logStartOffset, logEndOffset, stableEndOffset, cleanedEndOffset },
         config,
-        log.ports.scheduler.wallMs(),
+        expiryTimeMs(log.ports.scheduler),
       ),
     )
   }
@@ -179,6 +180,7 @@ export class CleanedLog implements LogCompaction {
         Array.from(log.producers.entries, (entry) => [entry.producerId, liveProducer(entry, log.producers)]),
       ),
       nowMs: log.ports.scheduler.wallMs(),
+      expiryTimeMs: expiryTimeMs(log.ports.scheduler),
       deleteRetentionMs: config.deleteRetentionMs,
       removableEndOffset: Math.min(log.compaction.removableEndOffset, log.pins.lowest('cleanedByAllOffset')),
       segmentBytes: config.segmentBytes,

@@ -24,6 +24,8 @@ export interface CleaningJob {
   readonly aborted: readonly AbortedTransactionEntry[]
   readonly producers: ReadonlyMap<number, LiveProducer>
   readonly nowMs: number
+  /** The time that delete horizons are compared with. Defaults to `nowMs`. */
+  readonly expiryTimeMs?: number | undefined
   readonly deleteRetentionMs: number
   /**
    * Tombstones and markers at or above this offset are kept even after their delete horizon, because a replica may not

@@ -1,4 +1,5 @@
 /** Removes expired segments from a log. The log manager deletes their files later. */
+import { expiryTimeMs } from '@kavka/kernel'
 import type { LogState } from '../log-state.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
@@ -20,10 +21,10 @@ export function deleteOldSegments(log: LogState): readonly string[] {
   if (!log.writer.write()) return []
   const segments = log.segments.all
   const views = retentionViews(log)
-  const plan = planRetention(views, log.config.remoteStorageEnable === true ? UNLIMITED : log.config, {
+  const plan = planRetention(views, limitsOf(log), {
     logStartOffset: log.logStartOffset,
     highWatermark: log.highWatermark,
-    nowMs: log.ports.scheduler.wallMs(),
+    nowMs: expiryTimeMs(log.ports.scheduler),
     countMax: SEGMENTS_AT_ONCE_MAX,
   })
   const endOffsets = views.slice(0, plan?.count ?? 0).map(({ endOffset }) => endOffset)
@@ -77,6 +78,12 @@ export function deleteOldSegments(log: LogState): readonly string[] {
   const { gate, fs } = log.ports
   const why = reason === 'start-offset' ? 'log-start-offset' : 'retention'
   return gone.flatMap((segment) => gate.markSegmentDeleted(segment, why, () => fs.syncDirectory(log.directory)))
+}
+
+function limitsOf({ config, replica }: LogState): RetentionLimits {
+  if (config.remoteStorageEnable === true) return UNLIMITED
+  const { retentionBytes, cleanupPolicy } = config
+  return replica?.isLeader() === false ? { retentionMs: -1, retentionBytes, cleanupPolicy } : config
 }
 
 /**

@@ -284,7 +284,7 @@ export class ShareStateCore implements CoordinatorCore {
 
   #tidy(now: Now): void {
     const image = this.#image()
-    const endedMs = now.wallMs - ENDED_KEPT_MS
+    const endedMs = (now.expiryTimeMs ?? now.wallMs) - ENDED_KEPT_MS
     this.#forgetAll(
       ({ key, state }) =>
         !isLiveOrRestorable(image, key.topicId) || (state.leaderEpoch === ENDED && state.createdAtMs < endedMs),

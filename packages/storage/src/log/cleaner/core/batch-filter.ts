@@ -33,6 +33,8 @@ export interface BatchFilterOptions {
   /** No earlier pass of this replica has compacted the offsets from here on. */
   readonly firstDirtyOffset: number
   readonly nowMs: number
+  /** The time that delete horizons are compared with. Defaults to `nowMs`. */
+  readonly expiryTimeMs?: number | undefined
   readonly deleteRetentionMs: number
   /** See `CleaningJob`. */
   readonly removableEndOffset: number
@@ -95,6 +97,10 @@ export class BatchFilter {
     return mayHaveRecords ? null : batchDeleteHorizonMs(batch.buffer, batch.position)
   }
 
+  #hasPassed(horizonMs: number | null): boolean {
+    return horizonMs !== null && horizonMs <= (this.#options.expiryTimeMs ?? this.#options.nowMs)
+  }
+
   #filterControl(batch: BatchView): FilteredBatch {
     const marker = transactionMarkerOf(batch)
     // A control batch whose record was removed does not end a transaction.
@@ -108,7 +114,7 @@ export class BatchFilter {
       return isEarly ? this.#withHorizon(batch) : UNCHANGED
     }
     const horizonMs = this.#validHorizonMs(batch)
-    if (horizonMs !== null && horizonMs <= this.#options.nowMs && !this.#hold(batch)) {
+    if (this.#hasPassed(horizonMs) && !this.#hold(batch)) {
       this.#count(1, 0)
       return this.#withoutRecords(batch)
     }
@@ -130,14 +136,14 @@ export class BatchFilter {
   }
 
   #filterRecords(batch: BatchView): FilteredBatch {
-    const { latest, keyDigest, nowMs } = this.#options
+    const { latest, keyDigest } = this.#options
     if (batch.recordCount === 0) return this.#withoutRecords(batch)
     const opened = openRecords(batch.buffer, batch.position)
     if (!opened.ok) return { kind: 'unreadable', problem: opened.error.message }
     const cursor = opened.value
     const { baseOffset } = batch
     const horizonMs = this.#validHorizonMs(batch)
-    const tombstonesStay = horizonMs === null || nowMs < horizonMs
+    const tombstonesStay = !this.#hasPassed(horizonMs)
     const { bytes } = cursor
     const read = this.recordsRead
     const kept = this.recordsKept
