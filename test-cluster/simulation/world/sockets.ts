@@ -204,7 +204,9 @@ export class SimulatedSocket extends EventEmitter implements ClientSocket {
   allowHalfOpen = false
   readonly #process: SimulatedProcess
   #carrier: Carrier | null = null
-  #waiting: Buffer[] | null = null
+  /** Unread chunks. After `resume`, a new chunk must not overtake them. */
+  readonly #waiting: Buffer[] = []
+  #isPaused = false
   #gathered: Written[] | null = null
   #isOpen = true
 
@@ -222,9 +224,16 @@ export class SimulatedSocket extends EventEmitter implements ClientSocket {
   /** Receives bytes from the peer. Runs in this socket's process. */
   arrive(bytes: Buffer): void {
     if (!this.#isOpen) return
-    if (this.#waiting !== null) return void this.#waiting.push(bytes)
-    this.bytesRead += bytes.length
-    this.emit('data', bytes)
+    this.#waiting.push(bytes)
+    this.#readWaiting()
+  }
+
+  #readWaiting(): void {
+    while (this.#isOpen && !this.#isPaused && this.#waiting.length > 0) {
+      const bytes = this.#waiting.shift()!
+      this.bytesRead += bytes.length
+      this.emit('data', bytes)
+    }
   }
 
   /** Called when the connection ends without this side closing it. */
@@ -235,17 +244,16 @@ export class SimulatedSocket extends EventEmitter implements ClientSocket {
   }
 
   pause(): void {
-    this.#waiting ??= []
+    this.#isPaused = true
   }
 
   resume(): void {
-    const waiting = this.#waiting ?? []
-    this.#waiting = null
-    this.#process.soon(() => waiting.forEach((bytes) => this.arrive(bytes)))
+    this.#isPaused = false
+    this.#process.soon(() => this.#readWaiting())
   }
 
   isPaused(): boolean {
-    return this.#waiting !== null
+    return this.#isPaused
   }
 
   /** Coalesces the writes of one event-loop tick. */
@@ -281,7 +289,8 @@ export class SimulatedSocket extends EventEmitter implements ClientSocket {
   }
 
   unshift(bytes: Buffer): void {
-    this.#waiting = [bytes, ...(this.#waiting ?? [])]
+    this.#isPaused = true
+    this.#waiting.unshift(bytes)
   }
 
   destroy(): void {
