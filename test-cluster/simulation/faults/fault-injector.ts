@@ -6,6 +6,7 @@ import type { Admin } from '../clients/admin.ts'
 import { PASSING_TOPICS } from '../clients/topic-admin.ts'
 import type { Cluster } from '../cluster.ts'
 import { restoreStore, wipe } from '../node/lost-data.ts'
+import { WrongClocks } from './wrong-clocks.ts'
 import { setClockRate, STORE_FAILURE } from '../node/machine.ts'
 import { dieBeforeItTells } from './commit-untold.ts'
 import { killAtStep } from './coordinator-dies.ts'
@@ -27,13 +28,13 @@ import { stealFromOriginals } from './steal-from-originals.ts'
 import { leaveTailBehind } from './successor-lacks-tail.ts'
 
 const DELETE_MS_MAX = 2_000
-const CLOCK_JUMP_MS_MAX = 3_600_000
 const SLOW_DISK_MS_MAX = 4_000
 /** The fraction of graceful shutdowns in which the process crashes just after writing the clean shutdown marker. */
 const SHARE_OF_DEATHS_AT_MARK = 0.15
 
 export class FaultInjector {
   readonly #cluster: Cluster
+  readonly #clocks: WrongClocks
   readonly #admin: Admin
   readonly #bothSides: BothSides
   readonly #damage: DiskDamage
@@ -44,6 +45,7 @@ export class FaultInjector {
 
   constructor(cluster: Cluster, admin: Admin, bothSides: BothSides) {
     this.#cluster = cluster
+    this.#clocks = new WrongClocks(cluster)
     this.#bothSides = bothSides
     this.#admin = admin
     this.#damage = new DiskDamage(cluster)
@@ -69,6 +71,7 @@ export class FaultInjector {
     cluster.isHealing = true
     cluster.network.isFaulty = false
     cluster.network.heal()
+    this.#clocks.heal()
     for (const lift of [...this.#lifts]) lift()
     for (const id of cluster.nodeIds) {
       cluster.machine(id).crashIn = null
@@ -114,7 +117,7 @@ export class FaultInjector {
       case 'clean-restart':
         return this.#cleanRestart(id, fault)
       case 'clock':
-        return this.#clock(id, fault)
+        return this.#clocks.jump(id, fault)
       case 'clock-rate':
         return this.#clockRate(id, fault)
       case 'wipe':
@@ -271,15 +274,6 @@ export class FaultInjector {
         if (process?.isAlive === true) this.#cluster.world.fail(error, `stop of node ${id}`)
       },
     )
-  }
-
-  #clock(id: NodeId, { dice }: PlannedFault): void {
-    const jumpMs = Math.floor((dice[2]! - 0.5) * 2 * CLOCK_JUMP_MS_MAX)
-    this.#cluster.machine(id).wallSkewMs = jumpMs
-    const node = this.#cluster.node(id)
-    if (node !== null) node.process.clock.wallSkewMs = jumpMs
-    this.#cluster.groups.clockJumped()
-    this.#cluster.world.probes.hit('clock jumped')
   }
 
   /** Makes a host's clock run faster or slower until healing. */

@@ -105,6 +105,7 @@ export const predicateNames = [
   'S11 SuccessorBeginsAnew',
   'S12 DeletedLeavesTheDisk',
   'S13 TornJournalIsNotCorrupt',
+  'S14 OneClockExpiresNothing',
   'B1 ObjectIsImmutable',
   'B2 CommittedObjectExists',
   'B3 ChunksDoNotOverlap',

@@ -35,6 +35,8 @@ export interface ReplicaObserver {
   shortened(replica: ObservedReplica): void
   highWatermark(replica: ObservedReplica, highWatermark: number): void
   logStart(replica: ObservedReplica, logStart: number): void
+  /** Retention advanced the log start offset from `fromOffset`. */
+  expired?(replica: ObservedReplica, fromOffset: number): void
   /** Retention deleted the oldest segments. */
   segmentsDeleted(replica: ObservedReplica): void
 }
@@ -283,6 +285,7 @@ export class ObservedLogs {
       applyRetention: () => {
         const before = log.logStartOffset
         const files = applyRetention.call(log)
+        if (log.logStartOffset > before) observer.expired?.(replica, before)
         if (log.logStartOffset > before || files.length > 0) observer.segmentsDeleted(replica)
         return files
       },

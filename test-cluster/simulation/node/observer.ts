@@ -7,6 +7,7 @@ import { ApiKey } from '@kavka/protocol'
 import type { AlterPartitionRequest } from '@kavka/protocol'
 import { PASSING_TOPICS } from '../clients/topic-admin.ts'
 import type { Cluster } from '../cluster.ts'
+import { judgeExpiry } from '../invariants/storage/clock-checks.ts'
 import { judgeShortened } from '../invariants/storage/files-of-topics.ts'
 import type { ReplicaObserver } from './observed-logs.ts'
 import type { QuorumObserver } from './observed-quorum.ts'
@@ -41,6 +42,7 @@ function replicaObserver(cluster: Cluster): ReplicaObserver {
       replication.logStart(replica, logStart)
       tierHistory?.localStartMoved(replica, 'advanced')
     },
+    expired: (replica, fromOffset) => judgeExpiry(cluster.world, replica, fromOffset),
     segmentsDeleted: (replica) => {
       replication.segmentsDeleted(replica)
       tierHistory?.localStartMoved(replica, 'retention')

@@ -3,6 +3,7 @@ import { tierOf } from '@kavka/controller'
 import type { MetadataImage, Tier } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import type { Cluster } from '../cluster.ts'
+import { isTrueTimeKnown } from '../invariants/storage/clock-checks.ts'
 import type { PartitionTruth } from '../invariants/replication/truth.ts'
 import type { ObservedReplica } from '../node/observed-logs.ts'
 import { isSameBatch, validBatchesOf } from '../node/shadow-log.ts'
@@ -125,7 +126,7 @@ export class TierHistoryChecks implements TierListener {
     const kept = truth.committed.filter(({ last }) => last >= startOffset)
     const keptBytes = kept.reduce((sum, { sizeBytes }) => sum + sizeBytes, uncommittedBytesMax)
     const newestMs = truth.committed.findLast(({ base }) => base < startOffset)?.timestampMs ?? 0
-    const hasWrongClocks = swarm.faultKinds.some((kind) => kind === 'clock' || kind === 'clock-rate')
+    const hasWrongClocks = !isTrueTimeKnown(world)
     const isOld = retentionMs >= 0 && (hasWrongClocks || newestMs < world.scheduler.wallMs() - retentionMs)
     world.probes.hit('retention passed uploaded records')
     world.judge('B7 RetentionKeepsItsRecords', isOld || (retentionBytes >= 0 && keptBytes >= retentionBytes), {

@@ -6,6 +6,7 @@ export const probeNames = [
   'process paused',
   'clean restart',
   'clock jumped',
+  'one clock is wrong',
   'disk wiped',
   'write error',
   'sync error',

@@ -41,7 +41,7 @@ export class ClusterClock {
   /** The majority's origin. The last known one stays in use while there is no majority. */
   #agreedOriginMs: number | null = null
   #ownOriginMs: number
-  #offsetMs = 0
+  #correctionMs = 0
   /** The latest forward jump, unless it has been corrected. */
   #jump: { readonly fromOriginMs: number; readonly atMs: number } | null = null
   #reviewedMs = -Infinity
@@ -60,7 +60,7 @@ export class ClusterClock {
   /** How far this node's clock is ahead of the majority, or negative if it is behind. 0 within the allowed skew. */
   get offsetMs(): number {
     this.#refresh()
-    return this.#offsetMs
+    return this.#agreedOriginMs === null ? 0 : this.#correctionMs
   }
 
   get isConfirmed(): boolean {
@@ -75,7 +75,11 @@ export class ClusterClock {
   corrected(local: Scheduler): Scheduler {
     if (this.isShared) return local
     return {
-      wallMs: () => local.wallMs() - this.offsetMs,
+      wallMs: () => {
+        const wallMs = local.wallMs()
+        this.#refresh()
+        return wallMs - this.#correctionMs
+      },
       monotonicMs: () => local.monotonicMs(),
       isConfirmed: () => this.isConfirmed,
       after: (delayMs, callback) => local.after(delayMs, callback),
@@ -178,12 +182,14 @@ export class ClusterClock {
     const verdict: ClockVerdict =
       isAlone && this.#mustWait(nowMs) ? { kind: 'unknown' } : judgeClock(this.#ownOriginMs, origins, skewMsMax)
     this.#verdict = verdict.kind
-    if (isAlone) this.#agreedOriginMs = null
-    else if (verdict.kind === 'confirmed') this.#agreedOriginMs = this.#ownOriginMs
+    if (verdict.kind === 'confirmed') this.#agreedOriginMs = this.#ownOriginMs
     else if (verdict.kind === 'wrong') this.#agreedOriginMs = verdict.majorityMs
-    const offsetMs = Math.round(this.#ownOriginMs - (this.#agreedOriginMs ?? this.#ownOriginMs))
-    if (Math.abs(offsetMs) <= skewMsMax) this.#offsetMs = 0
-    else if (Math.abs(offsetMs - this.#offsetMs) >= JITTER_MS) this.#offsetMs = offsetMs
+    else if (isAlone) this.#agreedOriginMs = null
+    // If no majority was ever known, the latest clock is the safe one: its timestamps can only delay a deletion.
+    const bestOriginMs = this.#agreedOriginMs ?? Math.max(this.#ownOriginMs, ...origins.filter((one) => one !== null))
+    const offsetMs = Math.round(this.#ownOriginMs - bestOriginMs)
+    if (Math.abs(offsetMs) <= skewMsMax) this.#correctionMs = 0
+    else if (Math.abs(offsetMs - this.#correctionMs) >= JITTER_MS) this.#correctionMs = offsetMs
     this.#logChange()
   }
 
@@ -198,7 +204,7 @@ export class ClusterClock {
     this.#loggedVerdict = this.#verdict
     if (this.#verdict === 'confirmed')
       return this.#log.info({ event: 'clock-skew-ended' }, 'The clock of this node agrees with the majority again')
-    const offsetMs = this.#offsetMs
+    const offsetMs = this.#correctionMs
     const problem =
       this.#verdict === 'wrong'
         ? `is ${Math.abs(offsetMs)} ms ${offsetMs > 0 ? 'ahead of' : 'behind'} the majority`

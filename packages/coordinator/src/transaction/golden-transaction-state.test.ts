@@ -42,3 +42,15 @@ test('a coordinator loads the logged state', () => {
   ).toMatchSnapshot()
   expect(endings).toEqual([])
 })
+
+test('a coordinator whose clock is unconfirmed expires nothing on loading', () => {
+  const firstDeadlineMs = (expiryTimeMs: number): number | null => {
+    const options = { idExpirationMs: 604_800_000, transactionVersion: () => 2, isCurrent: () => true }
+    const core = new TransactionPartitionCore(options, { markersNeeded: () => {} })
+    replayBatches(core, log, 0)
+    core.loaded({ wallMs: 2e12, expiryTimeMs, monotonicMs: 0 })
+    return core.nextDeadlineMs()
+  }
+  expect(firstDeadlineMs(2e12)).toBe(0)
+  expect(firstDeadlineMs(-Infinity)).toBeGreaterThan(0)
+})

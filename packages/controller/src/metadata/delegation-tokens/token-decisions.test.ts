@@ -95,6 +95,12 @@ test('expired tokens are removed when the next token is created', () => {
   expect([...cluster.image.delegationTokens.values()]).toHaveLength(1)
 })
 
+test('no token is removed while the clock is unconfirmed', () => {
+  create()
+  create({ nowMs: 2 * HOUR_MS, expiryTimeMs: -Infinity })
+  expect([...cluster.image.delegationTokens.values()]).toHaveLength(2)
+})
+
 test('a token cannot be used to escape a DENY for the legacy name of its owner', () => {
   const as = { legacyPrincipal: 'User:legacy' }
   expect(errorOf(create(as))).toBe('NONE')

@@ -39,7 +39,13 @@ function withHorizon(horizonMs: bigint): Buffer {
 }
 
 /** Its offset map has the keys of `batchOf`, and ends at `latestOffset`. */
-function filterOf({ deleteRetentionMs = DAY_MS, latestOffset = 2, firstDirtyOffset = 0, removableEndOffset = 0 }) {
+function filterOf({
+  deleteRetentionMs = DAY_MS,
+  latestOffset = 2,
+  firstDirtyOffset = 0,
+  removableEndOffset = 0,
+  expiryTimeMs = NOW_MS,
+}) {
   const latest = new OffsetMap({ bytesMax: 1 << 16, loadFactor: 0.9, startOffset: 0, endOffset: 3 })
   const keyDigest = new KeyDigest([1, 2, 3, 4])
   for (let offset = 0; offset <= latestOffset; offset++) {
@@ -49,7 +55,7 @@ function filterOf({ deleteRetentionMs = DAY_MS, latestOffset = 2, firstDirtyOffs
   latest.latestOffset = latestOffset
   const transactions = new CleanedTransactions([])
   const options = { latest, keyDigest, transactions, deleteRetentionMs, firstDirtyOffset, removableEndOffset }
-  return new BatchFilter({ ...options, nowMs: NOW_MS, producers: new Map() })
+  return new BatchFilter({ ...options, nowMs: NOW_MS, expiryTimeMs, producers: new Map() })
 }
 
 function compacted(batch: Buffer, options: Parameters<typeof filterOf>[0] = {}, filter = filterOf(options)): Buffer {
@@ -108,6 +114,12 @@ describe('an expired delete horizon', () => {
     const options = { firstDirtyOffset, removableEndOffset: 3 }
     expect(timestampsOf(compacted(batchOf(NOW_MS - 1), options))).toEqual([TIMESTAMPS[1]])
     expect(filterOf(options).filter(new BatchView(marker, 0))).toEqual({ kind: 'gone' })
+  })
+
+  test('removes nothing while the clock is unconfirmed', () => {
+    const options = { removableEndOffset: 3, expiryTimeMs: -Infinity }
+    expect(timestampsOf(compacted(batchOf(NOW_MS - 1), options))).toEqual(TIMESTAMPS.slice(1))
+    expect(filterOf(options).filter(new BatchView(marker, 0))).toEqual({ kind: 'unchanged' })
   })
 
   test('of another replica starts again', () => {
