@@ -293,13 +293,10 @@ function createEndpoints(
       listeners: () => listeners,
     })
   const peerServices: PeerServices = new Map()
-  const tables = createTables(settings, metadata, broker, topicMeters, {
-    ...withClusterTime(deps),
-    reporter,
-    peerServices,
-  })
+  const timed = withClusterTime(deps)
+  const tables = createTables(settings, metadata, broker, topicMeters, { ...timed, reporter, peerServices })
   const nodeListeners = createListeners(settings, {
-    ...withClusterTime(deps),
+    ...timed,
     ...nodeQuotas,
     meters,
     image: () => loader.image,
