@@ -8,6 +8,7 @@ export const programs = {
     ['connections', 'bench/connection-storm.ts', 'thousands of clients that connect at once'],
     ['console', 'bench/open-consoles.ts', 'the effect of open web consoles on produce latency'],
     ['distant-follower', 'bench/distant-follower.ts', 'replication with a long round-trip time'],
+    ['floods', 'bench/floods.ts', 'produce latency while another client floods the broker with requests'],
     ['groups', 'bench/rejoining-groups.ts', 'thousands of groups that rejoin after their coordinator is killed'],
     ['idle', 'bench/idle-connections.ts', 'the cost of idle connections'],
     ['link', 'bench/link/main.ts', 'a cluster link beside MirrorMaker 2, its lag, and the write pause of a promotion'],

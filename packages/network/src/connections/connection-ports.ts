@@ -4,7 +4,7 @@ import type { ClientSocket } from '../sockets/net.ts'
 import type { ArrivalPacer } from './arrival-pacer.ts'
 import type { MemoryPools } from './memory/memory-pool.ts'
 import type { Peer } from './peer.ts'
-import type { PipelinedRequest } from './pipeline.ts'
+import type { PipelinedRequest, WorkBudget } from './pipeline.ts'
 
 export interface ConnectionOptions {
   /** `socket.request.max.bytes`. */
@@ -49,5 +49,6 @@ export interface ConnectionDeps {
   readonly scheduler: Scheduler
   readonly pools: MemoryPools
   readonly pacer?: ArrivalPacer
+  readonly budget?: WorkBudget
   readonly events: ConnectionEvents
 }

@@ -71,6 +71,7 @@ export class Connection implements RequestMemoryHolder {
         progressed: () => this.#pump(),
       },
       { requests: this.#requestMemory, responses: this.#responseMemory },
+      deps.budget,
     )
     this.#listen()
   }

@@ -7,6 +7,7 @@ import { ArrivalPacer } from './arrival-pacer.ts'
 import { Connection } from './connection.ts'
 import type { ConnectionOptions } from './connection-ports.ts'
 import type { ConnectionLimits, LimitedListener } from './connection-limits.ts'
+import { FairShares } from './fair-shares.ts'
 import { endIdle } from './idle-connections.ts'
 import type { LoginQueue } from './login-queue.ts'
 import type { MemoryPools } from './memory/memory-pool.ts'
@@ -61,6 +62,7 @@ export class Listener {
   readonly #deps: ListenerDeps
   readonly #server: PortServer
   readonly #pacer: ArrivalPacer
+  readonly #shares: FairShares
   readonly #handshakes: TlsHandshakes
   readonly #connections = new Map<Connection, Peer>()
   readonly #queuedSockets = new Set<ClientSocket>()
@@ -85,6 +87,7 @@ export class Listener {
     this.#options = options
     this.#deps = deps
     this.#pacer = new ArrivalPacer(deps.scheduler)
+    this.#shares = new FairShares(deps.scheduler)
     this.#handshakes = new TlsHandshakes(deps.security, deps)
     this.#server = deps.net.createServer((socket) => this.#accept(socket))
   }
@@ -291,6 +294,7 @@ export class Listener {
       scheduler: this.#deps.scheduler,
       pools: this.#deps.pools,
       pacer: this.#pacer,
+      budget: this.#shares.budgetOf(peer),
       events: {
         clientDetected: (itsTurn) => {
           limits.spoke(evict)

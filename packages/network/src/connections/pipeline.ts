@@ -62,6 +62,11 @@ export interface PipelineMemory {
   readonly responses: Pick<ResponseMemory, 'add' | 'reserve'>
 }
 
+export interface WorkBudget {
+  /** Returns true if a request may start now. Otherwise `later` is called once, when the budget has been renewed. */
+  admit(overlap: Overlap, later: () => void): boolean
+}
+
 export interface PipelineOptions {
   readonly requestsMax: number
   /** The limit on request bytes in flight. The last accepted request may exceed it. */
@@ -97,6 +102,7 @@ export class Pipeline {
   readonly #options: PipelineOptions
   readonly #events: PipelineEvents
   readonly #memory: PipelineMemory
+  readonly #budget: WorkBudget | undefined
   readonly #slots: Slot[] = []
   #requestBytes = 0
   #runningProduce = 0
@@ -105,24 +111,21 @@ export class Pipeline {
   #peer: PeerState = 'present'
   #held = false
   #paused = false
+  /** The work budget is used up. */
+  #deferred = false
   #closed = false
 
-  constructor(options: PipelineOptions, events: PipelineEvents, memory: PipelineMemory) {
+  constructor(options: PipelineOptions, events: PipelineEvents, memory: PipelineMemory, budget?: WorkBudget) {
     assert(options.requestsMax > 0, 'a pipeline holds at least one request')
     this.#options = options
     this.#events = events
     this.#memory = memory
+    this.#budget = budget
   }
 
   get hasRoom(): boolean {
     const { requestsMax, requestBytesMax } = this.#options
-    return (
-      !this.#closed &&
-      !this.#held &&
-      !this.#paused &&
-      this.#slots.length < requestsMax &&
-      this.#requestBytes < requestBytesMax
-    )
+    return !this.#isStopped(false) && this.#slots.length < requestsMax && this.#requestBytes < requestBytesMax
   }
 
   /** The number of requests in flight. */
@@ -237,14 +240,22 @@ export class Pipeline {
         if (this.#mayOvertake(slot.request.overlap)) continue
         return
       }
+      this.#deferred = this.#budget?.admit(slot.request.overlap, this.#onBudgetRenewed) === false
+      if (this.#deferred) return
       this.#start(slot)
       if (this.#isStopped(ignoresPause)) return
       if (this.#slots[index] !== slot) index = -1 // it completed synchronously, which shifted the queue
     }
   }
 
+  readonly #onBudgetRenewed = (): void => {
+    this.#deferred = false
+    this.#startEligible()
+    if (!this.#closed) this.#events.progressed()
+  }
+
   #isStopped(ignoresPause: boolean): boolean {
-    return this.#closed || this.#held || (this.#paused && !ignoresPause)
+    return this.#closed || this.#held || this.#deferred || (this.#paused && !ignoresPause)
   }
 
   #mayStart(overlap: Overlap): boolean {
