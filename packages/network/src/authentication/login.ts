@@ -99,9 +99,17 @@ export class Login {
     return 'unexpected request before SASL authentication'
   }
 
-  #endOf({ untilMs, token }: Known): string | null {
+  #endOf({ untilMs }: Known): string | null {
     if (this.#scheduler.monotonicMs() > untilMs) return 'the SASL session has expired'
-    return token?.isOver === true ? 'the delegation token was revoked' : null
+    return this.revocation
+  }
+
+  /** The reason why the session's credentials no longer exist, or null. A password change keeps the session. */
+  get revocation(): string | null {
+    if (this.#known === null) return null
+    const { token, mechanism, user } = this.#known
+    if (token !== null) return token.isOver ? 'the delegation token was revoked' : null
+    return this.#options.mechanisms.get(mechanism)?.passwords?.has(user) === false ? `user ${user} was deleted` : null
   }
 
   /** Whether the client authenticated with a delegation token. */

@@ -13,11 +13,11 @@ import { SecuredEndpoint } from './secured-endpoint.ts'
 
 const scheduler = new VirtualScheduler()
 
-function configWith(password: string): BrokerConfig {
+function configWith(password: string, user = 'ada'): BrokerConfig {
   const loaded = loadBrokerConfig(
     new Map([
       ['sasl.enabled.mechanisms', 'PLAIN,SCRAM-SHA-256'],
-      ['sasl.jaas.config', `PlainLoginModule required user_ada="${password}";`],
+      ['sasl.jaas.config', `PlainLoginModule required user_${user}="${password}";`],
       ['connection.failed.authentication.delay.ms', '0'],
     ]),
   )
@@ -69,6 +69,18 @@ test('re-authentication requires the current password', async () => {
   expect(await renew()).toBeNull()
   expect(await plain('new')).toBe(ErrorCode.NONE)
   expect(await plain('old')).toBe(ErrorCode.SASL_AUTHENTICATION_FAILED)
+})
+
+test('a session ends when its user is removed from the settings', async () => {
+  const { now, renew, login } = await endpoint()
+  login.handshake('PLAIN', 1)
+  await say(login, Buffer.from('\0ada\0old'))
+  now.config = configWith('new')
+  await renew()
+  expect(login.refusalOf(ApiKey.Produce)).toBeNull()
+  now.config = configWith('new', 'bob')
+  await renew()
+  expect(login.refusalOf(ApiKey.Produce)).toBe('user ada was deleted')
 })
 
 test.each([

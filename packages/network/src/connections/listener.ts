@@ -18,6 +18,7 @@ import { remoteAddressOf } from '../sockets/socket-address.ts'
 import type { Peer } from './peer.ts'
 import type { PendingLogins, PendingLogin } from './pending-logins.ts'
 import type { PipelinedRequest, RequestState } from './pipeline.ts'
+import { closeRevoked } from './revoked-connections.ts'
 import { TlsHandshakes } from './tls-handshakes.ts'
 import type { ConnectionRateLimit } from './quotas/connection-rate-limit.ts'
 import type { ClientSocket, Net, PortServer } from '../sockets/net.ts'
@@ -151,6 +152,11 @@ export class Listener {
         this.totals.idleClosed++
       },
     )
+  }
+
+  /** Call after users or delegation tokens have changed. */
+  credentialsChanged(): void {
+    closeRevoked(this.#connections, this.#deps.scheduler, (address, reason) => this.#refused(address, reason))
   }
 
   /** Stops accepting, waits up to `graceMs` for requests in flight, then closes the remaining connections. */

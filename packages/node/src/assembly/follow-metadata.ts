@@ -1,5 +1,5 @@
 /** Applies metadata updates in order: settings, then replicas and optional features, then coordinators. */
-import type { MetadataLoader } from '@kavka/controller'
+import type { MetadataChanges, MetadataImage, MetadataLoader } from '@kavka/controller'
 import type { NodeSecurity } from '@kavka/network'
 import type { DynamicConfig, TopicMeters } from '@kavka/broker'
 import type { BrokerSide } from './broker-side.ts'
@@ -7,7 +7,7 @@ import type { NodeListeners } from './listeners.ts'
 
 interface Followers {
   readonly dynamicConfig: DynamicConfig
-  readonly listeners: Pick<NodeListeners, 'settingsChanged'>
+  readonly listeners: Pick<NodeListeners, 'settingsChanged' | 'listeners'>
   readonly nodeSecurity: NodeSecurity
   /** Null without the broker role. */
   readonly topicMeters: TopicMeters | null
@@ -27,13 +27,19 @@ export function followMetadata(
       broker?.membership.settingsChanged()
     },
   }
+  const update = (image: MetadataImage, changes: MetadataChanges): void => {
+    const { scram, delegationTokens } = dynamicConfig.image
+    dynamicConfig.update(image, changes, events)
+    if (image.scram === scram && image.delegationTokens === delegationTokens) return
+    for (const listener of listeners.listeners) listener.credentialsChanged()
+  }
   if (broker === null) {
-    loader.addPublisher({ publish: (image, changes) => dynamicConfig.update(image, changes, events) })
+    loader.addPublisher({ publish: update })
     return
   }
   broker.membership.follow({
     publish: (image, changes, previous) => {
-      dynamicConfig.update(image, changes, events)
+      update(image, changes)
       for (const feature of broker.features) feature.prepare?.(image)
       broker.replicas.publish(image, changes, previous)
       for (const feature of broker.features) feature.publish?.(image, changes, previous)

@@ -1,11 +1,13 @@
 /**
  * AlterUserScramCredentials (51). Sets and removes SCRAM credentials. If one alteration for a user is invalid, none of
  * that user's credentials change. Naming a user twice is an error, even with different mechanisms.
+ * Removing a user's last credential also revokes its delegation tokens.
  */
 import { ErrorCode } from '@kavka/protocol'
 import type { AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, Encodable } from '@kavka/protocol'
 import type { ApiError, Decision, DecisionContext, PartOutcome } from '../decision.ts'
 import { apiError, decided, distinct, repeatedAmong } from '../decision.ts'
+import type { DelegationTokens } from '../delegation-tokens/delegation-tokens-part.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import { SCRAM_SHA_256, SCRAM_SHA_512 } from './scram-part.ts'
 
@@ -61,10 +63,22 @@ function checkName({ name, mechanism }: Deletion): ApiError | null {
 }
 
 function deleted({ image }: DecisionContext, { name, mechanism }: Deletion): PartOutcome {
-  if (image.scram.get(name)?.has(mechanism) !== true) {
+  const credentials = image.scram.get(name)
+  if (credentials?.has(mechanism) !== true) {
     return refused(apiError(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist'))
   }
-  return { records: [{ kind: 'remove-user-scram-credential', name, mechanism }], error: apiError(ErrorCode.NONE) }
+  const revocations = credentials.size === 1 ? tokenRevocations(image.delegationTokens, `User:${name}`) : []
+  return {
+    records: [...revocations, { kind: 'remove-user-scram-credential', name, mechanism }],
+    error: apiError(ErrorCode.NONE),
+  }
+}
+
+/** The requester of a token knows its HMAC, and could keep authenticating as the token's owner. */
+function tokenRevocations(tokens: DelegationTokens, principal: string): PartOutcome['records'] {
+  return [...tokens.values()]
+    .filter(({ owner, requester }) => owner === principal || requester === principal)
+    .map(({ tokenId }) => ({ kind: 'remove-delegation-token', tokenId }))
 }
 
 function upserted({ name, mechanism, iterations, salt, saltedPassword }: Upsertion, keysOf: ScramKeys): PartOutcome {

@@ -52,7 +52,11 @@ export function addUserCommands(program: Command): void {
     .action((name: string, options: PasswordOptions) =>
       runAndPrint(options, async (client) => setPassword(client, await existingUser(client, name), options)),
     )
-  clientCommand(user, 'delete <users...>', 'delete the SCRAM credentials of users; their ACLs and quotas remain')
+  clientCommand(
+    user,
+    'delete <users...>',
+    'delete SCRAM users, close their connections and revoke their tokens; their ACLs and quotas remain',
+  )
     .option('-y, --yes', 'skip the confirmation prompt')
     .action((names: readonly string[], options: ClientOptions & ConfirmOptions) =>
       runAndPrint(options, async (client) => {

@@ -13,6 +13,8 @@ export interface Mechanism {
 }
 
 export interface PasswordStore {
+  /** Whether the user exists. This is called for each request of an authenticated client. */
+  has(user: string): boolean
   /** Takes the same time for an unknown user. */
   matches(user: string, password: string): Promise<boolean>
   /** Returns a value that changes when the user's password changes. Returns null for an unknown user. */

@@ -17,6 +17,7 @@ export function plainMechanism(passwords: ReadonlyMap<string, string>): Mechanis
       step: (message) => check(message, passwords),
     }),
     passwords: {
+      has: (user) => passwords.has(user),
       matches: (user, password) =>
         Promise.resolve(isSameSecret(password, passwords.get(user) ?? DUMMY_PASSWORD) && passwords.has(user)),
       fingerprintOf: (user) => (passwords.has(user) ? hash('sha256', passwords.get(user)!) : null),

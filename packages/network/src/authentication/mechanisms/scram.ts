@@ -88,6 +88,7 @@ export function scramMechanism(
       return { nameTried: () => server.nameChallenged, step: (message) => stepOf(server, message) }
     },
     passwords: {
+      has: (user) => passwords.has(user) || SCRAM_MECHANISMS.some((one) => stored(user, one) !== null),
       matches: (user, password) => isPasswordOf(mechanism, password, credentialFor(user, 'user')),
       fingerprintOf: (user) => credentialOfUser(user)?.storedKey.toString('base64') ?? null,
     },

@@ -21,7 +21,10 @@ export function DeleteUserDialog({
       run={() => request('DELETE', path`/users/${name}`)}
       onClose={onClose}
     >
-      <p>This deletes the user's SCRAM credentials. Its ACLs and quotas remain.</p>
+      <p>
+        This deletes the user's SCRAM credentials, closes its connections and revokes its delegation tokens. Its ACLs
+        and quotas remain.
+      </p>
     </ActionDialog>
   )
 }
