@@ -18,6 +18,7 @@ export const programs = {
     ['processes', 'bench/host-processes.ts', 'one broker process per host compared with two'],
     ['reads', 'bench/reading.ts', 'the CPU cost of serving consumers'],
     ['schemas', 'bench/large-schemas.ts', 'the longest step of each operation on very large schemas'],
+    ['sick-nodes', 'bench/sick-nodes/main.ts', 'Kavka and Apache Kafka with eight faults on one of three nodes'],
     ['stalls', 'bench/large-batches.ts', 'event-loop stalls while large batches arrive'],
     ['start', 'bench/node-starts.ts', 'startup time and idle memory of one node'],
     ['takeover', 'bench/coordinator-takeover.ts', 'group coordinator failover after millions of commits'],

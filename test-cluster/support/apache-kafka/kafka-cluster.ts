@@ -4,6 +4,8 @@ import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { eventually } from '../process/eventually.ts'
+import type { ProcessClusterOptions } from '../process/process-cluster.ts'
+import type { NodeProcessOptions } from '../process/node-process.ts'
 import { freePorts } from '@kavka/testkit'
 import { javaArguments, loggingFlag, oldKafkaArguments, runTool } from './kafka-tools.ts'
 
@@ -28,7 +30,7 @@ export const brokerFlags = {
   ],
 } as const
 
-export interface KafkaClusterOptions {
+export interface KafkaClusterOptions extends Pick<ProcessClusterOptions, 'hosts' | 'launching'> {
   readonly nodes?: number
   readonly flags?: readonly string[]
   readonly properties?: Readonly<Record<string, string>>
@@ -47,7 +49,8 @@ export interface ProxiedListener {
   readonly targetPort: number
 }
 
-interface Member {
+interface Member extends Pick<NodeProcessOptions, 'wrapper' | 'environment'> {
+  readonly host: string
   readonly proxied: readonly ProxiedListener[]
   readonly nodeId: number
   readonly port: number
@@ -70,8 +73,8 @@ export class KafkaCluster {
 
   private constructor(directory: string, members: readonly Member[], command: readonly string[]) {
     this.directory = directory
-    this.bootstrap = members.map(({ port }) => `127.0.0.1:${port}`).join(',')
-    this.controllers = members.map(({ controllerPort }) => `127.0.0.1:${controllerPort}`).join(',')
+    this.bootstrap = members.map(({ host, port }) => `${host}:${port}`).join(',')
+    this.controllers = members.map(({ host, controllerPort }) => `${host}:${controllerPort}`).join(',')
     this.#members = members
     this.#command = command
   }
@@ -84,27 +87,27 @@ export class KafkaCluster {
     moreListeners = [],
     proxiedListeners = [],
     zooKeeper,
+    hosts = Array.from({ length: nodes }, () => '127.0.0.1'),
+    launching,
   }: KafkaClusterOptions = {}): Promise<KafkaCluster> {
     const directory = mkdtempSync(join(tmpdir(), 'apache-kafka-'))
     const ports = await freePorts(nodes * 2 * (1 + proxiedListeners.length))
     const proxyPorts = ports.splice(nodes * 2)
-    const voters = Array.from({ length: nodes }, (_, index) => `${index + 1}@127.0.0.1:${ports[nodes + index]!}`).join(
-      ',',
-    )
-    const members = Array.from({ length: nodes }, (_, index): Member => {
+    const voters = hosts.map((host, index) => `${index + 1}@${host}:${ports[nodes + index]!}`).join(',')
+    const members = hosts.map((host, index): Member => {
       const nodeId = index + 1
       const dataDirectory = join(directory, `data-${nodeId}`)
       mkdirSync(dataDirectory)
       const usual = nodeProperties(
         nodeId,
-        ports[index]!,
-        ports[nodes + index]!,
+        `${host}:${ports[index]!}`,
+        `${host}:${ports[nodes + index]!}`,
         voters,
         dataDirectory,
         Math.min(3, nodes),
       )
       const proxied = proxiedListeners.map((name) => ({ name, port: proxyPorts.pop()!, targetPort: proxyPorts.pop()! }))
-      const client = `PLAINTEXT://127.0.0.1:${ports[index]!}`
+      const client = `PLAINTEXT://${host}:${ports[index]!}`
       const all: Record<string, string> = {
         ...usual,
         listeners: [
@@ -125,6 +128,8 @@ export class KafkaCluster {
       )
       return {
         nodeId,
+        host,
+        ...launching?.(nodeId),
         proxied,
         port: ports[index]!,
         controllerPort: ports[nodes + index]!,
@@ -165,10 +170,13 @@ export class KafkaCluster {
 
   /** Starts the process without waiting for it to serve. */
   launch(nodeId: number): void {
-    const { propertiesFile, logFile } = this.#member(nodeId)
+    const { propertiesFile, logFile, wrapper = [], environment } = this.#member(nodeId)
     const log = openSync(logFile, 'a')
-    const args = [...this.#command, propertiesFile]
-    this.#processes.set(nodeId, spawn('java', args, { stdio: ['ignore', log, log] }))
+    const [command, ...args] = [...wrapper, 'java', ...this.#command, propertiesFile]
+    this.#processes.set(
+      nodeId,
+      spawn(command!, args, { stdio: ['ignore', log, log], env: { ...process.env, ...environment } }),
+    )
     closeSync(log)
   }
 
@@ -241,8 +249,8 @@ function zooKeeperProperties(id: number, address: string): Record<string, string
 
 function nodeProperties(
   id: number,
-  port: number,
-  controllerPort: number,
+  address: string,
+  controllerAddress: string,
   voters: string,
   data: string,
   copies: number,
@@ -251,7 +259,7 @@ function nodeProperties(
     'process.roles': 'broker,controller',
     'node.id': String(id),
     'controller.quorum.voters': voters,
-    listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
+    listeners: `PLAINTEXT://${address},CONTROLLER://${controllerAddress}`,
     'controller.listener.names': 'CONTROLLER',
     'inter.broker.listener.name': 'PLAINTEXT',
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',

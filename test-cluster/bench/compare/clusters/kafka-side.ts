@@ -2,10 +2,11 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, renameSync } from 'node:fs'
 import { KafkaCluster, brokerFlags } from '../../../support/apache-kafka/kafka-cluster.ts'
 import { kafkaCache } from '../../../support/apache-kafka/kafka-tools.ts'
+import type { ProcessClusterOptions } from '../../../support/process/process-cluster.ts'
 import type { ComparedCluster } from './compared-cluster.ts'
 import { untilClusterReady } from './whole-cluster.ts'
 
-export interface SideOptions {
+export interface SideOptions extends Pick<ProcessClusterOptions, 'hosts' | 'launching'> {
   readonly nodes: number
   readonly properties: Readonly<Record<string, string>>
 }
@@ -14,10 +15,14 @@ export interface SideOptions {
 const stockProperties = { 'log.cleaner.dedupe.buffer.size': '134217728' }
 
 /** Apache Kafka with the flags of its own start script. */
-export async function stockKafka({ nodes, properties }: SideOptions): Promise<ComparedCluster> {
+export async function stockKafka({ properties, ...options }: SideOptions): Promise<ComparedCluster> {
   return asCompared(
     'kafka',
-    await KafkaCluster.create({ nodes, properties: { ...stockProperties, ...properties }, flags: brokerFlags.stock }),
+    await KafkaCluster.create({
+      ...options,
+      properties: { ...stockProperties, ...properties },
+      flags: brokerFlags.stock,
+    }),
   )
 }
 

@@ -20,7 +20,13 @@ export async function kavka(
     mkdirSync(profileDirectory, { recursive: true })
     environment['NODE_OPTIONS'] = `--cpu-prof --cpu-prof-dir=${JSON.stringify(profileDirectory)}`
   }
-  const cluster = await ProcessCluster.create({ ...options, launching: () => ({ environment }) })
+  const cluster = await ProcessCluster.create({
+    ...options,
+    launching: (nodeId) => {
+      const own = options.launching?.(nodeId)
+      return { ...own, environment: { ...environment, ...own?.environment } }
+    },
+  })
   if (command !== undefined) for (const node of cluster.nodes) node.command = command
   return asCompared(side, cluster)
 }

@@ -1,0 +1,114 @@
+/** The rows of the table, in the order in which they run. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { run } from '../../chaos/machine/commands.ts'
+import { addressOf } from '../compare/clusters/compared-cluster.ts'
+import { createAssignedTopic } from './assigned-topic.ts'
+import type { Trial } from './faulty-cluster.ts'
+import { flood } from './flood.ts'
+import { servedAfterClockJump, servedWithBadBlock } from './served-records.ts'
+import { LATENCY_WINDOW_MS, latencyDuring, pauseDuring } from './steady-writes.ts'
+
+export interface Fault {
+  readonly name: string
+  readonly title: string
+  readonly figure: string
+  /** Resolves to the table cell, after the fault has ended. */
+  measure(trial: Trial): Promise<string>
+}
+
+const LATENCY = 'latency before → after 15 s'
+const PAUSE = 'longest write pause'
+const SERVED = 'records served'
+
+export const faults: readonly Fault[] = [
+  {
+    name: 'hung-disk',
+    title: 'Syncs hang',
+    figure: PAUSE,
+    measure: (trial) => pauseDuring(trial, () => delaySyncs(trial, Number.MAX_SAFE_INTEGER)),
+  },
+  {
+    name: 'blocked-port',
+    title: 'Peers cannot reach its broker port',
+    figure: PAUSE,
+    measure: (trial) => pauseDuring(trial, () => blockBrokerPort(trial)),
+  },
+  {
+    name: 'one-way-break',
+    title: 'Its packets to one other broker are dropped',
+    figure: PAUSE,
+    measure: (trial) =>
+      pauseDuring(trial, () => {
+        const link = trial.cluster.network.cut(trial.sick, trial.other)
+        return () => link.heal()
+      }),
+  },
+  {
+    name: 'slow-disk',
+    title: 'Each sync takes 500 ms',
+    figure: LATENCY,
+    measure: (trial) => latencyDuring(trial, () => delaySyncs(trial, 500)),
+  },
+  {
+    name: 'starved-cpu',
+    title: 'It gets the CPU for 20 ms in every 500 ms',
+    figure: LATENCY,
+    measure: (trial) => latencyDuring(trial, () => starve(trial.cluster.pid(trial.sick), 20, 500)),
+  },
+  { name: 'flood', title: 'One unbatched `acks=0` producer floods it', figure: LATENCY, measure: latencyDuringFlood },
+  { name: 'bad-block', title: 'One block of a segment is unreadable', figure: SERVED, measure: servedWithBadBlock },
+  // This row is the last, because timers that were set by the wrong clock could affect later rows.
+  { name: 'wrong-clock', title: 'Its clock is 30 days ahead for 10 s', figure: SERVED, measure: servedAfterClockJump },
+]
+
+function delaySyncs({ cluster, sick }: Trial, delayMs: number): () => void {
+  return cluster.libc(sick).set('syncDelayMs', delayMs)
+}
+
+/** Clients still reach the port, and the node's own connections work. */
+function blockBrokerPort({ cluster, sick, other, controller }: Trial): () => void {
+  const { network } = cluster
+  const [enter, ...args] = network.wrapper(sick)
+  const nft = (script: string): void => void run(enter!, ...args, 'nft', script)
+  const port = addressOf(cluster, sick).split(':')[1]!
+  const rule = `ip saddr { ${network.host(other)}, ${network.host(controller)} } tcp dport ${port} drop`
+  nft(`table inet blocked { chain input { type filter hook input priority 0; ${rule}; }; }`)
+  return () => nft('delete table inet blocked')
+}
+
+/** Signals stop all threads of the process. Busy loops would also slow down the healthy nodes on this host. */
+function starve(pid: number, runMs: number, periodMs: number): () => Promise<void> {
+  const stop = new AbortController()
+  const cycle = async (): Promise<void> => {
+    while (!stop.signal.aborted) {
+      process.kill(pid, 'SIGSTOP')
+      await sleep(periodMs - runMs)
+      process.kill(pid, 'SIGCONT')
+      await sleep(runMs)
+    }
+  }
+  const finish = awaitedLater(cycle())
+  return () => {
+    stop.abort()
+    return finish()
+  }
+}
+
+async function latencyDuringFlood(trial: Trial): Promise<string> {
+  const { cluster, client, sick, other, controller } = trial
+  const target = { address: addressOf(cluster, sick), topic: 'noise', partitions: [0, 1, 2, 3, 4, 5] }
+  await createAssignedTopic(
+    client,
+    target.topic,
+    target.partitions.map(() => [sick, other, controller]),
+  )
+  return latencyDuring(trial, () =>
+    awaitedLater(flood({ ...target, kind: 'acks-0', seconds: LATENCY_WINDOW_MS / 1000 })),
+  )
+}
+
+/** An early rejection then fails one row, and not the process. */
+function awaitedLater<T>(work: Promise<T>): () => Promise<T> {
+  work.catch(() => {})
+  return () => work
+}
