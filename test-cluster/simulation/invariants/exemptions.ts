@@ -19,8 +19,6 @@ export const exemptionNames = [
   'trim missed by a replica',
   /** The replicas that knew of the trim were lost or given up after it. */
   'trim lost with its replicas',
-  /** A flipped byte hit a replica's only record of its log start offset, and the process has ended since. */
-  'trim lost with its checkpoint',
   /** The offset was in use before an unclean election, but was not stable on the replicas that could win. */
   'link: offset lost in an election',
   /** The offset precedes the operator's decision to copy across expired tombstones and markers. */

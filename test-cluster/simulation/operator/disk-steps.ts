@@ -1,5 +1,4 @@
 /** Disks are replaced, and bytes flip on them. */
-import { dirname } from 'node:path/posix'
 import type { Random } from '@kavka/kernel'
 import type { NodeId } from '@kavka/protocol'
 import { filesIn, isDiscarded } from './disk-copies.ts'
@@ -74,7 +73,6 @@ function flipByte(scene: Scene, random: Random): void {
   const corrupt = (): void => disk.corrupt(path, position, flipped.subarray(position, position + 1))
   if (isSegment) return loseDisks(scene, [id], corrupt)
   corrupt()
-  if (path.endsWith('/log-start-offset-checkpoint')) loseTrims(scene, id, dirname(path))
   // A node may refuse a file that it cannot rebuild. The operator then corrects the file.
   const earlier = hosts.repairs.get(id)
   hosts.repairs.set(id, () => {
@@ -83,16 +81,6 @@ function flipByte(scene: Scene, random: Random): void {
     world.note(`the operator corrects ${path} of node ${id}`)
     disk.corrupt(path, position, content.subarray(position, position + 1))
   })
-}
-
-/** Without tiered storage, a restarted replica has no other source for its log start offset than the checkpoint. */
-function loseTrims({ topics, cluster, image }: Scene, id: NodeId, directory: string): void {
-  const node = cluster.node(id)
-  const lost = () => (node?.process.isAlive === true ? null : 'trim lost with its checkpoint')
-  for (const { id: topicId, name, lineage } of topics)
-    for (const [partition, trim] of image.tiers.activeByTopicId.has(topicId) ? [] : lineage.trims)
-      if (cluster.machine(id).disk.exists(`${directory}/${name}-${partition}`))
-        lineage.trims.set(partition, { ...trim, exemption: () => trim.exemption() ?? lost() })
 }
 
 /** The partition number that a file belongs to, with or without the topic's name, which a restore can change. */

@@ -22,6 +22,9 @@ const VERSION = '0'
 const CHECKSUM_ENTRY = '#crc32c'
 /** The length of a topic ID, so that the checksum is a valid value in every file. */
 const CHECKSUM_DIGITS = 22
+/** The version line and a count line of one to eight digits. */
+const HEADER_BYTES_MIN = 4
+const HEADER_BYTES_MAX = 11
 
 export interface PartitionValue<T extends string | number> {
   readonly topicPartition: TopicPartition
@@ -55,8 +58,27 @@ export function parsePartitionValues<T extends string | number>(
 export function formatPartitionValues(entries: readonly PartitionValue<string | number>[]): string {
   if (entries.length === 0) return `${VERSION}\n0\n`
   const lines = linesOf(entries)
-  const checksum = String(checksumOf(lines)).padStart(CHECKSUM_DIGITS, '0')
-  return `${VERSION}\n${entries.length + 1}\n${lines}${CHECKSUM_ENTRY} 0 ${checksum}\n`
+  return `${VERSION}\n${entries.length + 1}\n${lines}${checksumLineOf(lines)}`
+}
+
+/**
+ * Corrects a corrupt file that lists its entries twice, or returns null. One half must match the checksum or the other
+ * half. Line breaks and the count can be corrupt too, so the halves are found by their length.
+ */
+export function correctRepeatedEntries(content: Buffer): string | null {
+  const text = content.toString('latin1')
+  const end = text.length - checksumLineOf('').length
+  for (let start = HEADER_BYTES_MIN + (end % 2); start <= HEADER_BYTES_MAX && start < end; start += 2) {
+    const middle = (start + end) / 2
+    const halves = [text.slice(start, middle), text.slice(middle, end)]
+    const intact = halves.find((half) => halves[0] === halves[1] || text.endsWith(checksumLineOf(half + half)))
+    if (intact?.endsWith('\n') === true) return `${VERSION}\n${intact.split('\n').length - 1}\n${intact}`
+  }
+  return null
+}
+
+function checksumLineOf(lines: string): string {
+  return `${CHECKSUM_ENTRY} 0 ${String(checksumOf(lines)).padStart(CHECKSUM_DIGITS, '0')}\n`
 }
 
 function linesOf(entries: readonly PartitionValue<string | number>[]): string {

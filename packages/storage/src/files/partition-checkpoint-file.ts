@@ -2,20 +2,30 @@
 import { failure, success } from '@kavka/kernel'
 import type { FileSystem, Logger, Result } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
-import { formatPartitionValues, hasChecksumEntry, parsePartitionValues } from './checkpoint-text.ts'
+import {
+  correctRepeatedEntries,
+  formatPartitionValues,
+  hasChecksumEntry,
+  parsePartitionValues,
+} from './checkpoint-text.ts'
 import type { ParseValue, PartitionValue } from './checkpoint-text.ts'
 import { ReplacedFile } from './replaced-file.ts'
+
+/** No other file has these values, so this one lists its entries twice. Earlier releases use the last of each. */
+export const LOG_START_OFFSET_FILE = 'log-start-offset-checkpoint'
 
 export class PartitionCheckpointFile<T extends string | number> {
   readonly #fs: FileSystem
   readonly #file: ReplacedFile
   readonly #parseValue: ParseValue<T>
+  readonly #repeatsEntries: boolean
   #hadChecksum = false
 
   constructor(path: string, parseValue: ParseValue<T>, dependencies: { readonly fs: FileSystem }) {
     this.#fs = dependencies.fs
     this.#file = new ReplacedFile(path, dependencies)
     this.#parseValue = parseValue
+    this.#repeatsEntries = path.endsWith(`/${LOG_START_OFFSET_FILE}`)
   }
 
   /** Also true while the file is being written. */
@@ -34,28 +44,42 @@ export class PartitionCheckpointFile<T extends string | number> {
     if (!this.#fs.exists(path)) return success(new Map())
     const text = this.#fs.readFile(path).toString('utf8')
     this.#hadChecksum = hasChecksumEntry(text)
+    return this.#parse(text)
+  }
+
+  #parse(text: string): Result<ReadonlyMap<string, T>, string> {
     const parsed = parsePartitionValues(text, this.#parseValue)
-    if (!parsed.ok) return failure(`${path} is corrupt: ${parsed.error}`)
+    if (!parsed.ok) return failure(`${this.#file.path} is corrupt: ${parsed.error}`)
     return success(
       new Map(parsed.value.map(({ topicPartition, value }) => [topicPartitionName(topicPartition), value])),
     )
   }
 
-  /** A corrupt checkpoint is treated as empty, which only makes recovery check more data. */
+  /** A checkpoint that cannot be corrected is treated as empty, which makes recovery check more data. */
   readOrEmpty(logger: Logger): Map<string, T> {
     const read = this.read()
     if (read.ok) return new Map(read.value)
+    const text = this.#repeatsEntries ? correctRepeatedEntries(this.#fs.readFile(this.#file.path)) : null
+    const corrected = text === null ? read : this.#parse(text)
+    if (corrected.ok) {
+      logger.warn({}, `${read.error}. Using the intact half of its entries; check the disk`)
+      return new Map(corrected.value)
+    }
     logger.error({}, read.error)
     return new Map()
   }
 
   /** The file is durable when this returns. */
   replace(entries: readonly PartitionValue<T>[]): void {
-    this.#file.replace(formatPartitionValues(entries))
+    this.#file.replace(this.#format(entries))
   }
 
   /** Does not block the event loop. Unchanged content is not rewritten. */
   replaceInBackground(entries: readonly PartitionValue<T>[]): Promise<void> {
-    return this.#file.replaceInBackground(formatPartitionValues(entries))
+    return this.#file.replaceInBackground(this.#format(entries))
+  }
+
+  #format(entries: readonly PartitionValue<T>[]): string {
+    return formatPartitionValues(this.#repeatsEntries ? [...entries, ...entries] : entries)
   }
 }

@@ -8,7 +8,7 @@ import type { PartitionValue } from '../files/checkpoint-text.ts'
 import { hasCleanShutdown, readBrokerEpoch, UNCLEAN_BROKER_EPOCH } from '../files/clean-shutdown.ts'
 import { lockDirectory, wasKilledSinceBoot } from '../files/directory-lock.ts'
 import type { LockPorts } from '../files/directory-lock.ts'
-import { PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
+import { LOG_START_OFFSET_FILE, PartitionCheckpointFile } from '../files/partition-checkpoint-file.ts'
 import { CheckpointQueue } from './checkpoint-queue.ts'
 import { CompactionCheckpoints } from './compaction-checkpoints.ts'
 import { DepartedNames } from './departed-names.ts'
@@ -114,7 +114,7 @@ export class LogDirectoryStore {
       fs,
     })
     this.#highWatermarkFile = new PartitionCheckpointFile(`${path}/replication-offset-checkpoint`, parseOffset, { fs })
-    this.#logStartFile = new PartitionCheckpointFile(`${path}/log-start-offset-checkpoint`, parseOffset, { fs })
+    this.#logStartFile = new PartitionCheckpointFile(`${path}/${LOG_START_OFFSET_FILE}`, parseOffset, { fs })
     this.#topicIdFile = new PartitionCheckpointFile(`${path}/topic-id-checkpoint`, parseTopicId, { fs })
     this.compaction = new CompactionCheckpoints(path, this.logs, { fs, logger })
     this.recoveryPoints = this.#recoveryPointFile.readOrEmpty(logger)

@@ -184,7 +184,7 @@ describe.each(Object.keys(openings))("Kafka's directory opened %s", (opening) =>
     expectSameFiles(fixture, 'golden-trimmed-3')
     expect(fixture.fs.readFile(`${LOG_DIR}/.kafka_cleanshutdown`).toString()).toBe('{"version":0,"brokerEpoch":42}')
     expect(fixture.fs.readFile(`${LOG_DIR}/log-start-offset-checkpoint`).toString()).toBe(
-      '0\n2\ngolden-trimmed 3 7\n#crc32c 0 0000000000000554878897\n',
+      '0\n3\ngolden-trimmed 3 7\ngolden-trimmed 3 7\n#crc32c 0 0000000000000391489113\n',
     )
   })
 })

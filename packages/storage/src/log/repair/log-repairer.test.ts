@@ -244,12 +244,22 @@ test('a corrupt abort marker is corrected, so its transaction stays aborted', as
   expect(log.abortedTransactions(0 as Offset, 6 as Offset)).toMatchObject([{ producerId: 7, firstOffset: 0 }])
 })
 
-test('a changed digit in the log start offset checkpoint deletes no records', async () => {
+test('deleted records stay deleted after a flipped byte in the log start offset checkpoint', async () => {
   const { fixture, log: before } = await written(4, 'committed')
   before.advanceLogStartOffset(2 as Offset)
   await fixture.close()
   const path = `${LOG_DIR}/log-start-offset-checkpoint`
   flip(fixture, fixture.fs.peek(path).indexOf('golden 0 2') + 9, path)
+  expect(await served(fixture, await fixture.log())).toEqual([2, 4, 6])
+})
+
+test('changed digits in both halves of the log start offset checkpoint delete no records', async () => {
+  const { fixture, log: before } = await written(4, 'committed')
+  before.advanceLogStartOffset(2 as Offset)
+  await fixture.close()
+  const path = `${LOG_DIR}/log-start-offset-checkpoint`
+  flip(fixture, fixture.fs.peek(path).indexOf('golden 0 2') + 9, path)
+  flip(fixture, fixture.fs.peek(path).lastIndexOf('golden 0 2') + 9, path, 0x01)
   expect((await fixture.log()).logStartOffset).toBe(0)
 })
 

@@ -12,7 +12,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { Offset, TopicPartition, Uuid } from '@kavka/protocol'
 import { parseOffset } from '../../files/checkpoint-text.ts'
 import { parsePartitionDirectory } from '../../files/log-directory-names.ts'
-import { PartitionCheckpointFile } from '../../files/partition-checkpoint-file.ts'
+import { LOG_START_OFFSET_FILE, PartitionCheckpointFile } from '../../files/partition-checkpoint-file.ts'
 import type { LogDirectoryStore } from '../log-directory-store.ts'
 import { moveIdOf, readMoveCheckpoint, readMoveTarget } from './move-files.ts'
 import type { MoveCheckpoint } from './move-files.ts'
@@ -111,7 +111,7 @@ function complete(
   const entries = [
     ['recovery-point-offset-checkpoint', store.recoveryPoints, checkpoint.recoveryPoint],
     ['replication-offset-checkpoint', store.highWatermarks, checkpoint.highWatermark],
-    ['log-start-offset-checkpoint', store.logStartOffsets, checkpoint.logStartOffset],
+    [LOG_START_OFFSET_FILE, store.logStartOffsets, checkpoint.logStartOffset],
     ...store.compaction.all.map(
       ({ fileName, stored, field }) => [fileName, stored, checkpoint[field] ?? null] as const,
     ),
