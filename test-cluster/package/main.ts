@@ -1,19 +1,23 @@
 /**
  * `npm run package:try`: builds the package as a tarball and as a Git install, and installs each outside the checkout.
  * It then smoke-tests a single node, a three-node cluster, produce and consume, and an in-process test node. `--
- * tarball` skips the Git install, which takes most of the time.
+ * tarball` skips the Git install, which takes most of the time. `--git-install DIRECTORY` tests the result of
+ * `install-from-git.ts` instead of installing again.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
 import { installIn, packedFiles } from './installation.ts'
 import { tryLibrary } from './try-library.ts'
 import { tryCluster, tryNode } from './try-nodes.ts'
 import { tryTestRunners } from './try-test-runners.ts'
 
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { 'git-install': { type: 'string' } } })
 const root = resolve(import.meta.dirname, '../..')
 const home = mkdtempSync(join(tmpdir(), 'kavka-package-'))
+const gitFolder = resolve(values['git-install'] ?? join(home, 'git'))
 const steps: string[] = []
 
 async function step(name: string, work: () => unknown): Promise<void> {
@@ -33,10 +37,11 @@ try {
     readdirSync(home).find((name) => name.endsWith('.tgz'))!,
   )
   const sources = { tarball, git: `git+file://${root}` }
-  const wanted = process.argv[2] ?? 'both'
+  const wanted = positionals[0] ?? 'both'
   for (const [kind, source] of Object.entries(sources).filter(([one]) => wanted === 'both' || wanted === one)) {
-    const folder = join(home, kind)
-    await step(`${kind}: installed`, () => installIn(folder, source))
+    const folder = kind === 'git' ? gitFolder : join(home, kind)
+    if (kind !== 'git' || values['git-install'] === undefined)
+      await step(`${kind}: installed`, () => installIn(folder, source))
     await step(`${kind}: a node accepts and serves records`, () => tryNode(folder))
     await step(`${kind}: a three-node cluster retains records`, () => tryCluster(folder))
     await step(`${kind}: a test with an in-process node type-checks and exits`, () => tryLibrary(folder, root))
@@ -48,7 +53,7 @@ try {
   }
   if (wanted === 'both')
     await step('both are the same package', () => {
-      const [packed, cloned] = [packedFiles(join(home, 'tarball')), packedFiles(join(home, 'git'))]
+      const [packed, cloned] = [packedFiles(join(home, 'tarball')), packedFiles(gitFolder)]
       const differing = [...new Set([...packed.keys(), ...cloned.keys()])].filter(
         (name) => packed.get(name) !== cloned.get(name),
       )
