@@ -86,8 +86,10 @@ export const layers = {
     outside: [],
   },
   tools: { packages: ['kernel', 'placement', 'protocol', 'client'], outside: [] },
+  chaos: { packages: ['kernel', 'protocol', 'client'], outside: [] },
   kavka: {
     packages: [
+      'chaos',
       'kernel',
       'protocol',
       'security',

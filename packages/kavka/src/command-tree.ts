@@ -31,6 +31,7 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, () => Promise<AddC
     restore: async () => (await import('./commands/backup/restore.ts')).addRestoreCommand,
     config: async () => (await import('./commands/config/index.ts')).addConfigCommands,
     doctor: async () => (await import('./commands/doctor.ts')).addDoctorCommand,
+    chaos: async () => (await import('./commands/chaos/index.ts')).addChaosCommands,
   },
   'Control access:': {
     user: async () => (await import('./commands/user/index.ts')).addUserCommands,

@@ -1,0 +1,8 @@
+import type { Command } from 'commander'
+import { exitInconclusiveOnUsageErrors } from './exit-codes.ts'
+
+/** `kavka chaos`: injects faults and judges the result. */
+export function addChaosCommands(program: Command): void {
+  const chaos = program.command('chaos').description('inject faults and check that no record is lost')
+  exitInconclusiveOnUsageErrors(chaos)
+}
