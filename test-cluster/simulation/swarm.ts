@@ -170,6 +170,7 @@ export type FaultKind =
   | 'forget-while-down'
   | 'commit-untold'
   | 'silent-host'
+  | 'sick-node'
   | 'group-coordinator-moves'
   | TransactionalFault
 
@@ -307,6 +308,7 @@ export function chooseSwarm(random: Random): SwarmOptions {
       ...(oneIn(5) ? ['recreate-while-down' as const] : []),
       ...(oneIn(5) ? ['forget-while-down' as const] : []),
       ...(oneIn(6) && replicationFactor > 2 ? ['commit-untold' as const] : []),
+      ...(nodeCount > 2 && oneIn(2) ? ['sick-node' as const] : []),
       ...(detectsSilentHosts && oneIn(2) ? ['silent-host' as const] : []),
     ],
     faultEveryMs: pick(300, 800, 2_000),

@@ -193,3 +193,6 @@ export type {
 } from './metadata/links/link-change.ts'
 export { choicesOf, rewindFloorOf } from './metadata/links/linked-partitions.ts'
 export { PRODUCER_ID_GAP } from './metadata/producer-ids/allocate-producer-ids.ts'
+export { canSpare, degradationOf, isAvoided, isDemoted } from './metadata/degradation-part.ts'
+export type { Vitals } from './metadata/degradation/compare-brokers.ts'
+export { SLOW_SYNC_MS, STALL_MS, SUSPECT_STALL_MS, VITALS_INTERVAL_MS } from './metadata/degradation/thresholds.ts'

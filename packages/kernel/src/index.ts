@@ -139,3 +139,4 @@ export { isAddressRange, isInAddressRange, problemOfAddressRange } from './addre
 export { unlimitedReplyMemory } from './reply-memory.ts'
 export type { ReplyMemory } from './reply-memory.ts'
 export { parseBucketUrl } from './config/bucket-location.ts'
+export { ForwardingFile, ForwardingFileSystem } from './forwarding-file-system.ts'

@@ -58,6 +58,9 @@ import {
   withQuorumAddresses,
 } from './assembly/voters.ts'
 import type { NodeTransport } from './world/node-transport.ts'
+import { watchVitals } from './assembly/broker-vitals.ts'
+import { DiskMeter } from './vitals/disk-meter.ts'
+import { MeteredFileSystem, meteredStore } from './vitals/metered-disks.ts'
 
 /** How long requests in flight may take to complete during shutdown. */
 const CONNECTION_GRACE_MS = 1_000
@@ -164,6 +167,7 @@ interface SharedServices extends NodeDependencies, SecuredNode {
   readonly batchWorkers: BatchWorkers
   readonly incarnation: Incarnation
   readonly clients: ClientGate
+  readonly disks: DiskMeter
   readonly dynamicConfig: DynamicConfig
   readonly voters: ReturnType<typeof votersOf>
   readonly transport: NodeTransport
@@ -202,9 +206,13 @@ async function openState(
   const loggers = new LoggerLevels(world.logger)
   const audit = new AuditTrail({ logger: loggers.get(AUDIT_LOGGER), clock: world.scheduler })
   const schemaRegistry: SchemaRegistrySlot = { current: null }
+  const disks = new DiskMeter([...layout.dataDirectories, layout.metadataDirectory], world.scheduler)
   const deps = {
     ...world,
     ...clocksOf(configured, world, loggers),
+    disks,
+    fs: new MeteredFileSystem(world.fs, disks),
+    openStore: async (directory: string) => meteredStore(await world.openStore(directory), disks),
     loggers,
     audit,
     schemaRegistry,
@@ -316,6 +324,8 @@ function createEndpoints(
   registerQuotaMetrics(metrics, deps.scheduler, { ...nodeQuotas, mutations: metadata.controller?.mutations ?? null })
   const scrape =
     broker === null ? metrics : registerBrokerMetrics(settings, { ...deps, reporter: reporter! }, metadata, broker)
+  const vitals = broker && watchVitals(settings, { ...nodeListeners, metadata, broker }, deps)
+  stops.add(() => vitals?.stop())
   const readiness = new ReadinessProbe({
     nodeId,
     hasActiveController: () => metadata.quorum.role.leaderId !== null,
@@ -323,7 +333,7 @@ function createEndpoints(
     lifecycle: () => broker?.membership ?? null,
     controllerFailure: () => trust.controllerFailure,
     isJoiningQuorum: () => metadata.isJoiningQuorum(),
-    replicationProblems: () => broker?.replicationCheck?.problems ?? [],
+    replicationProblems: () => [...(vitals?.problems ?? []), ...(broker?.replicationCheck?.problems ?? [])],
   })
   const own = { scrape, readiness: () => readiness.ask() }
   const isDecommissioned = (): boolean => modeOf(loader.image, nodeId) === 'decommissioned'

@@ -2,6 +2,7 @@
 import type { StoreErrorKind } from '@kavka/kernel'
 import type { TopicPartition } from './ids.ts'
 import type { BrokerMode, PlacementIntent } from './placement-commands.ts'
+import type { Degradation } from './degradation.ts'
 
 export type ControllerEvidence =
   | {
@@ -95,6 +96,7 @@ export interface BrokerEvidence {
   readonly isFenced: boolean
   readonly isStopping: boolean
   readonly mode: BrokerMode | null
+  readonly degradation?: Degradation | undefined
   /** Whether the broker responds to the observer. Null if that is not known. */
   readonly responds: boolean | null
   /** Null if the broker did not respond or runs an earlier version. */

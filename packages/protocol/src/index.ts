@@ -184,3 +184,4 @@ export type {
   PlacementStatusReport,
 } from './placement-reports.ts'
 export * from './link-reports.ts'
+export * from './degradation.ts'

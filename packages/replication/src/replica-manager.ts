@@ -55,6 +55,7 @@ import { ProducePath } from './requests/produce-path.ts'
 import { readReplicaBatches } from './requests/replica-batches.ts'
 import { ReplicaHosting } from './hosting/replica-hosting.ts'
 import { createReplicationCounters } from './replication-counters.ts'
+import { FollowerStalls } from './core/follower-stalls.ts'
 
 export interface ReplicaManagerOptions {
   readonly nodeId: NodeId
@@ -110,6 +111,10 @@ export interface ReplicaManagerDependencies {
 }
 
 export class ReplicaManagerShell implements ReplicaManager {
+  readonly followerStalls = new FollowerStalls({
+    hasStream: (id) => this.#streams.has(id),
+    isDemoted: (id) => this.#brokers.isDemoted(id),
+  })
   readonly #options: ReplicaManagerOptions
   readonly #brokers: BrokerDirectory
   readonly #hosted = new HostedPartitions()
@@ -153,7 +158,7 @@ export class ReplicaManagerShell implements ReplicaManager {
         directory,
         scheduler,
         lineageRules,
-        isInMaintenance: () => this.#brokers.isInMaintenance(options.nodeId),
+        isAvoided: () => this.#brokers.isAvoided(options.nodeId),
         preferredReadReplica: (partition, rack, at) => this.#preferredReplica(partition, rack, at),
       },
     )
@@ -338,6 +343,7 @@ export class ReplicaManagerShell implements ReplicaManager {
       storeOf: dependencies.storeOf,
       tombstoneHold: dependencies.tombstoneHold,
       isEligible: (id, brokerEpoch) => brokers.isEligible(id, brokerEpoch),
+      isDemoted: (id) => brokers.isDemoted(id),
       isRegistered: (id) => brokers.isRegistered(id),
       controllersCompareLogs: () => controllersCompareLogs(brokers.image),
       isAlive: (id) => brokers.isAlive(id),
@@ -345,6 +351,7 @@ export class ReplicaManagerShell implements ReplicaManager {
       minIsrCap: (topicId, registration) => minIsrCap(brokers.image, topicId, registration),
       brokerEpochOf: (id) => (id === this.#options.nodeId ? brokerEpoch() : brokers.brokerEpochOf(id)),
       events: {
+        appended: (partition) => this.followerStalls.appended(partition),
         proposed: (partition, proposal) => this.#isrUpdates.propose(partition, proposal),
         acknowledge: (partition) => this.#fetchers.acknowledge(partition),
         failed: (failed, cause) => this.#hosting.failed(failed, cause),
@@ -374,7 +381,7 @@ export class ReplicaManagerShell implements ReplicaManager {
     for (const follower of state?.followers() ?? []) {
       const hasOffset = follower.durableEnd >= fetchOffset && follower.logStart <= fetchOffset
       if (!hasOffset || !this.#brokers.isAlive(follower.id) || !partition.isr.includes(follower.id)) continue
-      if (this.#brokers.isInMaintenance(follower.id)) continue
+      if (this.#brokers.isAvoided(follower.id)) continue
       const { id, durableEnd: logEndOffset, caughtUpMs } = follower
       yield { id, rack: this.#brokers.rackOf(id), logEndOffset, caughtUpMs }
     }

@@ -23,6 +23,7 @@ import { askBothSides, replaceCoordinator, whomToReplace } from './replaced-in-s
 import type { BothSides } from './replaced-in-silence.ts'
 import { overtakeProposal } from './overtaken-proposal.ts'
 import { rotBeforeElection } from './rot-before-election.ts'
+import { sickenNode } from './sick-node.ts'
 import { silenceHost } from './silent-host.ts'
 import { stealFromOriginals } from './steal-from-originals.ts'
 import { leaveTailBehind } from './successor-lacks-tail.ts'
@@ -177,6 +178,10 @@ export class FaultInjector {
         return this.#isolate(this.#cluster.activeController?.id ?? id, fault)
       case 'silent-host':
         return void silenceHost(this.#cluster, fault, this.injected === 1)
+      case 'sick-node': {
+        const { durationMs, cure } = sickenNode(this.#cluster, fault, this.injected === 1)
+        return this.#liftAfter(durationMs, cure)
+      }
       case 'split':
         return this.#split(fault)
       case 'reset':
@@ -498,6 +503,7 @@ function isDestructive({ kind }: PlannedFault): boolean {
     'isolate',
     'isolate-leader',
     'silent-host',
+    'sick-node',
     'split',
     'cut-one-way',
     'clog',

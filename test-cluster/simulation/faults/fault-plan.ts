@@ -31,7 +31,9 @@ export function planFaults(swarm: SwarmOptions, random: Random, fromMs: number):
       atMs += swarm.tempo.restMsMax * random.unit()
       stormEndMs = atMs + stormMs(swarm, random)
     }
-    const kind = swarm.faultKinds[random.below(swarm.faultKinds.length)]!
+    // Progress past a sick node is judged only in an undisturbed cluster.
+    const startsSick = plan.length === 0 && swarm.faultKinds.includes('sick-node')
+    const kind = startsSick ? 'sick-node' : swarm.faultKinds[random.below(swarm.faultKinds.length)]!
     const long = random.unit() < 0.2
     const durationMs = long ? 2_000 + 8_000 * random.unit() : 50 + 1_500 * random.unit()
     plan.push({ atMs, kind, dice: Array.from({ length: DICE }, () => random.unit()), durationMs })

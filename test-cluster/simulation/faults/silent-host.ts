@@ -31,7 +31,7 @@ export async function silenceHost(cluster: Cluster, { dice }: PlannedFault, isFi
 }
 
 /** Whether the cluster must meet the time limit. */
-function isHealthy({ swarm, image, nodeIds }: Cluster): boolean {
+export function isHealthy({ swarm, image, nodeIds }: Cluster): boolean {
   const { dropProbability, delayMsMax } = swarm.network
   if (swarm.voterCount < 3 || swarm.changesVoters || dropProbability > 0 || delayMsMax > FAST_LINK_MS) return false
   return nodeIds.every((id) => image.brokers.get(id)?.fenced === false)

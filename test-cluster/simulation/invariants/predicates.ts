@@ -160,6 +160,7 @@ export const predicateNames = [
   'L1 MajorityElectsAndCommits',
   'L3 ReconfigurationEnds',
   'L4 SilentHostIsFenced',
+  'L5 WritesPassSickNode',
   'K-DISK ReplicasIdentical',
 ] as const
 

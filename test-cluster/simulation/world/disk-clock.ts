@@ -11,6 +11,8 @@ export interface DiskClockDependencies {
 export class DiskClock implements Scheduler {
   readonly #scheduler: Scheduler
   readonly #extraDelayMs: () => number
+  /** The completions that a hung disk withholds. Null while the disk works. */
+  #withheld: (() => void)[] | null = null
   /** The process that currently uses the disk. */
   process: SimulatedProcess | null = null
 
@@ -29,7 +31,16 @@ export class DiskClock implements Scheduler {
 
   after(delayMs: number, callback: () => void): TimerHandle {
     const waiting = this.process ?? this.#scheduler
-    return waiting.after(delayMs + this.#extraDelayMs(), callback)
+    return waiting.after(delayMs + this.#extraDelayMs(), () => {
+      if (this.#withheld === null) callback()
+      else this.#withheld.push(() => waiting.soon(callback))
+    })
+  }
+
+  setHung(isHung: boolean): void {
+    const withheld = this.#withheld ?? []
+    this.#withheld = isHung ? withheld : null
+    if (!isHung) for (const complete of withheld) complete()
   }
 
   soon(callback: () => void): void {

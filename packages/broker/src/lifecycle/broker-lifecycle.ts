@@ -5,7 +5,7 @@
 import { assert, exponentialBackoffMs, failure, success } from '@kavka/kernel'
 import type { Logger, Result, Scheduler, TimerHandle } from '@kavka/kernel'
 import { nodeRequest } from '@kavka/controller'
-import type { ControllerChannel, ControllerReply, PeerReport, VoterLease } from '@kavka/controller'
+import type { ControllerChannel, ControllerReply, PeerReport, Vitals, VoterLease } from '@kavka/controller'
 import { ApiKey, ErrorCode, errorName } from '@kavka/protocol'
 import type {
   BrokerEpoch,
@@ -97,6 +97,10 @@ export class BrokerLifecycle {
   #lastHeardMs = 0
   #servingSinceMs = 0
   #leadershipHold: string | null = null
+  #vitals: Vitals | null = null
+  #isDemoted = false
+  /** Successors of a demoted broker may commit without it, so it holds no lease before it has applied this offset. */
+  #leaseOffset = -1
   /** The send time of the last successful heartbeat, from which the lease is measured. */
   #leaseStartMs = -Infinity
   /** The same time on the wall clock, because the monotonic clock stops while the host is suspended. */
@@ -122,6 +126,16 @@ export class BrokerLifecycle {
     return this.#isFenced
   }
 
+  get isDemoted(): boolean {
+    return this.#isDemoted
+  }
+
+  /** A demoted broker reports often, because the controller waits for its `leaseOffset` after each handover. */
+  measured(vitals: Vitals, isUrgent: boolean): void {
+    this.#vitals = vitals
+    if (isUrgent || this.#isDemoted) this.heartbeatNow()
+  }
+
   /** The reason why the controller moves no leadership to this broker, in the first minutes after its start. */
   get leadershipHold(): string | null {
     return this.#servingMs < this.#options.addressChangeDelayMs + HOLD_MS_MAX ? this.#leadershipHold : null
@@ -141,6 +155,7 @@ export class BrokerLifecycle {
    * A broker that can be fenced before its session timeout must also hold its `VoterLease`.
    */
   get isCurrentBroker(): boolean {
+    if (this.#deps.metadataOffset() < this.#leaseOffset) return false
     const { sessionTimeoutMs, replicaLagMsMax } = this.#options
     const leaseMs = currentBrokerMs({ brokerSessionTimeoutMs: sessionTimeoutMs, replicaLagTimeMaxMs: replicaLagMsMax })
     const { scheduler, currency } = this.#deps
@@ -334,6 +349,8 @@ export class BrokerLifecycle {
       cordonedLogDirs: this.#deps.cordonedLogDirs(),
       peers: this.#deps.peers(),
       isNearlyFull: this.#deps.isNearlyFull(),
+      vitals: this.#vitals,
+      leaseOffset: this.#leaseOffset,
     }
   }
 
@@ -353,6 +370,9 @@ export class BrokerLifecycle {
     this.#leaseStartMs = sentMs
     this.#leaseStartWallMs = sentWallMs
     this.#leadershipHold = body.leadershipHold ?? null
+    const { demotedOffset = -1 } = body
+    this.#isDemoted = demotedOffset >= 0
+    this.#leaseOffset = Math.max(this.#leaseOffset, demotedOffset)
     this.#learn(body, reportedOffset)
   }
 

@@ -6,6 +6,7 @@ import type {
   MetadataLoader,
   MetadataPublisher,
   PeerReport,
+  Vitals,
   VoterLease,
 } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
@@ -143,6 +144,16 @@ export class BrokerMembership implements Membership {
   /** See BrokerLifecycle. */
   get leadershipHold(): string | null {
     return this.#lifecycle.leadershipHold
+  }
+
+  get isDemoted(): boolean {
+    return this.#lifecycle.isDemoted
+  }
+
+  /** The next heartbeat carries these measurements. */
+  measured(vitals: Vitals, isUrgent: boolean): void {
+    const isMarked = this.#deps.loader.image.degraded.has(brandedNodeId(this.#nodeId))
+    this.#lifecycle.measured(vitals, isUrgent || isMarked)
   }
 
   /** Sends metadata updates to `publisher`, starting with this broker's registration. */

@@ -22,7 +22,7 @@ export interface ReadinessSource {
   controllerFailure(): string | null
   /** Whether this controller is adding itself to the voters. The quorum may not survive another restart until then. */
   isJoiningQuorum(): boolean
-  /** The reasons why this broker cannot replicate, if any. */
+  /** The reasons why this broker cannot replicate, such as a hung disk. */
   replicationProblems(): readonly string[]
   /** Returns null if the node has no broker role. */
   lifecycle(): Pick<BrokerLifecycle, 'brokerEpoch' | 'isFenced' | 'state' | 'leadershipHold'> | null

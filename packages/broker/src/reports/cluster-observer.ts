@@ -3,7 +3,9 @@ import { controllerIn, DESCRIBE_QUORUM_REQUEST, surveyTopics } from '@kavka/clie
 import {
   directoryOf,
   hasOnlineDirectory,
+  degradationOf,
   hostOf,
+  isDemoted,
   LOST_DIRECTORY,
   minIsrCap,
   modeOf,
@@ -131,6 +133,7 @@ export class ClusterObserver {
         isFenced: fenced,
         isStopping: inControlledShutdown,
         mode: modeOf(image, id),
+        degradation: degradationOf(image, id) ?? undefined,
         responds: outcome === undefined ? null : 'isSilent' in outcome ? (outcome.isSilent ? false : null) : true,
         self: outcome?.value ? visibleTo(viewer, this.#redacted(outcome.value, viewer)) : null,
       }
@@ -217,7 +220,10 @@ export class ClusterObserver {
   #surveyOf(image: MetadataImage, topics: readonly TopicImage[]): TopicsEvidence {
     return surveyTopics(topics, {
       minIsrOf: (topic) => this.#deps.minIsr(topic),
-      shouldLead: (id) => modeOf(image, id) === null && image.brokers.get(id as NodeId)?.inControlledShutdown === false,
+      shouldLead: (id) =>
+        modeOf(image, id) === null &&
+        !isDemoted(image, id as NodeId) &&
+        image.brokers.get(id as NodeId)?.inControlledShutdown === false,
       minIsrCapOf: (partition, topic) => minIsrCap(image, image.topics.byName.get(topic)!.id, partition),
       detailsOf(partition, topic) {
         const { replicas, elr } = partition

@@ -2,6 +2,7 @@
 import { aclAddressRangesPart } from './acls/acl-address-ranges-part.ts'
 import { aclsPart } from './acls/acls-part.ts'
 import { backupPart } from './backup-part.ts'
+import { degradationPart } from './degradation-part.ts'
 import { delegationTokensPart } from './delegation-tokens/delegation-tokens-part.ts'
 import { linksPart } from './links-part.ts'
 import { logIdPart } from './log-id-part.ts'
@@ -19,6 +20,7 @@ export const imageParts = {
   acls: aclsPart,
   backup: backupPart,
   clientQuotas: quotasPart,
+  degraded: degradationPart,
   delegationTokens: delegationTokensPart,
   links: linksPart,
   logId: logIdPart,

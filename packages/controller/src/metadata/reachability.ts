@@ -8,6 +8,7 @@ import type { BrokerHeartbeatRequest, NodeId } from '@kavka/protocol'
 import type { MetadataImage } from './image.ts'
 import type { IndexedImage } from './partition-index.ts'
 import { partitionsOn } from './partition-index.ts'
+import { isDemoted } from './degradation-part.ts'
 
 /** The values of `Peers.State` in a heartbeat. */
 export const PeerState = {
@@ -27,7 +28,7 @@ export interface LeadershipHold {
   readonly reporter: NodeId
 }
 
-type Brokers = Pick<MetadataImage, 'brokers'>
+type Brokers = Pick<MetadataImage, 'brokers' | 'degraded'>
 
 export class Reachability {
   /** By reporter, then by peer. Null for a broker of an earlier release, which never holds an election back. */
@@ -63,6 +64,7 @@ export class Reachability {
   holdOn(image: Brokers, candidate: NodeId, isr: readonly NodeId[]): LeadershipHold | null {
     let unprobed: LeadershipHold | null = null
     for (const reporter of isr) {
+      if (isDemoted(image, reporter)) continue
       const state = this.#stateOf(image, candidate, reporter)
       if (state === PeerState.UNREACHABLE) return { kind: 'unreachable', reporter }
       if (state === PeerState.UNPROBED) unprobed ??= { kind: 'unprobed', reporter }
@@ -87,6 +89,13 @@ export class Reachability {
     const followers = new Set<NodeId>()
     for (const { registration } of partitionsOn(image, candidate)) for (const id of registration.isr) followers.add(id)
     return followers.size === 0 ? null : this.holdOn(image, candidate, [...followers])
+  }
+
+  /** Whether a probe from or of this broker fails. */
+  hasBrokenLink(image: Brokers, id: NodeId): boolean {
+    return [...image.brokers.keys()].some((other) =>
+      [this.#stateOf(image, id, other), this.#stateOf(image, other, id)].includes(PeerState.UNREACHABLE),
+    )
   }
 
   /** Null if the reporter has no say. */

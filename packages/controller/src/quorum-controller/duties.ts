@@ -26,7 +26,7 @@ import type { Operation } from './operation.ts'
 import type { ChangeCause } from './metadata-events.ts'
 
 /** If leadership ends first, the next active controller performs the duty. */
-function duty(cause: ChangeCause, decide: (context: DecisionContext) => Decision<unknown>): Operation {
+export function duty(cause: ChangeCause, decide: (context: DecisionContext) => Decision<unknown>): Operation {
   return { cause, assurance: 'lease', isFor: 'cluster', decide, completed: () => {}, dropped: () => {} }
 }
 
@@ -85,7 +85,10 @@ export function preferredElectionDuty(mayHave: (brokerId: NodeId) => boolean, ag
 }
 
 export function maintenanceElectionDuty(again: () => void): Operation {
-  const cause = { reason: 'maintenance', description: 'a successor of a leader in maintenance has become reachable' }
+  const cause = {
+    reason: 'maintenance',
+    description: 'a successor of a leader that is demoted or in maintenance has become reachable',
+  }
   return duty(cause, (context) => passOf(maintenanceElections(context), again))
 }
 

@@ -7,6 +7,7 @@ import type { MetadataRecord, PartitionChangeRecord } from '../metadata/records.
 import type { Verdict } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
 import { placementEvents } from './placement-events.ts'
+import { degradationEvents } from './degradation-events.ts'
 
 /** Why the controller runs an operation. */
 export interface ChangeCause {
@@ -43,6 +44,7 @@ export function* metadataEvents(
   cause: ChangeCause,
   verdictOf: (election: PartitionChangeRecord) => Verdict | null,
 ): Iterable<LogEvent> {
+  yield* degradationEvents(records)
   yield* placementEvents(records, before)
   const changes = records.flatMap((record) => partitionChangeOf(record, before) ?? [])
   const brokerChanges = records.flatMap((record) => brokerChangeOf(record, before, cause) ?? [])

@@ -9,6 +9,8 @@ export interface ControllerMetricsView {
   /** 1 while this controller is the active one. */
   readonly activeControllerCount: 0 | 1
   readonly activeBrokerCount: number
+  /** Empty on a standby, whose metadata may be stale. */
+  readonly degradedBrokers: IndexedImage['degraded']
   readonly fencedBrokerCount: number
   readonly controlledShutdownBrokerCount: number
   readonly globalTopicCount: number
@@ -60,6 +62,9 @@ export function metricsView(sources: {
     },
     get activeBrokerCount() {
       return countBrokers(image(), ({ fenced }) => !fenced)
+    },
+    get degradedBrokers() {
+      return sources.isActive() ? image().degraded : new Map()
     },
     get fencedBrokerCount() {
       return countBrokers(image(), ({ fenced }) => fenced)

@@ -20,7 +20,7 @@ import type { BrokerRegistration } from '../metadata/image.ts'
 import { logIdOf } from '../metadata/log-id.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import { UNCLEAN } from '../metadata/partitions/elect-leaders.ts'
-import { leadersInMaintenance } from '../metadata/partitions/maintenance.ts'
+import { avoidedLeaders } from '../metadata/partitions/maintenance.ts'
 import type { RecordCodec } from '../metadata/record-codec.ts'
 import type { BrokerChangeRecord, MetadataRecord } from '../metadata/records.ts'
 import { GRACE_MS } from '../metadata/unclean-recovery/choose-leader.ts'
@@ -56,6 +56,7 @@ import { MutationQuotas } from './mutation-quotas.ts'
 import { tokenKeysOf } from './token-keys.ts'
 import { assuranceOf, decideRequest } from './request-operations.ts'
 import { causeOfRequest, metadataEvents } from './metadata-events.ts'
+import { DegradationWatch } from './degradation-watch.ts'
 
 /** A commit takes milliseconds. If it takes longer than this, the other voters are probably down. */
 const HAND_OVER_MS_MAX = 500
@@ -68,7 +69,10 @@ const PROCESS_GONE = {
 }
 
 export interface QuorumControllerDependencies {
-  readonly quorum: Pick<Quorum, 'state' | 'role' | 'logEndOffset' | 'append' | 'appendVoters' | 'knownEverywhere'>
+  readonly quorum: Pick<
+    Quorum,
+    'state' | 'role' | 'logEndOffset' | 'append' | 'appendVoters' | 'knownEverywhere' | 'resign'
+  >
   readonly addresses: VoterAddresses
   /** This node's loader. Decisions are based on the image that it has replayed. */
   readonly loader: MetadataLoader
@@ -90,6 +94,7 @@ type Activity =
       readonly kind: 'active'
       readonly queue: OperationQueue
       readonly voters: VoterChanges
+      readonly degradation: DegradationWatch
       readonly timers: readonly TimerHandle[]
     }
 
@@ -130,6 +135,9 @@ export class QuorumController implements ControllerService, ReplayObserver {
       sessions: this.#sessions,
       reachability: this.#reachability,
       onReachable: (brokers) => this.#onReachable(brokers),
+      onHeartbeat: (heartbeat) => {
+        if (this.#activity.kind === 'active') this.#activity.degradation.heartbeat(heartbeat)
+      },
       recovery: this.#recovery,
       scheduler: dependencies.calendar ?? scheduler,
       quorum,
@@ -327,7 +335,8 @@ export class QuorumController implements ControllerService, ReplayObserver {
         if (!record.voters.some(({ id }) => id === this.#settings.nodeId)) this.#isHandingOver = true
       },
     })
-    this.#activity = { kind: 'active', queue, voters, timers: this.#startTimers() }
+    const degradation = this.#watchDegradation()
+    this.#activity = { kind: 'active', queue, voters, degradation, timers: [...this.#startTimers(), degradation] }
     this.#counters.newActiveControllers++
     log.info(
       { event: 'controller-active', epoch: role.epoch, offset: image.offset },
@@ -375,6 +384,17 @@ export class QuorumController implements ControllerService, ReplayObserver {
     })
   }
 
+  #watchDegradation(): DegradationWatch {
+    return new DegradationWatch(this.#settings, {
+      ...this.#deps,
+      reachability: this.#reachability,
+      committedImage: () => this.#deps.loader.image,
+      run: (operation) => this.#run(operation),
+      returned: (brokers) => this.#onReachable(brokers),
+      resign: () => void this.handOver().then(() => this.#deps.quorum.resign()),
+    })
+  }
+
   #expiredBrokers(): readonly BrokerRegistration[] {
     const image = this.#queue()?.speculativeImage
     return image === undefined ? [] : this.#sessions.expired(image, this.#deps.scheduler.monotonicMs())
@@ -388,7 +408,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
     const image = this.#queue()?.speculativeImage
     if (image === undefined) return
     this.#handback.becameReachable(brokers, image)
-    if (leadersInMaintenance(image).length > 0) this.#run(maintenanceElectionDuty(() => this.#onReachable([])))
+    if (avoidedLeaders(image).length > 0) this.#run(maintenanceElectionDuty(() => this.#onReachable([])))
   }
 
   #electOverdue(): void {

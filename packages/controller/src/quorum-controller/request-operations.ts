@@ -71,6 +71,7 @@ import { describeQuorum } from './describe-quorum.ts'
 import type { Assurance } from './operation.ts'
 import { scramKeys } from './scram-keys.ts'
 import { decideReserveSchemaIds } from '../metadata/schema-ids/reservation.ts'
+import { isDemoted } from '../metadata/degradation-part.ts'
 
 /** What requests need besides the image. */
 export interface RequestServices {
@@ -78,6 +79,7 @@ export interface RequestServices {
   readonly reachability: Reachability
   /** Called with the brokers that a heartbeat newly reports as reachable. */
   readonly onReachable: (brokers: readonly NodeId[]) => void
+  readonly onHeartbeat?: (heartbeat: BrokerHeartbeatRequest) => void
   readonly recovery: UncleanRecovery
   readonly scheduler: Scheduler
   readonly quorum: { readonly state: QuorumState }
@@ -370,7 +372,7 @@ function decideHeartbeatOfSession(
   context: DecisionContext,
   body: BrokerHeartbeatRequest,
   _version: number,
-  { sessions, reachability, onReachable, scheduler }: RequestServices,
+  { sessions, reachability, onReachable, onHeartbeat, scheduler }: RequestServices,
 ): Decision<unknown> {
   const { brokerEpoch } = body
   const brokerId = body.brokerId as NodeId
@@ -378,6 +380,7 @@ function decideHeartbeatOfSession(
   const isCurrent = broker !== undefined && broker.epoch === brokerEpoch
   if (isCurrent) sessions.heartbeat(brokerId, broker.epoch, body.currentMetadataOffset, scheduler.monotonicMs())
   if (isCurrent) sessions.reportedDisks(brokerId, body.isNearlyFull)
+  onHeartbeat?.(body)
   const reached = isCurrent ? reachability.report(brokerId, body.peers ?? null) : []
   // A broker that sends no report does not read the hold either.
   const hold = isCurrent && body.peers ? reachability.holdOnAnyPartition(context.image, brokerId) : null
@@ -391,8 +394,11 @@ function decideHeartbeatOfSession(
       // The next incarnation may register immediately.
       if (next === 'may-stop') sessions.ended(brokerId, brokerEpoch)
       if (reached.length > 0) onReachable(reached)
-      const response = decision.respond(offset)
-      return hold === null ? response : { ...response, leadershipHold: describeHold(hold, brokerId) }
+      return {
+        ...decision.respond(offset),
+        ...(hold !== null && { leadershipHold: describeHold(hold, brokerId) }),
+        ...(isDemoted(context.image, brokerId) && { demotedOffset: offset }),
+      }
     },
   }
 }

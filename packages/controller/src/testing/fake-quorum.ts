@@ -91,6 +91,10 @@ export class FakeQuorum {
   }
 
   /** Follows another leader and discards uncommitted entries. */
+  resign(): void {
+    this.#setRole(null)
+  }
+
   follow(leaderId: number): void {
     this.#setRole(leaderId as NodeId)
     this.log.length = this.#committedEnd

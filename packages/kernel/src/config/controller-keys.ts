@@ -101,6 +101,10 @@ export const controllerKeys = {
     min: 1,
     doc: 'A broker that sends no heartbeat for this long is fenced. A crashed broker is detected immediately, because its port refuses connections. A silent host is usually detected earlier (kavka.silent.host.detection). Use the same value on brokers and controllers: a broker computes its lease from its own value.',
   }),
+  kavkaBrokerDemotionEnable: boolean('kavka.broker.demotion.enable', {
+    default: true,
+    doc: 'Whether a degraded broker hands over its leaderships and leaves each ISR that can spare it. If false, the controller only reports degraded brokers. Set it on every controller.',
+  }),
   kavkaSilentHostDetection: oneOf('kavka.silent.host.detection', ['auto', 'on', 'off'], {
     default: 'auto',
     doc: 'Whether a broker is fenced before broker.session.timeout.ms if a majority of at least three controllers receive nothing from it and its host answers no probe. auto means on, unless broker.session.timeout.ms or controller.quorum.fetch.timeout.ms is above its default. A node with off is never fenced early and reports no other node.',

@@ -14,6 +14,9 @@ import { SilentConnections } from './silent-connections.ts'
 import type { Evict } from './silent-connections.ts'
 import { WaitingClients } from './waiting-clients.ts'
 
+/** A few free descriptors do not end a shortage. */
+const FULL_SHARE = 0.9
+
 export interface ConnectionLimitsOptions {
   readonly connectionsMax: number
   /** `listener.name.NAME.max.connections`, where it is set. */
@@ -49,6 +52,8 @@ export class ConnectionLimits {
   #perIp: { readonly max: number; readonly ofHosts: ReadonlyMap<string, number> }
   readonly #byAddress = new Map<string, number>()
   #total = 0
+  /** The connections refused since the file descriptors ran out. */
+  #refused = 0
   /** The number of clients being served on each listener. */
   readonly #served = new Map<LimitedListener, number>()
   readonly #waiting = new WaitingClients<LimitedListener>()
@@ -96,8 +101,7 @@ export class ConnectionLimits {
     if (count >= perIpMax) return `${address} has ${count} connections, max.connections.per.ip=${perIpMax}`
     // Nodes must be able to connect regardless of the number of clients.
     const connectionsMax = beyondLimit === 'nobody' ? this.#shares.clientsMax : this.#shares.everybodyMax
-    if (this.#open >= connectionsMax && !this.#silent.makeRoom())
-      return outOfDescriptors(this.#open, this.#deps.descriptorsMax)
+    if (this.#open >= connectionsMax && !this.#silent.makeRoom()) return this.#refuse(this.#open)
     if (evict !== null) this.#silent.came(evict)
     this.#byAddress.set(address, count + 1)
     this.#total++
@@ -110,7 +114,7 @@ export class ConnectionLimits {
    */
   clientDetected(listener: LimitedListener, begin: () => void): string | null {
     // The remaining descriptors are reserved for nodes on any listener.
-    if (this.#speaking >= this.#shares.clientsMax) return outOfDescriptors(this.#speaking, this.#deps.descriptorsMax)
+    if (this.#speaking >= this.#shares.clientsMax) return this.#refuse(this.#speaking)
     // The total already includes this connection.
     if (this.#hasRoom(listener, 1)) this.#serve(listener, begin)
     else this.#waiting.add(listener, begin)
@@ -136,6 +140,16 @@ export class ConnectionLimits {
   /** The number of clients that wait for a connection slot. */
   get waiting(): number {
     return this.#waiting.size
+  }
+
+  /** The clients that wait or were refused because this node is at its limit. 0 once it has room again. */
+  get turnedAway(): number {
+    return this.#waiting.size + this.#refused
+  }
+
+  #refuse(others: number): string {
+    this.#refused++
+    return outOfDescriptors(others, this.#deps.descriptorsMax)
   }
 
   #serve(listener: LimitedListener, begin: () => void): void {
@@ -177,6 +191,7 @@ export class ConnectionLimits {
     if (count === 1) this.#byAddress.delete(address)
     else this.#byAddress.set(address, count - 1)
     this.#total--
+    if (this.#speaking < FULL_SHARE * this.#shares.clientsMax) this.#refused = 0
     if (evict !== null) this.#silent.released(evict)
     if (begin !== null && !this.#waiting.delete(listener, begin))
       this.#served.set(listener, this.#served.get(listener)! - 1)

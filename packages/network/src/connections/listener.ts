@@ -71,6 +71,7 @@ export class Listener {
   #idleTimer: TimerHandle | null = null
   #onEmpty: (() => void) | null = null
   #isClosed = false
+  #rejection: string | null = null
   #connectionCount = 0
   /** Counters, read on each scrape. */
   readonly totals = {
@@ -172,6 +173,12 @@ export class Listener {
     for (const connection of this.#connections.keys()) connection.destroy()
     for (const socket of this.#grpcSockets) socket.destroy()
     await serverClosed
+  }
+
+  /** Closes the Kafka connections and refuses new ones, until it is called with null. gRPC is not affected. */
+  rejectClients(reason: string | null): void {
+    this.#rejection = reason
+    if (reason !== null) for (const connection of this.#connections.keys()) connection.destroy()
   }
 
   #emptied(graceMs: number): Promise<void> {
@@ -304,6 +311,7 @@ export class Listener {
       events: {
         clientDetected: (itsTurn) => {
           limits.spoke(evict)
+          if (this.#rejection !== null) return this.#rejection
           // Requests of other brokers, such as transaction markers and offset lookups, must not wait for a connection
           // slot.
           if (peer.session.nodeId !== null && this.#options.beyondLimit !== 'nobody') {

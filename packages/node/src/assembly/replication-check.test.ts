@@ -36,7 +36,7 @@ function cluster(peerIds: readonly number[], respond: (id: number, listener: str
     {
       scheduler,
       logger: { ...silentLogger, error: (message: unknown) => void errors.push(message) },
-      image: () => ({ brokers }),
+      image: () => ({ degraded: new Map(), brokers }),
       lookUp: () => Promise.resolve(listed.map((address) => ({ address }))),
       awaitingLeadership: () => awaiting,
       changed: () => {},

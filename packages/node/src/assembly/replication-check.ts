@@ -40,7 +40,7 @@ export interface ReplicationCheckDependencies extends PeerAddressesDependencies 
   readonly scheduler: Scheduler
   readonly logger: Logger
   probe(endpoint: Endpoint): ReplicationProbe
-  image(): Pick<MetadataImage, 'brokers'>
+  image(): Pick<MetadataImage, 'brokers' | 'degraded'>
   /** The brokers that a preferred election could make leaders. They are probed again, so that the result is recent. */
   awaitingLeadership(): ReadonlySet<number>
   /** Called when `reports` changes. */
@@ -177,7 +177,10 @@ export class ReplicationCheck {
 
   #recheck(): void {
     const nowMs = this.#deps.scheduler.monotonicMs()
-    for (const id of this.#deps.awaitingLeadership()) {
+    // A degraded broker returns only when it and its peers can connect to each other.
+    const degraded: number[] = [...this.#deps.image().degraded.keys()]
+    const suspects = degraded.includes(this.#options.nodeId) ? this.#peers.keys() : degraded
+    for (const id of [...this.#deps.awaitingLeadership(), ...suspects]) {
       const peer = this.#peers.get(id)
       if (peer?.state === PeerState.REACHABLE && peer.nextProbeMs <= nowMs) void this.#check(peer)
     }

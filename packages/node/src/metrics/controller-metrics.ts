@@ -8,6 +8,18 @@ export function registerControllerMetrics(metrics: Metrics, view: ControllerMetr
     const collect = (): GaugeSample[] => [[valueOf()]]
     metrics.gauge({ name: `kafka_controller_kafkacontroller_${name}`, help, collect })
   }
+  metrics.gauge({
+    name: 'kavka_broker_degraded',
+    help: 'On the active controller, the measured value of each degraded broker: milliseconds, or connections.',
+    labels: ['broker', 'cause', 'demoted'],
+    collect: () =>
+      Array.from(view.degradedBrokers, ([id, { value, cause, isDemoted }]): GaugeSample => [
+        Math.abs(value),
+        String(id),
+        cause,
+        String(isDemoted),
+      ]),
+  })
   gauge('activecontrollercount', '1 on the active controller, otherwise 0.', () => view.activeControllerCount)
   gauge('offlinepartitionscount', 'Partitions without a leader.', () => view.offlinePartitionsCount)
   gauge(

@@ -30,6 +30,10 @@ export const machineWorld: World = {
     get descriptorsMax() {
       return descriptorsMax()
     },
+    cpuMs: () => {
+      const { user, system } = process.cpuUsage()
+      return (user + system) / 1000
+    },
     get heapBytesMax() {
       return getHeapStatistics().heap_size_limit
     },

@@ -59,6 +59,8 @@ export interface ProcessFacts {
   readonly heapBytesMax: number
   /** The part of the heap limit that is available for long-lived objects. */
   readonly lastingHeapBytesMax: number
+  /** The CPU time that the process has used. Absent if it has no process of its own. */
+  cpuMs?(): number
   /** Registers the process-wide metrics. */
   describe(metrics: Metrics): void
 }

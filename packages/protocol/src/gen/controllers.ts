@@ -778,6 +778,8 @@ export interface BrokerHeartbeatRequest {
   readonly cordonedLogDirs: readonly Uuid[] | null
   readonly peers: readonly BrokerHeartbeatRequestPeerReachability[] | null
   readonly isNearlyFull: boolean
+  readonly vitals: BrokerHeartbeatRequestBrokerVitals | null
+  readonly leaseOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -785,6 +787,24 @@ export interface BrokerHeartbeatRequestPeerReachability {
   readonly brokerId: number
   readonly brokerEpoch: number
   readonly state: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface BrokerHeartbeatRequestBrokerVitals {
+  readonly diskStallMs: number
+  readonly diskDelayMs: number
+  readonly diskBytesPerSecond: number
+  readonly loopDelayMs: number
+  readonly cpuMsPerSecond: number
+  readonly refusedConnections: number
+  readonly clockOffsetMs: number
+  readonly followers: readonly BrokerHeartbeatRequestFollowerStall[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface BrokerHeartbeatRequestFollowerStall {
+  readonly brokerId: number
+  readonly stallMs: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -805,6 +825,8 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         cordonedLogDirs: null,
         peers: null,
         isNearlyFull: false,
+        vitals: null,
+        leaseOffset: -1,
       }
     }
 
@@ -819,6 +841,8 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       let cordonedLogDirs: readonly Uuid[] | null = null
       let peers: readonly BrokerHeartbeatRequestPeerReachability[] | null = null
       let isNearlyFull: boolean = false
+      let vitals: BrokerHeartbeatRequestBrokerVitals | null = null
+      let leaseOffset: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -838,6 +862,12 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           case 10030:
             isNearlyFull = r.bool()
             break
+          case 10050:
+            vitals = (r.unsignedVarint() === 0 ? null : readBrokerHeartbeatRequestBrokerVitals(r, v))
+            break
+          case 10051:
+            leaseOffset = r.int64()
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -854,6 +884,8 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           cordonedLogDirs,
           peers,
           isNearlyFull,
+          vitals,
+          leaseOffset,
           unknownTags,
         }
       }
@@ -867,6 +899,8 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         cordonedLogDirs,
         peers,
         isNearlyFull,
+        vitals,
+        leaseOffset,
       }
     }
 
@@ -891,11 +925,15 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       }
       const peers = x.peers ?? null
       const isNearlyFull = x.isNearlyFull ?? false
+      const vitals = x.vitals ?? null
+      const leaseOffset = x.leaseOffset ?? -1
       if (v <= 0) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
         let tags = unknown.length
         if (peers !== null) tags++
         if (isNearlyFull) tags++
+        if (vitals !== null) tags++
+        if (leaseOffset !== -1) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 10000)
@@ -914,6 +952,22 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           w.bool(isNearlyFull)
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10050)
+        if (vitals !== null) {
+          const start = w.beginTag(10050)
+          if (vitals === null) w.unsignedVarint(0)
+          else {
+            w.unsignedVarint(1)
+            writeBrokerHeartbeatRequestBrokerVitals(w, vitals, v)
+          }
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10051)
+        if (leaseOffset !== -1) {
+          const start = w.beginTag(10051)
+          w.int64(leaseOffset)
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else if (v <= 1) {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
@@ -921,6 +975,8 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (offlineLogDirs.length !== 0) tags++
         if (peers !== null) tags++
         if (isNearlyFull) tags++
+        if (vitals !== null) tags++
+        if (leaseOffset !== -1) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -946,6 +1002,22 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
           w.bool(isNearlyFull)
           w.endTag(start)
         }
+        next = w.unknownTags(unknown, next, 10050)
+        if (vitals !== null) {
+          const start = w.beginTag(10050)
+          if (vitals === null) w.unsignedVarint(0)
+          else {
+            w.unsignedVarint(1)
+            writeBrokerHeartbeatRequestBrokerVitals(w, vitals, v)
+          }
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10051)
+        if (leaseOffset !== -1) {
+          const start = w.beginTag(10051)
+          w.int64(leaseOffset)
+          w.endTag(start)
+        }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
       } else {
         const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
@@ -954,6 +1026,8 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (cordonedLogDirs !== null) tags++
         if (peers !== null) tags++
         if (isNearlyFull) tags++
+        if (vitals !== null) tags++
+        if (leaseOffset !== -1) tags++
         w.unsignedVarint(tags)
         let next = 0
         next = w.unknownTags(unknown, next, 0)
@@ -987,6 +1061,22 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
         if (isNearlyFull) {
           const start = w.beginTag(10030)
           w.bool(isNearlyFull)
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10050)
+        if (vitals !== null) {
+          const start = w.beginTag(10050)
+          if (vitals === null) w.unsignedVarint(0)
+          else {
+            w.unsignedVarint(1)
+            writeBrokerHeartbeatRequestBrokerVitals(w, vitals, v)
+          }
+          w.endTag(start)
+        }
+        next = w.unknownTags(unknown, next, 10051)
+        if (leaseOffset !== -1) {
+          const start = w.beginTag(10051)
+          w.int64(leaseOffset)
           w.endTag(start)
         }
         w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
@@ -1024,6 +1114,90 @@ export const brokerHeartbeatRequestCodec: MessageCodec<BrokerHeartbeatRequest> =
       for (const item of list) writeBrokerHeartbeatRequestPeerReachability(w, item, v)
     }
 
+    function readBrokerHeartbeatRequestBrokerVitals(r: Reader, v: number): BrokerHeartbeatRequestBrokerVitals {
+      const diskStallMs: number = r.int32()
+      const diskDelayMs: number = r.int32()
+      const diskBytesPerSecond: number = r.int64()
+      const loopDelayMs: number = r.int32()
+      const cpuMsPerSecond: number = r.int32()
+      const refusedConnections: number = r.int32()
+      const clockOffsetMs: number = r.int64()
+      const followers: readonly BrokerHeartbeatRequestFollowerStall[] = readBrokerHeartbeatRequestFollowerStallList(r, v, r.compactArrayCount(9))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          diskStallMs,
+          diskDelayMs,
+          diskBytesPerSecond,
+          loopDelayMs,
+          cpuMsPerSecond,
+          refusedConnections,
+          clockOffsetMs,
+          followers,
+          unknownTags,
+        }
+      }
+      return {
+        diskStallMs,
+        diskDelayMs,
+        diskBytesPerSecond,
+        loopDelayMs,
+        cpuMsPerSecond,
+        refusedConnections,
+        clockOffsetMs,
+        followers,
+      }
+    }
+
+    function writeBrokerHeartbeatRequestBrokerVitals(w: Writer, x: Encodable<BrokerHeartbeatRequestBrokerVitals>, v: number): void {
+      const diskStallMs = x.diskStallMs ?? 0
+      w.int32(diskStallMs)
+      const diskDelayMs = x.diskDelayMs ?? 0
+      w.int32(diskDelayMs)
+      const diskBytesPerSecond = x.diskBytesPerSecond ?? 0
+      w.int64(diskBytesPerSecond)
+      const loopDelayMs = x.loopDelayMs ?? 0
+      w.int32(loopDelayMs)
+      const cpuMsPerSecond = x.cpuMsPerSecond ?? 0
+      w.int32(cpuMsPerSecond)
+      const refusedConnections = x.refusedConnections ?? 0
+      w.int32(refusedConnections)
+      const clockOffsetMs = x.clockOffsetMs ?? 0
+      w.int64(clockOffsetMs)
+      const followers = x.followers ?? []
+      w.unsignedVarint(followers.length + 1)
+      writeBrokerHeartbeatRequestFollowerStallList(w, followers, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readBrokerHeartbeatRequestFollowerStall(r: Reader, _v: number): BrokerHeartbeatRequestFollowerStall {
+      const brokerId: number = r.int32()
+      const stallMs: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { brokerId, stallMs, unknownTags }
+      }
+      return { brokerId, stallMs }
+    }
+
+    function readBrokerHeartbeatRequestFollowerStallList(r: Reader, v: number, count: number): BrokerHeartbeatRequestFollowerStall[] {
+      const list: BrokerHeartbeatRequestFollowerStall[] = []
+      for (let i = 0; i < count; i++) list.push(readBrokerHeartbeatRequestFollowerStall(r, v))
+      return list
+    }
+
+    function writeBrokerHeartbeatRequestFollowerStall(w: Writer, x: Encodable<BrokerHeartbeatRequestFollowerStall>, _v: number): void {
+      const brokerId = x.brokerId ?? 0
+      w.int32(brokerId)
+      const stallMs = x.stallMs ?? 0
+      w.int32(stallMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeBrokerHeartbeatRequestFollowerStallList(w: Writer, list: readonly Encodable<BrokerHeartbeatRequestFollowerStall>[], v: number): void {
+      for (const item of list) writeBrokerHeartbeatRequestFollowerStall(w, item, v)
+    }
+
     return { read: readBrokerHeartbeatRequest, write: writeBrokerHeartbeatRequest, defaults: defaultBrokerHeartbeatRequest }
   },
 })
@@ -1035,6 +1209,7 @@ export interface BrokerHeartbeatResponse {
   readonly isFenced: boolean
   readonly shouldShutDown: boolean
   readonly leadershipHold: string | null
+  readonly demotedOffset: number
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1052,6 +1227,7 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
         isFenced: true,
         shouldShutDown: false,
         leadershipHold: null,
+        demotedOffset: -1,
       }
     }
 
@@ -1062,6 +1238,7 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
       const isFenced: boolean = r.bool()
       const shouldShutDown: boolean = r.bool()
       let leadershipHold: string | null = null
+      let demotedOffset: number = -1
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1069,6 +1246,9 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
         switch (tag) {
           case 10000:
             leadershipHold = r.compactNullableString()
+            break
+          case 10050:
+            demotedOffset = r.int64()
             break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
@@ -1083,10 +1263,19 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
           isFenced,
           shouldShutDown,
           leadershipHold,
+          demotedOffset,
           unknownTags,
         }
       }
-      return { throttleTimeMs, errorCode, isCaughtUp, isFenced, shouldShutDown, leadershipHold }
+      return {
+        throttleTimeMs,
+        errorCode,
+        isCaughtUp,
+        isFenced,
+        shouldShutDown,
+        leadershipHold,
+        demotedOffset,
+      }
     }
 
     function writeBrokerHeartbeatResponse(w: Writer, x: Encodable<BrokerHeartbeatResponse>, _v: number): void {
@@ -1101,15 +1290,23 @@ export const brokerHeartbeatResponseCodec: MessageCodec<BrokerHeartbeatResponse>
       const shouldShutDown = x.shouldShutDown ?? false
       w.bool(shouldShutDown)
       const leadershipHold = x.leadershipHold ?? null
+      const demotedOffset = x.demotedOffset ?? -1
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (leadershipHold !== null) tags++
+      if (demotedOffset !== -1) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 10000)
       if (leadershipHold !== null) {
         const start = w.beginTag(10000)
         w.compactNullableString(leadershipHold)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 10050)
+      if (demotedOffset !== -1) {
+        const start = w.beginTag(10050)
+        w.int64(demotedOffset)
         w.endTag(start)
       }
       w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)

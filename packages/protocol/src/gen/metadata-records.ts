@@ -5,6 +5,7 @@
 //   schema/metadata-records/backup-point-record.kschema
 //   schema/metadata-records/backup-record.kschema
 //   schema/metadata-records/begin-transaction-record.kschema
+//   schema/metadata-records/broker-degradation-record.kschema
 //   schema/metadata-records/broker-registration-change-record.kschema
 //   schema/metadata-records/clear-elr-record.kschema
 //   schema/metadata-records/client-quota-record.kschema
@@ -403,6 +404,68 @@ export const beginTransactionRecordCodec: MessageCodec<BeginTransactionRecord> =
     }
 
     return { read: readBeginTransactionRecord, write: writeBeginTransactionRecord, defaults: defaultBeginTransactionRecord }
+  },
+})
+
+export interface BrokerDegradationRecord {
+  readonly brokerId: number
+  readonly brokerEpoch: number
+  readonly cause: string | null
+  readonly value: number
+  readonly peers: readonly number[]
+  readonly isDemoted: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const brokerDegradationRecordCodec: MessageCodec<BrokerDegradationRecord> = defineCodec({
+  name: 'BrokerDegradationRecord',
+  apiKey: 1065,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultBrokerDegradationRecord(): BrokerDegradationRecord {
+      return {
+        brokerId: 0,
+        brokerEpoch: 0,
+        cause: '',
+        value: 0,
+        peers: [],
+        isDemoted: false,
+      }
+    }
+
+    function readBrokerDegradationRecord(r: Reader, _v: number): BrokerDegradationRecord {
+      const brokerId: number = r.int32()
+      const brokerEpoch: number = r.int64()
+      const cause: string | null = r.compactNullableString()
+      const value: number = r.int64()
+      const peers: readonly number[] = r.int32s(r.compactArrayCount(4))
+      const isDemoted: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { brokerId, brokerEpoch, cause, value, peers, isDemoted, unknownTags }
+      }
+      return { brokerId, brokerEpoch, cause, value, peers, isDemoted }
+    }
+
+    function writeBrokerDegradationRecord(w: Writer, x: Encodable<BrokerDegradationRecord>, _v: number): void {
+      const brokerId = x.brokerId ?? 0
+      w.int32(brokerId)
+      const brokerEpoch = x.brokerEpoch ?? 0
+      w.int64(brokerEpoch)
+      const cause = x.cause === undefined ? '' : x.cause
+      w.compactNullableString(cause)
+      const value = x.value ?? 0
+      w.int64(value)
+      const peers = x.peers ?? []
+      w.unsignedVarint(peers.length + 1)
+      w.int32s(peers)
+      const isDemoted = x.isDemoted ?? false
+      w.bool(isDemoted)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readBrokerDegradationRecord, write: writeBrokerDegradationRecord, defaults: defaultBrokerDegradationRecord }
   },
 })
 

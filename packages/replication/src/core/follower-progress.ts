@@ -21,6 +21,8 @@ export class FollowerProgress {
   brokerEpoch: number | null = null
   caughtUpMs: number
   connected = false
+  /** Set by progress, and reset by `FollowerStalls`. */
+  hasAdvanced = false
   #sampledEnd: number
   #sampledMs: number
 
@@ -35,6 +37,7 @@ export class FollowerProgress {
   acknowledge(durableEnd: number, logStart: number, brokerEpoch: number, leaderEnd: number, nowMs: number): void {
     assert(durableEnd >= 0, 'acknowledged a negative offset', { durableEnd })
     assert(durableEnd <= leaderEnd, 'acknowledged beyond the leader', { follower: this.id, durableEnd, leaderEnd })
+    if (durableEnd > this.durableEnd) this.hasAdvanced = true
     this.durableEnd = durableEnd
     this.logStart = logStart
     this.brokerEpoch = brokerEpoch

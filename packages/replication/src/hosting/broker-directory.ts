@@ -1,6 +1,6 @@
 /** Looks up brokers in this broker's metadata image. */
 import type { MetadataImage } from '@kavka/controller'
-import { emptyImage, hasOnlineDirectory, modeOf } from '@kavka/controller'
+import { emptyImage, hasOnlineDirectory, isAvoided, isDemoted } from '@kavka/controller'
 import type { NodeId, Uuid } from '@kavka/protocol'
 import type { LeaderAddress } from '../ports.ts'
 
@@ -44,8 +44,13 @@ export class BrokerDirectory {
     return this.#image.brokers.get(id)?.fenced === false
   }
 
-  isInMaintenance(id: NodeId): boolean {
-    return modeOf(this.#image, id) === 'maintenance'
+  isDemoted(id: NodeId): boolean {
+    return isDemoted(this.#image, id)
+  }
+
+  /** Whether the broker is demoted or in maintenance. */
+  isAvoided(id: NodeId): boolean {
+    return isAvoided(this.#image, id)
   }
 
   brokerEpochOf(id: NodeId): number {

@@ -401,7 +401,7 @@ export class ReplicaHosting {
   }
 
   #applyBrokers(image: MetadataImage, changes: MetadataChanges, previous: MetadataImage): void {
-    if (changes.brokersChanged.size === 0) return
+    if (changes.brokersChanged.size === 0 && image.degraded === previous.degraded) return
     for (const id of changes.brokersChanged) {
       this.#streams.brokerChanged(id)
       if (id === this.#options.nodeId) this.#ownRegistrationChanged(image, previous)

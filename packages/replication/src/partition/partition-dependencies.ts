@@ -10,6 +10,8 @@ import type { BrokerKnowledge } from './partition-role.ts'
 
 /** Events that a partition reports to the replica manager. */
 interface PartitionEvents<Partition> {
+  /** On a leader: the followers have new records to acknowledge. */
+  appended(partition: Partition): void
   proposed(partition: Partition, proposal: IsrProposal): void
   /** On a follower: the durable end, log start or cleaned offset changed and must be acknowledged. */
   acknowledge(partition: Partition): void

@@ -1,5 +1,5 @@
 /** The roles of a replica and the initial state of a leader. */
-import { directoryOf } from '@kavka/controller'
+import { canSpare, directoryOf } from '@kavka/controller'
 import type { PartitionRegistration } from '@kavka/controller'
 import type { LeaderEpoch, NodeId, Uuid } from '@kavka/protocol'
 import type { PartitionLog } from '@kavka/storage'
@@ -31,6 +31,7 @@ export interface BrokerKnowledge {
   /** Returns true if that log directory of the broker is online. */
   readonly hasOnlineDirectory: (id: NodeId, directory: Uuid) => boolean
   readonly brokerEpochOf: (id: NodeId) => number
+  readonly isDemoted: (id: NodeId) => boolean
   /** Lowers `min.insync.replicas` while a placement operation raises the replication factor. */
   readonly minIsrCap?: (topicId: Uuid, registration: PartitionRegistration) => number
 }
@@ -42,11 +43,13 @@ export interface BrokerKnowledge {
 export function leaderStateAt(
   start: { readonly localId: NodeId; readonly lagMsMax: number; readonly nowMs: number; readonly log: PartitionLog },
   registration: () => PartitionRegistration,
-  { isEligible, hasOnlineDirectory, brokerEpochOf, minIsrCap }: BrokerKnowledge,
+  { isEligible, isDemoted, hasOnlineDirectory, brokerEpochOf, minIsrCap }: BrokerKnowledge,
 ): LeaderState {
   const { localId, lagMsMax, nowMs, log } = start
   const { leaderEpoch, partitionEpoch, replicas, isr } = registration()
   const { logEndOffset: epochStart, durableEndOffset: durableEnd, highWatermark } = log
+  const isSpared = (id: NodeId): boolean =>
+    id !== localId && isDemoted(id) && canSpare(registration(), log.config.minInsyncReplicas, id)
   return new LeaderState(
     { localId, leaderEpoch, partitionEpoch, replicas, isr, epochStart, durableEnd, highWatermark, lagMsMax, nowMs },
     {
@@ -54,7 +57,7 @@ export function leaderStateAt(
         Math.min(log.config.minInsyncReplicas, minIsrCap?.(log.topicId, registration()) ?? Infinity),
       // The controller also rejects a replica that is marked as lost or whose directory has failed.
       isEligible: (id, brokerEpoch) =>
-        isEligible(id, brokerEpoch) && hasOnlineDirectory(id, directoryOf(registration(), id)),
+        isEligible(id, brokerEpoch) && hasOnlineDirectory(id, directoryOf(registration(), id)) && !isSpared(id),
       brokerEpochOf,
     },
   )

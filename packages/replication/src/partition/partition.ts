@@ -200,8 +200,7 @@ export class Partition extends PartitionStatus implements PartitionView {
     assert(state !== null, 'append at a replica that does not lead', { partition: this.name })
     const outcome = this.log.appendAsLeader(records, state.leaderEpoch, origin, transactionVersion, checked)
     if (outcome.kind !== 'appended') return outcome
-    state.appended(this.log.logEndOffset, this.#nowMs())
-    this.waiters.notifyData()
+    this.#appended(state)
     return outcome
   }
 
@@ -210,9 +209,14 @@ export class Partition extends PartitionStatus implements PartitionView {
     assert(state !== null, 'append at a replica that does not lead', { partition: this.name })
     const outcome = this.log.appendAsFollower(batches, state.leaderEpoch, 'cached')
     if (outcome.kind !== 'appended') return outcome
+    this.#appended(state)
+    return outcome
+  }
+
+  #appended(state: LeaderState): void {
     state.appended(this.log.logEndOffset, this.#nowMs())
     this.waiters.notifyData()
-    return outcome
+    this.#dependencies.events.appended(this)
   }
 
   /** The follower's position must have been validated in this leader epoch. */

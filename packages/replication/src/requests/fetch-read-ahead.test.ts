@@ -71,7 +71,7 @@ function fetching(limits: {
       leaderOf: () => ({ leaderId: nodeId(2), leaderEpoch: 4 as never }),
     },
     preferredReadReplica: () => null,
-    isInMaintenance: () => false,
+    isAvoided: () => false,
   })
   return { logs, hosted, read, done: read.run() }
 }

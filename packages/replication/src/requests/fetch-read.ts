@@ -19,7 +19,7 @@ export interface FetchReadDependencies {
    */
   readonly preferredReadReplica: (partition: Partition, rack: string, fetchOffset: number) => NodeId | null
   /** A follower in maintenance sends its consumers back to the leader, because it is about to be stopped. */
-  readonly isInMaintenance: () => boolean
+  readonly isAvoided: () => boolean
 }
 
 const NO_RECORDS: readonly Buffer[] = []
@@ -203,7 +203,7 @@ export class FetchRead {
     if (fenced !== null) return settled(failure(fenced.errorCode, fenced.currentLeader))
     if (
       partition.role !== 'leader' &&
-      (this.#parameters.followerReads === 'refused' || this.#dependencies.isInMaintenance())
+      (this.#parameters.followerReads === 'refused' || this.#dependencies.isAvoided())
     ) {
       return settled(failure(ErrorCode.NOT_LEADER_OR_FOLLOWER, partition.currentLeader))
     }

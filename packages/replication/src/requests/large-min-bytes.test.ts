@@ -40,7 +40,7 @@ function world() {
   const directory = { find: () => partition, leaderOf: () => ({ leaderId: nodeId(1), leaderEpoch: 3 as never }) }
   const path = new FetchPath(
     { bytesMax: 1_000_000, parkedMax: 100 },
-    { directory, preferredReadReplica: () => null, isInMaintenance: () => false, scheduler },
+    { directory, preferredReadReplica: () => null, isAvoided: () => false, scheduler },
   )
   const topicPartition = { topic: 't', partition: 0 }
   const wanted = {

@@ -40,6 +40,10 @@ export class LeaderStreams {
     return this.#streams.size
   }
 
+  has(followerId: NodeId): boolean {
+    return this.#streams.has(followerId)
+  }
+
   accept(hello: FollowerHello, stream: LeaderStream): LeaderStreamEvents {
     const problem = this.#problemWith(hello)
     if (problem !== null) {

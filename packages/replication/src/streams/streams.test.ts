@@ -44,7 +44,9 @@ function partitionAt(localId: typeof one, number: number, logs: LogManager, sche
       hasOnlineDirectory: () => true,
       brokerEpochOf: () => 7,
       readReplica: () => Promise.resolve({ kind: 'unknown' }),
+      isDemoted: () => false,
       events: {
+        appended: () => {},
         proposed: () => {},
         failed: () => {},
         corruptionChanged: () => {},

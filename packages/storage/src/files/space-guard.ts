@@ -3,6 +3,7 @@
  * may have used up the free space. A write that still fails with ENOSPC is repeated as long as room can be made. This
  * is safe because every write has an explicit position.
  */
+import { ForwardingFile, ForwardingFileSystem } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
 
 /** The owner of data that can be erased at any time. */
@@ -13,15 +14,14 @@ export interface Reclaimer {
   reclaimFor(path: string): boolean
 }
 
-export class SpaceGuardFileSystem implements FileSystem {
-  readonly #disk: FileSystem
+export class SpaceGuardFileSystem extends ForwardingFileSystem {
   #reclaimer: Reclaimer | null = null
   #uncheckedBytesLeft = 0
   /** The reclaimer's own writes are not guarded. */
   #isReclaiming = false
 
   constructor(dependencies: { readonly disk: FileSystem }) {
-    this.#disk = dependencies.disk
+    super(dependencies.disk)
   }
 
   onShortage(reclaimer: Reclaimer): void {
@@ -33,36 +33,16 @@ export class SpaceGuardFileSystem implements FileSystem {
     this.#makeRoom(0)
   }
 
-  get directReads(): FileSystem['directReads'] {
-    return this.#disk.directReads
-  }
-
-  open: FileSystem['open'] = (path, mode) => {
-    const file = this.#write(path, 0, () => this.#disk.open(path, mode))
+  override open: FileSystem['open'] = (path, mode) => {
+    const file = this.#write(path, 0, () => this.disk.open(path, mode))
     return mode === 'read' ? file : new GuardedFile(file, this.#write)
   }
 
-  writeFile: FileSystem['writeFile'] = (path, content) =>
-    this.#write(path, content.length, () => this.#disk.writeFile(path, content))
+  override writeFile: FileSystem['writeFile'] = (path, content) =>
+    this.#write(path, content.length, () => this.disk.writeFile(path, content))
 
-  makeDirectory: FileSystem['makeDirectory'] = (path) => this.#write(path, 0, () => this.#disk.makeDirectory(path))
-  rename: FileSystem['rename'] = (from, to) => this.#disk.rename(from, to)
-  readFile: FileSystem['readFile'] = (path) => this.#disk.readFile(path)
-  exists: FileSystem['exists'] = (path) => this.#disk.exists(path)
-  list: FileSystem['list'] = (path) => this.#disk.list(path)
-  isDirectory: FileSystem['isDirectory'] = (path) => this.#disk.isDirectory(path)
-  realPath: FileSystem['realPath'] = (path) => this.#disk.realPath(path)
-  removeFile: FileSystem['removeFile'] = (path) => this.#disk.removeFile(path)
-  removeDirectory: FileSystem['removeDirectory'] = (path) => this.#disk.removeDirectory(path)
-  removeInBackground: FileSystem['removeInBackground'] = (path) => this.#disk.removeInBackground(path)
-  sizeBytes: FileSystem['sizeBytes'] = (path) => this.#disk.sizeBytes(path)
-  modifiedMs: FileSystem['modifiedMs'] = (path) => this.#disk.modifiedMs(path)
-  setModifiedMs: FileSystem['setModifiedMs'] = (path, modifiedMs) => this.#disk.setModifiedMs(path, modifiedMs)
-  syncDirectory: FileSystem['syncDirectory'] = (path) => this.#disk.syncDirectory(path)
-  syncDirectoryInBackground: FileSystem['syncDirectoryInBackground'] = (path) =>
-    this.#disk.syncDirectoryInBackground(path)
-
-  space: FileSystem['space'] = (path) => this.#disk.space(path)
+  override makeDirectory: FileSystem['makeDirectory'] = (path) =>
+    this.#write(path, 0, () => this.disk.makeDirectory(path))
 
   readonly #write: GuardedWrite = (path, bytes, write) => {
     this.#uncheckedBytesLeft -= bytes
@@ -94,50 +74,17 @@ export class SpaceGuardFileSystem implements FileSystem {
 
 type GuardedWrite = <Result>(path: string, bytes: number, write: () => Result) => Result
 
-class GuardedFile implements File {
-  readonly #file: File
+class GuardedFile extends ForwardingFile {
   readonly #write: GuardedWrite
 
   constructor(file: File, write: GuardedWrite) {
-    this.#file = file
+    super(file)
     this.#write = write
   }
 
-  get path(): string {
-    return this.#file.path
-  }
-
-  writevSync(buffers: readonly Uint8Array[], position: number): void {
+  override writevSync(buffers: readonly Uint8Array[], position: number): void {
     let bytes = 0
     for (const { length } of buffers) bytes += length
-    this.#write(this.path, bytes, () => this.#file.writevSync(buffers, position))
-  }
-
-  sizeBytes(): number {
-    return this.#file.sizeBytes()
-  }
-
-  readSync(target: Buffer, targetOffset: number, length: number, position: number): number {
-    return this.#file.readSync(target, targetOffset, length, position)
-  }
-
-  read(target: Buffer, targetOffset: number, length: number, position: number): Promise<number> {
-    return this.#file.read(target, targetOffset, length, position)
-  }
-
-  truncateSync(sizeBytes: number): void {
-    this.#file.truncateSync(sizeBytes)
-  }
-
-  sync(): Promise<void> {
-    return this.#file.sync()
-  }
-
-  syncSync(): void {
-    this.#file.syncSync()
-  }
-
-  close(): void {
-    this.#file.close()
+    this.#write(this.path, bytes, () => this.file.writevSync(buffers, position))
   }
 }

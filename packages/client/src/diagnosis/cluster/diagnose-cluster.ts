@@ -3,6 +3,7 @@ import { topicPartitionName } from '@kavka/protocol'
 import type { ClusterEvidence } from '@kavka/protocol'
 import { counted } from '../wording.ts'
 import { backupVerdicts } from './backup-verdicts.ts'
+import { degradationVerdicts } from './degradation-verdicts.ts'
 import { linkVerdicts } from './link-verdicts.ts'
 import { brokersDown, lostController, nodeVerdicts } from './node-verdicts.ts'
 import { notices } from './notices.ts'
@@ -48,6 +49,7 @@ export function diagnoseCluster(evidence: ClusterEvidence): ClusterDiagnosis {
   const found =
     lost === null
       ? [
+          ...degradationVerdicts(evidence),
           ...nodeVerdicts(evidence, brokers),
           ...partitionVerdicts(evidence, brokers),
           ...tieringVerdicts(evidence),

@@ -27,6 +27,7 @@ export function reasonOfReplica(brokers: Brokers, partition: PartitionEvidence, 
   if (partition.withoutDirectory.includes(id)) return 'log-directory'
   // A broker also reports a replica as lost if a failed directory keeps it from creating the log.
   if (partition.lost.includes(id)) return self?.offlineDirectories.length ? 'log-directory' : 'corruption'
+  if (broker.degradation?.isDemoted === true) return 'broker-degraded'
   if (responds === false) return 'broker-unreachable'
   if (self?.replicationProblems.length) return 'replication-blocked'
   if (partition.adding.includes(id) || partition.rebuilt.includes(id)) return 'reassignment'
@@ -50,6 +51,10 @@ export function explain(reason: VerdictReason, ids: readonly number[], brokers: 
   const explanations: Partial<Record<VerdictReason, readonly [because: string, fix: string, evidence?: string[]]>> = {
     'broker-down': [` because ${subject('broker', ids)} down or unreachable`, startFix('broker', ids)],
     'broker-stopping': [` because ${subject('broker', ids)} shutting down`, `Start ${named} again afterwards.`],
+    'broker-degraded': [
+      ` because ${subject('broker', ids)} degraded`,
+      `Fix the cause on ${named}, and wait for the replicas to rejoin.`,
+    ],
     'broker-unreachable': [
       `, and ${subject('broker', ids, 'does', 'do')} not respond`,
       `Check the process and the network of ${named}.`,

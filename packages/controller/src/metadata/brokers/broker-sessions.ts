@@ -4,6 +4,7 @@
  */
 import type { BrokerEpoch, NodeId } from '@kavka/protocol'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
+import { isDemoted } from '../degradation-part.ts'
 
 interface Session {
   readonly brokerEpoch: BrokerEpoch
@@ -153,7 +154,7 @@ export class BrokerSessions {
   lowestActiveOffset(image: MetadataImage): number {
     let lowest = Infinity
     for (const broker of image.brokers.values()) {
-      if (broker.fenced || broker.inControlledShutdown) continue
+      if (broker.fenced || broker.inControlledShutdown || isDemoted(image, broker.id)) continue
       lowest = Math.min(lowest, this.#current(broker.id, broker.epoch)?.metadataOffset ?? -1)
     }
     return lowest

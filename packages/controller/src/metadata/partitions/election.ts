@@ -20,7 +20,7 @@ export interface PartitionDecision {
   readonly election: ElectionKind
   /** Whether the broker will be unfenced and not shutting down once this decision is applied. */
   isActive(replica: NodeId): boolean
-  /** Whether the broker is in maintenance. It then leads only if no other replica can. */
+  /** Whether the broker is demoted or in maintenance. It then leads only if no other replica can. */
   isAvoided?(replica: NodeId): boolean
   /** Whether these followers or the clients cannot reach the broker. It then leads only if the partition needs it. */
   isHeld?(replica: NodeId, isr: readonly NodeId[]): boolean

@@ -4,7 +4,7 @@ import type { DecisionContext } from '../decision.ts'
 import type { MetadataImage, PartitionRegistration } from '../image.ts'
 import type { IndexedImage, LocatedPartition } from '../partition-index.ts'
 import { partitionsIn, partitionsOn } from '../partition-index.ts'
-import { modeOf } from '../placement-part.ts'
+import { isAvoided } from '../degradation-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { canServe, electionRecords } from './partition-changes.ts'
 
@@ -25,26 +25,24 @@ export function preferredElections(
   return electionRecords(context, ready, 'preferred')
 }
 
-/** Moves the leaderships that brokers in maintenance have kept while no successor was reachable. */
+/** Moves the leaderships that avoided brokers have kept while no successor was reachable. */
 export function maintenanceElections(context: DecisionContext): PartitionChangeRecord[] {
   const { image } = context
-  const led = leadersInMaintenance(image).flatMap((id) =>
+  const led = avoidedLeaders(image).flatMap((id) =>
     [...partitionsOn(image, id)].filter(({ registration }) => registration.leader === id),
   )
   return electionRecords(context, led, 'online').slice(0, ELECTIONS_PER_PASS_MAX)
 }
 
-export function leadersInMaintenance(image: IndexedImage): NodeId[] {
-  return [...image.brokers.keys()].filter(
-    (id) => modeOf(image, id) === 'maintenance' && image.index.leaderCounts.has(id),
-  )
+export function avoidedLeaders(image: IndexedImage): NodeId[] {
+  return [...image.brokers.keys()].filter((id) => isAvoided(image, id) && image.index.leaderCounts.has(id))
 }
 
-/** Whether another replica leads although the preferred replica is in the ISR, active and not in maintenance. */
+/** Whether another replica leads although the preferred replica is in the ISR, active and not avoided. */
 export function awaitsPreferred(image: MetadataImage, partition: PartitionRegistration): boolean {
   const { leader, replicas, isr } = partition
   const preferred = replicas[0]!
-  if (modeOf(image, preferred) === 'maintenance') return false
+  if (isAvoided(image, preferred)) return false
   return leader !== null && leader !== preferred && isr.includes(preferred) && canServe(image, partition, preferred)
 }
 

@@ -6,7 +6,7 @@ import { ELIGIBLE_LEADER_REPLICAS } from '../features/supported-features.ts'
 import { directoryOf, hasOnlineDirectory } from '../directories.ts'
 import type { MetadataImage, PartitionRegistration, TopicImage } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
-import { modeOf } from '../placement-part.ts'
+import { isAvoided } from '../degradation-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { minIsrCap } from '../started-moves.ts'
 import { controllersCompareLogs } from '../features/unclean-recovery.ts'
@@ -62,7 +62,7 @@ class PartitionDecisions {
       const broker = image.brokers.get(replica)
       return broker !== undefined && hasOnlineDirectory(broker, directory)
     }
-    this.#isAvoided = (replica) => modeOf(image, replica) === 'maintenance'
+    this.#isAvoided = (replica) => isAvoided(image, replica)
     this.#isHeld = (replica, isr) => context.reachability?.isHeld(image, replica, isr) === true
     this.#elrEnabled = elrEnabled(context.image)
   }

@@ -14,6 +14,7 @@ import type { PlacementBroker, PlacementRequest } from '@kavka/placement'
 import { placeReplicas, shuffled, withAddedReplicas } from '@kavka/placement'
 import { modeOf } from '../placement-part.ts'
 import type { PartitionRecord } from '../records.ts'
+import { isAvoided } from '../degradation-part.ts'
 
 export type Replicas = readonly NodeId[]
 
@@ -167,7 +168,7 @@ export function newPartition(
     lastKnownElr: [],
     addingReplicas: [],
     removingReplicas: [],
-    leader: candidates.find((id) => modeOf(image, id) !== 'maintenance') ?? candidates[0] ?? null,
+    leader: candidates.find((id) => !isAvoided(image, id)) ?? candidates[0] ?? null,
     leaderRecovery: 'recovered',
     leaderEpoch: 0 as LeaderEpoch,
     partitionEpoch: 0 as PartitionEpoch,

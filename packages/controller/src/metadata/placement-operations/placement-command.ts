@@ -25,11 +25,12 @@ import { cancellationRecords, stepRecords } from './moves.ts'
 import { accepted, rejected } from './outcome.ts'
 import type { Outcome, PlacementContext } from './outcome.ts'
 import { startOperation } from './start-operation.ts'
+import { isDemoted } from '../degradation-part.ts'
 
-/** The active broker with the lowest ID. Brokers that are leaving or in maintenance come last. */
+/** The active broker with the lowest ID. Brokers that are leaving, demoted or in maintenance come last. */
 export function placementRunnerOf(image: MetadataImage): NodeId | null {
   const active = [...image.brokers.keys()].filter((id) => isActive(image, id)).toSorted((a, b) => a - b)
-  return active.find((id) => modeOf(image, id) === null) ?? active[0] ?? null
+  return active.find((id) => modeOf(image, id) === null && !isDemoted(image, id)) ?? active[0] ?? null
 }
 
 /** A change of the replication factor of all topics ends by changing cluster-wide settings. */

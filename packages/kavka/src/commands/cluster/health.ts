@@ -52,6 +52,7 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'controllers-down': 'controllers down:',
   'controllers-replaced': 'controllers with a new disk:',
   'brokers-down': 'brokers down:',
+  'brokers-degraded': 'degraded brokers:',
   'brokers-unreachable': 'unreachable brokers',
   'log-directories-offline': 'offline log directories on brokers:',
   'corrupt-logs': 'corrupt logs',

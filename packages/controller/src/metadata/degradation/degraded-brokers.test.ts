@@ -1,0 +1,106 @@
+import { ApiKey } from '@kavka/protocol'
+import type { NodeId } from '@kavka/protocol'
+import { TestCluster } from '../../testing/test-cluster.ts'
+import type { Vitals } from './compare-brokers.ts'
+import { DegradedBrokers } from './degraded-brokers.ts'
+import { demotionRecords } from './demotion.ts'
+import { VITALS_INTERVAL_MS } from './thresholds.ts'
+
+/** By broker, the measurements that differ from the healthy ones. */
+type Reports = Readonly<Record<number, Partial<Vitals> | 'silent'>>
+
+const HEALTHY: Vitals = {
+  diskStallMs: 0,
+  diskDelayMs: 2,
+  diskBytesPerSecond: 5e6,
+  loopDelayMs: 1,
+  cpuMsPerSecond: 100,
+  refusedConnections: 0,
+  clockOffsetMs: 0,
+  followers: [],
+}
+const HUNG = { diskStallMs: 3_000 }
+const SLOW = { diskDelayMs: 800 }
+
+function stalls(byFollower: Readonly<Record<number, number>>): Partial<Vitals> {
+  return { followers: Object.entries(byFollower).map(([id, stallMs]) => ({ brokerId: Number(id), stallMs })) }
+}
+
+function watched(count = 3) {
+  const cluster = new TestCluster().start(...Array.from({ length: count }, (_, index) => index + 1))
+  const brokers = new DegradedBrokers(cluster.settings, { hasBrokenLink: () => false })
+  const after = (durationMs: number, reports: Reports): string => {
+    for (const untilMs = cluster.nowMs + durationMs; cluster.nowMs < untilMs; cluster.nowMs += VITALS_INTERVAL_MS) {
+      for (const id of cluster.image.brokers.keys()) {
+        const report = reports[id]
+        if (report !== 'silent') brokers.report(cluster.image, id, { ...HEALTHY, ...report }, cluster.nowMs)
+      }
+      cluster.commit(brokers.review(cluster.image, cluster.nowMs))
+    }
+    return Array.from(cluster.image.degraded, ([id, one]) => `${id} ${one.cause}${one.isDemoted ? ' demoted' : ''}`)
+      .toSorted()
+      .join(', ')
+  }
+  return { cluster, after }
+}
+
+test.each<[string, Reports, string]>([
+  ['a hung disk', { 1: stalls({ 2: 3_000, 3: 0 }), 2: HUNG }, '2 disk-hung demoted'],
+  ['a slow disk', { 2: SLOW }, '2 disk-slow demoted'],
+  ['a starved process', { 2: { loopDelayMs: 400, diskDelayMs: 500 } }, '2 event-loop demoted'],
+  ['a wrong clock', { 2: { clockOffsetMs: -3e9 } }, '2 clock demoted'],
+  ['a connection limit', { 2: { refusedConnections: 9 } }, '2 connections demoted'],
+  ['an unreachable leader', { 2: stalls({ 1: 3_000, 3: 1_500 }) }, '2 replication demoted'],
+  ['a leader that lost its only follower', { 2: stalls({ 3: 3_000 }) }, '2 replication demoted'],
+  ['one stalled follower', { 3: stalls({ 1: 0, 2: 3_000 }) }, '2 replication demoted'],
+  ['a paused follower', { 3: stalls({ 2: 3_000 }), 2: 'silent' }, '2 replication demoted'],
+  ['a short stall', { 2: { diskStallMs: 1_750 }, 1: stalls({ 3: 1_750 }) }, ''],
+  ['a disk that is busy with a catch-up', { 2: { ...SLOW, diskBytesPerSecond: 1e8 } }, ''],
+  ['a busy event loop', { 2: { loopDelayMs: 400, cpuMsPerSecond: 900 } }, ''],
+  ['saturation of all disks', { 1: { diskDelayMs: 90 }, 2: { diskDelayMs: 300 }, 3: { diskDelayMs: 50 } }, ''],
+  ['two slow disks', { 1: SLOW, 2: SLOW }, '1 disk-slow, 2 disk-slow'],
+  ['three hung disks', { 1: HUNG, 2: HUNG, 3: HUNG }, '1 disk-hung, 2 disk-hung, 3 disk-hung'],
+  ['two different faults', { 1: { clockOffsetMs: 1e6 }, 2: HUNG }, '1 clock, 2 disk-hung demoted'],
+])('the rule judges %s', (_, reports, expected) => {
+  expect(watched().after(4_000, reports)).toBe(expected)
+})
+
+test('neither of two brokers is a minority', () => {
+  expect(watched(2).after(4_000, { 2: HUNG })).toBe('2 disk-hung')
+})
+
+test('the stable period doubles with each relapse', () => {
+  const { after } = watched()
+  for (const stableMs of [10_000, 20_000, 40_000]) {
+    after(1_000, { 2: HUNG })
+    expect([after(stableMs - 500, {}), after(1_000, {})]).toEqual(['2 disk-hung demoted', ''])
+  }
+})
+
+test('a broker in its stable period gives way to one that is unwell now', () => {
+  const { after } = watched()
+  after(1_000, { 2: HUNG })
+  expect(after(4_000, { 3: HUNG })).toBe('3 disk-hung demoted')
+})
+
+test.each([
+  { replicas: [2, 1, 3], minIsr: 2, leader: 1, isr: [1, 3] },
+  { replicas: [2, 1, 3], minIsr: 3, leader: 1, isr: [2, 1, 3] },
+  { replicas: [2, 1], minIsr: 1, leader: 1, isr: [2, 1] },
+  { replicas: [2], minIsr: 1, leader: 2, isr: [2] },
+])('demoting broker 2 of $replicas with min ISR $minIsr leaves the ISR $isr', ({ replicas, minIsr, leader, isr }) => {
+  const { cluster, after } = watched()
+  const assignments = [{ partitionIndex: 0, brokerIds: replicas }]
+  const configs = [{ name: 'min.insync.replicas', value: String(minIsr) }]
+  const topics = [{ name: 'orders', numPartitions: -1, replicationFactor: -1, assignments, configs }]
+  cluster.request(ApiKey.CreateTopics, 7, { topics, timeoutMs: 0, validateOnly: false })
+  after(1_000, { 2: HUNG })
+  const demote = (known: typeof cluster.image) => {
+    cluster.commit(demotionRecords(cluster.context, 2 as NodeId, known))
+    return cluster.image.topics.byName.get('orders')!.partitions[0]
+  }
+  const beforeHandover = cluster.image
+  demote(beforeHandover)
+  expect(demote(beforeHandover)).toMatchObject({ leader, isr: replicas })
+  expect(demote(cluster.image)).toMatchObject({ leader, isr })
+})

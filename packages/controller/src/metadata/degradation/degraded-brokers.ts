@@ -1,0 +1,158 @@
+/**
+ * The active controller's record of the brokers' measurements over time. It decides when a finding has lasted long
+ * enough, which brokers are demoted, and when they return.
+ *
+ *   healthy ──lasting finding──▶ degraded ──outlier, within a minority──▶ demoted ──stable period──▶ healthy
+ */
+import { exponentialBackoffMs } from '@kavka/kernel'
+import type { BrokerConfig } from '@kavka/kernel'
+import type { Degradation, NodeId } from '@kavka/protocol'
+import type { ControllerSettings } from '../decision.ts'
+import { degradationOf, isDemoted } from '../degradation-part.ts'
+import { hostOf } from '../hosts.ts'
+import type { MetadataImage } from '../image.ts'
+import { isActive } from '../partitions/partition-changes.ts'
+import type { Reachability } from '../reachability.ts'
+import type { MetadataRecord } from '../records.ts'
+import { compareBrokers } from './compare-brokers.ts'
+import type { Finding, ObservedBroker, Vitals } from './compare-brokers.ts'
+import { STALL_MS, VITALS_INTERVAL_MS } from './thresholds.ts'
+
+const STABLE_MS = 10_000
+const STABLE_MS_MAX = 600_000
+const RELAPSE_MEMORY_MS = 3_600_000
+/** The allowance for the delivery of a heartbeat. */
+const DELIVERY_MS = 2 * VITALS_INTERVAL_MS
+/** An operator who has raised the session timeout also rides out longer stalls. */
+const STALL_SHARE_OF_SESSION = 2 / 9
+
+interface History {
+  readonly brokerEpoch: number
+  vitals: Vitals | null
+  reportedMs: number
+  /** The start of the current run of findings of one kind. */
+  streak: { readonly isOutlier: boolean; readonly sinceMs: number } | null
+  unwellMs: number
+  demotionsMs: readonly number[]
+}
+
+export class DegradedBrokers {
+  readonly #nodeId: NodeId
+  readonly #config: BrokerConfig
+  readonly #reachability: Pick<Reachability, 'hasBrokenLink'>
+  readonly #histories = new Map<NodeId, History>()
+
+  constructor({ nodeId, config }: ControllerSettings, reachability: Pick<Reachability, 'hasBrokenLink'>) {
+    this.#nodeId = nodeId
+    this.#config = config
+    this.#reachability = reachability
+  }
+
+  report(image: MetadataImage, id: NodeId, vitals: Vitals | null, nowMs: number): void {
+    const history = this.#historyOf(image, id, nowMs)
+    history.vitals = vitals
+    history.reportedMs = nowMs
+  }
+
+  /** Returns the records that bring the image up to date. Call it every `VITALS_INTERVAL_MS`. */
+  review(image: MetadataImage, nowMs: number): MetadataRecord[] {
+    const ids = [...image.brokers.keys()]
+    const findings = compareBrokers(
+      ids.filter((id) => isActive(image, id)).map((id) => this.#observed(image, id, nowMs)),
+      Math.max(STALL_MS, this.#config.brokerSessionTimeoutMs * STALL_SHARE_OF_SESSION),
+    )
+    const wanted = new Map<NodeId, Degradation>()
+    for (const id of ids) {
+      const next = this.#next(image, id, findings.get(id) ?? null, nowMs)
+      if (next !== null) wanted.set(id, next)
+    }
+    this.#limitDemotions(image, wanted, nowMs)
+    for (const [id, history] of this.#histories) {
+      if (!image.brokers.has(id)) this.#histories.delete(id)
+      else if (wanted.get(id)?.isDemoted === true && !isDemoted(image, id))
+        history.demotionsMs = [...history.demotionsMs.filter((atMs) => nowMs - atMs < RELAPSE_MEMORY_MS), nowMs]
+    }
+    return [...changes(image, wanted)]
+  }
+
+  /** Within this time, every running broker reports once. */
+  get #roundMs(): number {
+    return this.#config.brokerHeartbeatIntervalMs + DELIVERY_MS
+  }
+
+  #observed(image: MetadataImage, id: NodeId, nowMs: number): ObservedBroker {
+    const { vitals, reportedMs } = this.#historyOf(image, id, nowMs)
+    const silentMs = nowMs - reportedMs
+    return {
+      id,
+      host: hostOf(image, id),
+      vitals: silentMs > this.#roundMs ? null : vitals,
+      silentMs,
+      isDemoted: isDemoted(image, id),
+      isController: id === this.#nodeId,
+    }
+  }
+
+  #next(image: MetadataImage, id: NodeId, finding: Finding | null, nowMs: number): Degradation | null {
+    const history = this.#historyOf(image, id, nowMs)
+    const current = degradationOf(image, id)
+    const wasDemoted = current?.isDemoted === true
+    const isSilent = nowMs - history.reportedMs > 2 * this.#roundMs
+    if (finding?.isOutlier !== history.streak?.isOutlier)
+      history.streak = finding && { isOutlier: finding.isOutlier, sinceMs: nowMs }
+    // Fencing explains a stalled stream better.
+    if (current?.cause === 'replication' && !isActive(image, id)) return null
+    // A demoted broker has no followers, so only probes show that it is still unreachable.
+    const isCutOff = current?.cause === 'replication' && this.#reachability.hasBrokenLink(image, id)
+    const hasLasted = finding !== null && nowMs - history.streak!.sinceMs >= this.#confirmationMs(finding)
+    if (hasLasted || isSilent || isCutOff) history.unwellMs = nowMs
+    if (hasLasted) {
+      const { isOutlier, ...symptom } = finding
+      return { ...symptom, isDemoted: isOutlier || wasDemoted }
+    }
+    const relapses = Math.max(0, history.demotionsMs.length - 1)
+    const stableMs = wasDemoted ? exponentialBackoffMs(relapses, STABLE_MS, STABLE_MS_MAX) : this.#roundMs
+    return finding === null && nowMs - history.unwellMs >= stableMs ? null : current
+  }
+
+  /** The peers' reports of the same moment must arrive first. Brokers report stalls without waiting for a round. */
+  #confirmationMs({ cause }: Finding): number {
+    return cause === 'disk-hung' || cause === 'replication' ? DELIVERY_MS : this.#roundMs
+  }
+
+  /** Demotes a minority of the hosts at most. A broker in its stable period gives way to one that is unwell now. */
+  #limitDemotions(image: MetadataImage, wanted: Map<NodeId, Degradation>, nowMs: number): void {
+    if (wanted.size === 0) return
+    const hostCount = new Set(Array.from(image.brokers.keys(), (id) => hostOf(image, id))).size
+    const hostsMax = this.#config.kavkaBrokerDemotionEnable ? (hostCount - 1) >> 1 : 0
+    const isUnwell = (id: NodeId): boolean => nowMs - this.#histories.get(id)!.unwellMs <= this.#roundMs
+    const priority = (id: NodeId): number =>
+      isActive(image, id) ? 2 * Number(isUnwell(id)) + Number(isDemoted(image, id)) : -1
+    const hosts = new Set<number>()
+    for (const [id, degradation] of [...wanted].toSorted(([a], [b]) => priority(b) - priority(a))) {
+      if (degradation.isDemoted && hosts.size < hostsMax) hosts.add(hostOf(image, id))
+      if (!hosts.has(hostOf(image, id))) wanted.set(id, { ...degradation, isDemoted: false })
+    }
+  }
+
+  #historyOf(image: MetadataImage, id: NodeId, nowMs: number): History {
+    const brokerEpoch = image.brokers.get(id)!.epoch
+    const known = this.#histories.get(id)
+    if (known?.brokerEpoch === brokerEpoch) return known
+    const created = { brokerEpoch, vitals: null, reportedMs: nowMs, streak: null, unwellMs: nowMs, demotionsMs: [] }
+    this.#histories.set(id, created)
+    return created
+  }
+}
+
+/** A new value alone is not stored, because it changes with every measurement. */
+function* changes(image: MetadataImage, wanted: ReadonlyMap<NodeId, Degradation>): Iterable<MetadataRecord> {
+  const kind = 'broker-degradation'
+  for (const [brokerId, { brokerEpoch }] of image.degraded)
+    if (!wanted.has(brokerId)) yield { kind, brokerId, brokerEpoch, cause: null, value: 0, peers: [], isDemoted: false }
+  for (const [brokerId, next] of wanted) {
+    const current = degradationOf(image, brokerId)
+    if (current?.cause !== next.cause || current.isDemoted !== next.isDemoted)
+      yield { ...next, kind, brokerId, brokerEpoch: image.brokers.get(brokerId)!.epoch }
+  }
+}

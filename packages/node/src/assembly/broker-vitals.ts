@@ -1,0 +1,32 @@
+/** Connects the `VitalsMonitor` to the parts of a broker that it measures. */
+import type { Metrics } from '@kavka/kernel'
+import type { DiskMeter } from '../vitals/disk-meter.ts'
+import { VitalsMonitor } from '../vitals/vitals-monitor.ts'
+import type { World } from '../world/world.ts'
+import type { BrokerSide } from './broker-side.ts'
+import type { NodeListeners } from './listeners.ts'
+import type { MetadataSide } from './metadata-side.ts'
+import type { NodeSettings, PartDependencies } from './node-settings.ts'
+
+export function watchVitals(
+  { config }: NodeSettings,
+  { metadata, broker, limits, listeners }: NodeListeners & { metadata: MetadataSide; broker: BrokerSide },
+  deps: PartDependencies & Pick<World, 'process'> & { readonly disks: DiskMeter; readonly metrics: Metrics },
+): VitalsMonitor {
+  return new VitalsMonitor(
+    { sessionTimeoutMs: config.brokerSessionTimeoutMs },
+    {
+      ...deps,
+      logger: deps.loggers.get('kafka.server.BrokerLifecycleManager'),
+      membership: broker.membership,
+      cpuMs: () => deps.process.cpuMs?.() ?? 0,
+      clockOffsetMs: () => metadata.clock.offsetMs,
+      refusedConnections: () => limits.turnedAway,
+      followerStalls: (stepMs) => broker.replicas.followerStalls.sample(stepMs),
+      hasOtherBrokers: () => metadata.loader.image.brokers.size > 1,
+      rejectClients: (reason) => {
+        for (const listener of listeners) if (listener.role === 'broker') listener.rejectClients(reason)
+      },
+    },
+  )
+}

@@ -1,0 +1,26 @@
+const WINDOW_MS = 8_000
+
+/** The measurements of the last seconds. Their median ignores a single pause. */
+export class RecentSamples {
+  readonly #samples: { readonly atMs: number; readonly value: number }[] = []
+
+  /** Null only lets time pass. */
+  add(value: number | null, nowMs: number): void {
+    if (value !== null) this.#samples.push({ atMs: nowMs, value })
+    while (this.#samples.length > 0 && this.#samples[0]!.atMs <= nowMs - WINDOW_MS) this.#samples.shift()
+  }
+
+  get count(): number {
+    return this.#samples.length
+  }
+
+  /** -1 without samples. */
+  get median(): number {
+    const values = this.#samples.map(({ value }) => value).toSorted((a, b) => a - b)
+    return Math.round(values[(values.length - 1) >> 1] ?? -1)
+  }
+
+  get sumPerSecond(): number {
+    return Math.round((1000 * this.#samples.reduce((sum, { value }) => sum + value, 0)) / WINDOW_MS)
+  }
+}

@@ -1,0 +1,107 @@
+/** Takes a broker's measurements for its heartbeats, and acts on a hung disk where the controller cannot. */
+import { STALL_MS, SUSPECT_STALL_MS, VITALS_INTERVAL_MS } from '@kavka/controller'
+import type { Vitals } from '@kavka/controller'
+import { every } from '@kavka/kernel'
+import type { Logger, Metrics, Scheduler, TimerHandle } from '@kavka/kernel'
+import { describeSymptom } from '@kavka/protocol'
+import type { DiskMeter } from './disk-meter.ts'
+import { RecentSamples } from './recent-samples.ts'
+
+const LOOP_SAMPLES_MIN = 3
+/** A metadata write that takes this long on a hung disk will not complete soon. */
+const METADATA_STALL_MS = 500
+
+export interface VitalsMonitorDependencies {
+  readonly scheduler: Scheduler
+  readonly logger: Logger
+  readonly metrics: Metrics
+  readonly disks: DiskMeter
+  readonly membership: { readonly isDemoted: boolean; measured(vitals: Vitals, isUrgent: boolean): void }
+  cpuMs(): number
+  clockOffsetMs(): number
+  refusedConnections(): number
+  followerStalls(stepMs: number): Vitals['followers']
+  hasOtherBrokers(): boolean
+  /** Closes the client connections and refuses new ones, until it is called with null. */
+  rejectClients(reason: string | null): void
+}
+
+export class VitalsMonitor {
+  readonly #sessionTimeoutMs: number
+  readonly #deps: VitalsMonitorDependencies
+  readonly #loopDelays = new RecentSamples()
+  readonly #cpu = new RecentSamples()
+  readonly #timer: TimerHandle
+  #last: { readonly atMs: number; readonly cpuMs: number }
+  #diskStallMs = 0
+  #wasStalled = false
+  #rejectsClients = false
+
+  constructor(options: { readonly sessionTimeoutMs: number }, dependencies: VitalsMonitorDependencies) {
+    this.#sessionTimeoutMs = options.sessionTimeoutMs
+    this.#deps = dependencies
+    this.#last = { atMs: dependencies.scheduler.monotonicMs(), cpuMs: dependencies.cpuMs() }
+    this.#timer = every(dependencies.scheduler, VITALS_INTERVAL_MS, () => this.#sample())
+    dependencies.metrics.gauge({
+      name: 'kavka_disk_stall_seconds',
+      help: 'Time for which a disk of this broker has had pending operations without completing one.',
+      collect: () => [[this.#diskStallMs / 1000]],
+    })
+  }
+
+  /** The reasons why this broker is not ready. */
+  get problems(): readonly string[] {
+    const value = this.#diskStallMs
+    return value < STALL_MS ? [] : [describeSymptom({ cause: 'disk-hung', value, peers: [] })]
+  }
+
+  stop(): void {
+    this.#timer.cancel()
+  }
+
+  #sample(): void {
+    const deps = this.#deps
+    const now = { atMs: deps.scheduler.monotonicMs(), cpuMs: deps.cpuMs() }
+    this.#loopDelays.add(Math.max(0, now.atMs - this.#last.atMs - VITALS_INTERVAL_MS), now.atMs)
+    this.#cpu.add(now.cpuMs - this.#last.cpuMs, now.atMs)
+    this.#last = now
+    const vitals: Vitals = {
+      ...deps.disks.sample(now.atMs),
+      loopDelayMs: this.#loopDelays.count < LOOP_SAMPLES_MIN ? -1 : this.#loopDelays.median,
+      cpuMsPerSecond: this.#cpu.sumPerSecond,
+      refusedConnections: deps.refusedConnections(),
+      clockOffsetMs: Math.round(deps.clockOffsetMs()),
+      followers: deps.followerStalls(VITALS_INTERVAL_MS),
+    }
+    const isStalled =
+      Math.max(vitals.diskStallMs, ...vitals.followers.map(({ stallMs }) => stallMs)) >= SUSPECT_STALL_MS
+    deps.membership.measured(vitals, isStalled || this.#wasStalled)
+    this.#wasStalled = isStalled
+    this.#noteDiskStall(vitals.diskStallMs)
+    this.#reviewClients()
+  }
+
+  #noteDiskStall(stallMs: number): void {
+    const beforeMs = this.#diskStallMs
+    const { logger } = this.#deps
+    this.#diskStallMs = stallMs
+    if (stallMs >= STALL_MS && beforeMs < STALL_MS)
+      logger.warn({ event: 'disk-stalled', stallMs }, `This broker is not ready: ${this.problems[0]}`)
+    else if (stallMs < STALL_MS && beforeMs >= STALL_MS)
+      logger.info({ event: 'disk-resumed', stallMs: beforeMs }, `The disk responds again after ${beforeMs} ms`)
+  }
+
+  /**
+   * A broker that cannot write its metadata log does not learn that it was replaced. Its clients would wait for their
+   * timeouts, and its Metadata responses would send them back to it.
+   */
+  #reviewClients(): void {
+    const { disks, membership } = this.#deps
+    const { stallMs } = disks.metadataWrites
+    const isReplaced = membership.isDemoted || (stallMs >= this.#sessionTimeoutMs && this.#deps.hasOtherBrokers())
+    const rejects = isReplaced && stallMs >= METADATA_STALL_MS && this.#diskStallMs >= STALL_MS
+    if (rejects === this.#rejectsClients) return
+    this.#rejectsClients = rejects
+    this.#deps.rejectClients(rejects ? 'the disk of this broker hangs, so its metadata is stale' : null)
+  }
+}

@@ -1,0 +1,115 @@
+import type { NodeId } from '@kavka/protocol'
+import { withTieredCluster } from '../tiering/tiered-cluster.ts'
+import type { TieredCluster } from '../tiering/tiered-cluster.ts'
+import { makeSick } from './sick-node.ts'
+
+const TOPICS = { a: [1, 2, 3], b: [2, 3, 1], c: [3, 1, 2] }
+const NAMES = Object.keys(TOPICS)
+
+function withThreeNodes(scenario: (scene: Scene) => Promise<void>, properties = {}): Promise<void> {
+  return withTieredCluster({ nodeCount: 3, voterCount: 3, properties }, async (test) => {
+    for (const [name, replicas] of Object.entries(TOPICS)) await test.createTopic(name, {}, replicas)
+    const scene = new Scene(test)
+    await scene.write(1_000)
+    await scenario(scene)
+  })
+}
+
+class Scene {
+  readonly test: TieredCluster
+  readonly controller: NodeId
+  readonly others: readonly [NodeId, NodeId]
+
+  constructor(test: TieredCluster) {
+    this.test = test
+    this.controller = test.cluster.activeController!.id
+    this.others = test.cluster.nodeIds.filter((id) => id !== this.controller) as [NodeId, NodeId]
+  }
+
+  get degraded(): string[] {
+    return Array.from(this.test.hosts.image.degraded, ([id, one]) => `${id} ${one.cause} ${one.isDemoted}`)
+  }
+
+  get isrSizes(): number[] {
+    return NAMES.map((name) => this.test.hosts.image.topics.byName.get(name)!.partitions[0]!.isr.length)
+  }
+
+  /** Writes to every topic. Returns the longest time that a record needed, with its retries. */
+  async write(durationMs: number): Promise<number> {
+    const { test } = this
+    const untilMs = test.world.nowMs + durationMs
+    const attempt = (name: string) =>
+      test.produce(name, 1, { valueBytes: 10 }).then(
+        () => true,
+        () => false,
+      )
+    let longestMs = 0
+    await Promise.all(
+      NAMES.map(async (name) => {
+        for (; test.world.nowMs < untilMs; await test.sleep(250)) {
+          const { elapsedMs } = await test.timed(test.until(() => attempt(name)))
+          longestMs = Math.max(longestMs, elapsedMs)
+        }
+      }),
+    )
+    return longestMs
+  }
+}
+
+test.each(['another node', 'the active controller'])('writes continue within 5 s if the disk of %s hangs', (who) =>
+  withThreeNodes(async (scene) => {
+    const { test, controller, others } = scene
+    const sick = who === 'another node' ? others[0] : controller
+    const cure = makeSick(test.cluster, 'hung-disk', sick, sick)
+    expect(await scene.write(7_000)).toBeLessThan(5_000)
+    expect(scene.degraded).toEqual([`${sick} disk-hung true`])
+    expect(scene.isrSizes).toEqual([2, 2, 2])
+    expect(test.cluster.activeController?.id).not.toBe(sick)
+    cure()
+    await test.until(() => NAMES.map((name) => test.leaderOf(name)).join() === '1,2,3')
+    expect([scene.degraded, scene.isrSizes]).toEqual([[], [3, 3, 3]])
+  }),
+)
+
+test('one end of a broken link is demoted, and stays so while the cluster is idle', () =>
+  withThreeNodes(async (scene) => {
+    const cure = makeSick(scene.test.cluster, 'broken-link', ...scene.others)
+    expect(await scene.write(5_000)).toBeLessThan(5_000)
+    await scene.test.sleep(25_000)
+    expect(scene.degraded).toEqual([expect.stringMatching(/replication true/)])
+    cure()
+    await scene.test.until(() => scene.isrSizes.join() === '3,3,3')
+  }))
+
+test('writes stop waiting for a slow disk, which rejoins the ISR when another replica fails', () =>
+  withThreeNodes(async (scene) => {
+    const usualMs = await scene.write(1_000)
+    makeSick(scene.test.cluster, 'slow-disk', ...scene.others)
+    await scene.write(14_000)
+    expect(await scene.write(2_000)).toBeLessThan(2 * usualMs)
+    expect(scene.degraded).toEqual([`${scene.others[0]} disk-slow true`])
+    await scene.test.hosts.stop(scene.others[1], 'kill')
+    await scene.write(10_000)
+    expect(scene.isrSizes).toEqual([2, 2, 2])
+  }))
+
+test('a paused leader stays in the ISR of its former partition while its lease can hold', () =>
+  withThreeNodes(async (scene) => {
+    const [paused] = scene.others
+    scene.test.cluster.node(paused)!.process.pause()
+    void scene.write(1)
+    await scene.test.sleep(4_400)
+    expect(scene.degraded).toEqual([`${paused} replication true`])
+    expect(scene.isrSizes).toEqual([1, 2, 3].map((leader) => (leader === paused ? 3 : 2)))
+  }))
+
+test('with kavka.broker.demotion.enable=false, a broken link is only reported', () =>
+  withThreeNodes(
+    async (scene) => {
+      makeSick(scene.test.cluster, 'broken-link', ...scene.others)
+      void scene.write(1)
+      await scene.test.sleep(6_000)
+      expect([scene.degraded, scene.isrSizes]).toEqual([[expect.stringMatching(/replication false/)], [3, 3, 3]])
+    },
+    { 'kavka.broker.demotion.enable': 'false' },
+  ))
