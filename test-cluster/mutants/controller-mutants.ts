@@ -130,4 +130,20 @@ export const controllerMutants: readonly Mutant[] = [
     test: 'packages/broker/src/placement/drain-check.test.ts',
     title: 'a drain stalls and names the partition',
   },
+  {
+    name: 'a demoted leader leaves the ISR during its lease',
+    file: 'packages/controller/src/metadata/degradation/demotion.ts',
+    find: 'knownEpoch === leaderEpoch && ',
+    replace: '',
+    test: 'packages/controller/src/metadata/degradation/degraded-brokers.test.ts',
+    title: 'demoting broker 2',
+  },
+  {
+    name: 'a demotion leaves a single replica in the ISR',
+    file: 'packages/controller/src/metadata/degradation-part.ts',
+    find: 'Math.max(ISR_SIZE_MIN, minIsr)',
+    replace: 'minIsr',
+    test: 'packages/controller/src/metadata/degradation/degraded-brokers.test.ts',
+    title: 'demoting broker 2',
+  },
 ]

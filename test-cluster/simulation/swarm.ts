@@ -255,6 +255,9 @@ export function chooseSwarm(random: Random): SwarmOptions {
   const durability = pick('synced', 'synced', 'synced', 'page-cache' as const)
   const slow = pick(0.2, 1, 5)
   const tempo = chooseTempo(random)
+  const hasSickNode = nodeCount > 2 && oneIn(2)
+  // The time limit for a sick node presumes a sound network.
+  const soundNetwork = hasSickNode && replicationFactor > 2 && { dropProbability: 0, delayMsMin: 0.1, delayMsMax: 2 }
   const chosen: Omit<SwarmOptions, 'cleansCoordinators' | 'transactions' | 'consumerGroup' | 'shareGroup'> = {
     nodeCount,
     voterCount: voterCount === 2 ? pick(1, 2) : voterCount === 4 ? 3 : voterCount,
@@ -270,7 +273,7 @@ export function chooseSwarm(random: Random): SwarmOptions {
     durability: durability === 'page-cache' ? 'page-cache' : 'synced',
     replicaLagMsMax: pick(1_500, 4_000, 10_000),
     sessionTimeoutMs: pick(2_000, 4_000, 9_000),
-    network: chooseNetwork(pick, slow),
+    network: { ...chooseNetwork(pick, slow), ...soundNetwork },
     disk: {
       syncMs: pick(0.3, 2, 8),
       syncMsMax: pick(0, 1, 30),
@@ -308,7 +311,7 @@ export function chooseSwarm(random: Random): SwarmOptions {
       ...(oneIn(5) ? ['recreate-while-down' as const] : []),
       ...(oneIn(5) ? ['forget-while-down' as const] : []),
       ...(oneIn(6) && replicationFactor > 2 ? ['commit-untold' as const] : []),
-      ...(nodeCount > 2 && oneIn(2) ? ['sick-node' as const] : []),
+      ...(hasSickNode ? ['sick-node' as const] : []),
       ...(detectsSilentHosts && oneIn(2) ? ['silent-host' as const] : []),
     ],
     faultEveryMs: pick(300, 800, 2_000),

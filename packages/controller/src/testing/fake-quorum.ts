@@ -92,7 +92,7 @@ export class FakeQuorum {
 
   /** Follows another leader and discards uncommitted entries. */
   resign(): void {
-    this.#setRole(null)
+    this.follow(this.role.leaderId! + 1)
   }
 
   follow(leaderId: number): void {

@@ -10,7 +10,7 @@ const SLOW_SAMPLES_MIN = 12
 const OPERATION_BYTES = 16 * 1024
 
 /** The operations of one kind on one disk. */
-export class OperationMeter {
+class OperationMeter {
   /** How long operations have been pending without any completing. */
   stallMs = 0
   readonly #clock: Clock

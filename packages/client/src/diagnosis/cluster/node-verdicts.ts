@@ -60,7 +60,10 @@ export function nodeVerdicts(evidence: ClusterEvidence, brokers: Brokers): Verdi
 
 function unreachableBrokers({ observer, brokers, hosted }: ClusterEvidence): Verdict[] {
   const peers = brokers.filter(({ id, isFenced, isStopping }) => id !== observer && !isFenced && !isStopping)
-  const silent = peers.filter(({ responds }) => responds === false).map(({ id }) => id)
+  // A broker with a hung disk refuses clients, and has its own verdict.
+  const silent = peers
+    .filter((one) => one.responds === false && one.degradation?.cause !== 'disk-hung')
+    .map(({ id }) => id)
   if (silent.length === 0) return []
   const inSync = hosted.filter(({ broker, inSync: count }) => silent.includes(broker) && count > 0)
   const base = {
@@ -155,7 +158,9 @@ function offlineDirectories({ brokers: all, irregular }: ClusterEvidence, broker
 function absentVoters({ controller }: ClusterEvidence, brokers: Brokers): Verdict[] {
   if (controller.kind !== 'active') return []
   const { votersDown, votersReplaced, id: leader } = controller
-  const absent = votersDown.filter((id) => !votersReplaced.includes(id))
+  const absent = votersDown.filter(
+    (id) => !votersReplaced.includes(id) && brokers.get(id)?.degradation?.cause !== 'disk-hung',
+  )
   const running = absent.filter((id) => brokers.get(id)?.responds === true)
   const stopped = absent.filter((id) => !running.includes(id))
   const of = (nodes: number[], parts: Pick<Verdict, 'reason' | 'cause' | 'fix'>): Verdict[] => {

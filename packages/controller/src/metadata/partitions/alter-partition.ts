@@ -25,6 +25,7 @@ import { partitionChange } from '../records.ts'
 import { changedPartition } from './topics-delta.ts'
 import { decidePartition } from './election.ts'
 import { canServe, partitionDecision } from './partition-changes.ts'
+import { modeOf } from '../placement-part.ts'
 
 type PartitionResult = Encodable<AlterPartitionResponsePartitionData>
 
@@ -85,6 +86,8 @@ export function decideAlterPartition(
     const { registration } = located
     const record = decidePartition({
       ...partitionDecision(context, located),
+      // A demoted leader hands over in a later step, to a member of the committed ISR.
+      isAvoided: (id) => modeOf(context.image, id) === 'maintenance',
       isr: proposal.members.map(({ brokerId }) => brokerId),
       leaderRecovery: proposal.leaderRecovery,
     })
