@@ -8,6 +8,7 @@ import { KEYED_TOPIC } from './backup-load.ts'
 import { judgeOffsets } from './point-history.ts'
 import { committedRecords } from './record-history.ts'
 import type { PlainRecord } from './record-history.ts'
+import { groupOffsetsOf } from './stored-point.ts'
 import type { StoredPoint } from './stored-point.ts'
 
 const TIMEOUT_MS = 2_000
@@ -64,7 +65,8 @@ export class KeyedWriter {
           : latest.offset > written.offset || latest.value === written.value
       world.judge('B13 PointHasLatestValue', isRight, { point: point.sequence, written, latest })
     }
-    judgeOffsets(world, point, ({ group }) => group === this.#client.name)
+    const offsets = groupOffsetsOf(point).filter(({ group }) => group === this.#client.name)
+    judgeOffsets(world, point, offsets)
   }
 
   /** Returns null if the outcome is unknown. */

@@ -1,9 +1,10 @@
 /** B10 to B12: a restore point, compared with the history that each profile keeps. */
 import { TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { Cluster } from '../cluster.ts'
+import type { ExemptionName } from '../invariants/exemptions.ts'
 import { isSameBatch } from '../node/shadow-log.ts'
 import type { ShadowBatch } from '../node/shadow-log.ts'
-import { describeAck } from '../operator/ledger.ts'
+import { describeAck, producerOf } from '../operator/ledger.ts'
 import type { Scene } from '../operator/scene.ts'
 import type { World } from '../world/world.ts'
 import { COPY_PREFIX } from './backup-load.ts'
@@ -90,21 +91,32 @@ export function byLedger(scene: Scene): JudgePoint {
         }))
       }
     }
-    if (!ledger.areCoordinatorsIntact) return
-    const intact = point.logs.filter((log) => {
+    for (const [name, outcomes] of transactionsIn(point.logs, producerOf))
+      judgeWhole(world, point, name, outcomes, () => {
+        const startedMs = ledger.transactions.find(({ producer }) => producer === name)?.startedMs ?? Infinity
+        const logs = point.logs.filter((log) => outcomes.has(nameOf(log)))
+        if (logs.some((log) => lineageOf(log)?.hasLostSince(log.partition, startedMs))) return 'transaction marker lost'
+        return startedMs <= ledger.coordinatorLostMs ? 'coordinator state lost' : null
+      })
+    judgeOffsets(world, point, groupOffsetsOf(point), ({ log, offset }) => {
       const lineage = lineageOf(log)
-      return lineage === null || lineage.hasLostNothing
+      const read = lineage?.positions.find((one) => one.partition === log.partition && one.offset >= offset)
+      return read !== undefined && lineage!.hasLostSince(log.partition, read.startedMs)
+        ? 'offset of lost records'
+        : null
     })
-    for (const [name, outcomes] of transactionsIn(intact, (batch) => `${batch.producerId}/${batch.producerEpoch}`))
-      judgeWhole(world, point, name, outcomes)
-    judgeOffsets(world, point, ({ log }) => intact.includes(log))
   }
 }
 
-/** B12. `isReal` excludes the groups that commit offsets which they have not read. */
-export function judgeOffsets(world: World, point: StoredPoint, isReal: (offset: GroupOffset) => boolean): void {
-  for (const { group, log, offset } of groupOffsetsOf(point).filter(isReal))
-    world.judge('B12 OffsetIsWithinPoint', offset <= log.endOffset, {
+/** B12, for the offsets of groups that commit only what they have read. */
+export function judgeOffsets(
+  world: World,
+  point: StoredPoint,
+  offsets: readonly GroupOffset[],
+  exemptionOf: (offset: GroupOffset) => ExemptionName | null = () => null,
+): void {
+  for (const { group, log, offset } of offsets)
+    world.judgeUnless(exemptionOf({ group, log, offset }), 'B12 OffsetIsWithinPoint', offset <= log.endOffset, {
       point: point.sequence,
       group,
       partition: nameOf(log),
@@ -133,9 +145,11 @@ function judgeWhole(
   { sequence }: StoredPoint,
   transaction: string,
   outcomes: ReadonlyMap<string, Outcome>,
+  exemption: () => ExemptionName | null = () => null,
 ): void {
   const kinds = new Set(outcomes.values())
-  world.judge('B11 TransactionIsWholeOrAbsent', !kinds.has('commit') || kinds.size === 1, () => ({
+  const holds = !kinds.has('commit') || kinds.size === 1
+  world.judge('B11 TransactionIsWholeOrAbsent', holds || world.exempts(exemption()), () => ({
     point: sequence,
     transaction,
     outcomes: [...outcomes],

@@ -9,16 +9,24 @@ export const exemptionNames = [
   'replica given up',
   /** The batch precedes a loss in its partition, which can include the marker of its transaction. */
   'transaction marker lost',
-  /** A coordinator's log lost records. It can have held the state of any transaction or group. */
+  /** The transaction began before a coordinator's log lost records, and its outcome or its offset depends on them. */
   'coordinator state lost',
   /** The group had passed the offset before a shortened log assigned it again. */
   'offset reused',
-  /** A transactional offset refers to a topic that has lost records. */
+  /** The offset was read or committed before its partition lost records. */
   'offset of lost records',
   /** A replica was away during the trim, and the leader that could have told it has stopped. */
   'trim missed by a replica',
   /** The replicas that knew of the trim were lost or given up after it. */
   'trim lost with its replicas',
+  /** A fault has destroyed the replica's data, and the controller or the leader has yet to act on that. */
+  'replica corrupted',
+  /** Retention or DeleteRecords has removed every earlier batch of this producer from a replica. */
+  'producer state deleted',
+  /** The group had no unexpired offsets in this generation, so it can have been deleted and created again. */
+  'group expired',
+  /** A wall clock has jumped, so the coordinator cannot know the age of the offset. */
+  'offset expired by a clock jump',
   /** The offset was in use before an unclean election, but was not stable on the replicas that could win. */
   'link: offset lost in an election',
   /** The offset precedes the operator's decision to copy across expired tombstones and markers. */

@@ -54,6 +54,21 @@ export class Lineage {
     return offset < this.skippedEnd ? 'link: offset before a skip' : this.electionExemptionAt(offset)
   }
 
+  /** For a difference that `kavka link verify` reports. Only its message names the offsets. */
+  differenceExemption(message: string, isCompacted: boolean): ExemptionName | null {
+    const named = Array.from(message.matchAll(/\b(?:offsets?|at) (\d+)/g), (match) => Number(match[1]))
+    // In a compacted topic, the presence of a record depends on the later records with its key.
+    const keys = new Set(
+      this.written.filter(({ offset }) => isCompacted && named.includes(offset)).map(({ key }) => key),
+    )
+    const later = this.written.filter(({ key, offset }) => keys.has(key) && offset > Math.min(...named))
+    const offsets = [...named, ...later.map(({ offset }) => offset)]
+    const own = offsets.map((offset) => this.exemptionAt(offset)).find((name) => name !== null)
+    // An election can also lose a log start offset, which precedes the lost records.
+    const isStartLost = message.startsWith('The copy began') && this.elections.some(({ end }) => end >= named[0]!)
+    return own ?? (isStartLost ? 'trim lost with its replicas' : null)
+  }
+
   /** A leader writes a lost commit marker again if the transaction has records in tiered storage. */
   restoreMarker(batch: StoredBatch, logEndOffset: number): void {
     const isOriginal = ({ producerId, base }: StoredBatch): boolean =>

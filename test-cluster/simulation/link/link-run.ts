@@ -243,7 +243,7 @@ export class LinkRun {
       // Retention and DeleteRecords also run in the former primary, until the reversal.
       const wasTrimmed = found?.message?.startsWith('This cluster has deleted') === true
       // `judgeCopies` has compared the records. This check only detects false alarms of the command.
-      const exemption = lineage.hadUncleanElection ? 'link: offset lost in an election' : lineage.exemptionAt(0)
+      const exemption = lineage.differenceExemption(found?.message ?? '', copy.topic === COMPACTED_TOPIC)
       const holds = found?.verdict !== 'different' || wasTrimmed || this.#world.exempts(exemption)
       this.#world.judge('X2 CopyEqualsSource', holds, { verify: found })
       const followed = this.#groups.get(source)!.slice(0, this.#operator.hasMovedShareGroup ? 1 : undefined)

@@ -1,5 +1,6 @@
 /** D1, D5 and D7: the bytes on the disks, compared with what was acknowledged and with what the operator asked for. */
 import type { MetadataImage } from '@kavka/controller'
+import { GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC } from '@kavka/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { PredicateName } from '../invariants/predicates.ts'
 import { BUCKET, copiesIn, copiesOn, hasMarker, isOfReplica, isUploaded } from './disk-copies.ts'
@@ -85,8 +86,21 @@ export class CopyChecks {
       if (ack.claim === 'nothing' || left.some(isServable)) continue
       ack.claim = left.length === 0 ? 'nothing' : 'kept'
       if (ack.isTrimmed) continue
-      ack.lineage.shortened.add(ack.batch.partition)
+      ack.lineage.shortenedMs.set(ack.batch.partition, this.#cluster.world.nowMs)
       if (left.length === 0) this.#cluster.world.exempts('last copy destroyed')
+    }
+  }
+
+  /** Call this before a topic without a lineage can lose records. */
+  giveUpCoordinatorState(topic: string): void {
+    if (topic !== GROUP_METADATA_TOPIC && topic !== TRANSACTION_STATE_TOPIC) return
+    this.#ledger.coordinatorLostMs = this.#cluster.world.nowMs
+    if (topic === GROUP_METADATA_TOPIC) return
+    this.audit()
+    for (const { transaction, lastAck, attempts } of this.#ledger.batches) {
+      const isDecided =
+        lastAck !== null && attempts === 1 && this.copiesWithOutcome(lastAck).length === this.copiesOf(lastAck).length
+      if (transaction !== null && !isDecided) transaction.isOutcomeLost = true
     }
   }
 

@@ -25,11 +25,11 @@ export const replaceDisk: Step = async (scene, random) => {
 export function loseDisks(scene: Scene, ids: readonly NodeId[], erase: () => void): void {
   const { ledger, image, hosts, world } = scene
   const isLost = (id: NodeId): boolean => ids.includes(id) || hosts.suspects.has(id)
-  for (const { id, partitions } of image.topics.byId.values()) {
+  for (const { id, name, partitions } of image.topics.byId.values()) {
     const lost = partitions.flatMap(({ partition, isr, elr }) => ([...isr, ...elr].every(isLost) ? [partition] : []))
     if (lost.length === 0) continue
     const lineage = ledger.lineageOf(id, image)
-    if (lineage === null) ledger.areCoordinatorsIntact = false
+    if (lineage === null) scene.copies.giveUpCoordinatorState(name)
     else lineage.giveUpTails(lost, world.nowMs)
   }
   for (const lineage of ledger.lineages) if (lineage.isDeleted) lineage.giveUpTails(ALL_PARTITIONS, world.nowMs)

@@ -45,7 +45,7 @@ export async function electLeaderless(scene: Scene): Promise<void> {
 function giveUpAbsent(scene: Scene, topic: TopicImage, partitions: readonly number[], present: NodeId[]): void {
   const { ledger, copies, image } = scene
   const lineage = ledger.lineageOf(topic.id, image)
-  if (lineage === null) return void (ledger.areCoordinatorsIntact = false)
+  if (lineage === null) return copies.giveUpCoordinatorState(topic.name)
   lineage.giveUpTails(partitions, scene.world.nowMs)
   for (const ack of lineage.acks) {
     const { partition, count } = ack.batch

@@ -115,12 +115,12 @@ export const removeLostBroker: Step = async (scene, random) => {
   scene.ledger.isPaused = false
 }
 
-function giveUpOnlyReplicas({ ledger, image, world }: Scene, id: NodeId, isLost: boolean): void {
+function giveUpOnlyReplicas({ ledger, copies, image, world }: Scene, id: NodeId, isLost: boolean): void {
   for (const topic of isLost ? image.topics.byId.values() : []) {
     const lost = topic.partitions.filter(({ replicas }) => replicas.join() === String(id)).map((one) => one.partition)
     if (lost.length === 0) continue
     const lineage = ledger.lineageOf(topic.id, image)
-    if (lineage === null) ledger.areCoordinatorsIntact = false
+    if (lineage === null) copies.giveUpCoordinatorState(topic.name)
     lineage?.giveUpTails(lost, world.nowMs)
     for (const ack of lineage?.acks ?? [])
       if (ack.claim === 'served' && lost.includes(ack.batch.partition)) ack.claim = 'kept'

@@ -3,7 +3,7 @@ import type { ConsumerRecord } from '@kavka/client'
 import type { ExemptionName } from '../invariants/exemptions.ts'
 import type { World } from '../world/world.ts'
 import { describeAck, keyOf } from './ledger.ts'
-import type { Ack, Batch, Ledger, Lineage, Trim } from './ledger.ts'
+import type { Ack, Batch, Ledger, Lineage, Transaction, Trim } from './ledger.ts'
 
 export interface Read {
   readonly lineage: Lineage
@@ -97,7 +97,8 @@ export class HistoryChecks {
   transactionalOffset(lineage: Lineage, committedBefore: number, found: number): void {
     const state = this.#ledger.transactions[found]?.state
     const holds = found >= committedBefore && state !== 'open'
-    const exemption = this.#coordinatorExemption() ?? (lineage.hasLostNothing ? null : 'offset of lost records')
+    const affected = this.#ledger.transactions[Math.max(found, committedBefore)]
+    const exemption = affected === undefined ? null : this.#offsetExemption(lineage, affected)
     this.#world.judge('D6 TransactionalOffsetHolds', holds || this.#world.exempts(exemption), {
       lineage: lineage.number,
       committedBefore,
@@ -118,7 +119,7 @@ export class HistoryChecks {
 
   /** A transaction that has lost its marker or its coordinator holds the last stable offset back. */
   mayHang(lineage: Lineage, partition: number): boolean {
-    return !this.#ledger.areCoordinatorsIntact || lineage.tailLostMs.has(partition)
+    return this.#ledger.coordinatorLostMs >= 0 || lineage.tailLostMs.has(partition)
   }
 
   #exemption({ claim, isMarkerLost, lineage, batch }: Ack): ExemptionName | null {
@@ -127,12 +128,15 @@ export class HistoryChecks {
     return batch.transaction === null ? null : this.#outcomeExemption(lineage, batch)
   }
 
-  #outcomeExemption(lineage: Lineage, { partition, createdMs }: Batch): ExemptionName | null {
-    return lineage.isTailLostSince(partition, createdMs) ? 'transaction marker lost' : this.#coordinatorExemption()
+  #outcomeExemption(lineage: Lineage, { partition, createdMs, transaction }: Batch): ExemptionName | null {
+    if (lineage.isTailLostSince(partition, createdMs)) return 'transaction marker lost'
+    return transaction?.isOutcomeLost === true ? 'coordinator state lost' : null
   }
 
-  #coordinatorExemption(): ExemptionName | null {
-    return this.#ledger.areCoordinatorsIntact ? null : 'coordinator state lost'
+  /** Transactions commit offsets only for partition 0. */
+  #offsetExemption(lineage: Lineage, { startedMs }: Transaction): ExemptionName | null {
+    if (startedMs <= this.#ledger.coordinatorLostMs) return 'coordinator state lost'
+    return lineage.hasLostSince(0, startedMs) ? 'offset of lost records' : null
   }
 }
 
@@ -146,7 +150,7 @@ function trimExemption(lineage: Lineage, partition: number, trim: Trim): Exempti
 }
 
 function reuseExemption({ lineage, batch: { partition }, base, atMs }: Ack): ExemptionName | null {
-  const wasCut = lineage.tailLostMs.has(partition) || lineage.shortened.has(partition)
+  const wasCut = lineage.tailLostMs.has(partition) || lineage.shortenedMs.has(partition)
   const wasPassed = lineage.positions.some(
     (one) => one.partition === partition && one.offset > base && one.startedMs < atMs,
   )

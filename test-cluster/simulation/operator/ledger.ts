@@ -25,8 +25,8 @@ export class Lineage {
    * markers and the log start offset that only it knew.
    */
   readonly tailLostMs = new Map<number, number>()
-  /** The partitions in which a fault has destroyed all replicas of a batch. */
-  readonly shortened = new Set<number>()
+  /** By partition, when a fault last destroyed all replicas of a batch. */
+  readonly shortenedMs = new Map<number, number>()
   /** The offsets that the group has tried to commit, each with the start of the read that reached it. */
   readonly positions: { readonly partition: number; readonly offset: number; readonly startedMs: number }[] = []
   /** By partition. */
@@ -38,8 +38,9 @@ export class Lineage {
     this.number = number
   }
 
-  get hasLostNothing(): boolean {
-    return this.lossyRestoreMs === null && this.tailLostMs.size + this.shortened.size === 0
+  hasLostSince(partition: number, sinceMs: number): boolean {
+    const lostMs = Math.max(this.lossyRestoreMs ?? -1, this.shortenedMs.get(partition) ?? -1)
+    return sinceMs <= lostMs || this.isTailLostSince(partition, sinceMs)
   }
 
   giveUpTails(partitions: readonly number[], nowMs: number): void {
@@ -65,6 +66,11 @@ export interface Trim {
 
 export interface Transaction {
   readonly number: number
+  readonly startedMs: number
+  /** See `producerOf`. */
+  readonly producer: string
+  /** Set if the transaction coordinator lost records before every replica of the batch had the marker. */
+  isOutcomeLost?: true
   /** `open` includes aborted: the producer has never requested a commit. */
   state: 'open' | 'committing' | 'committed'
 }
@@ -110,8 +116,8 @@ export class Ledger {
   readonly batches: Batch[] = []
   readonly transactions: Transaction[] = []
   readonly #byId = new Map<Uuid, Lineage>()
-  /** False once the coordinators may have lost state, which voids the outcomes of transactions and group offsets. */
-  areCoordinatorsIntact = true
+  /** When the log of a coordinator last may have lost records, or -1. */
+  coordinatorLostMs = -1
   isMetadataRewound = false
   /** Clients send no requests while this is set. */
   isPaused = false
@@ -134,8 +140,8 @@ export class Ledger {
     return lineage
   }
 
-  newTransaction(): Transaction {
-    const transaction: Transaction = { number: this.transactions.length, state: 'open' }
+  newTransaction(producer: string, startedMs: number): Transaction {
+    const transaction: Transaction = { number: this.transactions.length, startedMs, producer, state: 'open' }
     this.transactions.push(transaction)
     return transaction
   }
@@ -170,6 +176,11 @@ export class Ledger {
   *acks(): Iterable<Ack> {
     for (const { acks } of this.lineages) yield* acks
   }
+}
+
+/** Names a transaction in the logs. Each has its own producer epoch, unless the coordinator has lost state. */
+export function producerOf(identity: { readonly producerId: number; readonly producerEpoch: number }): string {
+  return `${identity.producerId}/${identity.producerEpoch}`
 }
 
 /** Names one stored instance of a batch. A batch that was sent again can have several. */

@@ -115,7 +115,7 @@ export const olderMetadata: Step = async (scene, random) => {
   // The backup knows nothing of the later topics, leaders and producers. Only the bytes must survive.
   for (const ack of ledger.acks()) if (ack.claim === 'served') ack.claim = 'kept'
   for (const lineage of ledger.lineages) lineage.giveUpTails(ALL_PARTITIONS, world.nowMs)
-  ledger.areCoordinatorsIntact = false
+  ledger.coordinatorLostMs = world.nowMs
   ledger.isMetadataRewound = true
   cluster.bucket.isRewound = true
   await startInAnyOrder(scene, random)

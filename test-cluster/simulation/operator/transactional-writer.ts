@@ -10,6 +10,7 @@ import type {
 import { Client } from '../clients/client.ts'
 import type { SimulatedNode } from '../node/simulated-node.ts'
 import { CoordinatorClient } from './coordinator-client.ts'
+import { producerOf } from './ledger.ts'
 import type { Lineage, Transaction } from './ledger.ts'
 import type { Scene } from './scene.ts'
 import { anyKnownPartition, deliver } from './writers.ts'
@@ -84,7 +85,7 @@ export class TransactionalWriter {
     const client = this.#client
     const target = await anyKnownPartition(client)
     if (target === null) return identity
-    const transaction = ledger.newTransaction()
+    const transaction = ledger.newTransaction(producerOf(identity), world.nowMs)
     const options = { ...identity, baseSequence: 0, transaction, timestamp: client.process.wallMs() }
     const batch = ledger.newBatch(target, 1, options, world.nowMs)
     if (!(await deliver(this.#scene, client, batch, { usesIds: this.#usesIds, transactionalId: client.name })))

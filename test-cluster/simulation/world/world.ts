@@ -95,6 +95,16 @@ export class World implements Universe {
     return name !== null
   }
 
+  /** Like `judge`, but counts a failed check as a use of the exemption, if there is one. */
+  judgeUnless(
+    exemption: ExemptionName | null,
+    predicate: PredicateName,
+    holds: boolean,
+    details: Details | (() => Details),
+  ): void {
+    if (this.applies(predicate)) this.judge(predicate, holds || this.exempts(exemption), details)
+  }
+
   /** Adds the results of a world that has continued this run. */
   absorb(other: World, title: string): void {
     for (const line of other.log) this.note(`${title}: ${line}`)
@@ -102,6 +112,7 @@ export class World implements Universe {
     this.events += other.events
     for (const [predicate, count] of other.judged)
       this.#judged.set(predicate, { count: count + (this.#judged.get(predicate)?.count ?? 0) })
+    for (const [name, count] of other.exempted) this.exempted.set(name, count + (this.exempted.get(name) ?? 0))
     if (other.violation !== null) this.#violate(other.violation.name, `${title}: ${other.violation.message}`)
   }
 

@@ -161,9 +161,19 @@ describe('offsets survive for the retention period', () => {
     expect(world.violation?.name ?? null).toBe(violation)
   })
 
-  test('an expired group may restart its generation count', () => {
+  test('a group with unexpired offsets must not restart its generation count', () => {
     const { world, checks } = committed()
+    checks.assigned('g', 4, 'a', [])
     checks.joined('g', 1, 4)
+    expect(world.violation?.name).toBe('G2 GenerationMonotone')
+  })
+
+  test('an expired group may restart its generation count', () => {
+    const { world, checks, at } = committed()
+    checks.assigned('g', 4, 'a', [])
+    at(1_020)
+    checks.joined('g', 1, 4)
+    expect([...world.exempted]).toEqual([['group expired', 1]])
     expect(world.violation).toBeNull()
     expect(checks.stableGeneration('g')).toBe(1)
   })

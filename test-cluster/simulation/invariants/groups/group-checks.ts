@@ -1,5 +1,6 @@
 /** Checks the consumer group invariants (§2.4, G) against the responses that members and committers received. */
 import type { World } from '../../world/world.ts'
+import type { ExemptionName } from '../exemptions.ts'
 
 interface Commit {
   readonly value: number
@@ -23,6 +24,8 @@ interface GroupHistory {
   readonly staticLives: Map<string, StaticLife[]>
   /** The highest generation that a member has seen as stable. */
   stableGeneration: number
+  /** The highest stable generation at a time when the group may have had no offsets. */
+  erasableGeneration: number
   readonly owners: Map<string, string>
   readonly commits: Map<string, Commit[]>
   /** The time of the last member request or offset commit. The retention period cannot have started earlier. */
@@ -51,7 +54,7 @@ export class GroupChecks {
     this.#offsetsRetentionMs = offsetsRetentionMs ?? Infinity
   }
 
-  /** Disables the retention check, since any offset may then appear old enough to expire. */
+  /** Any offset may now appear old enough to expire. */
   clockJumped(): void {
     this.#wallClocksAreTrue = false
   }
@@ -59,6 +62,7 @@ export class GroupChecks {
   /** Records a member request that was sent at `askedMs` and not rejected. */
   memberSeen(group: string, askedMs: number): void {
     const history = this.#of(group)
+    this.#noteErasable(history)
     if (this.#world.nowMs - history.aliveMs >= this.#offsetsRetentionMs) history.expiredBeforeMs = this.#world.nowMs
     history.aliveMs = Math.max(history.aliveMs, askedMs)
   }
@@ -78,7 +82,8 @@ export class GroupChecks {
    * syncs.
    */
   joined(group: string, generation: number, stableAtRequest: number): void {
-    if (generation < stableAtRequest && this.#mayBeErased) return this.#startOver(group, generation)
+    if (generation < stableAtRequest && this.#world.exempts(this.#exemption(group, generation)))
+      return this.#startOver(group, generation)
     this.#world.judge('G2 GenerationMonotone', generation >= stableAtRequest, { group, generation, stableAtRequest })
   }
 
@@ -87,10 +92,11 @@ export class GroupChecks {
     const history = this.#of(group)
     if (generation > history.stableGeneration) this.#world.probes.hit('group rebalanced')
     history.stableGeneration = Math.max(history.stableGeneration, generation)
+    const exemption = this.#exemption(group, generation)
     for (const partition of partitions) {
       const key = `${generation}/${partition}`
-      const owner = this.#mayBeErased ? undefined : history.owners.get(key)
-      this.#world.judge('G1 OneOwner', owner === undefined || owner === memberId, {
+      const owner = history.owners.get(key)
+      this.#world.judgeUnless(exemption, 'G1 OneOwner', owner === undefined || owner === memberId, {
         group,
         generation,
         partition,
@@ -179,8 +185,21 @@ export class GroupChecks {
    * An empty group whose offsets have all expired is deleted, and a new group of that name restarts its generation
    * count.
    */
-  get #mayBeErased(): boolean {
-    return this.#offsetsRetentionMs !== Infinity
+  #exemption(group: string, generation: number): ExemptionName | null {
+    const history = this.#of(group)
+    this.#noteErasable(history)
+    return generation <= history.erasableGeneration ? 'group expired' : null
+  }
+
+  #noteErasable(history: GroupHistory): void {
+    const { aliveMs, expiredBeforeMs, commits, stableGeneration, erasableGeneration } = history
+    if (this.#offsetsRetentionMs === Infinity || erasableGeneration >= stableGeneration) return
+    const isKept = ({ invokedMs, completedMs }: Commit): boolean => completedMs !== null && invokedMs >= expiredBeforeMs
+    const hasOffsets =
+      this.#wallClocksAreTrue &&
+      this.#world.nowMs - aliveMs < this.#offsetsRetentionMs &&
+      [...commits.values()].some((ofPartition) => ofPartition.some(isKept))
+    if (!hasOffsets) history.erasableGeneration = stableGeneration
   }
 
   #startOver(group: string, generation: number): void {
@@ -194,8 +213,9 @@ export class GroupChecks {
     const isOldEnough = this.#world.nowMs - aliveMs >= this.#offsetsRetentionMs
     const mayBeGone = isOldEnough || acknowledged.every(({ completedMs }) => completedMs! < expiredBeforeMs)
     const details = { group, partition, acknowledged: acknowledged.at(-1)?.value ?? null, aliveMs, expiredBeforeMs }
+    const exemption = this.#wallClocksAreTrue ? null : 'offset expired by a clock jump'
     if (this.#offsetsRetentionMs === Infinity) this.#world.judge('G3 CommittedOffset', mayBeGone, details)
-    else if (this.#wallClocksAreTrue) this.#world.judge('G4 OffsetsOutliveRetention', mayBeGone, details)
+    else this.#world.judgeUnless(exemption, 'G4 OffsetsOutliveRetention', mayBeGone, details)
     if (acknowledged.length > 0) this.#world.probes.hit('offset expired')
   }
 
@@ -205,6 +225,7 @@ export class GroupChecks {
       history = {
         staticLives: new Map(),
         stableGeneration: -1,
+        erasableGeneration: -1,
         owners: new Map(),
         commits: new Map(),
         aliveMs: 0,

@@ -87,11 +87,12 @@ export class InSyncChecks {
     // broker epoch.
     if (proposed.find(({ brokerId }) => brokerId === joining)?.brokerEpoch !== follower?.brokerEpoch) return
     const end = follower?.durableEnd
+    if (end === undefined) return
     // If a replica was cleared because of corruption, it reports a smaller end offset than it did when it was proposed.
-    if (end === undefined || this.#disks.mayLack(joining as NodeId, topicPartition)) return
+    const exemption = this.#disks.mayLack(joining as NodeId, topicPartition) ? 'replica corrupted' : null
     const details = { node: joining, leader, partition: `${topicPartition.topic}-${topicPartition.partition}`, end }
-    this.#world.judge('P4 JoinerHasEpochStart', end >= epochStart, { ...details, epochStart })
-    this.#world.judge('P4 JoinerHasCommitted', end >= highWatermark, { ...details, highWatermark })
+    this.#world.judgeUnless(exemption, 'P4 JoinerHasEpochStart', end >= epochStart, { ...details, epochStart })
+    this.#world.judgeUnless(exemption, 'P4 JoinerHasCommitted', end >= highWatermark, { ...details, highWatermark })
   }
 
   /** Checks an ISR change within one leader epoch. */
@@ -129,9 +130,10 @@ export class InSyncChecks {
     const topicPartition = { topic: truth.topic, partition: truth.partition }
     for (const id of isr) {
       const replica = isrBefore.includes(id) ? null : (this.#cluster.node(id)?.logs?.replica(topicPartition) ?? null)
-      if (replica === null || replica.topicId !== truth.topicId || this.#disks.isCorrupt(id)) continue
+      if (replica === null || replica.topicId !== truth.topicId) continue
+      const exemption = this.#disks.isCorrupt(id) ? 'replica corrupted' : null
       const details = { node: id, leader, partition: nameOf(replica), end: replica.log.logEndOffset, epochStart }
-      this.#world.judge('P4 JoinerHasEpochStart', replica.log.logEndOffset >= epochStart, details)
+      this.#world.judgeUnless(exemption, 'P4 JoinerHasEpochStart', replica.log.logEndOffset >= epochStart, details)
     }
   }
 }

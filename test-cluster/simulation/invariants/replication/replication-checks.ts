@@ -127,19 +127,16 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     }
     // If a replica restarts its log at an offset after deleted data, it does not know the producers of that data.
     if (kind === 'start-over') truth.retainedFrom = Math.max(truth.retainedFrom, endOffset)
-    if (this.disks.isCorrupt(nodeId)) return
+    const exemption = this.disks.isCorrupt(nodeId) ? 'replica corrupted' : null
     const lost = shadow.batches.filter(({ last }) => last >= endOffset)
     if (kind === 'cut' && lost.length >= SEVERAL) this.#world.probes.hit('several batches truncated')
     if (kind === 'cut' && lost.length > 0 && startsInsideSegment(replica))
       this.#world.probes.hit('truncation at an advanced log start offset')
     const details = { node: nodeId, partition: nameOf(replica), endOffset, committedEnd: truth.committedEnd, kind }
-    const isCandidate = this.#isCandidate(truth, nodeId)
-    this.#world.judge(
-      'P10 TruncationSafety',
-      !isCandidate || endOffset >= truth.committedEnd || lost.length === 0,
-      details,
-    )
-    if (kind === 'cut') this.#world.judge('P10 TruncationSafety', !this.#takesCommitted(replica, truth, lost), details)
+    const isSafe =
+      (!this.#isCandidate(truth, nodeId) || endOffset >= truth.committedEnd || lost.length === 0) &&
+      (kind !== 'cut' || !this.#takesCommitted(replica, truth, lost))
+    this.#world.judgeUnless(exemption, 'P10 TruncationSafety', isSafe, details)
   }
 
   /**
@@ -366,11 +363,12 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     })
     // As in Kafka, a new replica does not know a producer if the leader has deleted all of that producer's batches.
     const isForgotten = known !== undefined && known.lastOffset < Math.min(truth.retainedFrom, this.deletedBelow(truth))
+    const exemption = isForgotten ? 'producer state deleted' : null
     const isNewest = (known?.epoch ?? 0) <= batch.producerEpoch
-    this.#world.judge('T3 ProducerEpochMonotone', isNewest || isForgotten, details)
+    this.#world.judgeUnless(exemption, 'T3 ProducerEpochMonotone', isNewest, details)
     // Markers have no sequence, and every coordinator batch starts at sequence 0.
     if (batch.marker === undefined && truth.topic !== GROUP_METADATA_TOPIC)
-      this.#world.judge('T1 SequenceContiguous', batch.baseSequence === next || isForgotten, details)
+      this.#world.judgeUnless(exemption, 'T1 SequenceContiguous', batch.baseSequence === next, details)
     truth.producers.set(batch.producerId, {
       epoch: batch.producerEpoch,
       lastSequence: lastSequenceAfter(known, batch),
@@ -407,17 +405,14 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
     const { nodeId, shadow, topicId, log } = replica
     // Unclean recovery relies on the last known ELR, except after a quorum recovery.
     const isStale = leader === null && leaderRecovery === 'recovering'
-    const isLastKnown = lastKnownElr.includes(nodeId) && !isStale && !this.disks.wasEverDamaged(nodeId)
-    if (
-      topicId !== truth.topicId ||
-      !(isr.includes(nodeId) || elr.includes(nodeId) || isLastKnown) ||
-      this.disks.isCorrupt(nodeId) ||
-      this.disks.isRotten(replica)
-    )
-      return
+    const isLastKnown = lastKnownElr.includes(nodeId) && !isStale
+    const isEligible = isr.includes(nodeId) || elr.includes(nodeId)
+    if (topicId !== truth.topicId || !(isEligible || isLastKnown)) return
+    const isCorrupt =
+      this.disks.isCorrupt(nodeId) || this.disks.isRotten(replica) || (!isEligible && this.disks.wasEverDamaged(nodeId))
     const name = leader === nodeId ? 'P2 LeaderCompleteness' : 'P3 CandidateCompleteness'
     const end = Math.max(shadow.end, log.logEndOffset)
-    this.#world.judge(name, end >= truth.committedEnd, () => ({
+    this.#world.judgeUnless(isCorrupt ? 'replica corrupted' : null, name, end >= truth.committedEnd, () => ({
       node: nodeId,
       partition: nameOf(replica),
       end,
@@ -425,7 +420,7 @@ export class ReplicationChecks implements Omit<ReplicaObserver, 'shortened' | 'g
       isr,
       elr,
     }))
-    this.#verify(name, replica, truth, truth.committedEnd)
+    if (!isCorrupt) this.#verify(name, replica, truth, truth.committedEnd)
   }
 
   #isCandidate(truth: PartitionTruth, id: NodeId): boolean {
