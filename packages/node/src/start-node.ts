@@ -287,7 +287,6 @@ function createEndpoints(
   const { loader, channel, imageChanges } = metadata
   const nodeId = brandedNodeId(settings.config.nodeId)
   const topicMeters = broker === null ? null : new TopicMeters(metrics)
-  const meters = new RequestMeters(metrics)
   const nodeQuotas = createQuotas(dynamicConfig, deps, () => loader.publishedImage.clientQuotas)
   const reporter: BrokerReporter | null =
     broker &&
@@ -306,7 +305,7 @@ function createEndpoints(
   const nodeListeners = createListeners(settings, {
     ...timed,
     ...nodeQuotas,
-    meters,
+    meters: new RequestMeters(metrics),
     image: () => loader.image,
     tableOf: (role) => tables[role]!,
   })
