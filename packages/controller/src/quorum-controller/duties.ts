@@ -56,7 +56,7 @@ export function fenceDuty(
   return duty(cause, (context) => {
     const broker = context.image.brokers.get(brokerId)
     if (broker === undefined || broker.epoch !== brokerEpoch || broker.fenced) return decided([], null)
-    const records = fenceBroker(context, broker)
+    const records = fenceBroker(context, broker, cause.reason === 'session-timeout' ? 'times-out' : undefined)
     sessions.fencing(brokerId)
     return { records, atomicity: 'any-prefix', respond: () => sessions.ended(brokerId, brokerEpoch) }
   })

@@ -12,9 +12,13 @@ import { brokerChange } from '../records.ts'
 /**
  * Removes the broker from all ISRs and leaderships. This is always safe because new leader epochs fence the old leader.
  */
-export function fenceBroker(context: DecisionContext, broker: BrokerRegistration): MetadataRecord[] {
+export function fenceBroker(
+  context: DecisionContext,
+  broker: BrokerRegistration,
+  transition?: 'times-out',
+): MetadataRecord[] {
   const fenced = broker.fenced ? [] : [brokerChange(broker, { fenced: true })]
-  return [...leavePartitions(context, broker), ...fenced]
+  return [...leavePartitions(context, broker, transition), ...fenced]
 }
 
 /** Removes the broker from ISRs and leaderships. It keeps serving the partitions that have not moved yet. */
@@ -51,11 +55,15 @@ export function loseDirectory(context: DecisionContext, broker: BrokerRegistrati
   return changesForBroker(context, inSync, { brokerId: broker.id, transition: 'leaves' })
 }
 
-function leavePartitions(context: DecisionContext, broker: BrokerRegistration): MetadataRecord[] {
+function leavePartitions(
+  context: DecisionContext,
+  broker: BrokerRegistration,
+  transition: 'leaves' | 'times-out' = 'leaves',
+): MetadataRecord[] {
   const inSync = filtered(partitionsOn(context.image, broker.id), ({ registration }) =>
     registration.isr.includes(broker.id),
   )
-  return changesForBroker(context, inSync, { brokerId: broker.id, transition: 'leaves' })
+  return changesForBroker(context, inSync, { brokerId: broker.id, transition })
 }
 
 function leaderlessPartitionsOn({ image }: DecisionContext, broker: BrokerRegistration): Iterable<LocatedPartition> {

@@ -17,7 +17,7 @@ import { decidePartition } from './election.ts'
 export interface BrokerTransition {
   readonly brokerId: NodeId
   /** `stopped-uncleanly`: the broker may have lost acknowledged records and is removed from the ELR. */
-  readonly transition: 'leaves' | 'stopped-uncleanly' | 'returns'
+  readonly transition: 'leaves' | 'times-out' | 'stopped-uncleanly' | 'returns'
 }
 
 export function elrEnabled(image: MetadataImage): boolean {
@@ -131,10 +131,15 @@ function afterTransition(
   if (transition === 'returns') return { ...decision, isActive: (id) => id === brokerId || decision.isActive(id) }
   const isr = decision.partition.isr.filter((id) => id !== brokerId)
   const left = { ...decision, isActive: (id: NodeId) => id !== brokerId && decision.isActive(id), isr }
-  if (transition === 'leaves') return left
   // After a power failure, the remaining ISR member may be down without being fenced yet. If it led alone, it would be
   // the only replica known to be complete. The partition therefore has no leader until that broker sends a heartbeat.
-  const isInDoubt = decision.keepsLastKnownElr && isr.length === 1 && context.isUnconfirmed?.(isr[0]!) === true
-  if (!isInDoubt || !decision.partition.isr.includes(brokerId)) return { ...left, restarted: brokerId }
-  return { ...left, restarted: brokerId, isActive: () => false, isr: decision.elr === null ? isr : [] }
+  const { partition, elr, keepsLastKnownElr } = decision
+  const isUnconfirmed = (id: NodeId): boolean => context.isUnconfirmed?.(id) === true
+  const isInDoubt = keepsLastKnownElr && isr.length === 1 && isUnconfirmed(isr[0]!) && partition.isr.includes(brokerId)
+  const leaderless = (): PartitionDecision => ({ ...left, isActive: () => false, isr: elr === null ? isr : [] })
+  if (transition === 'stopped-uncleanly') return { ...(isInDoubt ? leaderless() : left), restarted: brokerId }
+  // A higher min ISR keeps the broker in the ELR anyway. With two replicas, a broker that dies together with the active
+  // controller looks like a power failure at first, and that failover must not wait.
+  const mayBePowerFailure = transition === 'times-out' || partition.replicas.length > 2
+  return isInDoubt && elr?.minIsr === 1 && mayBePowerFailure && isUnconfirmed(brokerId) ? leaderless() : left
 }

@@ -71,7 +71,7 @@ export function chooseLeader(facts: RecoveryFacts): Choice {
     const why = 'an administrator requested an unclean election'
     return pending.length === 0 ? elect(why) : electAfter('timeout', why)
   }
-  // One log alone is not preferred to an eligible replica, and an empty log alone may have been deleted by mistake.
+  // One log alone waits longer for an eligible replica, and an empty log alone may have been deleted by mistake.
   const awaitsEligible = missing.some((id) => eligible.includes(id))
   const isConfirmed =
     logs.filter((log) => isSound(log) && !isNew(log, facts)).length > 1 || !(awaitsEligible || isEmpty)
@@ -82,6 +82,7 @@ export function chooseLeader(facts: RecoveryFacts): Choice {
     const isDoubtful = pending.length > 0 || isEmpty || (legacy === null && !best!.isIntact)
     return electAfter(isDoubtful ? 'timeout' : 'grace', 'unclean.leader.election.enable is true')
   }
+  if (proof !== null && !isEmpty) return electAfter('timeout', `replica ${proof.replica} was in sync until it stopped`)
   // After a quorum recovery, the missing members of the last known ELR are usually the hosts that were lost.
   const awaitsLastKnown = proof === null && !facts.isMetadataStale && missing.some((id) => lastKnownElr.includes(id))
   const wasInSync = isLegacyLastKnown || logs.some((log) => isSound(log) && lastKnownElr.includes(log.replica))

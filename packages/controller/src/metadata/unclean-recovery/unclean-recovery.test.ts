@@ -3,6 +3,7 @@ import type { ElectLeadersResponse, NodeId } from '@kavka/protocol'
 import { recoveryRecords } from '../../quorum/recovery.ts'
 import { TestCluster, testUuid } from '../../testing/test-cluster.ts'
 import type { TestBroker } from '../../testing/test-cluster.ts'
+import { fenceBroker } from '../brokers/broker-transitions.ts'
 import { LOST_DIRECTORY } from '../directories.ts'
 import { ELIGIBLE_LEADER_REPLICAS } from '../features/supported-features.ts'
 import { UNCLEAN_RECOVERY_FEATURE } from '../features/unclean-recovery.ts'
@@ -118,19 +119,58 @@ describe('after a restart of all brokers', () => {
     expect(cluster.isComplete).toBe(true)
   })
 
-  test('the empty replica of a reassignment does not end the wait for an eligible replica', () => {
+  test.each<[string, number | null, Record<string, string>, Partial<Report>]>([
+    ['is intact', 2, {}, {}],
+    ['is not synced', null, UNSYNCED, {}],
+    ['is corrupt', null, {}, CORRUPT],
+    ['is empty', null, {}, EMPTY],
+  ])('if the only surviving log %s, the leader after the timeout is %s', (_, leader, configs, log) => {
+    const cluster = new Cluster(configs, [1, 2])
+    cluster.unconfirmed.add(1)
+    cluster.nowMs += 10_000
+    expect(
+      cluster
+        .restart([2])
+        .crash(1)
+        .after(TIMEOUT_MS - 1, { 2: log }),
+    ).toBeNull()
+    expect(cluster.after(1)).toBe(leader)
+  })
+
+  test.each([
+    [[1, 2, 3], undefined],
+    [[1, 3], 'times-out' as const],
+  ])('a survivor of %j leads although a new controller fenced the dead broker last', (replicas, transition) => {
+    const cluster = new Cluster({}, replicas)
+    const survivors = replicas.slice(1)
+    for (const id of replicas) cluster.unconfirmed.add(id)
+    for (const id of [...survivors, 1])
+      cluster.commit(fenceBroker(cluster.context, cluster.image.brokers.get(id as NodeId)!, transition))
+    cluster.unconfirmed.clear()
+    cluster.nowMs += 10_000
+    expect(cluster.restart(survivors).after(TIMEOUT_MS, Object.fromEntries(survivors.map((id) => [id, {}])))).toBe(3)
+    expect(cluster.isComplete).toBe(true)
+  })
+
+  test('the failover of two replicas does not wait for a heartbeat to the new controller', () => {
+    const cluster = new Cluster({}, [1, 2])
+    cluster.unconfirmed.add(1).add(2)
+    expect(cluster.crash(1).leader).toBe(2)
+  })
+
+  test('the empty replica of a reassignment does not shorten the wait for an eligible replica', () => {
     const cluster = new Cluster({ 'min.insync.replicas': '2' }, [1, 2]).crash(1, 2).restart([1])
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [3, 1] }] }]
     cluster.request(ApiKey.AlterPartitionReassignments, 0, { topics, timeoutMs: 0 })
     expect(cluster.partition('t')).toMatchObject({ addingReplicas: [3], elr: [2] })
-    expect(cluster.after(FOREVER_MS, { 1: {}, 3: EMPTY })).toBeNull()
+    expect(cluster.after(TIMEOUT_MS - 1, { 1: {}, 3: EMPTY })).toBeNull()
   })
 
   test('the last ISR member leads again as soon as it sends a heartbeat', () => {
     const cluster = new Cluster({}, [1, 2])
     cluster.unconfirmed.add(1)
     cluster.nowMs += 10_000
-    expect(cluster.restart([2]).after(FOREVER_MS, { 2: {} })).toBeNull()
+    expect(cluster.restart([2]).after(TIMEOUT_MS - 1, { 2: {} })).toBeNull()
     cluster.unconfirmed.clear()
     cluster.commit(overdueElections(cluster.context))
     expect(cluster.partition('t')).toMatchObject({ leader: 1, lastKnownElr: [], leaderRecovery: 'recovered' })
