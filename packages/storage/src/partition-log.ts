@@ -380,4 +380,6 @@ export interface LogReplica {
   isLeader(): boolean
   /** Called after retention has deleted segments. */
   onRetention(): void
+  /** The records below this offset precede an unclean election, so they are set aside as if they were committed. */
+  uncleanEndOffset(): number
 }

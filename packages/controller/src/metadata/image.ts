@@ -53,6 +53,8 @@ export interface PartitionRegistration {
   readonly leaderRecovery: 'recovered' | 'recovering'
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
+  /** The leader epoch of the latest election outside the ISR and ELR. Absent if there was none. */
+  readonly uncleanEpoch?: LeaderEpoch
 }
 
 export interface Endpoint {

@@ -40,3 +40,13 @@ export function epochBefore(log: FollowedLog, endOffset: number): LeaderEpoch | 
   }
   return epoch
 }
+
+/**
+ * Returns the end of the records that were written before the unclean election of `uncleanEpoch`. All of them may have
+ * been acknowledged, because the high watermark of a follower lags, and a crash resets it to its last checkpoint.
+ */
+export function uncleanEndOffset(log: FollowedLog, uncleanEpoch: LeaderEpoch | undefined): number {
+  if (uncleanEpoch === undefined || uncleanEpoch === 0) return 0
+  if ((log.latestEpoch ?? -1) < uncleanEpoch) return log.logEndOffset
+  return log.endOffsetForEpoch(leaderEpoch(uncleanEpoch - 1))?.endOffset ?? 0
+}

@@ -17,7 +17,7 @@ import { inMaximalIsr } from '../core/isr-state.ts'
 import type { IsrProposal, LeaderState, LeaderStep, ProposalAnswer } from '../core/leader-state.ts'
 import { applyLeaderFrame } from './follow-leader.ts'
 import type { FollowOutcome } from './follow-leader.ts'
-import { unacknowledgedCommitted } from '../core/followed-log.ts'
+import { unacknowledgedCommitted, uncleanEndOffset } from '../core/followed-log.ts'
 import type { FollowedLog } from '../core/followed-log.ts'
 import { LeaderRepair } from './leader-repair.ts'
 import { LeaderVerification } from './leader-verification.ts'
@@ -150,7 +150,11 @@ export class Partition extends PartitionStatus implements PartitionView {
     this.#health.opened(log, directory)
     const known = Math.min(checkpointedHighWatermark, log.logEndOffset)
     if (known > log.highWatermark) log.updateHighWatermark(known as Offset)
-    log.attachReplica({ isLeader: () => this.leaderState !== null, onRetention: () => this.waiters.notifyProgress() })
+    log.attachReplica({
+      isLeader: () => this.leaderState !== null,
+      onRetention: () => this.waiters.notifyProgress(),
+      uncleanEndOffset: () => uncleanEndOffset(log, this.registration.uncleanEpoch),
+    })
     log.onDurable(() => this.#madeDurable())
     log.cleaner.onCleaned(() =>
       this.role === 'follower' ? this.#dependencies.events.acknowledge(this) : this.reviewTombstones(),

@@ -538,6 +538,7 @@ export interface PartitionRecord {
   readonly leaderEpoch: number
   readonly partitionEpoch: number
   readonly directories: readonly Uint8Array[]
+  readonly uncleanEpoch: number | null
 }
 
 export function encodePartitionRecord(message: PartitionRecord, writer: Writer): Writer {
@@ -578,6 +579,7 @@ export function encodePartitionRecord(message: PartitionRecord, writer: Writer):
   if (message.leaderEpoch !== 0) writer.uint32(88).uint32(message.leaderEpoch)
   if (message.partitionEpoch !== 0) writer.uint32(96).uint32(message.partitionEpoch)
   for (const element of message.directories) writer.uint32(106).bytes(element)
+  if (message.uncleanEpoch !== null) writer.uint32(112).uint32(message.uncleanEpoch)
   return writer
 }
 
@@ -595,6 +597,7 @@ export function decodePartitionRecord(reader: Reader, end: number): PartitionRec
   let leaderEpoch: number = 0
   let partitionEpoch: number = 0
   const directories: Uint8Array[] = []
+  let uncleanEpoch: number | null = null
   while (reader.pos < end) {
     const tag = reader.uint32()
     switch (tag) {
@@ -667,12 +670,15 @@ export function decodePartitionRecord(reader: Reader, end: number): PartitionRec
       case 106:
         roomFor(directories).push(reader.bytes())
         break
+      case 112:
+        uncleanEpoch = reader.uint32()
+        break
       default:
         reader.skipType(tag & 7)
     }
   }
   exactEnd(reader, end)
-  return { topicId, partition, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas, leader, leaderRecovery, leaderEpoch, partitionEpoch, directories }
+  return { topicId, partition, replicas, isr, elr, lastKnownElr, addingReplicas, removingReplicas, leader, leaderRecovery, leaderEpoch, partitionEpoch, directories, uncleanEpoch }
 }
 
 export interface NodeIdList {

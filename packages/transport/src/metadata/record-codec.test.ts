@@ -102,6 +102,7 @@ const records: readonly MetadataRecord[] = [
     leaderRecovery: 'recovering',
     leaderEpoch: 5 as LeaderEpoch,
     partitionEpoch: 6 as PartitionEpoch,
+    uncleanEpoch: 5 as LeaderEpoch,
   },
   ...(['none', 'unchanged', 0 as NodeId, 9 as NodeId] as const).map((leader): MetadataRecord => ({
     kind: 'partition-change',
@@ -182,6 +183,7 @@ test('record fields map to the .proto fields of the same name', () => {
           leaderRecovery: 'LEADER_RECOVERY_RECOVERING',
           leaderEpoch: 5,
           partitionEpoch: 6,
+          uncleanEpoch: 5,
         },
       },
     ],

@@ -135,6 +135,7 @@ function partition(value: wire.PartitionRecord): PartitionRecord {
     leaderRecovery: required(value.leaderRecovery, 'leader_recovery'),
     leaderEpoch: int32(value.leaderEpoch) as LeaderEpoch,
     partitionEpoch: int32(value.partitionEpoch) as PartitionEpoch,
+    ...(value.uncleanEpoch !== null && { uncleanEpoch: int32(value.uncleanEpoch) as LeaderEpoch }),
   }
 }
 

@@ -67,7 +67,12 @@ function registerBroker(record: RegisterBrokerRecord): wire.RegisterBrokerRecord
 /** Directories are left out when no replica has one. */
 function partition(record: PartitionRecord): wire.PartitionRecord {
   const isSaid = record.directories.some((id) => id !== ZERO_UUID)
-  return { ...record, topicId: uuidToBytes(record.topicId), directories: isSaid ? directories(record.directories) : [] }
+  return {
+    ...record,
+    topicId: uuidToBytes(record.topicId),
+    directories: isSaid ? directories(record.directories) : [],
+    uncleanEpoch: record.uncleanEpoch ?? null,
+  }
 }
 
 function partitionChange(record: PartitionChangeRecord): wire.PartitionChangeRecord {

@@ -122,6 +122,7 @@ function createdPartition(record: PartitionRecord): PartitionRegistration {
     leaderRecovery: record.leaderRecovery,
     leaderEpoch: record.leaderEpoch,
     partitionEpoch: record.partitionEpoch,
+    ...(record.uncleanEpoch !== undefined && { uncleanEpoch: record.uncleanEpoch }),
   }
 }
 
@@ -132,6 +133,8 @@ function shared(ids: readonly NodeId[]): readonly NodeId[] {
 /** Applies a change record to a partition. The new epochs are derived, because the record does not contain them. */
 export function changedPartition(before: PartitionRegistration, record: PartitionChangeRecord): PartitionRegistration {
   const elects = record.leader !== 'unchanged'
+  const leaderEpoch = (before.leaderEpoch + (elects ? 1 : 0)) as LeaderEpoch
+  const uncleanEpoch = elects && record.leaderRecovery === 'recovering' ? leaderEpoch : before.uncleanEpoch
   return {
     partition: before.partition,
     replicas: record.replicas ?? before.replicas,
@@ -143,8 +146,9 @@ export function changedPartition(before: PartitionRegistration, record: Partitio
     removingReplicas: record.removingReplicas ?? before.removingReplicas,
     leader: leaderAfter(before, record),
     leaderRecovery: record.leaderRecovery ?? before.leaderRecovery,
-    leaderEpoch: (before.leaderEpoch + (elects ? 1 : 0)) as LeaderEpoch,
+    leaderEpoch,
     partitionEpoch: (before.partitionEpoch + 1) as PartitionEpoch,
+    ...(uncleanEpoch !== undefined && { uncleanEpoch }),
   }
 }
 

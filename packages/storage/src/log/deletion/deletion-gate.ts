@@ -24,7 +24,7 @@ export interface DroppedRecords {
   readonly segments: readonly Segment[]
   /** Records below this offset either stay in the log, or were deleted by retention or DeleteRecords. */
   readonly startOffset: number
-  /** The replica knows that the records below this offset were committed. */
+  /** The records below this offset were committed, or may have been before an unclean election. */
   readonly committedEndOffset: number
   readonly endOffset: number
 }

@@ -156,7 +156,8 @@ export class LogTruncation {
   /** Committed records at and above `startOffset` are set aside, except in a repair. */
   #begin(reason: TruncationReason, startOffset: number, endOffset: number = this.#log.logEndOffset): Truncation {
     const log = this.#log
-    const committedEndOffset = reason === 'link-rewind' ? endOffset : Math.min(log.bounds.committedEndOffset, endOffset)
+    const acknowledgedEndOffset = Math.max(log.bounds.committedEndOffset, log.replica?.uncleanEndOffset() ?? 0)
+    const committedEndOffset = reason === 'link-rewind' ? endOffset : Math.min(acknowledgedEndOffset, endOffset)
     return log.ports.gate.truncation(log, reason, {
       segments: log.segments.all,
       startOffset,
