@@ -81,6 +81,13 @@ test('one end of a broken link is demoted, and stays so while the cluster is idl
     await scene.test.until(() => scene.isrSizes.join() === '3,3,3')
   }))
 
+test('if the link to the active controller breaks, the third node takes that role', () =>
+  withThreeNodes(async (scene) => {
+    makeSick(scene.test.cluster, 'broken-link', scene.others[0], scene.controller)
+    expect(await scene.write(5_000)).toBeLessThan(5_000)
+    expect(scene.test.cluster.activeController?.id).toBe(scene.others[1])
+  }))
+
 test('writes stop waiting for a slow disk, which rejoins the ISR when another replica fails', () =>
   withThreeNodes(async (scene) => {
     const usualMs = await scene.write(1_000)

@@ -34,7 +34,7 @@ export function sickenNode(
 ): { readonly durationMs: number; readonly cure: () => void } {
   const { world, nodeIds } = cluster
   const sickness = SICKNESSES[Math.floor(dice[2]! * SICKNESSES.length)]!
-  // A broker that cannot reach the active controller is fenced instead, which other faults cover.
+  // A break next to the active controller is told from a pause only if every broker leads a busy partition.
   const ids = nodeIds.filter((id) => sickness !== 'broken-link' || id !== cluster.activeController?.id)
   const at = Math.floor(dice[0]! * ids.length)
   const timedMs = WRITING_MS + COMMITTED_WITHIN_MS + 1

@@ -78,7 +78,8 @@ export class DegradationWatch implements TimerHandle {
     if (!this.#isChanging) this.#compare(image)
     this.#demoteAll()
     if (!isDemoted(image, this.#nodeId)) this.#resignAtMs = this.#nowMs + RESIGN_AFTER_MS
-    else if (this.#nowMs >= this.#resignAtMs && this.#hasSuccessors(image)) this.#deps.resign()
+    const isUnfit = this.#nowMs >= this.#resignAtMs || this.#brokers.hasBrokenOwnLink(image, this.#nowMs)
+    if (isUnfit && this.#hasSuccessors(image)) this.#deps.resign()
   }
 
   #compare(image: MetadataImage): void {
@@ -112,7 +113,7 @@ export class DegradationWatch implements TimerHandle {
     }
   }
 
-  /** Whether the healthy voters can elect a leader without this node. */
+  /** Whether the voters that are not demoted can elect a leader. */
   #hasSuccessors(image: MetadataImage): boolean {
     const { voters, voterIds, highWatermark } = this.#deps.quorum.state
     const able = voters.filter((one) => !isDemoted(image, one.nodeId) && (one.logEndOffset ?? -1) >= highWatermark)

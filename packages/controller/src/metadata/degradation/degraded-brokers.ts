@@ -16,7 +16,7 @@ import type { Reachability } from '../reachability.ts'
 import type { MetadataRecord } from '../records.ts'
 import { compareBrokers } from './compare-brokers.ts'
 import type { Finding, ObservedBroker, Vitals } from './compare-brokers.ts'
-import { STALL_MS, VITALS_INTERVAL_MS } from './thresholds.ts'
+import { STALL_MS, SUSPECT_STALL_MS, VITALS_INTERVAL_MS } from './thresholds.ts'
 
 const STABLE_MS = 10_000
 const STABLE_MS_MAX = 600_000
@@ -73,6 +73,16 @@ export class DegradedBrokers {
         history.demotionsMs = [...history.demotionsMs.filter((atMs) => nowMs - atMs < RELAPSE_MEMORY_MS), nowMs]
     }
     return [...changes(image, wanted)]
+  }
+
+  /** Whether a demoted broker works with its other peers but not with this node, so that it misses its demotion. */
+  hasBrokenOwnLink(image: MetadataImage, nowMs: number): boolean {
+    return [...image.degraded].some(([id, { peers }]) => {
+      if (!isDemoted(image, id) || peers.length !== 1 || peers[0] !== this.#nodeId) return false
+      const streams = [...this.#histories.values()].flatMap(({ vitals }) => vitals?.followers ?? [])
+      const works = streams.some(({ brokerId, stallMs }) => brokerId === id && stallMs < SUSPECT_STALL_MS)
+      return works && this.#observed(image, id, nowMs).silentMs > this.#roundMs
+    })
   }
 
   /** Within this time, every running broker reports once. */
