@@ -90,9 +90,9 @@ export function checkHeaders({ path, text }) {
     : ['a handler opens with a comment: what it does, its versions, what it does not do']
 }
 
-/** The deletion gate, the checked removal of files without records, and a wrapper of the whole file system. */
+/** The deletion gate, the checked removal of files without records, and the wrappers of files and the file system. */
 const mayDestroy =
-  /\/(log\/deletion\/deletion-gate|files\/auxiliary-files|files\/descriptor-retry|files\/space-guard)\.ts$/
+  /\/(log\/deletion\/deletion-gate|files\/auxiliary-files|files\/(descriptor-retry|space-guard|bad-block-file))\.ts$/
 const destruction =
   /\b(removeFile|removeDirectory|removeInBackground|f?truncateSync|rmSync|unlinkSync)\b|(\}\.deleted|\}-delete)`/
 

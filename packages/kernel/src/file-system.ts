@@ -31,6 +31,8 @@ export interface FileSystem {
    */
   removeInBackground(path: string): Promise<void>
   sizeBytes(path: string): number
+  /** Asynchronous `sizeBytes`, for a file whose inode may not be cached. */
+  sizeBytesInBackground(path: string): Promise<number>
   /** Returns the modification time in milliseconds since the Unix epoch. Throws ENOENT if the file is missing. */
   modifiedMs(path: string): number
   /** Sets the modification time. Not durable. */

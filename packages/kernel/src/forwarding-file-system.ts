@@ -25,6 +25,7 @@ export class ForwardingFileSystem implements FileSystem {
   removeDirectory: FileSystem['removeDirectory'] = (path) => this.disk.removeDirectory(path)
   removeInBackground: FileSystem['removeInBackground'] = (path) => this.disk.removeInBackground(path)
   sizeBytes: FileSystem['sizeBytes'] = (path) => this.disk.sizeBytes(path)
+  sizeBytesInBackground: FileSystem['sizeBytesInBackground'] = (path) => this.disk.sizeBytesInBackground(path)
   modifiedMs: FileSystem['modifiedMs'] = (path) => this.disk.modifiedMs(path)
   setModifiedMs: FileSystem['setModifiedMs'] = (path, modifiedMs) => this.disk.setModifiedMs(path, modifiedMs)
   syncDirectory: FileSystem['syncDirectory'] = (path) => this.disk.syncDirectory(path)

@@ -38,6 +38,7 @@ export const nodeFileSystem: FileSystem = {
       })
     }),
   sizeBytes: (path) => fs.statSync(path).size,
+  sizeBytesInBackground: async (path) => (await fs.promises.stat(path)).size,
   modifiedMs: (path) => Math.floor(fs.statSync(path).mtimeMs),
   setModifiedMs: (path, modifiedMs) => fs.utimesSync(path, modifiedMs / 1_000, modifiedMs / 1_000),
   syncDirectory: (path) => {

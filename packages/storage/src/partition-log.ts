@@ -307,8 +307,8 @@ export interface LogReadRequest {
   /** `at-least-one-batch`: the first batch is returned whole even when larger than `bytesMax` (KIP-74). */
   readonly minimum: 'at-least-one-batch' | 'none'
   /**
-   * `files` bypasses the read cache, for a caller that checks the disk. `pinned` does too, and can start below the log
-   * start offset while the segment exists.
+   * `files` bypasses both caches, for a caller that checks the disk. `pinned` bypasses the read cache, and can start
+   * below the log start offset while the segment exists.
    */
   readonly source?: 'files' | 'pinned'
   /** With `read_committed`, the result includes `aborted`, and the read fails if that list cannot be determined. */

@@ -14,6 +14,8 @@ export class MemoryFileContent {
   #hasDiverged = false
   /** The modification time, according to the writer's clock. */
   modifiedMs: number
+  /** The positions of bad sectors. */
+  unreadable: readonly number[] = []
 
   constructor(modifiedMs = 0) {
     this.modifiedMs = modifiedMs
@@ -49,6 +51,7 @@ export class MemoryFileContent {
   }
 
   truncate(sizeBytes: number): void {
+    this.unreadable = this.unreadable.filter((position) => position < sizeBytes)
     this.#change({ kind: 'truncate', sizeBytes })
   }
 

@@ -99,6 +99,18 @@ export class MemoryFileSystem implements FileSystem {
     this.#fileAt(path).corrupt(position, bytes)
   }
 
+  /**
+   * Simulates a bad sector: reads that include this byte fail with EIO, until the file is truncated before it. Returns
+   * a function that removes the fault.
+   */
+  makeUnreadable(path: string, position: number): () => void {
+    const content = this.#fileAt(path)
+    content.unreadable = [...content.unreadable, position]
+    return () => {
+      content.unreadable = content.unreadable.filter((other) => other !== position)
+    }
+  }
+
   get directReads(): FileSystem['directReads'] {
     if (this.#options.hasDirectReads !== true) return undefined
     return {
@@ -125,7 +137,9 @@ export class MemoryFileSystem implements FileSystem {
 
   readFile(path: string): Buffer {
     this.#faults.check('read', path)
-    return this.#fileAt(path).copy()
+    const content = this.#fileAt(path)
+    if (content.unreadable.length > 0) throw fileError('EIO', 'read', path)
+    return content.copy()
   }
 
   /** Returns the cached content for inspection, bypassing injected faults. */
@@ -194,6 +208,10 @@ export class MemoryFileSystem implements FileSystem {
     const node = this.#names.find(path)
     if (node === null) throw fileError('ENOENT', 'stat', path)
     return node instanceof MemoryDirectory ? 4096 : node.sizeBytes
+  }
+
+  async sizeBytesInBackground(path: string): Promise<number> {
+    return this.sizeBytes(path)
   }
 
   modifiedMs(path: string): number {

@@ -40,6 +40,8 @@ export class MemoryFile implements File {
   readSync(target: Buffer, targetOffset: number, length: number, position: number): number {
     this.#enter('read')
     this.#disk.beforeRead()
+    if (this.#content.unreadable.some((at) => at >= position && at < position + length))
+      throw fileError('EIO', 'read', this.path)
     return this.#content.read(target, targetOffset, length, position)
   }
 

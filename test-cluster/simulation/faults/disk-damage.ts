@@ -245,6 +245,10 @@ export class DiskDamage {
       disk.corrupt(path, position, before)
       return false
     }
+    if (dice[0]! < 0.4) {
+      disk.makeUnreadable(path, position)
+      this.#cluster.world.probes.hit('unreadable block')
+    }
     rottenFiles.add(path)
     this.#cluster.replication.disks.replicaRotted(replica)
     this.#cluster.world.probes.hit('batch corrupted on a running node')

@@ -12,6 +12,7 @@ export const probeNames = [
   'sync error',
   'disk full',
   'bit flipped',
+  'unreadable block',
   'journal corrupted',
   'metadata store write lost',
   'node stopped itself',

@@ -14,6 +14,7 @@ import { prepareMoves } from './destinations.ts'
 import { DirectoryMoves } from './directory-moves.ts'
 import { planDirectoryMoves } from './directory-plan.ts'
 import { drainObstacle } from './drain-check.ts'
+import { checkIntact } from './intact-check.ts'
 import { copyingIn, isPending, nextMoves } from './next-moves.ts'
 import { bottleneckBytesOf, planReassignments } from './operation-plan.ts'
 import type { PlanInput, QueuedMove } from './operation-plan.ts'
@@ -135,7 +136,11 @@ export class OperationRun {
     const { stall, ...next } = nextMoves(image, this.#queue, roles, this.#deps.config())
     const copying = copyingIn(image)
     const { bytesLeft: copyingBytes, paused } = await this.#gauge.measure(copying)
-    const prepared = await prepareMoves(this.#deps.brokers, image, next.start)
+    const request = { operationId: this.id, bytesPerSecond: this.#throttleOf(operation) }
+    const checked = await checkIntact(this.#deps.brokers, image, next.start, request)
+    // A long verification moves no bytes, but it is not a stall.
+    if (checked.isVerifying) this.#meter.reset()
+    const prepared = await prepareMoves(this.#deps.brokers, image, checked.safe)
     // A rebuild on the same broker has no earlier state to return to, so it waits for space.
     const starved = paused.map((one) => one.copying.move).filter(({ rebuiltOn }) => rebuiltOn === undefined)
     const [start, abort] = [prepared.start, [...next.abort, ...starved]]
@@ -152,7 +157,9 @@ export class OperationRun {
     this.#report(
       operation,
       left,
-      rejection(failure) ?? stall ?? (copying.length === paused.length ? (full ?? prepared.stall) : null),
+      rejection(failure) ??
+        stall ??
+        (copying.length === paused.length ? (full ?? prepared.stall ?? checked.stall) : null),
     )
   }
 
@@ -165,6 +172,10 @@ export class OperationRun {
     const bytes = moves.reduce((sum, move) => sum + move.bytes, -bytesCopied)
     const bottleneckBytes = (): number => bottleneckBytesOf([], moves)
     this.#report(operation, { moves: moves.length, inFlight, bytes, bottleneckBytes }, stall)
+  }
+
+  #throttleOf({ throttleBytesPerSecond }: PlacementOperation): number {
+    return throttleBytesPerSecond || this.#deps.config().kavkaRebalanceThrottleBytesPerSecond
   }
 
   #step(fields: Partial<PlacementStep>): Promise<string | null> {
@@ -184,7 +195,7 @@ export class OperationRun {
       const fields = { event: 'placement-stalled', operationId: this.id, reason: stall.reason }
       logger.warn(fields, `Placement operation ${this.id} (${operation.type}) is stalled: ${stall.message}`)
     }
-    const throttle = operation.throttleBytesPerSecond || this.#deps.config().kavkaRebalanceThrottleBytesPerSecond
+    const throttle = this.#throttleOf(operation)
     this.#progress = {
       movesLeft: left.moves,
       movesInFlight: left.inFlight,

@@ -12,6 +12,7 @@ import {
 } from './config-key.ts'
 
 const DAY_MS = 86_400_000
+export const SCRUB_BYTES_PER_SECOND_MIN = 64 * 1024
 
 /** Log directories and the broker-wide defaults of topic settings. */
 export const logKeys = {
@@ -321,6 +322,23 @@ export const logKeys = {
     default: 64 * 2 ** 20,
     min: 0,
     doc: 'Maximum memory for verified reads from segment files, which readers of the same partition share for up to 5 seconds. 0 disables the read cache.',
+  }),
+  kavkaScrubEnable: boolean('kavka.scrub.enable', {
+    default: true,
+    scope: 'cluster-wide',
+    doc: 'Whether the broker verifies its segments in the background and repairs the corrupt ones.',
+  }),
+  kavkaScrubIntervalMs: long('kavka.scrub.interval.ms', {
+    default: 7 * DAY_MS,
+    min: 0,
+    scope: 'cluster-wide',
+    doc: 'Time between the starts of two scrub passes. A broker also starts or resumes a pass after each restart.',
+  }),
+  kavkaScrubBytesPerSecond: long('kavka.scrub.bytes.per.second', {
+    default: 8 * 2 ** 20,
+    min: SCRUB_BYTES_PER_SECOND_MIN,
+    scope: 'cluster-wide',
+    doc: 'Maximum read rate of the scrubber for each log directory. Each disk operation counts as 512 KiB, which also limits the IOPS.',
   }),
   kavkaOpenFilesMax: int('kavka.open.files.max', {
     default: 10000,

@@ -2,9 +2,15 @@ import { ApiKey } from '@kavka/protocol'
 import { backupHandlers } from './backup/backup-handlers.ts'
 import { checkBucketHandler } from './backup/check-bucket.ts'
 import { linkHandlers } from './link/link-handlers.ts'
+import { scrubLogsHandler } from './scrub-feature.ts'
 
 const unused = null as never
-const handlers = [checkBucketHandler(unused, unused), ...backupHandlers(unused), ...linkHandlers(unused)]
+const handlers = [
+  checkBucketHandler(unused, unused),
+  ...backupHandlers(unused),
+  ...linkHandlers(unused),
+  scrubLogsHandler(unused),
+]
 
 test('CheckBucket needs Alter on the cluster to delete orphans, and Describe on a topic that it names', () => {
   const { access } = handlers.find(({ apiKey }) => apiKey === ApiKey.CheckBucket)!
@@ -18,6 +24,8 @@ test.each([
   [ApiKey.DescribeBackup, { from: 's3://other' }, 'Alter Cluster'],
   [ApiKey.CreateRestorePoint, {}, 'Alter Cluster'],
   [ApiKey.RestoreBackup, { validateOnly: true }, 'Alter Cluster'],
+  [ApiKey.ScrubLogs, { start: false }, 'Describe Cluster'],
+  [ApiKey.ScrubLogs, { start: true }, 'Alter Cluster'],
   [ApiKey.DescribeLinks, {}, 'Describe Cluster'],
   [ApiKey.CopyOffsets, {}, 'ClusterAction Cluster'],
   [ApiKey.AlterLink, { action: 'check' }, 'Alter Cluster'],

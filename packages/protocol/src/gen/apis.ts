@@ -108,6 +108,8 @@ import {
   restoreBackupResponseCodec,
   restoreTopicRequestCodec,
   restoreTopicResponseCodec,
+  scrubLogsRequestCodec,
+  scrubLogsResponseCodec,
   startRestoreRequestCodec,
   startRestoreResponseCodec,
   updateBackupRequestCodec,
@@ -118,6 +120,8 @@ import {
   updateRestoreResponseCodec,
   updateTrashRequestCodec,
   updateTrashResponseCodec,
+  verifyReplicasRequestCodec,
+  verifyReplicasResponseCodec,
 } from './extensions.ts'
 import {
   consumerGroupDescribeRequestCodec,
@@ -379,6 +383,8 @@ export const ApiKey = {
   CopyOffsets: 10028,
   ReportReplicaLogs: 10029,
   ReserveSchemaIds: 10030,
+  ScrubLogs: 10035,
+  VerifyReplicas: 10036,
 } as const
 
 /** Kavka's own APIs have the keys from this one on. */
@@ -411,6 +417,8 @@ export type ExtensionApiName =
   | 'CopyOffsets'
   | 'ReportReplicaLogs'
   | 'ReserveSchemaIds'
+  | 'ScrubLogs'
+  | 'VerifyReplicas'
 
 /** One row an API that still has versions: its facts and its two codecs. */
 export const apiRows = [
@@ -1583,5 +1591,25 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: reserveSchemaIdsRequestCodec,
     responseCodec: reserveSchemaIdsResponseCodec,
+  },
+  {
+    key: 10035,
+    name: 'ScrubLogs',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: scrubLogsRequestCodec,
+    responseCodec: scrubLogsResponseCodec,
+  },
+  {
+    key: 10036,
+    name: 'VerifyReplicas',
+    listeners: ['broker'],
+    clusterAction: true,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: verifyReplicasRequestCodec,
+    responseCodec: verifyReplicasResponseCodec,
   },
 ] as const

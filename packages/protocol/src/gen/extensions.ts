@@ -41,6 +41,8 @@
 //   schema/extensions/restore-backup-response.kschema
 //   schema/extensions/restore-topic-request.kschema
 //   schema/extensions/restore-topic-response.kschema
+//   schema/extensions/scrub-logs-request.kschema
+//   schema/extensions/scrub-logs-response.kschema
 //   schema/extensions/start-restore-request.kschema
 //   schema/extensions/start-restore-response.kschema
 //   schema/extensions/update-backup-request.kschema
@@ -51,6 +53,8 @@
 //   schema/extensions/update-restore-response.kschema
 //   schema/extensions/update-trash-request.kschema
 //   schema/extensions/update-trash-response.kschema
+//   schema/extensions/verify-replicas-request.kschema
+//   schema/extensions/verify-replicas-response.kschema
 import { NO_BYTES, NO_UNKNOWN_TAGS, ZERO_UUID, defineCodec } from '../wire/generated-code.ts'
 import type { Encodable, MessageCodec, Reader, UnknownTag, Uuid, Writer } from '../wire/generated-code.ts'
 
@@ -4400,6 +4404,177 @@ export const restoreTopicResponseCodec: MessageCodec<RestoreTopicResponse> = def
   },
 })
 
+export interface ScrubLogsRequest {
+  readonly start: boolean
+  readonly bytesPerSecond: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const scrubLogsRequestCodec: MessageCodec<ScrubLogsRequest> = defineCodec({
+  name: 'ScrubLogsRequest',
+  apiKey: 10035,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultScrubLogsRequest(): ScrubLogsRequest {
+      return {
+        start: false,
+        bytesPerSecond: -1,
+      }
+    }
+
+    function readScrubLogsRequest(r: Reader, _v: number): ScrubLogsRequest {
+      const start: boolean = r.bool()
+      const bytesPerSecond: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { start, bytesPerSecond, unknownTags }
+      }
+      return { start, bytesPerSecond }
+    }
+
+    function writeScrubLogsRequest(w: Writer, x: Encodable<ScrubLogsRequest>, _v: number): void {
+      const start = x.start ?? false
+      w.bool(start)
+      const bytesPerSecond = x.bytesPerSecond ?? -1
+      w.int64(bytesPerSecond)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readScrubLogsRequest, write: writeScrubLogsRequest, defaults: defaultScrubLogsRequest }
+  },
+})
+
+export interface ScrubLogsResponse {
+  readonly throttleTimeMs: number
+  readonly errorCode: number
+  readonly errorMessage: string | null
+  readonly directories: readonly ScrubLogsResponseDirectory[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface ScrubLogsResponseDirectory {
+  readonly path: string
+  readonly state: string
+  readonly lastPassAgeMs: number
+  readonly isRequested: boolean
+  readonly totalBytes: number
+  readonly readBytes: number
+  readonly corruptSegments: number
+  readonly findings: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const scrubLogsResponseCodec: MessageCodec<ScrubLogsResponse> = defineCodec({
+  name: 'ScrubLogsResponse',
+  apiKey: 10035,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultScrubLogsResponse(): ScrubLogsResponse {
+      return {
+        throttleTimeMs: 0,
+        errorCode: 0,
+        errorMessage: null,
+        directories: [],
+      }
+    }
+
+    function readScrubLogsResponse(r: Reader, v: number): ScrubLogsResponse {
+      const throttleTimeMs: number = r.int32()
+      const errorCode: number = r.int16()
+      const errorMessage: string | null = r.compactNullableString()
+      const directories: readonly ScrubLogsResponseDirectory[] = readScrubLogsResponseDirectoryList(r, v, r.compactArrayCount(33))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { throttleTimeMs, errorCode, errorMessage, directories, unknownTags }
+      }
+      return { throttleTimeMs, errorCode, errorMessage, directories }
+    }
+
+    function writeScrubLogsResponse(w: Writer, x: Encodable<ScrubLogsResponse>, v: number): void {
+      const throttleTimeMs = x.throttleTimeMs ?? 0
+      w.int32(throttleTimeMs)
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      const errorMessage = x.errorMessage ?? null
+      w.compactNullableString(errorMessage)
+      const directories = x.directories ?? []
+      w.unsignedVarint(directories.length + 1)
+      writeScrubLogsResponseDirectoryList(w, directories, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readScrubLogsResponseDirectory(r: Reader, _v: number): ScrubLogsResponseDirectory {
+      const path: string = r.compactString()
+      const state: string = r.compactString()
+      const lastPassAgeMs: number = r.int64()
+      const isRequested: boolean = r.bool()
+      const totalBytes: number = r.int64()
+      const readBytes: number = r.int64()
+      const corruptSegments: number = r.int32()
+      const findings: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          path,
+          state,
+          lastPassAgeMs,
+          isRequested,
+          totalBytes,
+          readBytes,
+          corruptSegments,
+          findings,
+          unknownTags,
+        }
+      }
+      return {
+        path,
+        state,
+        lastPassAgeMs,
+        isRequested,
+        totalBytes,
+        readBytes,
+        corruptSegments,
+        findings,
+      }
+    }
+
+    function readScrubLogsResponseDirectoryList(r: Reader, v: number, count: number): ScrubLogsResponseDirectory[] {
+      const list: ScrubLogsResponseDirectory[] = []
+      for (let i = 0; i < count; i++) list.push(readScrubLogsResponseDirectory(r, v))
+      return list
+    }
+
+    function writeScrubLogsResponseDirectory(w: Writer, x: Encodable<ScrubLogsResponseDirectory>, _v: number): void {
+      const path = x.path ?? ''
+      w.compactString(path)
+      const state = x.state ?? ''
+      w.compactString(state)
+      const lastPassAgeMs = x.lastPassAgeMs ?? -1
+      w.int64(lastPassAgeMs)
+      const isRequested = x.isRequested ?? false
+      w.bool(isRequested)
+      const totalBytes = x.totalBytes ?? 0
+      w.int64(totalBytes)
+      const readBytes = x.readBytes ?? 0
+      w.int64(readBytes)
+      const corruptSegments = x.corruptSegments ?? 0
+      w.int32(corruptSegments)
+      const findings = x.findings ?? []
+      w.unsignedVarint(findings.length + 1)
+      w.compactStrings(findings)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeScrubLogsResponseDirectoryList(w: Writer, list: readonly Encodable<ScrubLogsResponseDirectory>[], v: number): void {
+      for (const item of list) writeScrubLogsResponseDirectory(w, item, v)
+    }
+
+    return { read: readScrubLogsResponse, write: writeScrubLogsResponse, defaults: defaultScrubLogsResponse }
+  },
+})
+
 export interface StartRestoreRequest {
   readonly restoreId: Uuid
   readonly url: string
@@ -5552,5 +5727,132 @@ export const updateTrashResponseCodec: MessageCodec<UpdateTrashResponse> = defin
     }
 
     return { read: readUpdateTrashResponse, write: writeUpdateTrashResponse, defaults: defaultUpdateTrashResponse }
+  },
+})
+
+export interface VerifyReplicasRequest {
+  readonly operationId: number
+  readonly bytesPerSecond: number
+  readonly replicas: readonly VerifyReplicasRequestReplica[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface VerifyReplicasRequestReplica {
+  readonly topic: string
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const verifyReplicasRequestCodec: MessageCodec<VerifyReplicasRequest> = defineCodec({
+  name: 'VerifyReplicasRequest',
+  apiKey: 10036,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultVerifyReplicasRequest(): VerifyReplicasRequest {
+      return {
+        operationId: 0,
+        bytesPerSecond: 0,
+        replicas: [],
+      }
+    }
+
+    function readVerifyReplicasRequest(r: Reader, v: number): VerifyReplicasRequest {
+      const operationId: number = r.int64()
+      const bytesPerSecond: number = r.int64()
+      const replicas: readonly VerifyReplicasRequestReplica[] = readVerifyReplicasRequestReplicaList(r, v, r.compactArrayCount(22))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { operationId, bytesPerSecond, replicas, unknownTags }
+      }
+      return { operationId, bytesPerSecond, replicas }
+    }
+
+    function writeVerifyReplicasRequest(w: Writer, x: Encodable<VerifyReplicasRequest>, v: number): void {
+      const operationId = x.operationId ?? 0
+      w.int64(operationId)
+      const bytesPerSecond = x.bytesPerSecond ?? 0
+      w.int64(bytesPerSecond)
+      const replicas = x.replicas ?? []
+      w.unsignedVarint(replicas.length + 1)
+      writeVerifyReplicasRequestReplicaList(w, replicas, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readVerifyReplicasRequestReplica(r: Reader, _v: number): VerifyReplicasRequestReplica {
+      const topic: string = r.compactString()
+      const topicId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, topicId, partition, unknownTags }
+      }
+      return { topic, topicId, partition }
+    }
+
+    function readVerifyReplicasRequestReplicaList(r: Reader, v: number, count: number): VerifyReplicasRequestReplica[] {
+      const list: VerifyReplicasRequestReplica[] = []
+      for (let i = 0; i < count; i++) list.push(readVerifyReplicasRequestReplica(r, v))
+      return list
+    }
+
+    function writeVerifyReplicasRequestReplica(w: Writer, x: Encodable<VerifyReplicasRequestReplica>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeVerifyReplicasRequestReplicaList(w: Writer, list: readonly Encodable<VerifyReplicasRequestReplica>[], v: number): void {
+      for (const item of list) writeVerifyReplicasRequestReplica(w, item, v)
+    }
+
+    return { read: readVerifyReplicasRequest, write: writeVerifyReplicasRequest, defaults: defaultVerifyReplicasRequest }
+  },
+})
+
+export interface VerifyReplicasResponse {
+  readonly errorCode: number
+  readonly verdicts: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const verifyReplicasResponseCodec: MessageCodec<VerifyReplicasResponse> = defineCodec({
+  name: 'VerifyReplicasResponse',
+  apiKey: 10036,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultVerifyReplicasResponse(): VerifyReplicasResponse {
+      return {
+        errorCode: 0,
+        verdicts: [],
+      }
+    }
+
+    function readVerifyReplicasResponse(r: Reader, _v: number): VerifyReplicasResponse {
+      const errorCode: number = r.int16()
+      const verdicts: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { errorCode, verdicts, unknownTags }
+      }
+      return { errorCode, verdicts }
+    }
+
+    function writeVerifyReplicasResponse(w: Writer, x: Encodable<VerifyReplicasResponse>, _v: number): void {
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      const verdicts = x.verdicts ?? []
+      w.unsignedVarint(verdicts.length + 1)
+      w.compactStrings(verdicts)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readVerifyReplicasResponse, write: writeVerifyReplicasResponse, defaults: defaultVerifyReplicasResponse }
   },
 })

@@ -257,6 +257,8 @@ export {
   restoreBackupResponseCodec,
   restoreTopicRequestCodec,
   restoreTopicResponseCodec,
+  scrubLogsRequestCodec,
+  scrubLogsResponseCodec,
   startRestoreRequestCodec,
   startRestoreResponseCodec,
   updateBackupRequestCodec,
@@ -267,6 +269,8 @@ export {
   updateRestoreResponseCodec,
   updateTrashRequestCodec,
   updateTrashResponseCodec,
+  verifyReplicasRequestCodec,
+  verifyReplicasResponseCodec,
 } from './extensions.ts'
 export type {
   AlterLinkRequest,
@@ -350,6 +354,9 @@ export type {
   RestoreBackupResponseTopic,
   RestoreTopicRequest,
   RestoreTopicResponse,
+  ScrubLogsRequest,
+  ScrubLogsResponse,
+  ScrubLogsResponseDirectory,
   StartRestoreRequest,
   StartRestoreRequestRecord,
   StartRestoreRequestSetting,
@@ -371,6 +378,9 @@ export type {
   UpdateTrashRequestMarker,
   UpdateTrashRequestOutcome,
   UpdateTrashResponse,
+  VerifyReplicasRequest,
+  VerifyReplicasRequestReplica,
+  VerifyReplicasResponse,
 } from './extensions.ts'
 export {
   consumerGroupCurrentMemberAssignmentKeyCodec,

@@ -1,9 +1,10 @@
 /** A bounded cache of open segment files, so that thousands of partitions do not need thousands of descriptors. */
 import { assert } from '@kavka/kernel'
-import type { File, FileSystem } from '@kavka/kernel'
+import type { FileSystem } from '@kavka/kernel'
+import { BadBlockFile } from './bad-block-file.ts'
 
 interface OpenFile {
-  readonly file: File
+  readonly file: BadBlockFile
   /** The number of asynchronous operations in flight on this file. The file is closed only when it is unused. */
   users: number
   /** The file was renamed or deleted. It is closed when its last user releases it. */
@@ -13,7 +14,7 @@ interface OpenFile {
 }
 
 export interface BorrowedFile {
-  readonly file: File
+  readonly file: BadBlockFile
   /** Call once, when the operation is over. */
   release(): void
 }
@@ -38,8 +39,13 @@ export class OpenFiles {
     return this.#open.has(path)
   }
 
+  /** See `BadBlockFile`. Null if the file is not open. */
+  unreadablePosition(path: string): number | null {
+    return this.#open.get(path)?.file.unreadablePosition ?? null
+  }
+
   /** Returns a file that is valid only during this tick. Creates it if it is missing. */
-  file(path: string): File {
+  file(path: string): BadBlockFile {
     return this.#use(path).file
   }
 
@@ -57,6 +63,10 @@ export class OpenFiles {
     this.#open.delete(path)
     open.forgotten = true
     if (open.users === 0) open.file.close()
+  }
+
+  closeIfIdle(path: string): void {
+    if (this.#open.get(path)?.users === 0) this.forget(path)
   }
 
   /** Closes all unused files. They are reopened on demand. */
@@ -81,7 +91,8 @@ export class OpenFiles {
       return known
     }
     this.#closeIdleAbove(this.#openMax - 1)
-    const open: OpenFile = { file: this.#fs.open(path, 'create'), users: 0, forgotten: false, wasUsed: false }
+    const file = new BadBlockFile(this.#fs.open(path, 'create'), this.#fs)
+    const open: OpenFile = { file, users: 0, forgotten: false, wasUsed: false }
     this.#open.set(path, open)
     return open
   }

@@ -39,6 +39,8 @@ import { LogCopier } from './copy/log-copier.ts'
 import { syncSoon } from './append/segment-roll.ts'
 import { readFromTail } from './read/tail-read.ts'
 import type { TruncationReason } from './deletion/deletion-reasons.ts'
+import { scrubLog } from './scrub/scrub-log.ts'
+import type { ScrubPace } from './scrub/segment-scrub.ts'
 import { TieredLog } from './tiering/tiered-log.ts'
 import { readCommitted } from './read/committed-read.ts'
 
@@ -206,7 +208,7 @@ export class DiskLog implements PartitionLog {
     if (unavailable !== null) return { kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR, message: unavailable }
     if (isOutOfRange(log, request)) return { kind: 'offset-out-of-range' }
     if (startOffset >= log.logEndOffset || startOffset >= request.endOffsetMax) return emptyRead(startOffset)
-    const runs = log.tail.from(startOffset)
+    const runs = request.source === 'files' ? null : log.tail.from(startOffset)
     return runs === null ? readStored(log, request) : readFromTail(runs, request)
   }
 
@@ -375,6 +377,10 @@ export class DiskLog implements PartitionLog {
   /** Durably writes `leader-epoch-checkpoint`, for a log that will be judged without being loaded. */
   saveEpochs(): void {
     if (this.#state.unavailable() === null) this.#state.guarded(() => this.#state.epochs.write())
+  }
+
+  scrub(fromOffset: number, pace: ScrubPace): ReturnType<typeof scrubLog> {
+    return scrubLog(this.#state, fromOffset, pace)
   }
 
   /** Starts to copy the log into the new directory `path`, which is on another disk. */

@@ -40,6 +40,8 @@ import { PartitionLogs } from './partition-logs.ts'
 import type { StorageError } from './partition-logs.ts'
 import { RetentionRounds } from './retention-rounds.ts'
 import { removeUnfinishedCopies, setAsideBytes } from './set-aside-directories.ts'
+import type { ScrubberDependencies } from './scrub/directory-scrubber.ts'
+import { Scrubber } from './scrub/scrubber.ts'
 import { TrashBin } from './trash-bin.ts'
 import { DeletionGate } from '../log/deletion/deletion-gate.ts'
 import type { ReplicaDeletionReason } from '../log/deletion/deletion-reasons.ts'
@@ -79,6 +81,7 @@ export class LogManager {
   readonly #removals: DelayedRemovals
   readonly #retention: RetentionRounds
   #cleaner: LogCleaner | null = null
+  #scrubber: Scrubber | null = null
   #timers: readonly TimerHandle[] = []
   readonly #failedListeners: DirectoryFailedListener[] = []
   readonly #bins: ReadonlyMap<LogDirectoryStore, TrashBin>
@@ -281,6 +284,11 @@ export class LogManager {
     return this.#cleaner!
   }
 
+  /** `close` stops the scrubber. */
+  createScrubber(deps: ScrubberDependencies): Scrubber {
+    return (this.#scrubber ??= new Scrubber(this.#stores, this.#logs, this.#fs, deps))
+  }
+
   /** Deletes a few expired segments of a log. Returns false if there are none. */
   #deleteOldSegments(log: DiskLog): boolean {
     const paths = log.applyRetention()
@@ -291,7 +299,7 @@ export class LogManager {
   /** Syncs all logs, seals indexes, writes snapshots and checkpoints, and finally writes the clean shutdown marker. */
   async close(brokerEpoch: number): Promise<void> {
     this.#stopTimers()
-    await Promise.all([this.moves.stop(), this.#cleaner?.stop(), this.trash.close()])
+    await Promise.all([this.moves.stop(), this.#cleaner?.stop(), this.#scrubber?.stop(), this.trash.close()])
     await Promise.all(this.#stores.map((store) => store.settled()))
     const unclean = new Set<LogDirectoryStore>()
     await forEachConcurrently(this.#logs.all(), CLOSING_MAX, async ({ log, store }) => {

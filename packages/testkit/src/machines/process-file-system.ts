@@ -118,6 +118,11 @@ export class ProcessFileSystem implements FileSystem {
     this.#events.names.syncing(path)()
   }
 
+  async sizeBytesInBackground(path: string): Promise<number> {
+    await this.#events.reading()
+    return this.sizeBytes(path)
+  }
+
   modifiedMs(path: string): number {
     this.#enter(path)
     return this.#disk.modifiedMs(path)

@@ -12,11 +12,12 @@ import { logDirsOf } from '../log-dirs.ts'
 import { addDecommissionCommands } from './decommission.ts'
 import { addDrainDiskCommand } from './drain-disk.ts'
 import { addMaintenanceCommand } from './maintenance.ts'
+import { addScrubCommand } from './scrub.ts'
 
 type Broker = Awaited<ReturnType<typeof listBrokers>>[number]
 
 export function addBrokerCommands(program: Command): void {
-  const broker = program.command('broker').description('show, drain and remove brokers')
+  const broker = program.command('broker').description('show, scrub, drain and remove brokers')
   watchableCommand(broker, 'list', 'list brokers, including fenced ones').action((options: ClientOptions) =>
     runAndPrint(options, async (client) => {
       const brokers = await listBrokers(client)
@@ -57,6 +58,7 @@ export function addBrokerCommands(program: Command): void {
   addMaintenanceCommand(broker)
   addDecommissionCommands(broker)
   addDrainDiskCommand(broker)
+  addScrubCommand(broker)
 }
 
 async function listBrokers(client: KafkaClient) {

@@ -5,6 +5,7 @@
 import { isDiskError } from '@kavka/kernel'
 import type { Clock, FileSystem } from '@kavka/kernel'
 import { openRecords } from '@kavka/protocol'
+import { BadBlockFile } from '../../files/bad-block-file.ts'
 import { offsetFileName } from '../../files/log-directory-names.ts'
 import type { BatchView } from '../batches/batch-view.ts'
 import { transactionMarkerOf } from '../producers/transaction-markers.ts'
@@ -235,7 +236,7 @@ class LogCleaning {
     afterPiece: () => Promise<void> = () => Promise.resolve(),
   ): Promise<'read' | 'enough' | 'stopped'> {
     this.isReading = true
-    const file = this.#ports.fs.open(this.#logPath(segment), 'read')
+    const file = new BadBlockFile(this.#ports.fs.open(this.#logPath(segment), 'read'), this.#ports.fs)
     try {
       return await this.#reader.read(file, segment, visit, async (bytes) => {
         this.#bytesRead += bytes

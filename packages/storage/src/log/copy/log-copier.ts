@@ -5,10 +5,12 @@
  */
 import { assert } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
+import { BadBlockFile } from '../../files/bad-block-file.ts'
 import { formatLeaderEpochs } from '../../files/checkpoint-text.ts'
 import { parseSegmentFile } from '../../files/log-directory-names.ts'
 import type { SegmentFile } from '../../files/log-directory-names.ts'
 import { PARTITION_METADATA_FILE } from '../../files/partition-metadata.ts'
+import { unreadableProblem } from '../corruption/log-integrity.ts'
 import { LEADER_EPOCH_FILE } from '../epochs/leader-epoch-file.ts'
 import { writeFileFrom } from '../index/index-files.ts'
 import type { LogState } from '../log-state.ts'
@@ -146,7 +148,7 @@ export class LogCopier {
       while (copy.bytes < sizeBytes && truncations === this.#truncations) {
         const length = Math.min(sizeBytes - copy.bytes, CHUNK_BYTES, pace.chunkBytes())
         const count = await source.read(this.#chunk, 0, length, copy.bytes).catch(throwAsSourceError)
-        if (truncations === this.#truncations) this.#append(target, copy, count)
+        if (truncations === this.#truncations) this.#append(files, count)
         if (copy.bytes - syncedBytes >= UNSYNCED_BYTES_MAX) {
           syncedBytes = copy.bytes
           await target.sync()
@@ -171,8 +173,7 @@ export class LogCopier {
       while (copy.bytes < sizeBytes) {
         const length = Math.min(sizeBytes - copy.bytes, CHUNK_BYTES)
         this.#append(
-          target,
-          copy,
+          files,
           this.#fromSource(() => source.readSync(this.#chunk, 0, length, copy.bytes)),
         )
       }
@@ -187,7 +188,7 @@ export class LogCopier {
   /** Returns null if the copy is complete. The modification time is kept, because retention can depend on it. */
   #openSegment(
     name: string,
-  ): { source: File; target: File; copy: FileCopy; sizeBytes: number; modifiedMs: number } | null {
+  ): { source: BadBlockFile; target: File; copy: FileCopy; sizeBytes: number; modifiedMs: number } | null {
     const [fs, sourcePath, targetPath] = [this.#fs, this.#sourcePath(name), `${this.path}/${name}`]
     const sizeBytes = this.#fromSource(() => fs.sizeBytes(sourcePath))
     if (this.#copies.get(name)?.bytes === sizeBytes && fs.sizeBytes(targetPath) === sizeBytes) return null
@@ -196,18 +197,28 @@ export class LogCopier {
     try {
       const copy = this.#copyOf(name)
       if (target.sizeBytes() > copy.bytes) this.#log.ports.gate.truncateFile(target, copy.bytes, 'disk-move')
-      return { source: this.#fromSource(() => fs.open(sourcePath, 'read')), target, copy, sizeBytes, modifiedMs }
+      const source = this.#fromSource(() => new BadBlockFile(fs.open(sourcePath, 'read'), fs))
+      return { source, target, copy, sizeBytes, modifiedMs }
     } catch (error) {
       target.close()
       throw error
     }
   }
 
-  #append(target: File, copy: FileCopy, count: number): void {
+  #append({ source, target, copy }: { source: BadBlockFile; target: File; copy: FileCopy }, count: number): void {
+    this.#reportUnreadable(source)
     if (count === 0)
       throwAsSourceError(Object.assign(new Error('EIO: a segment file is shorter than its size'), { code: 'EIO' }))
     target.writevSync([this.#chunk.subarray(0, count)], copy.bytes)
     copy.bytes += count
+  }
+
+  /** A corrupt log ends its move, so the filler bytes of the copy never replace the source. */
+  #reportUnreadable({ path, unreadablePosition: position }: BadBlockFile): void {
+    if (position === null) return
+    const { segments, integrity } = this.#log
+    const segment = segments.all.find(({ logPath }) => logPath === path)
+    if (segment !== undefined) integrity.markCorrupt(segment, position, segment.baseOffset, unreadableProblem(position))
   }
 
   async #streamFile(name: string, pace: CopyPace): Promise<boolean> {

@@ -1,6 +1,7 @@
 /** Owns the knowledge that a log is corrupt or incomplete. */
 import type { Logger } from '@kavka/kernel'
 import type { Offset } from '@kavka/protocol'
+import type { OpenFiles } from '../../files/open-files.ts'
 import type { LogCorruption } from '../../partition-log.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
 import type { Segment } from '../segment/segment.ts'
@@ -9,7 +10,7 @@ import type { Segment } from '../segment/segment.ts'
 export interface CheckedLog {
   readonly name: string
   readonly directory: string
-  readonly ports: { readonly logger: Logger }
+  readonly ports: { readonly logger: Logger; readonly files: Pick<OpenFiles, 'unreadablePosition'> }
   readonly segments: SegmentList
   readonly logStartOffset: number
   readonly logEndOffset: number
@@ -82,11 +83,12 @@ export class LogIntegrity {
    */
   markCorrupt(segment: Segment, position: number, offset: number, problem: string): string {
     const place = { segment, position, offset, problem }
+    const message = this.#messageOf(place)
     if (this.#add(place, 'by-read')) {
       this.#update()
       this.#listener()
     }
-    return messageOf(place)
+    return message
   }
 
   /** Forgets corruption that a repair, retention or a truncation has removed. */
@@ -125,7 +127,7 @@ export class LogIntegrity {
     const { segment, position, offset } = place
     this.#bySegment ??= new Map()
     if (this.#bySegment.has(segment)) return false
-    const message = messageOf(place)
+    const message = this.#messageOf(place)
     this.#bySegment.set(segment, this.#report({ found, path: segment.logPath, position, offset, message }))
     return true
   }
@@ -164,8 +166,14 @@ export class LogIntegrity {
     ports.logger.error({ event: 'log-corrupt', partition, path, position, offset }, message)
     return { ...corruption, offset: offset as Offset }
   }
+
+  #messageOf({ segment, position, offset, problem }: CorruptPlace): string {
+    const block = this.#log.ports.files.unreadablePosition(segment.logPath)
+    const cause = block === null ? problem : unreadableProblem(block)
+    return `${segment.logPath} is corrupt at byte ${position} (offset ${offset}): ${cause}`
+  }
 }
 
-function messageOf({ segment, position, offset, problem }: CorruptPlace): string {
-  return `${segment.logPath} is corrupt at byte ${position} (offset ${offset}): ${problem}`
+export function unreadableProblem(position: number): string {
+  return `the disk cannot read the block at byte ${position} (I/O error)`
 }

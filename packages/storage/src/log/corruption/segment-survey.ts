@@ -14,7 +14,7 @@ import { RELATIVE_OFFSET_MAX } from '../index/offset-index.ts'
 /** The survey yields after this many bytes, so that a caller on the event loop can run it in time slices. */
 const SLICE_BYTES = 1024 * 1024
 /** Larger than any batch that a request can carry by default. Limits the memory that a corrupt length can claim. */
-const BATCH_BYTES_MAX = 256 * 1024 * 1024
+export const BATCH_BYTES_MAX = 256 * 1024 * 1024
 /** The most that one misdirected write replaces. */
 const PAGE_BYTES = 4096
 export const SECTOR_BYTES = 512

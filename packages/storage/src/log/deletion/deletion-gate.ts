@@ -160,10 +160,11 @@ export class DeletionGate {
   #markFiles(segment: Segment, suffixes: readonly SegmentSuffix[], reason: string): string[] {
     const { fs, files } = this.#ports
     segment.releaseIndexMemory()
+    // A file that has disappeared can still be open. A new segment with its name must not write to that descriptor.
+    for (const suffix of suffixes) files.forget(segment.path(suffix))
     const paths = suffixes.map((suffix) => segment.path(suffix)).filter((path) => fs.exists(path))
     return paths.map((path) => {
       if (path === segment.logPath) this.#note(path, reason)
-      files.forget(path)
       fs.rename(path, `${path}.deleted`)
       return `${path}.deleted`
     })

@@ -1,6 +1,6 @@
 /** The aborted transactions whose marker is in one segment, in memory and in the `.txnindex` and `.txncheck` files. */
 import type { FileSystem } from '@kavka/kernel'
-import { updateFile, readIfExists, UNKNOWN, writeFileFrom } from './index-files.ts'
+import { updateFile, readIfExists, readIfReadable, UNKNOWN, writeFileFrom } from './index-files.ts'
 import { CHECKSUM_BYTES, checksumsOf, firstWrongEntry } from './transaction-checksums.ts'
 import {
   encodeAbortedTransactions,
@@ -135,8 +135,9 @@ export class AbortedTransactions {
 
   #read(): Found {
     // If only the index is missing, its checksums show that it had entries.
-    const index = readIfExists(this.#fs, this.#files.path('.txnindex')) ?? Buffer.alloc(0)
-    const checksums = readIfExists(this.#fs, this.#files.path('.txncheck')) ?? Buffer.alloc(0)
+    const index = readIfReadable(this.#fs, this.#files.path('.txnindex'), readOrEmpty)
+    const checksums = readIfReadable(this.#fs, this.#files.path('.txncheck'), readOrEmpty)
+    if (index === null || checksums === null) return { ...nothingFound(), isWhole: false }
     const wrong = firstWrongEntry(index, checksums)
     const sound = wrong === null ? index : index.subarray(0, wrong * TRANSACTION_INDEX_ENTRY_BYTES)
     const { entries, isWhole } = readAbortedTransactions(sound, this.#baseOffset)
@@ -146,6 +147,10 @@ export class AbortedTransactions {
       checked: Math.min(entries.length, Math.floor(checksums.length / CHECKSUM_BYTES)),
     }
   }
+}
+
+function readOrEmpty(fs: FileSystem, path: string): Buffer {
+  return readIfExists(fs, path) ?? Buffer.alloc(0)
 }
 
 function nothingFound(): Found {

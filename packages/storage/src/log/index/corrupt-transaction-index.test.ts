@@ -134,11 +134,19 @@ describe('a read_committed read', () => {
     expect(await readFirst(log)).toMatchObject({ kind: 'read', aborted: [{ producerId: 1, firstOffset: 0 }] })
   })
 
-  test('fails if the index cannot be read', async () => {
+  test('rebuilds an unreadable index', async () => {
     const fixture = new LogFixture()
     await stopped(fixture, 'closed')
     const log = await fixture.log()
     fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: '.txnindex' })
+    expect(await readFirst(log)).toMatchObject({ kind: 'read', aborted: [{ producerId: 1, firstOffset: 0 }] })
+  })
+
+  test('fails if the index cannot be accessed', async () => {
+    const fixture = new LogFixture()
+    await stopped(fixture, 'closed')
+    const log = await fixture.log()
+    fixture.fs.inject({ operation: 'read', code: 'EACCES', pathIncludes: '.txnindex' })
     expect(await readFirst(log)).toMatchObject({ kind: 'failed', errorCode: ErrorCode.KAFKA_STORAGE_ERROR })
   })
 

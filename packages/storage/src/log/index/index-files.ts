@@ -4,6 +4,7 @@
  */
 import { replaceFileDurably } from '@kavka/kernel'
 import type { File, FileSystem } from '@kavka/kernel'
+import { isDiskReadable, isReadError } from '../../files/bad-block-file.ts'
 import { readFileIfExists } from '../../files/read-file-if-exists.ts'
 import { truncateAuxiliaryFile } from '../../files/auxiliary-files.ts'
 
@@ -39,7 +40,7 @@ export function writeFileFrom(fs: FileSystem, path: string, rest: Buffer, positi
 /** The least common multiple of the entry sizes (8 and 12 bytes). */
 const ENTRIES_BYTES = 24
 /** Slightly more than a page, so that a lost or misplaced last page is inconsistent with the preceding entries. */
-const END_BYTES = 4_096 + 2 * ENTRIES_BYTES
+export const END_BYTES = 4_096 + 2 * ENTRIES_BYTES
 
 /** Reads the last entries of an index file. Returns null if the file is missing. */
 export function readEndIfExists(fs: FileSystem, path: string): Buffer | null {
@@ -53,6 +54,18 @@ export function readEndIfExists(fs: FileSystem, path: string): Buffer | null {
   } finally {
     file.close()
   }
+}
+
+/** For an index that can be rebuilt from its segment. Returns null if the file has an unreadable block. */
+export function readIfReadable(fs: FileSystem, path: string, read = readIfExists): Buffer | null {
+  for (let attempt = 0; attempt < 2; attempt++) {
+    try {
+      return read(fs, path)
+    } catch (error) {
+      if (!isReadError(error) || !isDiskReadable(fs, path)) throw error
+    }
+  }
+  return null
 }
 
 function openIfExists(fs: FileSystem, path: string): File | null {

@@ -6,6 +6,7 @@ import type { File, FileSystem, Logger, Scheduler } from '@kavka/kernel'
 import type { Offset } from '@kavka/protocol'
 import { parseLeaderEpochs } from '../../files/checkpoint-text.ts'
 import type { LogCheckpoints } from '../../files/log-checkpoints.ts'
+import { BadBlockFile } from '../../files/bad-block-file.ts'
 import { offsetFileName } from '../../files/log-directory-names.ts'
 import { readFileIfExists } from '../../files/read-file-if-exists.ts'
 import { segmentsIn } from '../../files/trash-manifest.ts'
@@ -84,7 +85,7 @@ class Inspection {
       bytes += fs.sizeBytes(pathOf(bases[--first]!))
     for (let index = first, goesOn = true; index < bases.length && goesOn; index++) {
       const [firstOffset, endOffset] = [bases[index]!, bases[index + 1] ?? null]
-      const file = fs.open(pathOf(firstOffset), 'read-write')
+      const file = new BadBlockFile(fs.open(pathOf(firstOffset), 'read-write'), fs)
       try {
         goesOn = await this.#scan(file, { start: 0, end: file.sizeBytes(), firstOffset, endOffset })
         if ((endOffset ?? Infinity) > this.#recoveryPoint) await file.sync()

@@ -5,12 +5,12 @@ import { ReadAhead } from './read-ahead.ts'
 const MEBIBYTE = 1024 * 1024
 
 /** A disk with one file that records reads and returns scripted results. */
-function scene(answer: (position: number) => Promise<number>) {
+function scene(answer: (position: number, length: number) => Promise<number>) {
   const reads: { readonly position: number; readonly length: number }[] = []
   let closed = 0
   const read: File['read'] = (_target, _targetOffset, length, position) => {
     reads.push({ position, length })
-    return answer(position)
+    return answer(position, length)
   }
   const file = { path: 'log', read, close: () => closed++ } as unknown as File
   const files = new OpenFiles({ openFilesMax: 1 }, { fs: { open: () => file } as unknown as FileSystem })
@@ -18,7 +18,7 @@ function scene(answer: (position: number) => Promise<number>) {
 }
 
 test('reads a long range completely, in chunks', async () => {
-  const { reads, readAhead } = scene(async () => 0)
+  const { reads, readAhead } = scene(async (_position, length) => length)
   const range = { start: 5, end: 5 + 301 * MEBIBYTE }
   await readAhead.fetch('log', range)
   let position = range.start

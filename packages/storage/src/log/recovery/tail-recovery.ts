@@ -172,6 +172,7 @@ class TailRecovery {
     const segments = this.#segments
     const segment = segments.all[index]!
     const isKept =
+      (tail !== null && this.#ports.files.unreadablePosition(segment.logPath) !== null) ||
       segments.all.slice(index + 1).some((later) => later.sizeBytes > 0) ||
       (tail !== null && (tail.hasIntactBatches || nextOffset < durableEndOf(this.#options)))
     const reason = isKept ? 'set-aside' : 'torn-tail'

@@ -5,6 +5,7 @@
  */
 import type { File } from '@kavka/kernel'
 import { batchesIn, batchFault, isLossBatch, verifyBatchCrc } from '@kavka/protocol'
+import type { BadBlockFile } from '../../files/bad-block-file.ts'
 import type { MissingBatches, ReplicaBatches } from '../../partition-log.ts'
 import { BatchView } from '../batches/batch-view.ts'
 import { walkBatches } from '../batches/walk-batches.ts'
@@ -50,6 +51,7 @@ export class SegmentRepair {
   readonly #onLost: (lost: LostRecords) => void
   /** Kept between attempts, which repeat while a replica is unreachable. */
   #ranges: readonly LocatedRange[] | null = null
+  #surveyed: File | null = null
   #isSpaceReported = false
 
   /**
@@ -73,6 +75,9 @@ export class SegmentRepair {
     const { file } = borrowed
     access.beginPass({ endOffset, segmentsEndOffset: endOffset })
     try {
+      // Only the file that was surveyed knows which blocks were unreadable.
+      if (this.#surveyed !== file) this.#ranges = null
+      this.#surveyed = file
       this.#ranges ??= await this.#survey(file)
       // Asking first avoids a copy of the segment that would only be discarded.
       for (const range of this.#ranges) await this.#replacement(file, range, range.firstOffset, source)
@@ -109,7 +114,7 @@ export class SegmentRepair {
   }
 
   async #rewrite(
-    file: File,
+    file: BadBlockFile,
     ranges: readonly LocatedRange[],
     source: BatchSource,
     onInstalled: () => void,
@@ -130,7 +135,10 @@ export class SegmentRepair {
       }
       await this.#copy(file, { start: position, end: Math.min(this.segment.sizeBytes, file.sizeBytes()) }, output)
       for (const entry of abortedIn(log, this.segment)) output.addAborted(entry)
-      await output.finish(ports.fs.modifiedMs(logPath))
+      // A removed file stays readable while it is open.
+      await output.finish(ports.fs.exists(logPath) ? ports.fs.modifiedMs(logPath) : ports.scheduler.wallMs())
+      // The sync has shown that the disk works now, so read errors from an outage do not cost records.
+      if (lost.length > 0) await this.#confirmUnreadable(file)
       this.#check()
       this.#setAside(lost)
       for (const { firstOffset, endOffset } of lost) log.lostOffsets.add(firstOffset, endOffset)
@@ -143,6 +151,12 @@ export class SegmentRepair {
     const swap = new SegmentSwap(log, [this.segment], repaired, onInstalled)
     await swap.run()
     if (log.unavailable() === null) for (const path of swap.deletedPaths) await eraseMarkedInBackground(ports.fs, path)
+  }
+
+  async #confirmUnreadable(file: BadBlockFile): Promise<void> {
+    if (!(await file.retryUnreadable())) return
+    this.#ranges = null
+    throw new Postponed()
   }
 
   async #copy(file: File, { start, end }: { start: number; end: number }, output: CleanedSegment): Promise<void> {

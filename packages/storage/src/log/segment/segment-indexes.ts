@@ -23,7 +23,7 @@ export function emptyIndexes(baseOffset: number): SegmentIndexes {
 
 /** Returns why the index files are invalid for a segment of `segmentBytes`, or null if they are valid. */
 export function indexesProblem(offsets: Buffer | null, times: Buffer | null, segmentBytes: number): string | null {
-  if (offsets === null || times === null) return 'it is missing'
+  if (offsets === null || times === null) return 'it is missing or unreadable'
   return offsetIndexProblem(offsets, segmentBytes) ?? timeIndexProblem(times)
 }
 

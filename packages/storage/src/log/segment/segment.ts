@@ -7,7 +7,7 @@ import type { SegmentSuffix } from '../../files/log-directory-names.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
 import { AbortedTransactions } from '../index/aborted-transactions.ts'
 import type { BatchView } from '../batches/batch-view.ts'
-import { updateFile, readEndIfExists, readIfExists, UNKNOWN } from '../index/index-files.ts'
+import { updateFile, readEndIfExists, readIfReadable, UNKNOWN } from '../index/index-files.ts'
 import type { IndexMemory } from '../index/index-memory.ts'
 import { OffsetIndex } from '../index/offset-index.ts'
 import {
@@ -295,8 +295,8 @@ export class Segment {
   loadValidIndexPrefixes(): SegmentIndexes {
     const { fs } = this.#ports
     this.#isFoundAfterCrash = true
-    const offsetBytes = readIfExists(fs, this.path('.index'))
-    const timeBytes = readIfExists(fs, this.path('.timeindex'))
+    const offsetBytes = readIfReadable(fs, this.path('.index'))
+    const timeBytes = readIfReadable(fs, this.path('.timeindex'))
     // Entries are added to both indexes together, so one file is useless without the other.
     const isWhole = offsetBytes !== null && timeBytes !== null
     this.#indexes = isWhole
@@ -368,8 +368,8 @@ export class Segment {
 
   #readLargest(): SegmentTimestamp | null {
     const { fs } = this.#ports
-    const offsetsEnd = readEndIfExists(fs, this.path('.index'))
-    const timesEnd = readEndIfExists(fs, this.path('.timeindex'))
+    const offsetsEnd = readIfReadable(fs, this.path('.index'), readEndIfExists)
+    const timesEnd = readIfReadable(fs, this.path('.timeindex'), readEndIfExists)
     return largestByEnds(this.baseOffset, offsetsEnd, timesEnd, this.#sizeBytes)
   }
 
@@ -410,8 +410,8 @@ export class Segment {
 
   #loadIndexes(): SegmentIndexes {
     const { fs } = this.#ports
-    const offsetBytes = readIfExists(fs, this.path('.index'))
-    const timeBytes = readIfExists(fs, this.path('.timeindex'))
+    const offsetBytes = readIfReadable(fs, this.path('.index'))
+    const timeBytes = readIfReadable(fs, this.path('.timeindex'))
     const problem = indexesProblem(offsetBytes, timeBytes, this.#sizeBytes)
     if (offsetBytes !== null && timeBytes !== null && problem === null) {
       this.#heldOffsetBytes = offsetBytes.length

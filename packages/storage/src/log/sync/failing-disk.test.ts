@@ -88,7 +88,7 @@ test.each([
   expect(fixture.manager.directories).toMatchObject([{ state: 'offline' }])
 })
 
-test('a read error in an index takes the directory offline', async () => {
+test('an unreadable index is rebuilt from its segment', async () => {
   const fixture = new LogFixture({ config: { segmentBytes: 2 * batch().length, indexIntervalBytes: 0 } })
   const before = await fixture.log()
   for (let i = 0; i < 6; i++) before.appendAsLeader(batch(), EPOCH, 'client')
@@ -96,8 +96,8 @@ test('a read error in an index takes the directory offline', async () => {
   await fixture.close()
   const log = await fixture.log()
   fixture.fs.inject({ operation: 'read', code: 'EIO', pathIncludes: 'index' })
-  expect(await log.offsetForTimestamp(0)).toBeNull()
-  expect(fixture.manager.directories).toMatchObject([{ state: 'offline' }])
+  expect(await log.offsetForTimestamp(0)).toMatchObject({ offset: 0 })
+  expect(fixture.manager.directories).toMatchObject([{ state: 'online' }])
 })
 
 describe('corruption found by a read', () => {

@@ -1,0 +1,143 @@
+import { Option } from 'commander'
+import type { Command } from 'commander'
+import { ClientError, durationText, fencedBrokers, throwUnlessNone, UnsupportedVersionError } from '@kavka/client'
+import type { KafkaClient } from '@kavka/client'
+import { ErrorCode } from '@kavka/protocol'
+import { table } from '../../output/table.ts'
+import { clientCommand } from '../../session/client-options.ts'
+import type { ClientOptions } from '../../session/client-options.ts'
+import { runAndPrint } from '../../session/session.ts'
+import { formatSize } from '../../units.ts'
+import { UsageError } from '../../usage-error.ts'
+import { rateParser } from '../placement/operation-command.ts'
+import { brokerId } from './broker-id.ts'
+
+const POLL_MS = 500
+
+interface ScrubOptions extends ClientOptions {
+  readonly status?: true
+  readonly detach?: true
+  readonly throttle?: number
+}
+
+type Directory = Awaited<ReturnType<typeof request>>[number]
+
+interface BrokerScrub {
+  readonly id: number
+  /** Why the result is incomplete. */
+  readonly error: string | null
+  readonly logDirs: readonly Directory[]
+}
+
+export function addScrubCommand(broker: Command): void {
+  clientCommand(
+    broker,
+    'scrub [broker-ids...]',
+    'verify the segments of brokers now (default: all); the exit code is 1 if any are corrupt or were not verified',
+  )
+    .addOption(new Option('--status', 'only show the running or last pass').conflicts(['detach', 'throttle']))
+    .option('--detach', 'return once the pass has started')
+    .option(
+      '--throttle <size>',
+      'bytes per second for each log directory (default: kavka.scrub.bytes.per.second)',
+      rateParser('--throttle'),
+    )
+    .action((texts: readonly string[], options: ScrubOptions) => {
+      const named = texts.map(brokerId)
+      return runAndPrint(options, async (client) => {
+        let brokers = await begin(client, named, options)
+        if (options.status !== true && options.detach !== true) brokers = await untilEnded(client, brokers)
+        if (brokers.some(hasProblem) && options.embedding === undefined) process.exitCode = 1
+        return { json: brokers, text: textOf(brokers) }
+      })
+    })
+}
+
+async function begin(client: KafkaClient, named: readonly number[], options: ScrubOptions): Promise<BrokerScrub[]> {
+  const running = (await client.refresh([])).brokers.map(({ nodeId }) => nodeId as number)
+  const all = [...new Set([...running, ...(await fencedBrokers(client))])].toSorted((a, b) => a - b)
+  const unknown = named.find((id) => !all.includes(id))
+  if (unknown !== undefined) throw new UsageError(`kavka: broker ${unknown} does not exist; brokers: ${all.join(', ')}`)
+  const body = { start: options.status !== true, bytesPerSecond: options.throttle ?? -1 }
+  const beginOne = async (id: number): Promise<BrokerScrub> => {
+    if (!running.includes(id)) return { id, error: 'it is not running', logDirs: [] }
+    try {
+      return { id, error: null, logDirs: await request(client, id, body) }
+    } catch (error) {
+      if (!(error instanceof UnsupportedVersionError)) throw error
+      return { id, error: 'it runs Apache Kafka or a version of Kavka without a scrubber', logDirs: [] }
+    }
+  }
+  return Promise.all(all.filter((id) => named.length === 0 || named.includes(id)).map(beginOne))
+}
+
+async function untilEnded(client: KafkaClient, started: BrokerScrub[]): Promise<BrokerScrub[]> {
+  let brokers = started
+  while (brokers.some(isRunning)) {
+    const sum = (key: 'readBytes' | 'totalBytes'): string | null =>
+      formatSize(brokers.flatMap(({ logDirs }) => logDirs).reduce((bytes, one) => bytes + one[key], 0))
+    if (process.stderr.isTTY) process.stderr.write(`Read ${sum('readBytes')} of ${sum('totalBytes')}\u001B[K\r`)
+    await client.pause(POLL_MS)
+    brokers = await Promise.all(brokers.map((one) => poll(client, one)))
+  }
+  if (process.stderr.isTTY) process.stderr.write('\u001B[K')
+  return brokers
+}
+
+/** One failed broker must not cost the findings of hours. */
+async function poll(client: KafkaClient, before: BrokerScrub): Promise<BrokerScrub> {
+  if (!isRunning(before)) return before
+  try {
+    const current = await request(client, before.id, { start: false, bytesPerSecond: -1 })
+    // A directory that has finished may already run its next scheduled pass.
+    const logDirs = before.logDirs.map((one) =>
+      one.state === 'running' ? current.find(({ path, requested }) => path === one.path && requested) : one,
+    )
+    if (logDirs.every((one) => one !== undefined)) return { ...before, logDirs }
+    return { ...before, error: 'it restarted during the pass; run the command again' }
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error
+    return { ...before, error: error.message }
+  }
+}
+
+async function request(client: KafkaClient, id: number, body: { start: boolean; bytesPerSecond: number }) {
+  const response = await client.toBroker(id, 'ScrubLogs', body, { errorOf: () => ErrorCode.NONE })
+  throwUnlessNone(response.errorCode, response.errorMessage)
+  return response.directories.map((one) => ({
+    path: one.path,
+    state: one.state,
+    lastPassAgeMs: one.lastPassAgeMs < 0 ? null : one.lastPassAgeMs,
+    requested: one.isRequested,
+    readBytes: one.readBytes,
+    totalBytes: one.totalBytes,
+    corruptSegments: one.corruptSegments,
+    findings: one.findings,
+  }))
+}
+
+function isRunning({ error, logDirs }: BrokerScrub): boolean {
+  return error === null && logDirs.some(({ state }) => state === 'running')
+}
+
+function hasProblem({ error, logDirs }: BrokerScrub): boolean {
+  return error !== null || logDirs.some(({ state, corruptSegments }) => state === 'offline' || corruptSegments > 0)
+}
+
+function textOf(brokers: readonly BrokerScrub[]): string {
+  const directories = brokers.flatMap(({ id, logDirs }) => logDirs.map((one) => ({ id, ...one })))
+  const rows = directories.map((one) => [
+    one.id,
+    one.path,
+    one.state,
+    formatSize(one.readBytes),
+    formatSize(one.totalBytes),
+    one.corruptSegments,
+    one.lastPassAgeMs === null ? 'never' : `${durationText(one.lastPassAgeMs)} ago`,
+  ])
+  const notes = directories.flatMap(({ id, findings }) => findings.map((finding) => `Broker ${id}: ${finding}`))
+  if (notes.length > 0) notes.push('The repair starts automatically. Follow it with `kavka cluster health`.')
+  for (const { id, error } of brokers) if (error !== null) notes.push(`No complete result from broker ${id}: ${error}`)
+  const summary = table(['BROKER', 'DIRECTORY', 'STATE', 'READ', 'SIZE', 'CORRUPT', 'LAST-PASS'], rows)
+  return notes.length === 0 ? summary : `${summary}\n${notes.join('\n')}\n`
+}

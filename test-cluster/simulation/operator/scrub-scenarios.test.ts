@@ -1,0 +1,137 @@
+/** Corruption that nobody reads, in whole clusters on the virtual clock. Node 1 is the controller. */
+import type { NodeId } from '@kavka/protocol'
+import { offsetsIn, range, withTieredCluster } from '../tiering/tiered-cluster.ts'
+import type { TieredCluster } from '../tiering/tiered-cluster.ts'
+import { Commands } from './commands.ts'
+import { filesIn } from './disk-copies.ts'
+
+const RECORDS = 14
+const NO_SCHEDULE = { 'kavka.scrub.enable': 'false' }
+
+class Orders {
+  readonly cluster: TieredCluster
+  #original: Buffer = Buffer.alloc(0)
+
+  constructor(cluster: TieredCluster) {
+    this.cluster = cluster
+  }
+
+  get partition() {
+    return this.cluster.hosts.image.topics.byName.get('orders')!.partitions[0]!
+  }
+
+  async create(replicas: readonly number[]): Promise<void> {
+    await this.cluster.createTopic('orders', {}, replicas)
+    await this.cluster.produce('orders', RECORDS, { valueBytes: 3_000 })
+    this.#original = this.#content(replicas[0]!)!
+  }
+
+  machine(id: number) {
+    return this.cluster.cluster.machine(id as NodeId)
+  }
+
+  segments(id: number): string[] {
+    return [...filesIn(this.machine(id).disk)].filter((path) => /\/orders-0\/\d+\.log$/.test(path)).toSorted()
+  }
+
+  flip(id: number, segment: number, position = 5_000): void {
+    this.machine(id).disk.corrupt(this.segments(id)[segment]!, position, Buffer.from('y'))
+  }
+
+  makeUnreadable(id: number, segment: number, position = 5_000): void {
+    this.machine(id).disk.makeUnreadable(this.segments(id)[segment]!, position)
+  }
+
+  kavka(line: string): Promise<unknown> {
+    return new Commands(100, this.cluster.client.process, this.cluster.cluster).kavka(line)
+  }
+
+  /** Waits until all replicas are in sync and have the original bytes. */
+  async untilIntact(): Promise<void> {
+    const isIntact = (id: NodeId): boolean =>
+      this.partition.isr.includes(id) && this.#content(id)?.equals(this.#original) === true
+    await this.cluster.until(() => this.partition.replicas.every(isIntact))
+    // The leadership may still be moving.
+    await this.cluster.until(async () => offsetsIn((await this.cluster.fetch({ orders: 5 }))[0]!).includes(5))
+  }
+
+  /** Null if a block is unreadable. */
+  #content(id: number): Buffer | null {
+    try {
+      return Buffer.concat(this.segments(id).map((path) => this.machine(id).disk.readFile(path)))
+    } catch {
+      return null
+    }
+  }
+}
+
+function withOrders(
+  replicas: readonly number[],
+  settings: Readonly<Record<string, string>>,
+  scenario: (orders: Orders, cluster: TieredCluster) => Promise<void>,
+): Promise<void> {
+  // Reads must reach the disk.
+  const properties = { 'kavka.tail.cache.bytes': '0', ...settings }
+  return withTieredCluster({ nodeCount: 3, segmentBytes: 13_000, properties }, async (cluster) => {
+    const orders = new Orders(cluster)
+    await orders.create(replicas)
+    const release = new Commands(100, cluster.client.process, cluster.cluster).captureNotes()
+    await scenario(orders, cluster).finally(release)
+  })
+}
+
+test('with default settings, a follower repairs a corrupt segment that nobody reads', () =>
+  withOrders([2, 3], {}, async (orders, cluster) => {
+    await cluster.hosts.stop(3 as NodeId, 'clean')
+    orders.flip(3, 0)
+    await cluster.heal()
+    await orders.untilIntact()
+  }))
+
+test('a fetch of an unreadable block repairs the leader without a restart', () =>
+  withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+    const { incarnations } = orders.machine(2)
+    orders.makeUnreadable(2, 1)
+    await cluster.fetch({ orders: 5 })
+    await orders.untilIntact()
+    expect(orders.machine(2).incarnations).toBe(incarnations)
+  }))
+
+test('nothing is lost if all replicas are corrupt in different places, and the command names them', () =>
+  withOrders([1, 2, 3], NO_SCHEDULE, async (orders) => {
+    orders.flip(1, 1, 100)
+    orders.makeUnreadable(2, 1)
+    orders.flip(3, 1, 12_000)
+    orders.machine(3).disk.removeFile(orders.segments(3)[2]!)
+    const output = JSON.stringify(await orders.kavka('broker scrub'))
+    expect(output).toMatch(/checksum mismatch.*cannot read the block/)
+    await orders.untilIntact()
+    const logDirs = range(0, 2).map(() => ({ corruptSegments: 0, requested: true }))
+    expect(await orders.kavka('broker scrub 2 --throttle 50MiB')).toMatchObject([{ id: 2, error: null, logDirs }])
+  }))
+
+test('a lower replication factor does not remove the only intact replica of a batch', () =>
+  withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+    orders.flip(2, 0)
+    orders.flip(3, 3)
+    await orders.kavka('topic alter orders --replicas 1 --yes --detach')
+    await cluster.until(() => orders.partition.replicas.length === 1)
+    await orders.untilIntact()
+  }))
+
+test('a decommission keeps the only intact replica until it has been copied', () =>
+  withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+    orders.makeUnreadable(2, 1)
+    await orders.kavka('broker decommission 3 --yes --detach')
+    await cluster.until(() => !orders.partition.replicas.includes(3 as NodeId))
+    await orders.untilIntact()
+  }))
+
+test('a drain repairs an unreadable block instead of copying it or failing the disk', () =>
+  withOrders([2, 3], NO_SCHEDULE, async (orders, cluster) => {
+    const directory = `/${orders.segments(3)[0]!.split('/')[1]!}`
+    orders.makeUnreadable(3, 1)
+    await orders.kavka(`broker drain-disk 3 ${directory} --yes --detach`)
+    await cluster.until(() => !orders.segments(3).some((path) => path.startsWith(`${directory}/`)))
+    await orders.untilIntact()
+  }))
