@@ -9,9 +9,10 @@ const LATER = expect.stringContaining('before the reversal: orders-0 on broker 3
 const UNCHECKED = expect.stringMatching(/have not reported their log start offset.*orders-0 on broker 3\./)
 const FOLLOWER = 3 as NodeId
 
+/** A follower applies only retention by size itself. */
 async function expireFollower(cluster: LinkedCluster): Promise<void> {
-  for (const value of ['1', '-1']) {
-    const configs = [{ name: 'log.retention.ms', configOperation: 0, value }]
+  for (const value of ['0', '-1']) {
+    const configs = [{ name: 'log.retention.bytes', configOperation: 0, value }]
     const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: '3', configs }]
     await cluster.ask(FOLLOWER, ApiKey.IncrementalAlterConfigs, 1, { resources })
     await cluster.sleep(SYNC_MS)
