@@ -17,15 +17,15 @@ const PAUSE_WINDOW_MS = 20_000
 const SETTLE_MS = 15_000
 const SAMPLE_MS = 2_000
 export const LATENCY_WINDOW_MS = SETTLE_MS + SAMPLE_MS
-/** Per partition. Without them, the latency before the fault would be that of uncompiled code. */
-const LATENCY_WARM_UP_WRITES = 500
-const PAUSE_WARM_UP_WRITES = 50
+/** A time of unpaced writes. Without it, the latency before the fault would be that of uncompiled code. */
+const WARM_UP_MS = 6_000
+const FIRST_WRITES = 10
 
 /** Starts a fault, and returns the function that ends it. */
 export type Inject = () => () => unknown
 
 export function latencyDuring(trial: Trial, inject: Inject): Promise<string> {
-  return withWriters(trial, LATENCY_WARM_UP_WRITES, async (writes) => {
+  return withWriters(trial, WARM_UP_MS, async (writes) => {
     await sleep(SAMPLE_MS)
     const faultMs = await holdFault(inject, LATENCY_WINDOW_MS)
     const before = medianLatency(writes, faultMs - SAMPLE_MS, faultMs)
@@ -34,7 +34,7 @@ export function latencyDuring(trial: Trial, inject: Inject): Promise<string> {
 }
 
 export function pauseDuring(trial: Trial, inject: Inject): Promise<string> {
-  return withWriters(trial, PAUSE_WARM_UP_WRITES, async (writes) => {
+  return withWriters(trial, 0, async (writes) => {
     const faultMs = await holdFault(inject, PAUSE_WINDOW_MS)
     return longestPause(writes, faultMs, faultMs + PAUSE_WINDOW_MS)
   })
@@ -52,12 +52,13 @@ async function holdFault(inject: Inject, lengthMs: number): Promise<number> {
 
 async function withWriters(
   { cluster, client, topic }: Trial,
-  warmUpWrites: number,
+  warmUpMs: number,
   measure: (writes: readonly Write[][]) => Promise<string>,
 ): Promise<string> {
   await createAssignedTopic(client, topic, REPLICAS)
   const writes = REPLICAS.map((): Write[] => [])
   const stop = new AbortController()
+  let isWarm = false
   const writers = writes.map(async (acknowledged, partition) => {
     const producer = new Producer({
       'bootstrap.servers': cluster.bootstrap,
@@ -74,15 +75,17 @@ async function withWriters(
       // A failed write shows as a pause.
       const result = await producer.send({ topic, partition, key: null, value: Buffer.alloc(200) }).catch(() => null)
       if (result !== null) acknowledged.push({ sentMs, acknowledgedMs: performance.now() })
-      if (result === null || acknowledged.length >= warmUpWrites) await sleep(WRITE_INTERVAL_MS)
+      if (result === null || isWarm) await sleep(WRITE_INTERVAL_MS)
     }
     await producer.close()
   })
   try {
-    await eventually(() => writes.every(({ length }) => length >= warmUpWrites), {
+    await eventually(() => writes.every(({ length }) => length >= FIRST_WRITES), {
       what: 'every partition accepts writes before the fault',
       withinMs: 60_000,
     })
+    await sleep(warmUpMs)
+    isWarm = true
     const partitions = await client.partitions(topic)
     if (partitions.some(({ leaderId, isrNodes, replicaNodes }) => leaderId !== replicaNodes[0] || isrNodes.length < 3))
       throw new Error('a leader or an ISR changed before the fault')
