@@ -91,10 +91,12 @@ export class Reachability {
     return followers.size === 0 ? null : this.holdOn(image, candidate, [...followers])
   }
 
-  /** Whether a probe from or of this broker fails. */
+  /** Whether a probe from or of this broker fails. A link to a demoted broker is blamed on that broker. */
   hasBrokenLink(image: Brokers, id: NodeId): boolean {
-    return [...image.brokers.keys()].some((other) =>
-      [this.#stateOf(image, id, other), this.#stateOf(image, other, id)].includes(PeerState.UNREACHABLE),
+    return [...image.brokers.keys()].some(
+      (other) =>
+        !isDemoted(image, other) &&
+        [this.#stateOf(image, id, other), this.#stateOf(image, other, id)].includes(PeerState.UNREACHABLE),
     )
   }
 

@@ -26,9 +26,9 @@ function stalls(byFollower: Readonly<Record<number, number>>): Partial<Vitals> {
   return { followers: Object.entries(byFollower).map(([id, stallMs]) => ({ brokerId: Number(id), stallMs })) }
 }
 
-function watched(count = 3) {
+function watched(count = 3, hasBrokenLink = false) {
   const cluster = new TestCluster().start(...Array.from({ length: count }, (_, index) => index + 1))
-  const brokers = new DegradedBrokers(cluster.settings, { hasBrokenLink: () => false })
+  const brokers = new DegradedBrokers(cluster.settings, { hasBrokenLink: () => hasBrokenLink })
   const after = (durationMs: number, reports: Reports): string => {
     for (const untilMs = cluster.nowMs + durationMs; cluster.nowMs < untilMs; cluster.nowMs += VITALS_INTERVAL_MS) {
       for (const id of cluster.image.brokers.keys()) {
@@ -81,6 +81,12 @@ test('a broker in its stable period gives way to one that is unwell now', () => 
   const { after } = watched()
   after(1_000, { 2: HUNG })
   expect(after(4_000, { 3: HUNG })).toBe('3 disk-hung demoted')
+})
+
+test('a demotion moves from the follower to the leader when a second follower stalls', () => {
+  const { after } = watched(3, true)
+  expect(after(1_000, { 2: stalls({ 1: 0, 3: 3_000 }) })).toBe('3 replication demoted')
+  expect(after(1_500, { 2: stalls({ 1: 1_000, 3: 4_000 }) })).toBe('2 replication demoted, 3 replication')
 })
 
 test.each([

@@ -32,6 +32,9 @@ interface History {
   reportedMs: number
   /** The start of the current run of findings of one kind. */
   streak: { readonly isOutlier: boolean; readonly sinceMs: number } | null
+  /** The last time at which the rule named this broker as an outlier. */
+  outlierMs: number
+  /** The start of the stable period. Silence and failing probes also postpone it. */
   unwellMs: number
   demotionsMs: readonly number[]
 }
@@ -117,6 +120,7 @@ export class DegradedBrokers {
     const hasLasted = finding !== null && nowMs - history.streak!.sinceMs >= this.#confirmationMs(finding)
     if (hasLasted || isSilent || isCutOff) history.unwellMs = nowMs
     if (hasLasted) {
+      if (finding.isOutlier) history.outlierMs = nowMs
       const { isOutlier, ...symptom } = finding
       return { ...symptom, isDemoted: isOutlier || wasDemoted }
     }
@@ -135,7 +139,7 @@ export class DegradedBrokers {
     if (wanted.size === 0) return
     const hostCount = new Set(Array.from(image.brokers.keys(), (id) => hostOf(image, id))).size
     const hostsMax = this.#config.kavkaBrokerDemotionEnable ? (hostCount - 1) >> 1 : 0
-    const isUnwell = (id: NodeId): boolean => nowMs - this.#histories.get(id)!.unwellMs <= this.#roundMs
+    const isUnwell = (id: NodeId): boolean => nowMs - this.#histories.get(id)!.outlierMs <= SUSPECT_STALL_MS
     const priority = (id: NodeId): number =>
       isActive(image, id) ? 2 * Number(isUnwell(id)) + Number(isDemoted(image, id)) : -1
     const hosts = new Set<number>()
@@ -149,7 +153,15 @@ export class DegradedBrokers {
     const brokerEpoch = image.brokers.get(id)!.epoch
     const known = this.#histories.get(id)
     if (known?.brokerEpoch === brokerEpoch) return known
-    const created = { brokerEpoch, vitals: null, reportedMs: nowMs, streak: null, unwellMs: nowMs, demotionsMs: [] }
+    const created = {
+      brokerEpoch,
+      vitals: null,
+      reportedMs: nowMs,
+      streak: null,
+      outlierMs: nowMs,
+      unwellMs: nowMs,
+      demotionsMs: [],
+    }
     this.#histories.set(id, created)
     return created
   }
