@@ -16,7 +16,7 @@ const packages = fileURLToPath(new URL('../packages/', import.meta.url))
 /** The entry point of each bundle. */
 const BUNDLES = {
   kavka: 'kavka/dist/program.js',
-  'kavka-testing': 'kavka/dist/testing.js',
+  'kavka-testing': 'kavka/dist/testing/bundle-entry.js',
   commands: 'kavka/dist/main.js',
   tools: 'tools/dist/index.js',
   'aws-credential-chain': 'object-store/dist/s3/aws-credential-chain.js',
@@ -35,6 +35,12 @@ const nodeInItsOwnBundle = {
       path: './kavka.cjs',
       external: true,
     })),
+}
+
+const testClusterInItsOwnBundle = {
+  name: 'test-cluster-in-its-own-bundle',
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/testing\/bundle-entry\.js$/ }, () => ({ path: './kavka-testing.cjs', external: true })),
 }
 
 const credentialChainInItsOwnBundle = {
@@ -87,7 +93,7 @@ async function bundle(name, entry) {
     legalComments: 'none',
     define: { 'import.meta.url': 'kavkaBundleUrl', KAVKA_BUILD_COMMIT: JSON.stringify(commit) },
     banner: { js: "'use strict'; const kavkaBundleUrl = require('node:url').pathToFileURL(__filename).href;" },
-    plugins: name === 'commands' ? [nodeInItsOwnBundle] : [credentialChainInItsOwnBundle],
+    plugins: name === 'commands' ? [nodeInItsOwnBundle, testClusterInItsOwnBundle] : [credentialChainInItsOwnBundle],
     logLevel: 'warning',
   })
   if (name === 'commands' && Object.keys(metafile.inputs).some((path) => path.includes('packages/node/')))

@@ -55,7 +55,7 @@ export const otherLanguages: readonly Language[] = [
 ]
 
 /** Debian has no package of php-rdkafka. `PHP_RDKAFKA_REPOSITORY` selects a mirror of its sources. */
-function phpExtension(): string {
+export function phpExtension(): string {
   const version = '6.0.4'
   const sources = cacheDirectory(`php-rdkafka-${version}`)
   const extension = join(sources, 'modules/rdkafka.so')

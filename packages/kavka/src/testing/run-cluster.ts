@@ -2,11 +2,12 @@
 import { seededRandom, silentLogger, systemRandom, systemScheduler } from '@kavka/kernel'
 import type { Random } from '@kavka/kernel'
 import { Switchboard } from '@kavka/node'
+import type { NodeParts } from '@kavka/node'
 import type { NodeId } from '@kavka/protocol'
 import { MemoryObjectStore, Network } from '@kavka/testkit'
 import type { Universe } from '@kavka/testkit'
 import { createLogger } from '../node/logger.ts'
-import type { Cluster, ClusterOptions } from '../testing.ts'
+import type { ClusterOptions } from '../testing.ts'
 import { checkNames } from '../library/known-names.ts'
 import type { KnownNames } from '../library/known-names.ts'
 import { FaultInjector } from './fault-injector.ts'
@@ -25,7 +26,15 @@ const optionNames: KnownNames<ClusterOptions> = {
   console: true,
 }
 
-export async function runCluster(options: ClusterOptions): Promise<Cluster> {
+/** Options that `kavka/testing` does not publish. */
+interface InternalOptions {
+  /** The first of the nodes' consecutive client ports. Null selects free ports. */
+  readonly firstPort: number | null
+  /** Called at each start of a node, before it serves requests. */
+  assembled(member: Member, parts: NodeParts): void
+}
+
+export async function runCluster(options: ClusterOptions, internal?: InternalOptions): Promise<TestCluster> {
   checkNames('startCluster', options, optionNames)
   const { nodes: count = 1, clock: mode = 'wall', seed, log } = options
   if (!Number.isInteger(count) || count < 1 || count > NODES_MAX)
@@ -84,8 +93,9 @@ export async function runCluster(options: ClusterOptions): Promise<Cluster> {
         logger,
         random: random(`node ${id}`),
         controllerRandom,
-        propertiesOf: (port) => memberProperties(id, port, options),
+        propertiesOf: (port) => memberProperties(id, internal?.firstPort ? internal.firstPort + id - 1 : port, options),
         assembled: (parts) => {
+          internal?.assembled(members.get(id)!, parts)
           const { broker } = parts.tables
           if (broker !== null)
             answers.intercept(

@@ -272,6 +272,20 @@ export class TestCluster implements Cluster {
     return work
   }
 
+  /** Resolves when the other nodes know that this node leads no partition. It is not part of the public API. */
+  async failedOver(id: number): Promise<void> {
+    const isReplaced = ({ parts }: Member): boolean =>
+      [...parts!.metadata.loader.publishedImage.topics.byName.values()].every(({ partitions }) =>
+        partitions.every(({ leader }) => leader !== id),
+      )
+    const others = [...this.#parts.members.values()].filter((member) => member.id !== id)
+    await this.#skippingToFailover(
+      this.#until(`the failover of node ${id}`, () => others.filter(isResponsive).every(isReplaced) || null, {
+        timeoutMs: SKIPPED_MS_MAX,
+      }),
+    )
+  }
+
   #awaitsFencing(): boolean {
     const contactNode = this.#contactNode()
     if (contactNode === null) return false
@@ -325,7 +339,7 @@ export class TestCluster implements Cluster {
                   storedRecords(leading.broker.replicas, { topic, partition: index }),
                 )
           if (stored === null) return null
-          found.push(...stored)
+          for (const record of stored) found.push(record)
         }
         there = found.length
         return there >= count ? found : null

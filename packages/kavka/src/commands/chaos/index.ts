@@ -1,8 +1,10 @@
 import type { Command } from 'commander'
+import { addAppCommand } from './app.ts'
 import { exitInconclusiveOnUsageErrors } from './exit-codes.ts'
 
 /** `kavka chaos`: injects faults and judges the result. */
 export function addChaosCommands(program: Command): void {
   const chaos = program.command('chaos').description('inject faults and check that no record is lost')
   exitInconclusiveOnUsageErrors(chaos)
+  addAppCommand(chaos)
 }

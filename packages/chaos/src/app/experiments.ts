@@ -1,0 +1,172 @@
+/** Each experiment injects one fault while the request that it harms most is waiting at a broker. */
+import { assert } from '@kavka/kernel'
+import type { AppOptions } from './app-options.ts'
+import { ConsumerWorkload } from './consumer-workload.ts'
+import type { Trial } from './trial.ts'
+import type { Baseline, Workload } from './workload.ts'
+
+export interface Experiment {
+  readonly name: string
+  readonly description: string
+  /** Runs only if the user names it. */
+  readonly isOptional?: boolean
+  readonly needs?: 'input' | 'commits' | 'group' | 'writes'
+  /** Resolves with a reason if the experiment turns out not to apply. */
+  readonly run: (trial: Trial, workload: Workload, baseline: Baseline) => Promise<string | void>
+}
+
+/** Below the default request timeout of the clients. */
+const HOLD_MS_MAX = 20_000
+const MALFORMED_VALUE = '{"malformed'
+
+export const APP_EXPERIMENTS: readonly Experiment[] = [
+  {
+    name: 'kill-after-commit',
+    description: 'delay the output, and kill the program just after a commit',
+    needs: 'commits',
+    run: killAfterCommit,
+  },
+  {
+    name: 'kill-before-commit',
+    description: 'kill the program just before a commit',
+    needs: 'input',
+    run: killBeforeCommit,
+  },
+  {
+    name: 'second-instance',
+    description: 'start a second instance while the first has a backlog',
+    needs: 'group',
+    run: startSecondInstance,
+  },
+  { name: 'kill-leader', description: 'kill a leader before it stores a write', run: killLeader },
+  { name: 'isolate-leader', description: 'isolate a leader before it replicates a write', run: isolateLeader },
+  {
+    name: 'move-coordinator',
+    description: 'move the coordinator during a commit',
+    needs: 'commits',
+    run: moveCoordinator,
+  },
+  { name: 'drop-response', description: 'store a write and drop its response', needs: 'writes', run: dropResponse },
+  {
+    name: 'malformed-record',
+    description: 'feed a record that cannot be parsed',
+    isOptional: true,
+    needs: 'input',
+    run: feedMalformedRecord,
+  },
+]
+
+export function reasonToSkip({ needs }: Experiment, { input }: AppOptions, baseline: Baseline): string | null {
+  if (needs === undefined) return null
+  if (needs === 'writes') return baseline.writes ? null : 'The program writes to no output topic.'
+  if (input === null) return 'The program has no input topic.'
+  if (needs === 'commits' && baseline.commits === 'none') return 'The program commits no offsets.'
+  return needs === 'group' && !baseline.joinsGroup ? 'The program joins no consumer group.' : null
+}
+
+/**
+ * A correct program cannot commit while its output is held. The hold outlasts the program's commit interval, so a
+ * commit that does not wait for the output arrives during it.
+ */
+async function killAfterCommit(trial: Trial, workload: Workload, { commitDelayMs }: Baseline): Promise<void> {
+  const { traffic, deps, options } = trial
+  traffic.holdWrites()
+  const holdMs = Math.min(1.5 * commitDelayMs + 1_500, HOLD_MS_MAX, options.timeoutMs)
+  const release = deps.scheduler.after(holdMs, () => traffic.releaseWrites())
+  try {
+    await workload.at('commit', async (commit) => {
+      trial.noteFault(`Killed the program just after ${commit.description}.`)
+      await Promise.all([trial.killProgram(), commit.execute()])
+      commit.close()
+    })
+  } finally {
+    release.cancel()
+  }
+}
+
+function killBeforeCommit(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
+  return workload.at(baseline.commits === 'none' ? leaderMoment(baseline) : 'commit', async (request) => {
+    trial.noteFault(`Killed the program just before ${request.description}.`)
+    await trial.killProgram()
+    request.close()
+  })
+}
+
+async function startSecondInstance(trial: Trial, workload: Workload): Promise<string | void> {
+  assert(workload instanceof ConsumerWorkload, 'a program with a group has an input')
+  const members = await trial.memberCount()
+  const second = trial.program.start()
+  trial.note('Started a second instance.')
+  let admit: (() => Promise<void>) | null = null
+  trial.traffic.trap('join', (join) => {
+    trial.noteFault(`A second instance joined ${join.description} while the first had a backlog.`)
+    admit = () => join.respond()
+  })
+  await trial.until(() => admit !== null || second.exit !== null)
+  if (trial.fault === null)
+    return `The second instance ${second.exit ?? 'joined no group'}. KAVKA_CHAOS_INSTANCE can give each instance its own port.`
+  await workload.feed()
+  void admit!()
+  await trial.until(async () => {
+    await workload.keepBusy()
+    return trial.program.exited !== null || ((await trial.memberCount()) > members && !(await trial.isRebalancing()))
+  })
+}
+
+function leaderMoment({ writes }: Baseline): 'write' | 'fetch' {
+  return writes ? 'write' : 'fetch'
+}
+
+function killLeader(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
+  return workload.at(leaderMoment(baseline), async (request) => {
+    const { nodeId, description } = request
+    const node = trial.cluster.node(nodeId)
+    trial.noteFault(`Killed broker ${nodeId} when it received ${description}.`)
+    await node.kill()
+    request.close()
+    await trial.cluster.failedOver(nodeId)
+    await node.start()
+    trial.note(`Restarted broker ${nodeId} after the failover.`)
+  })
+}
+
+function isolateLeader(trial: Trial, workload: Workload, baseline: Baseline): Promise<void> {
+  return workload.at(leaderMoment(baseline), async (request) => {
+    const { nodeId, description, writes } = request
+    const node = trial.cluster.node(nodeId)
+    trial.noteFault(`Isolated broker ${nodeId} from the other brokers when it received ${description}.`)
+    node.isolate()
+    const responded = request.respond()
+    // With acks=all, the response comes only after the failover.
+    if (writes[0]?.acks === 1) await responded
+    await trial.cluster.failedOver(nodeId)
+    node.rejoin()
+    trial.note(`Reconnected broker ${nodeId} after the failover.`)
+  })
+}
+
+function moveCoordinator(trial: Trial, workload: Workload): Promise<void> {
+  return workload.at('commit', async (commit) => {
+    const { nodeId, description } = commit
+    const node = trial.cluster.node(nodeId)
+    trial.noteFault(`Shut down the coordinator, broker ${nodeId}, when it received ${description}.`)
+    await Promise.all([node.stop(), trial.cluster.failedOver(nodeId).then(() => void commit.respond())])
+    await node.start()
+    trial.note(`Restarted broker ${nodeId}.`)
+  })
+}
+
+function dropResponse(trial: Trial, workload: Workload): Promise<void> {
+  return workload.at('write', async (write) => {
+    trial.noteFault(`Broker ${write.nodeId} stored ${write.description} and closed the connection without a response.`)
+    await write.execute()
+    write.close()
+  })
+}
+
+function feedMalformedRecord(trial: Trial): Promise<void> {
+  const { cluster, options, deps } = trial
+  trial.noteFault(`Wrote the value ${MALFORMED_VALUE} to ${options.input}-0.`)
+  const record = { key: 'malformed', value: MALFORMED_VALUE, partition: 0, timestamp: deps.scheduler.wallMs() }
+  return cluster.produce(options.input!, record)
+}

@@ -1,0 +1,150 @@
+/** Runs the program without faults, and then once for each experiment. */
+import { join } from 'node:path'
+import type { Outcome } from '../outcome.ts'
+import type { AppDeps, AppOptions } from './app-options.ts'
+import { ConsumerWorkload } from './consumer-workload.ts'
+import { APP_EXPERIMENTS, reasonToSkip } from './experiments.ts'
+import { findingsOf } from './findings.ts'
+import type { Finding } from './findings.ts'
+import { ProducerWorkload } from './producer-workload.ts'
+import { Traffic } from './traffic.ts'
+import { Trial } from './trial.ts'
+import type { TrialEvent } from './trial.ts'
+import type { Baseline, Workload } from './workload.ts'
+
+export interface ExperimentResult {
+  readonly name: string
+  readonly outcome: Outcome | 'skipped'
+  /** Why the experiment was skipped or is inconclusive. */
+  readonly reason: string | null
+  readonly fault: string | null
+  readonly records: number
+  readonly findings: readonly Finding[]
+  readonly repeat: string | null
+  readonly durationMs: number
+  readonly timeline: readonly TrialEvent[]
+  readonly logFile: string | null
+  readonly lastLines: readonly string[]
+}
+
+export interface AppResult {
+  readonly outcome: Outcome
+  readonly headline: string
+  readonly experiments: readonly ExperimentResult[]
+}
+
+type Judgment = Pick<ExperimentResult, 'outcome'> & Partial<ExperimentResult>
+
+const BASELINE = 'no-faults'
+const NOT_RUN = {
+  reason: null,
+  fault: null,
+  records: 0,
+  findings: [],
+  repeat: null,
+  durationMs: 0,
+  timeline: [],
+  logFile: null,
+  lastLines: [],
+}
+
+export async function testApplication(options: AppOptions, deps: AppDeps): Promise<AppResult> {
+  const experiments = APP_EXPERIMENTS.filter(({ name }) => options.experiments.includes(name))
+  const measured: { baseline?: Baseline } = {}
+  deps.progress(`[0/${experiments.length}] ${BASELINE}: run the program without faults`)
+  const first = await runTrial(BASELINE, options, deps, async (trial) => {
+    const workload = workloadOf(trial, null)
+    const baseline = await workload.measure()
+    const { records, lost, stalled } = await workload.finish()
+    const missing = lost.length + stalled.length
+    if (missing > 0)
+      return { outcome: 'inconclusive', reason: `Without faults, ${missing} of ${records} records are missing.` }
+    measured.baseline = baseline
+    return { outcome: 'passed', records }
+  })
+  const { baseline } = measured
+  const results = [first]
+  for (const experiment of experiments) {
+    if (baseline === undefined || deps.signal.aborted) break
+    const { name, description, run } = experiment
+    const reason = reasonToSkip(experiment, options, baseline)
+    if (reason !== null) {
+      results.push({ name, outcome: 'skipped', ...NOT_RUN, reason })
+      continue
+    }
+    deps.progress(`[${results.length}/${experiments.length}] ${name}: ${description}`)
+    const result = await runTrial(name, options, deps, async (trial) => {
+      const workload = workloadOf(trial, baseline)
+      await workload.warmUp()
+      const groups = trial.traffic.groups.size
+      const obstacle = await run(trial, workload, baseline)
+      if (typeof obstacle === 'string') return { outcome: 'skipped', reason: obstacle }
+      const tally = await workload.finish()
+      const findings = findingsOf(tally, {
+        ...options,
+        experiment: name,
+        hasNewGroup: trial.traffic.groups.size > groups,
+      })
+      return { outcome: findings.some(({ fails }) => fails) ? 'violated' : 'passed', records: tally.records, findings }
+    })
+    results.push({ ...result, repeat: deps.repeatCommand(name) })
+  }
+  return { ...verdictOf(results, deps.signal.aborted), experiments: results }
+}
+
+function workloadOf(trial: Trial, baseline: Baseline | null): Workload {
+  const { input } = trial.options
+  return input === null ? new ProducerWorkload(trial) : new ConsumerWorkload(trial, input, baseline)
+}
+
+async function runTrial(
+  name: string,
+  options: AppOptions,
+  deps: AppDeps,
+  judge: (trial: Trial) => Promise<Judgment>,
+): Promise<ExperimentResult> {
+  const { port, partitions, input, outputs } = options
+  const traffic = new Traffic(options)
+  const logFile = join(options.reportDirectory, `${name}.log`)
+  let trial: Trial | null = null
+  let judgment: Judgment
+  try {
+    const cluster = await deps.startSandbox({ port, partitions, interceptor: (call) => traffic.intercept(call) })
+    try {
+      trial = new Trial(options, deps, { cluster, traffic, logFile })
+      for (const topic of input === null ? outputs : [input, ...outputs])
+        await cluster.createTopic(topic, { partitions })
+      judgment = await judge(trial)
+    } finally {
+      await trial?.killProgram()
+      await cluster.stop()
+    }
+  } catch (error) {
+    // An error of the test itself must never count against the program.
+    judgment = { outcome: 'inconclusive', reason: deps.signal.aborted ? 'Interrupted.' : (error as Error).message }
+  }
+  if (trial === null) return { name, ...NOT_RUN, ...judgment }
+  const { fault, timeline, elapsedMs: durationMs, program } = trial
+  return { name, ...NOT_RUN, fault, timeline, durationMs, logFile, lastLines: program.lastLines(), ...judgment }
+}
+
+function verdictOf(
+  [baseline, ...results]: readonly ExperimentResult[],
+  isInterrupted: boolean,
+): Omit<AppResult, 'experiments'> {
+  const named = (wanted: Outcome): string[] =>
+    results.filter(({ outcome }) => outcome === wanted).map(({ name }) => name)
+  const inconclusive = (why: string) => ({ outcome: 'inconclusive', headline: `COULD NOT JUDGE: ${why}.` }) as const
+  if (named('violated').length > 0)
+    return { outcome: 'violated', headline: `FAILED: the program did not survive ${named('violated').join(', ')}.` }
+  if (isInterrupted) return inconclusive('the test was interrupted')
+  if (baseline!.outcome !== 'passed') return inconclusive('the run without faults failed')
+  if (named('inconclusive').length > 0) return inconclusive(`${named('inconclusive').join(', ')} did not complete`)
+  const { length } = named('passed')
+  if (length === 0) return inconclusive('no selected experiment applies to the program')
+  const experiments = length === 1 ? '1 experiment' : `${length} experiments`
+  const headline = results.some(({ findings }) => findings.length > 0)
+    ? `PASSED: no record was lost in ${experiments}. Duplicates fail the run only with --exactly-once.`
+    : `PASSED: no record was lost or duplicated in ${experiments}.`
+  return { outcome: 'passed', headline }
+}

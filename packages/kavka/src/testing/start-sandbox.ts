@@ -1,0 +1,62 @@
+/** The cluster of `kavka chaos app`: a test cluster whose client requests pass through an interceptor. */
+import type { Interceptor, Sandbox, SandboxOptions } from '@kavka/chaos'
+import type { NodeParts } from '@kavka/node'
+import type { Uuid } from '@kavka/protocol'
+import type { Member } from './member.ts'
+import { runCluster } from './run-cluster.ts'
+
+export async function startSandbox({ port, partitions, interceptor }: SandboxOptions): Promise<Sandbox> {
+  const properties = {
+    'num.partitions': partitions,
+    'min.insync.replicas': 2,
+    // Only an experiment may move a leader, however busy the host is.
+    'kavka.broker.demotion.enable': false,
+    'auto.leader.rebalance.enable': false,
+    'group.consumer.heartbeat.interval.ms': 500,
+    'group.consumer.min.heartbeat.interval.ms': 500,
+    'share.coordinator.state.topic.num.partitions': 1,
+    'kavka.schema.registry.enable': false,
+    'kavka.rest.proxy.enable': false,
+  }
+  try {
+    return await runCluster(
+      { nodes: 3, properties },
+      { firstPort: port, assembled: (member, parts) => intercept(member, parts, interceptor) },
+    )
+  } catch (error) {
+    if (port === null || !String(error).includes('EADDRINUSE')) throw error
+    throw new Error(`One of the ports ${port} to ${port + 2} is in use. Stop its process, or change --port.`, {
+      cause: error,
+    })
+  }
+}
+
+function intercept(member: Member, parts: NodeParts, interceptor: Interceptor): void {
+  const table = parts.tables.broker!
+  const { handlerOf } = table
+  table.handlerOf = (apiKey) => {
+    const handler = handlerOf.call(table, apiKey)
+    if (handler === null) return null
+    const intercepted: typeof handler.handle = async (request, context) => {
+      const close = { kind: 'close', reason: 'injected by kavka chaos app' } as const
+      let handled: Awaited<ReturnType<typeof handler.handle>> = close
+      const disposition = await interceptor({
+        apiKey,
+        nodeId: member.id,
+        request,
+        topicNameOf: (id) => parts.metadata.loader.publishedImage.topics.byId.get(id as Uuid)?.name ?? null,
+        execute: async () => {
+          // The node may have stopped while the request was held.
+          if (member.parts === parts) handled = await handler.handle(request, context)
+          return handled.kind === 'response' ? handled.body : null
+        },
+      })
+      return disposition === 'respond' ? handled : close
+    }
+    return {
+      ...handler,
+      handle: (request, context) =>
+        context.isFromBroker === true ? handler.handle(request, context) : intercepted(request, context),
+    }
+  }
+}
