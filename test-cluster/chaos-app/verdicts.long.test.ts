@@ -27,7 +27,7 @@ test.concurrent('does not judge a program that fails without faults', async () =
   expect(await judgeWorker({ ...named('kafkajs/correct'), command })).toMatchObject({
     exitCode: 2,
     experiments: [
-      { name: 'no-faults', reason: 'The program exited with code 3 before any fault.', lastLines: ['no database'] },
+      { name: 'no-faults', reason: 'Without faults, the program exited with code 3.', lastLines: ['no database'] },
     ],
   })
 }, 120_000)

@@ -162,7 +162,7 @@ export class ConsumerWorkload implements Workload {
     const { exited } = trial.program
     if (exited !== null) {
       this.#exits.push(exited.exit!)
-      if (trial.fault === null && exited.hasFailed) throw new Error(`The program ${exited.exit} before any fault.`)
+      if (trial.fault === null && exited.hasFailed) throw new Error(`Without faults, the program ${exited.exit}.`)
       if (trial.fault === null && this.#exits.length >= EXITS_MAX)
         throw new Error('The program exits without processing records. It must keep running in the foreground.')
       trial.note(`The program ${exited.exit}.`)

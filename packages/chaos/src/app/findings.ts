@@ -9,12 +9,16 @@ const CAUSES = {
   },
   'weak-acks': { what: 'the producer does not wait for replication', fix: 'Set acks=all and enable.idempotence=true.' },
   'ignored-write-error': {
-    what: 'a write failed, and the program committed the offset anyway',
+    what: 'a write failed, and the program continued without it',
     fix: 'Keep retries enabled, and check the result of every write. If a write fails, exit without committing.',
   },
   'new-group': {
     what: 'the program joined a different consumer group at each start',
     fix: 'Use a fixed group.id, and set auto.offset.reset=earliest.',
+  },
+  'no-commits': {
+    what: 'the program commits no offsets, and did not resume where it had stopped',
+    fix: 'Commit the offset of each processed record, and set auto.offset.reset=earliest.',
   },
   'skipped-records': {
     what: 'the program moved past records without processing them',
@@ -106,6 +110,8 @@ function causeOf(kind: Kind, { writes, input }: AffectedRecord, { crash }: Tally
     )
   if (hasNewGroup) return 'new-group'
   if (experiment === 'kill-after-commit') return 'early-commit'
+  // The program died with its writes, so it had no error to handle.
+  if (experiment === 'kill-before-commit') return input?.committed === null ? 'no-commits' : 'skipped-records'
   return writes.length > 0 ? 'ignored-write-error' : 'skipped-records'
 }
 

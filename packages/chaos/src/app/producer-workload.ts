@@ -101,6 +101,6 @@ export class ProducerWorkload implements Workload {
 
   #checkExit(): void {
     const { exited } = this.#trial.program
-    if (exited?.hasFailed === true) throw new Error(`The program ${exited.exit} before any fault.`)
+    if (exited?.hasFailed === true) throw new Error(`Without faults, the program ${exited.exit}.`)
   }
 }

@@ -1,0 +1,25 @@
+import { findingsOf } from './findings.ts'
+import type { Write } from './write-ledger.ts'
+
+function causeOfLoss(experiment: string, committed: number | null, write: Pick<Write, 'acks' | 'isAcknowledged'>) {
+  const writes = [
+    { topic: 'invoices', partition: 0, content: '7', nodeId: 1, isIdempotent: false, identity: '', ...write },
+  ]
+  const lost = [{ id: '7', input: { partition: 0, offset: 5, committed }, writes }]
+  const tally = { records: 1, lost, stalled: [], duplicated: [], crash: null }
+  return findingsOf(tally, { experiment, input: 'orders', exactlyOnce: false, hasNewGroup: false })[0]!.cause
+}
+
+test.each([
+  ['kill-after-commit', 6, 'early-commit'],
+  ['kill-before-commit', null, 'no-commits'],
+  ['kill-before-commit', 6, 'skipped-records'],
+  ['kill-leader', 6, 'ignored-write-error'],
+])('an unacknowledged write that is lost in %s with committed offset %s means %s', (experiment, committed, cause) => {
+  expect(causeOfLoss(experiment, committed, { acks: -1, isAcknowledged: false })).toBe(cause)
+})
+
+test('the program is blamed for a lost write with acks=1, but not with acks=all', () => {
+  expect(causeOfLoss('isolate-leader', 6, { acks: 1, isAcknowledged: true })).toBe('weak-acks')
+  expect(() => causeOfLoss('isolate-leader', 6, { acks: -1, isAcknowledged: true })).toThrow('acks=all')
+})
