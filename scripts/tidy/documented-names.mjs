@@ -32,13 +32,18 @@ function commandsOf(reference) {
     .split(/^#+ /m)
     .flatMap((section) => {
       const name = /^`kavka ([a-z -]*[a-z])/.exec(section)?.[1]
-      return name === undefined ? [] : [{ name, options: [...SHARED_OPTIONS, ...(section.match(OPTION) ?? [])] }]
+      if (name === undefined) return []
+      const options = [...SHARED_OPTIONS, ...(section.match(OPTION) ?? [])]
+      const group = section.includes('(the default command)') ? name.replace(/ \S+$/, '') : null
+      return [{ name, options, group }]
     })
     .sort((left, right) => right.name.length - left.name.length)
 }
 
 function commandProblems(words, commands) {
-  const command = commands.find(({ name }) => `${words} `.startsWith(`${name} `))
+  const command = commands.find(
+    ({ name, group }) => `${words} `.startsWith(`${name} `) || (group !== null && words.startsWith(`${group} -`)),
+  )
   if (command === undefined) {
     const isGroup = commands.some(({ name }) => name.startsWith(`${words} `))
     return isGroup ? [] : [`kavka ${words} is not in ${COMMAND_REFERENCE}`]

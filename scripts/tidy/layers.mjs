@@ -86,7 +86,7 @@ export const layers = {
     outside: [],
   },
   tools: { packages: ['kernel', 'placement', 'protocol', 'client'], outside: [] },
-  chaos: { packages: ['kernel', 'protocol', 'client'], outside: [] },
+  chaos: { packages: ['kernel', 'protocol', 'client', 'coordinator'], outside: [] },
   kavka: {
     packages: [
       'chaos',

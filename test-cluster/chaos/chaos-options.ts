@@ -37,9 +37,9 @@ export const usage = `npm run chaos -- [options]
   --every-ms N         average pause of each producer (default 60)
   --gap-max-ms N       longest write outage allowed during a single fault (default 30000)
   --overlap SHARE      fraction of faults that overlap with a second one (default 0.25; 0 for an external cluster)
-  --output DIR         directory for verdict.txt, timeline.svg and history.jsonl (default .cache/chaos)
+  --output DIR         directory for report.html, verdict.txt, timeline.svg and history.jsonl (default .cache/chaos)
   --list               list the nemeses and whether they can run on this host
-Against an external cluster (creates a topic chaos-… and does not delete it):
+Against an external cluster (see also kavka chaos --help):
   --bootstrap HOST:PORT,…
   --stop-command CMD   {node} is replaced by the node ID
   --start-command CMD

@@ -1,10 +1,8 @@
-import { ChaosRun } from './chaos-run.ts'
-import { shortGroupTimeouts } from './cluster/short-group-timeouts.ts'
+import { detailsText, shortGroupTimeouts, timelineSvg } from '@kavka/chaos'
 import { ManagedCluster } from './cluster/managed-cluster.ts'
 import { probeMachine } from './machine/machine.ts'
+import { runManaged } from './managed-run.ts'
 import { nemesesNamed, unsupportedReason } from './nemeses/all-nemeses.ts'
-import { timelineSvg } from './report/timeline-svg.ts'
-import { verdictText } from './report/verdict-text.ts'
 
 // `npm run chaos` runs the long version. Without network namespaces or loop devices, this test only kills, pauses and
 // restarts nodes.
@@ -19,9 +17,10 @@ test('a short mix of faults violates no guarantee', async () => {
     machine,
   )
   try {
-    const run = new ChaosRun(
+    const result = await runManaged(
       {
         durationMs: 20_000,
+        faultsMin: 2,
         nemeses,
         seed,
         topic: 'chaos',
@@ -32,16 +31,14 @@ test('a short mix of faults violates no guarantee', async () => {
         quietMs: [200, 600],
         overlap: 0.25,
         gapMsMax: 30_000,
-        lagMsMax: 10_000,
         log: () => {},
       },
       cluster,
     )
-    const result = await run.run()
     const broken = result.results.filter(({ count }) => count > 0)
     expect({ seed, broken }).toEqual({ seed, broken: [] })
     expect(result.faults.length).toBeGreaterThan(1)
-    expect(verdictText(result, [])).toContain('VERDICT: no violations')
+    expect(detailsText(result, [])).toContain('VERDICT: no violations')
     expect(timelineSvg(result)).toMatch(/^<svg [^]*<\/svg>\n$/)
   } finally {
     await cluster.dispose()

@@ -1,31 +1,35 @@
 // `npm run chaos`: injects faults into a cluster while clients produce and consume, and checks its guarantees.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ClusterClient } from '../support/client/cluster-client.ts'
+import {
+  detailsText,
+  errorText,
+  EXIT_CODES,
+  ExternalCluster,
+  runChaos,
+  shortGroupTimeouts,
+  timelineSvg,
+  verdictOf,
+  writeReport,
+} from '@kavka/chaos'
+import type { ChaosCluster, ChaosResult, Outcome } from '@kavka/chaos'
 import { parseChaosOptions, usage } from './chaos-options.ts'
 import type { ChaosSettings } from './chaos-options.ts'
-import { ChaosRun } from './chaos-run.ts'
-import { shortGroupTimeouts } from './cluster/short-group-timeouts.ts'
-import type { ChaosResult } from './chaos-run.ts'
-import type { ChaosCluster } from './cluster/chaos-cluster.ts'
-import { ExternalCluster } from './cluster/external-cluster.ts'
 import { ManagedCluster } from './cluster/managed-cluster.ts'
-import { linesOf } from './history/recorder.ts'
 import { installTools, probeMachine } from './machine/machine.ts'
 import type { Machine } from './machine/machine.ts'
+import { runManaged } from './managed-run.ts'
 import { allNemeses, operatorNemeses, unsupportedReason } from './nemeses/all-nemeses.ts'
 import type { Nemesis } from './nemeses/nemesis.ts'
-import { timelineSvg } from './report/timeline-svg.ts'
-import { isClean, verdictText } from './report/verdict-text.ts'
 
 /** The maximum exceeds the broker session timeout of nine seconds. */
 const HOLD_MS = [1000, 15_000] as const
 const QUIET_MS = [500, 3000] as const
-const LAG_MS_MAX = 10_000
 const COPIES = 3
 
-async function main(settings: ChaosSettings): Promise<boolean> {
-  installTools(console.log)
+async function main(settings: ChaosSettings): Promise<Outcome> {
+  const needsHost = settings.external === null && settings.nemeses.some(({ needs }) => needs.length > 0)
+  if (needsHost && !settings.list) installTools(console.log)
   const machine = probeMachine()
   if (settings.list) return list(machine, settings)
   const canStop =
@@ -44,30 +48,32 @@ async function main(settings: ChaosSettings): Promise<boolean> {
   console.log(`SEED=${settings.seed}; nemeses: ${chosen.map(({ name }) => name).join(', ') || 'none'}`)
   for (const line of skipped) console.log(`not available: ${line}`)
   const cluster = await clusterFor(settings, chosen, machine)
-  if (cluster.isManaged && cluster.network === null && chosen.length > 0)
+  if (cluster instanceof ManagedCluster && cluster.network === null && chosen.length > 0)
     console.log('nodes run on loopback: network faults are disabled')
-  const abandon = (): void => void cluster.dispose().finally(() => process.exit(130))
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, abandon)
+  const interruption = new AbortController()
+  const abandon = (): void =>
+    cluster.isManaged
+      ? void cluster.dispose().finally(() => process.exit(130))
+      : interruption.abort(new Error('The test was interrupted'))
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process[cluster.isManaged ? 'once' : 'on'](signal, abandon)
   try {
-    const run = new ChaosRun(
-      {
-        durationMs: settings.minutes * 60_000,
-        nemeses: chosen,
-        seed: settings.seed,
-        topic: settings.topic,
-        partitions: settings.partitions,
-        replicationFactor: Math.min(COPIES, cluster.nodes.length),
-        everyMs: settings.everyMs,
-        holdMs: HOLD_MS,
-        quietMs: QUIET_MS,
-        overlap: settings.overlap,
-        gapMsMax: settings.gapMsMax,
-        lagMsMax: LAG_MS_MAX,
-        log: (line) => console.log(line),
-      },
-      cluster,
-    )
-    return save(settings, await run.run(), skipped)
+    const options = {
+      durationMs: settings.minutes * 60_000,
+      nemeses: chosen,
+      seed: settings.seed,
+      topic: settings.topic,
+      partitions: settings.partitions,
+      replicationFactor: Math.min(COPIES, cluster.nodes.length),
+      everyMs: settings.everyMs,
+      holdMs: HOLD_MS,
+      quietMs: QUIET_MS,
+      overlap: settings.overlap,
+      gapMsMax: settings.gapMsMax,
+      signal: interruption.signal,
+      log: console.log,
+    }
+    const result = await (cluster instanceof ManagedCluster ? runManaged(options, cluster) : runChaos(options, cluster))
+    return await save(settings, result, skipped)
   } finally {
     if (cluster instanceof ManagedCluster) {
       mkdirSync(settings.output, { recursive: true })
@@ -84,15 +90,8 @@ async function clusterFor(
   nemeses: readonly Nemesis[],
   machine: Machine,
 ): Promise<ChaosCluster> {
-  if (settings.external !== null) {
-    const client = new ClusterClient(settings.external.bootstrap)
-    try {
-      const { brokers } = await client.metadata([])
-      return new ExternalCluster({ ...settings.external, nodeIds: brokers.map(({ nodeId }) => nodeId) })
-    } finally {
-      client.close()
-    }
-  }
+  if (settings.external !== null)
+    return ExternalCluster.connect({ 'bootstrap.servers': settings.external.bootstrap }, settings.external)
   const needs = (what: keyof Machine): boolean => nemeses.some((nemesis) => nemesis.needs.includes(what))
   return ManagedCluster.start(
     {
@@ -106,31 +105,25 @@ async function clusterFor(
   )
 }
 
-function save(settings: ChaosSettings, result: ChaosResult, skipped: readonly string[]): boolean {
-  mkdirSync(settings.output, { recursive: true })
-  const text = verdictText(result, skipped)
+async function save(settings: ChaosSettings, result: ChaosResult, skipped: readonly string[]): Promise<Outcome> {
+  await writeReport(settings.output, result, `npm run chaos, seed ${settings.seed}`)
+  const text = detailsText(result, skipped)
   writeFileSync(join(settings.output, 'verdict.txt'), `${text}\n`)
   writeFileSync(join(settings.output, 'timeline.svg'), timelineSvg(result))
-  writeFileSync(
-    join(settings.output, 'history.jsonl'),
-    linesOf(result.history)
-      .map((line) => `${JSON.stringify(line)}\n`)
-      .join(''),
-  )
   console.log(
-    `\n${text}\nwritten: verdict.txt, timeline.svg, history.jsonl${settings.external === null ? ', nodes.log' : ''} in ${settings.output}`,
+    `\n${text}\nwritten: report.html, verdict.txt, timeline.svg, history.jsonl${settings.external === null ? ', nodes.log' : ''} in ${settings.output}`,
   )
-  return isClean(result)
+  return verdictOf(result).outcome
 }
 
-function list(machine: Machine, { processes }: ChaosSettings): boolean {
+function list(machine: Machine, { processes }: ChaosSettings): Outcome {
   for (const nemesis of allNemeses) {
     const problem = unsupportedReason(nemesis, machine, { isManaged: true, processes }, true)
     console.log(
       `${nemesis.name.padEnd(18)} ${nemesis.does}${problem === null ? '' : `\n${' '.repeat(19)}not here: ${problem}`}`,
     )
   }
-  return true
+  return 'passed'
 }
 
 let settings: ChaosSettings
@@ -140,4 +133,9 @@ try {
   console.error(`${error instanceof Error ? error.message : String(error)}\n${usage}`)
   process.exit(2)
 }
-process.exitCode = (await main(settings)) ? 0 : 1
+try {
+  process.exitCode = EXIT_CODES[await main(settings)]
+} catch (error) {
+  console.error(errorText(error))
+  process.exitCode = EXIT_CODES.inconclusive
+}

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { installIn, packedFiles } from './installation.ts'
+import { tryChaos } from './try-chaos.ts'
 import { tryLibrary } from './try-library.ts'
 import { tryCluster, tryNode } from './try-nodes.ts'
 import { tryTestRunners } from './try-test-runners.ts'
@@ -45,6 +46,7 @@ try {
     await step(`${kind}: a node accepts and serves records`, () => tryNode(folder))
     await step(`${kind}: a three-node cluster retains records`, () => tryCluster(folder))
     await step(`${kind}: a test with an in-process node type-checks and exits`, () => tryLibrary(folder, root))
+    if (kind === 'tarball') await step('kavka chaos passes as an ordinary user', () => tryChaos(folder))
     if (kind === 'tarball')
       await step(
         'the examples for tests pass in node:test, Jest and Vitest, and clients of librdkafka and in Python are served',

@@ -1,12 +1,13 @@
 import { appendFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { alarmsIn } from '@kavka/chaos'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
-import { alarmsIn } from '../checkers/clean-logs.ts'
 import { LoopDisk } from '../machine/loop-disk.ts'
 import type { Machine } from '../machine/machine.ts'
 import { faketimeLibrary, NodeClock } from '../machine/node-clock.ts'
 import { NodeNetwork } from '../machine/node-network.ts'
+import { nodeOfBroker } from './chaos-cluster.ts'
 import type { ChaosCluster, OperatedParts } from './chaos-cluster.ts'
 import { ManagedNode } from './managed-node.ts'
 
@@ -29,6 +30,7 @@ const DISK_MEGABYTES = 512
  */
 export class ManagedCluster implements ChaosCluster {
   readonly isManaged = true
+  readonly nodeOf = nodeOfBroker
   readonly nodes: readonly ManagedNode[]
   readonly network: NodeNetwork | null
   readonly bootstrap: string
@@ -98,6 +100,10 @@ export class ManagedCluster implements ChaosCluster {
       await managed.dispose()
       throw error
     }
+  }
+
+  get clientProperties(): ChaosCluster['clientProperties'] {
+    return { 'bootstrap.servers': this.bootstrap }
   }
 
   problems(): readonly string[] {

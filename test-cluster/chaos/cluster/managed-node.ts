@@ -27,6 +27,7 @@ export class ManagedNode implements OperatedNode {
   readonly process: NodeProcess
   /** Unexpected exits and slow shutdowns. */
   readonly problems: string[] = []
+  #paused: number[] = []
 
   constructor({ process, dataDirectory, disk, clock, ports }: ManagedNodeParts) {
     this.ports = ports
@@ -76,6 +77,15 @@ export class ManagedNode implements OperatedNode {
     await ended
     if (this.process.exitCode !== 0)
       this.problems.push(`node ${this.nodeId} was asked to stop and ended with exit code ${this.process.exitCode}`)
+  }
+
+  async pause(): Promise<void> {
+    this.#paused = [this.process.pid, ...childrenOf(this.process.pid)]
+    signalEach(this.#paused, 'SIGSTOP')
+  }
+
+  async resume(): Promise<void> {
+    signalEach(this.#paused.splice(0), 'SIGCONT')
   }
 
   async start(): Promise<void> {

@@ -1,5 +1,5 @@
+import { canOverlap } from '@kavka/chaos'
 import { allNemeses } from './all-nemeses.ts'
-import { canOverlap } from './nemesis.ts'
 import type { Nemesis } from './nemesis.ts'
 
 const named = (name: string): Nemesis => allNemeses.find((nemesis) => nemesis.name === name)!

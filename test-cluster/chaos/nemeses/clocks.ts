@@ -1,4 +1,4 @@
-import { describeNode, someLeader } from './nemesis.ts'
+import { describeNode, someLeader } from '@kavka/chaos'
 import type { Nemesis } from './nemesis.ts'
 
 const JUMPS_S = [-3600, -120, -5, 5, 620, 3600]

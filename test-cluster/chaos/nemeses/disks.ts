@@ -1,6 +1,7 @@
 /** Disk nemeses: full disk, I/O errors, slow syncs, power loss, corruption and data loss. */
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { anyNode, describeNode, someLeader, startAll } from '@kavka/chaos'
 import type { Random } from '@kavka/kernel'
 import { eventually } from '../../support/process/eventually.ts'
 import type { ChaosNode } from '../cluster/chaos-cluster.ts'
@@ -8,9 +9,7 @@ import { run } from '../machine/commands.ts'
 import { SyscallFaults } from '../machine/syscall-faults.ts'
 import { flipBitIn } from './bit-flips.ts'
 import type { Rot } from './bit-flips.ts'
-import { anyNode, describeNode, someLeader } from './nemesis.ts'
 import type { Nemesis } from './nemesis.ts'
-import { startAll } from './processes.ts'
 
 const SLOW_SYNC_MICROSECONDS = [20_000, 100_000, 400_000]
 

@@ -1,9 +1,8 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { pauseMs } from '../workload/patience.ts'
+import { pauseMs, startAll } from '@kavka/chaos'
 import { flipBitIn } from './bit-flips.ts'
 import type { Nemesis } from './nemesis.ts'
-import { startAll } from './processes.ts'
 
 const HEAD_START_MS = 1_000
 

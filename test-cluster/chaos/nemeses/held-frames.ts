@@ -1,6 +1,6 @@
+import { describeNode, someLeader } from '@kavka/chaos'
 import { assertPresent } from '@kavka/kernel'
 import { HoldingProxy } from '../machine/holding-proxy.ts'
-import { describeNode, someLeader } from './nemesis.ts'
 import type { Nemesis } from './nemesis.ts'
 
 /**

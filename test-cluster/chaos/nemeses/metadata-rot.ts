@@ -1,9 +1,9 @@
 import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { describeNode } from '@kavka/chaos'
 import type { Random } from '@kavka/kernel'
 import type { ChaosNode } from '../cluster/chaos-cluster.ts'
 import { flipBitIn } from './bit-flips.ts'
-import { describeNode } from './nemesis.ts'
 import type { Nemesis } from './nemesis.ts'
 
 const METADATA_FOLDER = '__cluster_metadata-0'

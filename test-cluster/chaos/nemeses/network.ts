@@ -1,7 +1,7 @@
 /** Network nemeses. Clients can reach every node unless noted otherwise. */
+import { anyNode, describeNode, someLeader } from '@kavka/chaos'
 import { assertPresent } from '@kavka/kernel'
 import type { Broken, NodeNetwork } from '../machine/node-network.ts'
-import { anyNode, describeNode, someLeader } from './nemesis.ts'
 import type { Fault, Nemesis, Stage } from './nemesis.ts'
 
 /** Returns the injected faults and a description. */

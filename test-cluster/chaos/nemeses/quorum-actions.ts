@@ -1,13 +1,13 @@
 /** The operator recovers the quorum, formats a node again, or restores an older metadata backup. */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { startAll } from '@kavka/chaos'
 import { eventually } from '../../support/process/eventually.ts'
 import type { OperatedNode } from '../cluster/chaos-cluster.ts'
 import { erase, METADATA_DIRECTORY } from '../operator/operator.ts'
 import type { Operator } from '../operator/operator.ts'
 import type { Stage } from './nemesis.ts'
 import { operatorAction } from './operator-action.ts'
-import { startAll } from './processes.ts'
 
 const SECOND_LOG = 'has created a metadata log of its own'
 

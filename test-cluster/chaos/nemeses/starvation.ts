@@ -1,7 +1,7 @@
+import { describeNode, someLeader } from '@kavka/chaos'
 import { earlyFencings } from '../../support/process/early-fencings.ts'
 import { ManagedNode } from '../cluster/managed-node.ts'
 import { starve } from '../machine/cpu-hogs.ts'
-import { describeNode, someLeader } from './nemesis.ts'
 import type { Nemesis } from './nemesis.ts'
 
 export const cpuStarvation: Nemesis = {

@@ -4,12 +4,12 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { pauseMs } from '@kavka/chaos'
 import { Consumer } from '@kavka/client'
 import { buildBatch } from '@kavka/protocol'
 import { ClusterClient } from '../../support/client/cluster-client.ts'
 import { eventually } from '../../support/process/eventually.ts'
 import type { ChaosCluster } from '../cluster/chaos-cluster.ts'
-import { pauseMs } from '../workload/patience.ts'
 import { RecordLedger } from './record-ledger.ts'
 import type { PlacedRecord } from './record-ledger.ts'
 

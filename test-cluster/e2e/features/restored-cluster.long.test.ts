@@ -1,10 +1,9 @@
 /** `KAVKA_TEST_STORE=rclone` runs this test on a store that ignores conditional writes. */
+import { Transfers } from '@kavka/chaos'
 import { backupStatus, Consumer, createRestorePoint, fetchCommitted, KafkaClient } from '@kavka/client'
 import type { ConsumerRecord } from '@kavka/client'
 import { seededRandom } from '@kavka/kernel'
 import { S3Server } from '../../support/bucket/s3-server.ts'
-import { MOVERS_GROUP } from '../../chaos/transfers/mover.ts'
-import { Transfers } from '../../chaos/transfers/transfers.ts'
 import { ClusterClient } from '../../support/client/cluster-client.ts'
 import { registerSchema } from '../../support/client/register-schema.ts'
 import { eventually } from '../../support/process/eventually.ts'
@@ -17,6 +16,7 @@ const WAIT = { withinMs: 60_000, everyMs: 100 }
 const OFFSET_GAP = 1_000_000_000
 const EARLIEST_LOCAL = -4
 const [ORDERS, PROGRESS, READERS] = ['bank-orders', 'bank-progress', 'readers']
+const MOVERS_GROUP = 'bank-movers'
 const TIERED = { 'remote.storage.enable': 'true', 'local.retention.bytes': '0', 'segment.ms': '1000' }
 const COMPACTED = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0.01' }
 const NODE = {
@@ -133,7 +133,7 @@ test('balances add up and every group resumes after three nodes are destroyed an
   await old.client.createTopic(PROGRESS, { partitions: 1, replicationFactor: 3, configs: COMPACTED })
   const transfers = await Transfers.start(
     {
-      bootstrap: old.bootstrap,
+      clientProperties: { 'bootstrap.servers': old.bootstrap },
       prefix: 'bank',
       replicationFactor: 3,
       everyMs: 50,

@@ -5,8 +5,8 @@
 import type { DescribedShareGroup } from './share-groups-api.ts'
 import * as operations from './core/operations/index.ts'
 import { CoreHarness } from './testing/core-harness.ts'
-import { ConsumerMembership } from './testing/memberships/consumer-membership.ts'
-import { StreamsMembership } from './testing/memberships/streams-membership.ts'
+import { ConsumerMembership } from './memberships/consumer-membership.ts'
+import { StreamsMembership } from './memberships/streams-membership.ts'
 import { SimulatedMember, topicsOf } from './testing/simulated-member.ts'
 import { imageWith, topicIdOf } from './testing/topics-image.ts'
 

@@ -1,5 +1,5 @@
 import { Option } from 'commander'
-import type { Command } from 'commander'
+import type { Command, CommandOptions } from 'commander'
 import type { KafkaClient } from '@kavka/client'
 import { parseDuration } from '../units.ts'
 import { UsageError } from '../usage-error.ts'
@@ -19,8 +19,13 @@ export interface ClientOptions {
 }
 
 /** Adds a command that connects to a cluster, with the connection options. */
-export function clientCommand(parent: Command, nameAndArguments: string, description: string): Command {
-  const command = parent.command(nameAndArguments).description(description)
+export function clientCommand(
+  parent: Command,
+  nameAndArguments: string,
+  description: string,
+  options: CommandOptions = {},
+): Command {
+  const command = parent.command(nameAndArguments, options).description(description)
   return addBootstrapServerAlias(command)
     .option(
       '-b, --brokers <addresses>',

@@ -5,7 +5,7 @@ import { fetchOffsets } from '../core/operations/fetch-offsets.ts'
 import { taskIdOf } from '../core/streams/tasks.ts'
 import type { TaskId } from '../core/streams/tasks.ts'
 import type { CoreHarness } from './core-harness.ts'
-import type { StreamsApplication } from './memberships/streams-membership.ts'
+import type { StreamsApplication } from '../memberships/streams-membership.ts'
 import { ACCEPTABLE_LAG, REPORT_EVERY_MS, RestoredState } from './restored-state.ts'
 import type { SimulatedMember } from './simulated-member.ts'
 

@@ -1,7 +1,7 @@
 /** Invariants that a group must preserve under any fault. For tests. Each error names the violated invariant. */
 import { decodeGroupValue, decodeRecordKey } from '../core/group-records.ts'
 import type { LogEntry } from './core-harness.ts'
-import type { PartitionName } from './memberships/membership.ts'
+import type { PartitionName } from '../memberships/membership.ts'
 
 /** GC1: within a generation a partition is owned by one member (by one instance, for static members). */
 export class OneOwnerInvariant {

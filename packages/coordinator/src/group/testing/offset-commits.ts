@@ -5,8 +5,8 @@ import { commitOffsets } from '../core/operations/commit-offsets.ts'
 import { fetchOffsets } from '../core/operations/fetch-offsets.ts'
 import type { CoreHarness } from './core-harness.ts'
 import { OffsetRegisterInvariant } from './group-invariants.ts'
-import { byTopic } from './memberships/membership.ts'
-import type { PartitionName } from './memberships/membership.ts'
+import { byTopic } from '../memberships/membership.ts'
+import type { PartitionName } from '../memberships/membership.ts'
 import { topicIdOf } from './topics-image.ts'
 
 export interface Committer {

@@ -1,7 +1,7 @@
 /** Simulates how much of each task's changelog a Kafka Streams process has restored. For tests. */
 import type { TaskId } from '../core/streams/tasks.ts'
 import { partsOf } from '../core/streams/tasks.ts'
-import type { HeldBy, StateOfProcess, TaskOffset } from './memberships/streams-membership.ts'
+import type { HeldBy, StateOfProcess, TaskOffset } from '../memberships/streams-membership.ts'
 
 const WRITTEN_AT_FIRST = 60_000
 const WRITTEN_A_SECOND = 50

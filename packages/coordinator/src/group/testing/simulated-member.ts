@@ -8,7 +8,7 @@ import type { GroupOperation } from '../core/operation.ts'
 import { streamsGroupHeartbeat } from '../core/operations/streams-group-heartbeat.ts'
 import { syncGroup } from '../core/operations/sync-group.ts'
 import type { CoreHarness } from './core-harness.ts'
-import type { KnownTopics, MemberRequest, Membership, PartitionName } from './memberships/membership.ts'
+import type { KnownTopics, MemberRequest, Membership, PartitionName } from '../memberships/membership.ts'
 
 const operations: Readonly<Record<MemberRequest['api'], GroupOperation<never, unknown>>> = {
   ConsumerGroupHeartbeat: consumerGroupHeartbeat,

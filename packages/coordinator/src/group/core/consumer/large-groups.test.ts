@@ -1,7 +1,7 @@
 /**
  * Tests groups that have more partitions than one member can own, or more than a member can receive in one heartbeat.
  */
-import { ConsumerMembership } from '../../testing/memberships/consumer-membership.ts'
+import { ConsumerMembership } from '../../memberships/consumer-membership.ts'
 import { CoreHarness } from '../../testing/core-harness.ts'
 import { SimulatedMember, topicsOf } from '../../testing/simulated-member.ts'
 import { imageWith } from '../../testing/topics-image.ts'

@@ -1,0 +1,13 @@
+import { commandFor, runCommand } from './shell-command.ts'
+
+test('replaces every placeholder', () => {
+  expect(commandFor('ssh {host} stop {node} {node}', { nodeId: 2, host: 'k-2.test' })).toBe('ssh k-2.test stop 2 2')
+})
+
+test.each(['a;b', '-a', 'a b'])('rejects the advertised host %j', (host) => {
+  expect(() => commandFor('ssh {host}', { nodeId: 2, host })).toThrow('invalid host name')
+})
+
+test('the error of a failed command includes the command', async () => {
+  await expect(runCommand('exit 3')).rejects.toThrow('The command `exit 3` failed with exit code 3')
+})

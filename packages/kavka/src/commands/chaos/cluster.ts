@@ -1,0 +1,129 @@
+import { randomBytes, randomInt } from 'node:crypto'
+import { accessSync, constants } from 'node:fs'
+import type { Command } from 'commander'
+import { errorText, EXIT_CODES, ExternalCluster, runChaos, verdictOf, verdictText, writeReport } from '@kavka/chaos'
+import type { ChaosCluster, ChaosOptions, Outcome } from '@kavka/chaos'
+import { makeDirectory, visibleText } from '@kavka/kernel'
+import { stopSignal } from '../../node/stop-signal.ts'
+import { confirm } from '../../output/confirm.ts'
+import { print } from '../../output/print.ts'
+import { clientCommand, pairsOf } from '../../session/client-options.ts'
+import { clientPropertiesOf } from '../../session/client-properties.ts'
+import { withClient } from '../../session/session.ts'
+import { addClusterTestOptions, chosenNemeses, DURATION_MS_MAX, isDeployed, PARTITIONS_MAX } from './cluster-options.ts'
+import type { ClusterTestOptions } from './cluster-options.ts'
+import { commandLines, outageWarnings, planText } from './plan-text.ts'
+import { TemporaryCluster } from './temporary-cluster.ts'
+
+/** With the start and the final read, a run takes about a minute. */
+const DURATION_MS = 50_000
+/** Long enough for the failover of a paused node, and short enough for several faults per run. */
+const TEMPORARY_HOLD_MS = [4000, 7000] as const
+
+/** `kavka chaos [cluster]`: checks that a cluster keeps its guarantees under faults. */
+export function addClusterTestCommand(chaos: Command): void {
+  const description =
+    'kill, pause and restart nodes under load, and check every acknowledged record (the default command)'
+  const command = addClusterTestOptions(clientCommand(chaos, 'cluster', description, { isDefault: true }))
+  chaos.addHelpText(
+    'after',
+    () => `\n${command.helpInformation()}\nExit codes: 0 passed, 1 violated, 2 could not judge.`,
+  )
+  command.action(async (options: ClusterTestOptions) => {
+    // A closed terminal or pipe must not end the run while a node is down.
+    process.stderr.on('error', () => {})
+    const outcome = await testCluster(options).catch(async (error: unknown): Promise<Outcome> => {
+      const reason = errorText(error).replace(/^kavka: /, '')
+      note(`kavka: ${reason}`)
+      if (options.json === true)
+        await print(`${JSON.stringify({ outcome: 'inconclusive', obstacles: [reason] }, null, 2)}\n`)
+      return 'inconclusive'
+    })
+    process.exitCode = EXIT_CODES[outcome]
+  })
+}
+
+async function testCluster(options: ClusterTestOptions): Promise<Outcome> {
+  const nemeses = chosenNemeses(options)
+  const topicConfigs = pairsOf(options.topicConfig, '--topic-config')
+  const warnings = isDeployed(options) ? await withClient(options, outageWarnings) : []
+  checkWritable(options.report)
+  const cluster = isDeployed(options)
+    ? await ExternalCluster.connect(clientPropertiesOf(options), options)
+    : await TemporaryCluster.create(options.report)
+  try {
+    const faultsMin = options.duration === undefined && nemeses !== 'watch' ? nemeses.length : 0
+    const run = { ...runOptionsOf(options, cluster), nemeses, faultsMin, topicConfigs, signal: interruption(cluster) }
+    if (cluster instanceof TemporaryCluster) await cluster.start(run.log)
+    let plan = ''
+    const approve: ChaosOptions['approve'] = async (limits) => {
+      plan = planText({ ...run, ...limits }, cluster)
+      // Commands can contain credentials, so the report leaves them out.
+      note(['', plan, ...commandLines(options), ...warnings, ''].join('\n'))
+      if (!cluster.isManaged && nemeses !== 'watch') await confirm('Take these nodes down, one at a time?', options)
+    }
+    const result = await runChaos({ ...run, approve }, cluster)
+    const verdict = verdictOf(result)
+    const report = await writeReport(options.report, result, plan).catch((error: unknown) => {
+      note(`kavka: cannot write the report: ${errorText(error)}`)
+      return null
+    })
+    await print(
+      options.json === true
+        ? `${JSON.stringify({ ...verdict, report }, null, 2)}\n`
+        : visibleText(`\n${verdictText(verdict)}\nReport: ${report ?? 'not written'}\n`),
+    )
+    return verdict.outcome
+  } finally {
+    await cluster.dispose()
+  }
+}
+
+function runOptionsOf(options: ClusterTestOptions, { nodes, isManaged }: ChaosCluster): Omit<ChaosOptions, 'nemeses'> {
+  const startedMs = performance.now()
+  return {
+    durationMs: options.duration ?? (options.watch ? DURATION_MS_MAX : DURATION_MS),
+    seed: options.seed ?? randomInt(2 ** 31),
+    topic: `chaos-${randomBytes(4).toString('hex')}`,
+    partitions: options.partitions ?? Math.min(PARTITIONS_MAX, Math.max(3, nodes.length)),
+    replicationFactor: options.replicationFactor ?? Math.min(3, nodes.length),
+    everyMs: options.everyMs ?? (options.watch ? 250 : 100),
+    holdMs: isManaged ? TEMPORARY_HOLD_MS : undefined,
+    quietMs: [1500, 3000],
+    overlap: 0,
+    gapMsMax: options.maxPause,
+    recoveryMsMax: options.recoveryTimeout,
+    log: (line) => note(`${((performance.now() - startedMs) / 1000).toFixed(0).padStart(4)} s  ${line}`),
+  }
+}
+
+function interruption(cluster: ChaosCluster): AbortSignal {
+  const controller = new AbortController()
+  const exitNow = (): void => {
+    if (cluster instanceof ExternalCluster) {
+      note('Exiting without clean-up. Delete the topics and groups of the plan yourself.')
+      for (const command of cluster.pendingCommands()) note(`A node may still be down. Run: ${command}`)
+    }
+    process.exit(EXIT_CODES.inconclusive)
+  }
+  void stopSignal(exitNow).then(() => {
+    note('Finishing. Press Ctrl-C again to exit without clean-up.')
+    controller.abort(new Error('The test was interrupted'))
+  })
+  return controller.signal
+}
+
+function checkWritable(directory: string): void {
+  try {
+    makeDirectory(directory)
+    accessSync(directory, constants.W_OK)
+  } catch (error) {
+    throw new Error(`cannot write to ${directory} (${errorText(error)}); choose another directory with --report`, {
+      cause: error,
+    })
+  }
+}
+
+function note(text: string): void {
+  process.stderr.write(`${visibleText(text)}\n`)
+}
