@@ -85,6 +85,16 @@ test('a flood of slow fetches is muted in proportion to its work', () => {
   expect(started).toHaveLength(FLOOD_SLICES + 1)
 })
 
+test('a flood of quick requests is muted only beside another client', () => {
+  const { started, connect, endTicks } = harness('alone', TIME_SLICE_MS)
+  send(connect(), 'a', 100)
+  endTicks(19)
+  expect(started).toHaveLength(20)
+  send(connect(), 'b', 1)
+  endTicks(19)
+  expect(started).toHaveLength(22)
+})
+
 test('repeated short bursts are not muted', () => {
   const { started, connect, endTicks } = harness('alone', 2)
   const socket = connect()

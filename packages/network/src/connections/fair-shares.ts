@@ -23,6 +23,8 @@ export const FLOOD_SLICES = 8
 /** A flooding connection is muted for this multiple of its last slice, which leaves it a quarter of the event loop. */
 const MUTE_FACTOR = 3
 const MUTE_MS_MAX = 100
+/** Muting only slows a client down if no other has sent a request for this long. */
+const ALONE_MS = 1_000
 
 interface Slice {
   tick: number
@@ -36,6 +38,9 @@ export class FairShares {
   readonly #scheduler: Scheduler
   readonly #deferred: (() => void)[] = []
   #tick = 0
+  #lastSlice: Slice | null = null
+  /** When two connections last took turns. */
+  #sharedMs = -Infinity
   #isTickOpen = false
   #sliceMs = TIME_SLICE_MS
 
@@ -66,6 +71,8 @@ export class FairShares {
       slice.isUsedUp = false
       this.#openTick()
     }
+    if (slice !== (this.#lastSlice ?? slice)) this.#sharedMs = nowMs
+    this.#lastSlice = slice
     slice.requests++
     if (overlap === 'produce' && slice.requests <= PRODUCE_WINDOW) return true
     const limitMs = overlap === 'produce' && slice.usedUpInARow === 0 ? PRODUCE_BURST_MS : this.#sliceMs
@@ -80,7 +87,9 @@ export class FairShares {
     slice.isUsedUp = true
     slice.usedUpInARow++
     const muteMs = Math.min(MUTE_MS_MAX, MUTE_FACTOR * (this.#scheduler.monotonicMs() - slice.startedMs))
-    if (overlap !== 'produce' && slice.usedUpInARow >= FLOOD_SLICES) this.#scheduler.after(muteMs, later)
+    // Slow requests also delay replication and the other listeners.
+    const harms = slice.startedMs - this.#sharedMs < ALONE_MS || muteMs >= MUTE_FACTOR * PRODUCE_BURST_MS
+    if (overlap !== 'produce' && slice.usedUpInARow >= FLOOD_SLICES && harms) this.#scheduler.after(muteMs, later)
     else this.#deferred.push(later)
   }
 
