@@ -1,13 +1,13 @@
 import type { NodeId } from '@kavka/protocol'
 import { withTieredCluster } from '../tiering/tiered-cluster.ts'
-import type { TieredCluster } from '../tiering/tiered-cluster.ts'
+import type { TieredCluster, TieredClusterOptions } from '../tiering/tiered-cluster.ts'
 import { makeSick } from './sick-node.ts'
 
 const TOPICS = { a: [1, 2, 3], b: [2, 3, 1], c: [3, 1, 2] }
 const NAMES = Object.keys(TOPICS)
 
-function withThreeNodes(scenario: (scene: Scene) => Promise<void>, properties = {}): Promise<void> {
-  return withTieredCluster({ nodeCount: 3, voterCount: 3, properties }, async (test) => {
+function withThreeNodes(scenario: (scene: Scene) => Promise<void>, options: TieredClusterOptions = {}): Promise<void> {
+  return withTieredCluster({ nodeCount: 3, voterCount: 3, ...options }, async (test) => {
     for (const [name, replicas] of Object.entries(TOPICS)) await test.createTopic(name, {}, replicas)
     const scene = new Scene(test)
     await scene.write(1_000)
@@ -88,6 +88,27 @@ test('if the link to the active controller breaks, the third node takes that rol
     expect(scene.test.cluster.activeController?.id).toBe(scene.others[1])
   }))
 
+test('the only voter does not resign if its link to a broker breaks, so that the session of that broker expires', () =>
+  withThreeNodes(
+    async (scene) => {
+      const { epoch } = scene.test.hosts.image
+      makeSick(scene.test.cluster, 'broken-link', scene.others[0], scene.controller)
+      expect(await scene.write(15_000)).toBeLessThan(12_000)
+      expect(scene.test.hosts.image.epoch).toBe(epoch)
+    },
+    { voterCount: 1 },
+  ))
+
+test('a leader with one broken link hands over to the follower that has its acks=1 records', () =>
+  withThreeNodes(async ({ test, controller, others }) => {
+    const ends = { forward: others, backward: others.toReversed() }
+    for (const [name, ids] of Object.entries(ends)) await test.createTopic(name, {}, [...ids, controller])
+    makeSick(test.cluster, 'broken-link', others[1], others[0])
+    for (const name of Object.keys(ends)) await test.produce(name, 3, { acks: 1 })
+    await test.sleep(5_000)
+    for (const name of Object.keys(ends)) expect(await test.readAll(name)).toEqual([0, 1, 2])
+  }))
+
 test('writes stop waiting for a slow disk, which rejoins the ISR when another replica fails', () =>
   withThreeNodes(async (scene) => {
     const usualMs = await scene.write(1_000)
@@ -118,5 +139,5 @@ test('with kavka.broker.demotion.enable=false, a broken link is only reported', 
       await scene.test.sleep(6_000)
       expect([scene.degraded, scene.isrSizes]).toEqual([[expect.stringMatching(/replication false/)], [3, 3, 3]])
     },
-    { 'kavka.broker.demotion.enable': 'false' },
+    { properties: { 'kavka.broker.demotion.enable': 'false' } },
   ))

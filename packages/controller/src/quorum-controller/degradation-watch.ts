@@ -113,10 +113,10 @@ export class DegradationWatch implements TimerHandle {
     }
   }
 
-  /** Whether the voters that are not demoted can elect a leader. */
+  /** Whether the voters that are not demoted can elect another leader. Each election restarts all broker sessions. */
   #hasSuccessors(image: MetadataImage): boolean {
     const { voters, voterIds, highWatermark } = this.#deps.quorum.state
     const able = voters.filter((one) => !isDemoted(image, one.nodeId) && (one.logEndOffset ?? -1) >= highWatermark)
-    return 2 * able.length > voterIds.length
+    return 2 * able.length > voterIds.length && able.some(({ nodeId }) => nodeId !== this.#nodeId)
   }
 }

@@ -89,6 +89,15 @@ test('a demotion moves from the follower to the leader when a second follower st
   expect(after(1_500, { 2: stalls({ 1: 1_000, 3: 4_000 }) })).toBe('2 replication demoted, 3 replication')
 })
 
+test('a broker with a wrong clock gives way to one that delays writes', () => {
+  const { after } = watched()
+  const wrongClock = { 2: { clockOffsetMs: 1e6 } }
+  expect(after(4_000, wrongClock)).toBe('2 clock demoted')
+  expect(after(1_000, { ...wrongClock, 3: HUNG })).toBe('2 clock, 3 disk-hung demoted')
+  expect(after(9_000, wrongClock)).toBe('2 clock, 3 disk-hung demoted')
+  expect(after(2_000, wrongClock)).toBe('2 clock demoted')
+})
+
 test.each([
   { replicas: [2, 1, 3], minIsr: 2, leader: 1, isr: [1, 3] },
   { replicas: [2, 1, 3], minIsr: 3, leader: 1, isr: [2, 1, 3] },

@@ -134,14 +134,17 @@ export class DegradedBrokers {
     return cause === 'disk-hung' || cause === 'replication' ? DELIVERY_MS : this.#roundMs
   }
 
-  /** Demotes a minority of the hosts at most. A broker in its stable period gives way to one that is unwell now. */
+  /**
+   * Demotes a minority of the hosts at most. A wrong clock comes last, because it delays no request and can last for
+   * weeks. Otherwise, a broker in its stable period gives way to one that is unwell now.
+   */
   #limitDemotions(image: MetadataImage, wanted: Map<NodeId, Degradation>, nowMs: number): void {
     if (wanted.size === 0) return
     const hostCount = new Set(Array.from(image.brokers.keys(), (id) => hostOf(image, id))).size
     const hostsMax = this.#config.kavkaBrokerDemotionEnable ? (hostCount - 1) >> 1 : 0
     const isUnwell = (id: NodeId): boolean => nowMs - this.#histories.get(id)!.outlierMs <= SUSPECT_STALL_MS
-    const priority = (id: NodeId): number =>
-      isActive(image, id) ? 2 * Number(isUnwell(id)) + Number(isDemoted(image, id)) : -1
+    const urgency = (id: NodeId): number => (wanted.get(id)!.cause === 'clock' ? 0 : 1 + Number(isUnwell(id)))
+    const priority = (id: NodeId): number => (isActive(image, id) ? 2 * urgency(id) + Number(isDemoted(image, id)) : -1)
     const hosts = new Set<number>()
     for (const [id, degradation] of [...wanted].toSorted(([a], [b]) => priority(b) - priority(a))) {
       if (degradation.isDemoted && hosts.size < hostsMax) hosts.add(hostOf(image, id))

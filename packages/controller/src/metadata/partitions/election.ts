@@ -24,6 +24,8 @@ export interface PartitionDecision {
   isAvoided?(replica: NodeId): boolean
   /** Whether these followers or the clients cannot reach the broker. It then leads only if the partition needs it. */
   isHeld?(replica: NodeId, isr: readonly NodeId[]): boolean
+  /** The followers whose link to the leader has stalled. They lack its latest `acks=1` records. */
+  readonly stalled?: readonly number[] | undefined
   /** The replica's broker can use that log directory (KIP-858). */
   isOnline(replica: NodeId, directory: Uuid): boolean
   /** Null if ELR is disabled. */
@@ -154,7 +156,9 @@ function elect(decision: PartitionDecision, isr: readonly NodeId[], elr: readonl
   const isWanted = (replica: NodeId): boolean => decision.isAvoided?.(replica) !== true && isReachable(replica)
   if (election === 'preferred' && isWanted(preferred)) return { leader: preferred, unclean: false }
   if (leader !== null && isWanted(leader)) return { leader, unclean: false }
-  const clean = replicas.find(isWanted) ?? (leader !== null && isSafe(leader) ? leader : replicas.find(isReachable))
+  const wanted =
+    replicas.find((id) => isWanted(id) && decision.stalled?.includes(id) !== true) ?? replicas.find(isWanted)
+  const clean = wanted ?? (leader !== null && isSafe(leader) ? leader : replicas.find(isReachable))
   return { leader: clean ?? replicas.find(isSafe) ?? null, unclean: false }
 }
 

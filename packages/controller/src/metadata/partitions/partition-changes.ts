@@ -6,7 +6,7 @@ import { ELIGIBLE_LEADER_REPLICAS } from '../features/supported-features.ts'
 import { directoryOf, hasOnlineDirectory } from '../directories.ts'
 import type { MetadataImage, PartitionRegistration, TopicImage } from '../image.ts'
 import type { LocatedPartition } from '../partition-index.ts'
-import { isAvoided } from '../degradation-part.ts'
+import { degradationOf, isAvoided } from '../degradation-part.ts'
 import type { PartitionChangeRecord } from '../records.ts'
 import { minIsrCap } from '../started-moves.ts'
 import { controllersCompareLogs } from '../features/unclean-recovery.ts'
@@ -80,6 +80,8 @@ class PartitionDecisions {
       isOnline: this.#isOnline,
       isAvoided: this.#isAvoided,
       isHeld: this.#isHeld,
+      stalled:
+        registration.leader === null ? undefined : degradationOf(this.#context.image, registration.leader)?.peers,
       elr: elr !== null && cap < elr.minIsr ? { ...elr, minIsr: cap } : elr,
     }
   }
