@@ -135,3 +135,14 @@ test('a drain repairs an unreadable block instead of copying it or failing the d
     await cluster.until(() => !orders.segments(3).some((path) => path.startsWith(`${directory}/`)))
     await orders.untilIntact()
   }))
+
+test('after a crash of all nodes, a replica with an unreadable last batch does not count as complete', () =>
+  withOrders([2, 3], { ...NO_SCHEDULE, 'kavka.unclean.recovery.timeout.ms': '5000' }, async (orders, cluster) => {
+    cluster.hosts.crashAll('kill')
+    orders.makeUnreadable(2, 3)
+    for (const id of [1, 2]) cluster.hosts.start(id as NodeId)
+    await cluster.sleep(20_000)
+    await cluster.heal()
+    expect(await cluster.readAll('orders')).toEqual(range(0, RECORDS))
+    await orders.untilIntact()
+  }))

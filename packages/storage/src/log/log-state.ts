@@ -85,10 +85,10 @@ export class LogState {
   readonly writer: LogWriter
   #ports: DiskLogPorts
   #directory: string
+  replica: LogReplica | null = null
   #topicId: Uuid
   #config: LogConfig
   /** A loaded log has default settings until the metadata arrives. Its first records may be in the bucket. */
-  replica: LogReplica | null = null
   #mayBeTiered: boolean
   #isClosed = false
   #durableListener: () => void = () => {}

@@ -137,7 +137,7 @@ export class LogIntegrity {
     const evidence =
       endOffset > logEndOffset
         ? `but its checkpoints show that it had records up to offset ${endOffset - 1}`
-        : 'and any later records were lost with the corrupt journal of its log directory'
+        : 'and any later records were lost with an unreadable block or with the corrupt journal of its log directory'
     const message = `${directory} ends at offset ${logEndOffset}, ${evidence}`
     const { logPath: path, sizeBytes: position } = segments.active
     return this.#report({ found: 'missing-tail', path, position, offset: logEndOffset, message })

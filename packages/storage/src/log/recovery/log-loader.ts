@@ -97,14 +97,14 @@ export async function loadLog(options: LoadOptions, ports: LoadPorts): Promise<L
     hasUnsyncedCut: trustedBelow !== TRUST_ALL,
     isRecovered: trustedBelow !== TRUST_ALL && isBehindPoint(segments, logEndOffset, recoveryPoint),
     epochsChanged: formatLeaderEpochs(epochs.entries) !== known.text,
-    corruption: { places, missingEndOffset: missingEndOffset(options, logEndOffset) },
+    corruption: { places, missingEndOffset: missingEndOffset(options, logEndOffset, recovered.hasUnreadableTail) },
   }
 }
 
-function missingEndOffset(options: LoadOptions, logEndOffset: number): number | null {
+function missingEndOffset(options: LoadOptions, logEndOffset: number, hasUnreadableTail: boolean): number | null {
   const durableEnd = durableEndOf(options)
   if (durableEnd > logEndOffset) return durableEnd
-  return options.incompleteEndOffset === null ? null : logEndOffset
+  return hasUnreadableTail || options.incompleteEndOffset !== null ? logEndOffset : null
 }
 
 interface ProducerParts {

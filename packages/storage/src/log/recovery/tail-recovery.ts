@@ -25,6 +25,8 @@ export interface Recovered {
   /** Transaction indexes and snapshots are valid below this offset. Above it they are rebuilt from the batches. */
   readonly trustedBelow: number
   readonly corrupt: readonly CorruptPlace[]
+  /** The log was cut at an unreadable block, which may have held acknowledged records. */
+  readonly hasUnreadableTail: boolean
 }
 
 interface RecoveredLog {
@@ -85,7 +87,7 @@ class TailRecovery {
     })
     if (end.kind === 'bad' || (recoveryPoint > 0 && nextOffset !== recoveryPoint)) return null
     active.writeRebuiltIndexes()
-    return { logEndOffset: nextOffset, trustedBelow: TRUST_ALL, corrupt: [] }
+    return { logEndOffset: nextOffset, trustedBelow: TRUST_ALL, corrupt: [], hasUnreadableTail: false }
   }
 
   /** Verifies every batch from the last index entry below the recovery point. */
@@ -110,15 +112,16 @@ class TailRecovery {
       const verdict = nextBaseOffset === null ? 'torn' : judgeSegmentEnd({ ...end, nextBaseOffset })
       logEndOffset = nextOffset
       if (verdict === 'torn') {
-        this.#cut(index, scanned, sizeBytes)
-        break
+        const hasUnreadableTail = tail !== null && this.#ports.files.unreadablePosition(segment.logPath) !== null
+        this.#cut(index, scanned, sizeBytes, hasUnreadableTail)
+        return { logEndOffset, trustedBelow: recoveryPoint, corrupt, hasUnreadableTail }
       }
       if (verdict === 'intact') continue
       const problem = tail?.problem ?? 'the file ends too early'
       corrupt.push({ segment, position: segment.sizeBytes, offset: nextOffset, problem })
       segment.noteCorrupt(sizeBytes, nextBaseOffset!, false)
     }
-    return { logEndOffset, trustedBelow: recoveryPoint, corrupt }
+    return { logEndOffset, trustedBelow: recoveryPoint, corrupt, hasUnreadableTail: false }
   }
 
   #scanSegment(
@@ -166,13 +169,13 @@ class TailRecovery {
   }
 
   /** Ends the log in the segment at `index`. The rest is set aside unless it is clearly a torn write. */
-  #cut(index: number, { nextOffset, tail }: ScannedSegment, sizeBytes: number): void {
+  #cut(index: number, { nextOffset, tail }: ScannedSegment, sizeBytes: number, isUnreadable: boolean): void {
     const { gate, logger, fs } = this.#ports
     const { partition, directory } = this.#options
     const segments = this.#segments
     const segment = segments.all[index]!
     const isKept =
-      (tail !== null && this.#ports.files.unreadablePosition(segment.logPath) !== null) ||
+      isUnreadable ||
       segments.all.slice(index + 1).some((later) => later.sizeBytes > 0) ||
       (tail !== null && (tail.hasIntactBatches || nextOffset < durableEndOf(this.#options)))
     const reason = isKept ? 'set-aside' : 'torn-tail'

@@ -3,7 +3,8 @@
  * failures?", ATC'20). The next process can read those pages, but a sync would not write them. At startup, all data
  * that is not known to be durable is therefore rewritten in place.
  */
-import type { File, FileSystem } from '@kavka/kernel'
+import type { FileSystem } from '@kavka/kernel'
+import type { BadBlockFile } from '../../files/bad-block-file.ts'
 import type { OpenFiles } from '../../files/open-files.ts'
 import type { SegmentList } from '../segment/segment-list.ts'
 import type { VerifiedTail } from './verified-tail.ts'
@@ -35,10 +36,11 @@ export function writeFileAgain(fs: FileSystem, path: string, content: Buffer): v
   }
 }
 
-function writeAgain(file: File, start: number, end: number, piece: Buffer): void {
+function writeAgain(file: BadBlockFile, start: number, end: number, piece: Buffer): void {
   for (let position = start; position < end;) {
     const bytes = file.readSync(piece, 0, Math.min(piece.length, end - position), position)
-    if (bytes === 0) return
+    // Filler bytes must not replace a block that may become readable again.
+    if (bytes === 0 || file.unreadablePosition !== null) return
     file.writevSync([piece.subarray(0, bytes)], position)
     position += bytes
   }

@@ -121,7 +121,7 @@ export class LogRepairer implements LogRepair {
     ports.logger.error(
       { event: 'records-possibly-lost', partition, firstOffset },
       `Partition ${partition} continues at offset ${firstOffset}. If it had later records, they were lost with ` +
-        'the journal of its log directory, and new records reuse their offsets',
+        'an unreadable block or the journal of its log directory, and new records reuse their offsets',
     )
   }
 

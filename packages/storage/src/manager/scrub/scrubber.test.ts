@@ -115,6 +115,15 @@ describe('read errors', () => {
     expect(log.repair.lostRanges).toEqual([])
   })
 
+  test('recovery does not overwrite a block that is unreadable for a moment', async () => {
+    const { fixture, batches } = await written(4)
+    fixture.kill()
+    const heal = fixture.fs.makeUnreadable(pathOf(0), 5_000)
+    await fixture.log()
+    heal()
+    expect(fixture.fs.readFile(pathOf(0)).equals(Buffer.concat(batches))).toBe(true)
+  })
+
   test('the log cleaner reports an unreadable block as corruption', async () => {
     const { fixture, log } = await written(14, { config: { cleanupPolicy: ['compact'] } })
     fixture.fs.makeUnreadable(pathOf(4), 5_000)
