@@ -4,7 +4,9 @@
  * node must also be reachable, because it inherits leaderships from the next node. Once the node is ready, neither
  * condition affects readiness, so that high load cannot remove all nodes from a load balancer.
  */
+import { degradationOf } from '@kavka/controller'
 import type { MetadataImage } from '@kavka/controller'
+import { describeSymptom } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import type { BrokerLifecycle } from './broker-lifecycle.ts'
 
@@ -61,6 +63,8 @@ export class ReadinessProbe {
   #ofReplicas(leadershipHold: string | null): readonly string[] {
     if (this.#wasInSync) return []
     const behind = replicasBehind(this.#source.image(), this.#source.nodeId)
+    const degradation = degradationOf(this.#source.image(), this.#source.nodeId)
+    if (behind > 0 && degradation?.isDemoted === true) return [`demoted: ${describeSymptom(degradation)}`]
     if (behind > 0) return [`${behind} ${behind === 1 ? 'replica is' : 'replicas are'} not in sync yet`]
     if (leadershipHold !== null) return [leadershipHold]
     this.#wasInSync = true

@@ -8,6 +8,8 @@ import type { DiskMeter } from './disk-meter.ts'
 import { RecentSamples } from './recent-samples.ts'
 
 const LOOP_SAMPLES_MIN = 3
+/** A new process is slower than its peers until it has loaded its state and compiled its code. */
+const WARM_UP_MS = 10_000
 /** A metadata write that takes this long on a hung disk will not complete soon. */
 const METADATA_STALL_MS = 500
 
@@ -32,6 +34,7 @@ export class VitalsMonitor {
   readonly #loopDelays = new RecentSamples()
   readonly #cpu = new RecentSamples()
   readonly #timer: TimerHandle
+  readonly #warmAtMs: number
   #last: { readonly atMs: number; readonly cpuMs: number }
   #diskStallMs = 0
   #wasStalled = false
@@ -41,6 +44,7 @@ export class VitalsMonitor {
     this.#sessionTimeoutMs = options.sessionTimeoutMs
     this.#deps = dependencies
     this.#last = { atMs: dependencies.scheduler.monotonicMs(), cpuMs: dependencies.cpuMs() }
+    this.#warmAtMs = this.#last.atMs + WARM_UP_MS
     this.#timer = every(dependencies.scheduler, VITALS_INTERVAL_MS, () => this.#sample())
     dependencies.metrics.gauge({
       name: 'kavka_disk_stall_seconds',
@@ -62,7 +66,8 @@ export class VitalsMonitor {
   #sample(): void {
     const deps = this.#deps
     const now = { atMs: deps.scheduler.monotonicMs(), cpuMs: deps.cpuMs() }
-    this.#loopDelays.add(Math.max(0, now.atMs - this.#last.atMs - VITALS_INTERVAL_MS), now.atMs)
+    if (now.atMs >= this.#warmAtMs)
+      this.#loopDelays.add(Math.max(0, now.atMs - this.#last.atMs - VITALS_INTERVAL_MS), now.atMs)
     this.#cpu.add(now.cpuMs - this.#last.cpuMs, now.atMs)
     this.#last = now
     const vitals: Vitals = {
