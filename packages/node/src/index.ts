@@ -1,7 +1,7 @@
 /** Assembles and runs a node. */
 export { newClusterWarning } from './assembly/metadata-directory.ts'
 export { METADATA_FOLDER, SECOND_LOG_FILE } from './assembly/metadata-directory.ts'
-export { credentialsError } from './assembly/check-credentials.ts'
+export { startErrors } from './assembly/check-node.ts'
 export { replicaSource } from './assembly/replica-source.ts'
 export { ownEndpointsOf } from './assembly/voters.ts'
 export type { Monitoring, NodeSettings, ProcessMonitoring, RunningNode } from './assembly/node-settings.ts'

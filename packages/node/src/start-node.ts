@@ -24,18 +24,17 @@ import { registerSecurityMetrics } from './metrics/security-metrics.ts'
 import { bindListener } from './assembly/bind-listener.ts'
 import { createReporter } from './assembly/broker-reporter.ts'
 import { createBrokerSide, openLogs } from './assembly/broker-side.ts'
+import { settingsErrors } from './assembly/check-node.ts'
 import { clocksOf, withClusterTime } from './assembly/cluster-time.ts'
 import { Fatality } from './assembly/fatality.ts'
 import { findCluster } from './assembly/find-cluster.ts'
 import { followMetadata } from './assembly/follow-metadata.ts'
 import { createQuotas } from './assembly/node-quotas.ts'
-import { kafkaDataError } from './assembly/kafka-data.ts'
 import { createHttpApis, servesConsole, servesHttpApi } from './assembly/http-apis.ts'
 import { createHttpPort } from './assembly/http-port.ts'
 import type { HttpPort } from './assembly/http-port.ts'
 import { createListeners } from './assembly/listeners.ts'
 import type { NodeListeners } from './assembly/listeners.ts'
-import { misplacedMetadataError } from './assembly/metadata-directory.ts'
 import { createMetadataSide } from './assembly/metadata-side.ts'
 import type { MetadataSide } from './assembly/metadata-side.ts'
 import { registerBrokerMetrics, registerNodeMetrics } from './assembly/node-metrics.ts'
@@ -49,14 +48,7 @@ import type { SecuredNode } from './assembly/secure-node.ts'
 import type { SchemaRegistrySlot } from './assembly/registry-slot.ts'
 import { createTables } from './assembly/services.ts'
 import { StopList } from './assembly/stop-list.ts'
-import {
-  noteJoining,
-  noteOwnPort,
-  readQuorumFile,
-  unreachableControllerError,
-  votersOf,
-  withQuorumAddresses,
-} from './assembly/voters.ts'
+import { noteJoining, noteOwnPort, readQuorumFile, votersOf, withQuorumAddresses } from './assembly/voters.ts'
 import type { NodeTransport } from './world/node-transport.ts'
 import { watchVitals } from './assembly/broker-vitals.ts'
 import { DiskMeter } from './vitals/disk-meter.ts'
@@ -196,13 +188,6 @@ async function openState(
   const { config, layout } = configured
   const nodeId = brandedNodeId(config.nodeId)
   const quorumFile = readQuorumFile(layout, world.fs)
-  const refusal =
-    unsupervisedError(configured, world) ??
-    unreachableControllerError(layout, quorumFile) ??
-    kafkaDataError(new Set([...layout.dataDirectories, layout.metadataDirectory]), world.fs) ??
-    misplacedMetadataError(layout, world.fs)
-  if (refusal !== null) return failure(refusal)
-
   const loggers = new LoggerLevels(world.logger)
   const audit = new AuditTrail({ logger: loggers.get(AUDIT_LOGGER), clock: world.scheduler })
   const schemaRegistry: SchemaRegistrySlot = { current: null }
@@ -227,6 +212,9 @@ async function openState(
     { ...configured, nodeId, image: emptyImage },
     { logger: loggers.get('kafka.server.DynamicBrokerConfig') },
   )
+  const refusal =
+    unsupervisedError(configured, world) ?? settingsErrors(configured, quorumFile, { ...world, dynamicConfig })[0]
+  if (refusal !== undefined) return failure(refusal)
   const configuredVoters = votersOf(configured, quorumFile)
   const secured = await secureNode(configured, { ...withClusterTime(deps), dynamicConfig, voters: configuredVoters })
   if (!secured.ok) return secured

@@ -25,6 +25,14 @@ test.each([
   [['min.insync.replica=2'], 'Did you mean min.insync.replicas?'],
   [['log.retension.hours=2'], 'Did you mean log.retention.hours?'],
   [['listeners=SSL://:9092', 'inter.broker.listener.name=SSL', 'ssl.keystore.location=/absent.pem'], '/absent.pem'],
+  [['kavka.console.enable=true'], 'kavka.console.allow.anonymous=true'],
+  [['kavka.schema.registry.enable=true'], 'kavka.schema.registry.allow.anonymous=true'],
+  [['kavka.rest.proxy.enable=true'], 'kavka.rest.proxy.allow.anonymous=true'],
+  [['enable=true', 'allow.anonymous=true', 'topic=a b'].map((one) => `kavka.schema.registry.${one}`), "topic 'a b'"],
+  [
+    ['enable=true', 'allow.anonymous=true', 'cors.allowed.origins=shop'].map((one) => `kavka.rest.proxy.${one}`),
+    'not an origin',
+  ],
 ])('%j is a problem', async (overrides, words) => {
   expect(await problemsOf(settingsWith(overrides))).toEqual([expect.stringContaining(words)])
 })

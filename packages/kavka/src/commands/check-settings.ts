@@ -2,24 +2,23 @@
 import { accessSync, constants, existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { createMetrics, describeConfigError, misspelledKeys, silentLogger } from '@kavka/kernel'
-import { credentialsError, machineWorld } from '@kavka/node'
+import { machineWorld, startErrors } from '@kavka/node'
+import { hostProcessCount } from '../processes/host-process-count.ts'
 import { planProcesses } from '../processes/process-properties.ts'
 import { BUILD } from '../version.ts'
 import type { LoadedNodeSettings } from '../node/node-settings.ts'
 
 /** Returns one line per problem. A misspelled key counts as one, although a node would only log a warning. */
 export async function problemsOf(settings: LoadedNodeSettings): Promise<readonly string[]> {
-  const { config, layout, givenKeys } = settings
+  const { layout, givenKeys } = settings
   const world = { ...machineWorld, ...BUILD, metrics: createMetrics(), logger: silentLogger }
-  const plans =
-    typeof config.kavkaProcesses === 'number' && config.kavkaProcesses > 1
-      ? planProcesses(settings, config.kavkaProcesses)
-      : null
+  const counted = hostProcessCount(settings)
+  const plans = counted.ok && counted.value.count > 1 ? planProcesses(settings, counted.value.count) : counted
   return [
     ...misspelledKeys(givenKeys).map(describeConfigError),
     ...Array.from(new Set([...layout.dataDirectories, layout.metadataDirectory]), unwritableError),
-    plans?.ok === false ? plans.error : null,
-    await credentialsError(settings, world),
+    plans.ok ? null : plans.error,
+    ...(await startErrors(settings, world)),
   ].filter((problem) => problem !== null)
 }
 

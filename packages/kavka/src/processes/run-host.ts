@@ -1,5 +1,4 @@
 /** `kavka server` with `kavka.processes`: this process supervises, and each broker is a child process. */
-import { availableParallelism, totalmem } from 'node:os'
 import { systemScheduler } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { disableDumpSignals } from '../node/dump-signals.ts'
@@ -13,14 +12,12 @@ import type { Child, ChildEvents } from '../supervisor/child.ts'
 import { UsageError } from '../usage-error.ts'
 import { childModeOf, forwardOutput } from './child-output.ts'
 import { HostPolicy } from './host-policy.ts'
-import { processCount } from './process-count.ts'
-import { CHILD_VARIABLE, furtherDirectoriesOf, namesIn } from './process-names.ts'
+import { hostProcessCount } from './host-process-count.ts'
+import { CHILD_VARIABLE } from './process-names.ts'
 import { planProcesses } from './process-properties.ts'
 
 export async function runHost(settings: LoadedNodeSettings): Promise<void> {
-  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity)
-  const stored = furtherDirectoriesOf(settings).map((one) => ({ ...one, names: namesIn(one.path) }))
-  const counted = valueOf(processCount(settings.config, { cores: availableParallelism(), memoryBytes }, stored))
+  const counted = valueOf(hostProcessCount(settings))
   const warnings = [...settings.warnings, ...counted.warnings]
   if (counted.count === 1) return runNode({ ...settings, warnings })
   if (process.env[SUPERVISED_VARIABLE] !== undefined)

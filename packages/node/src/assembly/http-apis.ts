@@ -1,4 +1,5 @@
 /** Assembles the web console and the HTTP services. Their code is loaded only on a broker that enables them. */
+import type { DynamicConfig } from '@kavka/broker'
 import type { ApiMetrics, ServiceApi, ServiceApiDeps } from '@kavka/http'
 import { isLoopbackHost, success } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
@@ -52,6 +53,28 @@ export function servesHttpApi(settings: NodeSettings): boolean {
   return servesConsole(settings) || (settings.layout.isBroker && enabledServices(settings.config).length > 0)
 }
 
+/** The mistakes in the settings of the console and of the enabled services. */
+export function httpApiErrors(settings: NodeSettings, dynamicConfig: Pick<DynamicConfig, 'ofListener'>): string[] {
+  const { config, layout } = settings
+  const services = layout.isBroker ? enabledServices(config) : []
+  const ofAccess = [...(servesConsole(settings) ? [consoleFeatureOf(settings)] : []), ...services].flatMap(
+    (feature) => {
+      const access = consoleAccessOf(config, layout, (listener) => dynamicConfig.ofListener(listener, null), feature)
+      return access.ok ? [] : access.error
+    },
+  )
+  return [...new Set(ofAccess), ...services.flatMap(({ settingsError }) => settingsError ?? [])]
+}
+
+function consoleFeatureOf({ config }: NodeSettings): HttpFeature {
+  return {
+    title: 'console',
+    settingsPrefix: 'kavka.console',
+    allowAnonymous: config.kavkaConsoleAllowAnonymous,
+    port: null,
+  }
+}
+
 /** `nodeDeps` is null on a node without the broker role. The error is a message for the operator. */
 export async function createHttpApis(
   settings: NodeSettings,
@@ -83,12 +106,7 @@ export async function createHttpApis(
 
 async function mountConsole(settings: NodeSettings, deps: Dependencies): Promise<Result<void, string>> {
   const { config, clusterId } = settings
-  const allowAnonymous = config.kavkaConsoleAllowAnonymous
-  const access = accessOf(
-    { title: 'console', settingsPrefix: 'kavka.console', allowAnonymous, port: null },
-    settings,
-    deps,
-  )
+  const access = accessOf(consoleFeatureOf(settings), settings, deps)
   if (!access.ok) return access
   const [{ HttpApi }, { consoleRoutes, readWebFiles }] = await Promise.all([
     import('@kavka/http'),
@@ -135,11 +153,10 @@ async function mountService(
       connect: (address, options) => connector.connect({ principal: NODE_ITSELF, host: 'localhost' }, address, options),
     },
   })
-  if (!service.ok) return service
-  const { answerPeer } = service.value
-  if (answerPeer !== undefined) deps.peerServices.set(settingsPrefix, answerPeer.bind(service.value))
+  const { answerPeer } = service
+  if (answerPeer !== undefined) deps.peerServices.set(settingsPrefix, answerPeer.bind(service))
   const { ServiceApi } = await import('@kavka/http')
-  const api = new ServiceApi(service.value, { ...declaration, ...access.value.options }, access.value.deps)
+  const api = new ServiceApi(service, { ...declaration, ...access.value.options }, access.value.deps)
   const ownPort = ownPortOf(api, declaration, settings, deps)
   if (ownPort === null) deps.http.mountService(api)
   let closed: Promise<void> | null = null

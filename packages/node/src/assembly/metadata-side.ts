@@ -37,7 +37,7 @@ import type { ControllerTransport, NodeTransport, QuorumTransport } from '../wor
 import type { World } from '../world/world.ts'
 import { handOver } from './controller-hand-over.ts'
 import { readFirstUsers } from './first-users.ts'
-import { METADATA_FOLDER, missingMetadataError, noteSecondLog, secondLogError } from './metadata-directory.ts'
+import { METADATA_FOLDER, missingMetadataError, noteSecondLog } from './metadata-directory.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import { voterAddressesOf } from './voter-addresses.ts'
 import { initialRecordOf, noteJoined, ownEndpointsOf } from './voters.ts'
@@ -170,7 +170,7 @@ function joinedNoter(settings: NodeSettings, quorum: QuorumDriver, { fs }: Pick<
  */
 async function openStore(settings: MetadataSideSettings, deps: MetadataSideDependencies): Promise<KeyValueStore> {
   const directory = `${settings.layout.metadataDirectory}/${METADATA_FOLDER}`
-  const refusal = secondLogError(settings.layout, deps.fs) ?? missingMetadataError(settings, deps)
+  const refusal = missingMetadataError(settings, deps)
   if (refusal !== null) throw new Error(refusal)
   makeDirectoryDurably(deps.fs, directory)
   const advice = corruptLogAdvice(directory, idOf(settings), deps.voters.set.ids)

@@ -1,7 +1,7 @@
 /** Connects the REST Proxy to this node. Its code is loaded only if it is enabled. */
 import { contextOfNode } from '@kavka/broker'
 import { authorizerOf, hostCount, permissionsOf, resourceKey } from '@kavka/controller'
-import { failure, schemaRulesOf, success } from '@kavka/kernel'
+import { schemaRulesOf } from '@kavka/kernel'
 import type { BrokerConfig } from '@kavka/kernel'
 import { principalNamesOf } from '@kavka/network'
 import { ApiKey, ConfigResourceType, ErrorCode, errorName } from '@kavka/protocol'
@@ -16,6 +16,7 @@ const CREATE_TIMEOUT_MS = 15_000
 export function restProxyService(config: BrokerConfig): ServiceDeclaration | null {
   if (!config.kavkaRestProxyEnable) return null
   const corsOrigins = config.kavkaRestProxyCorsAllowedOrigins
+  const invalid = corsOrigins.find((origin) => origin !== '*' && !/^https?:\/\/[^/*\s]+\/?$/i.test(origin))
   return {
     title: 'REST Proxy',
     settingsPrefix: 'kavka.rest.proxy',
@@ -25,10 +26,11 @@ export function restProxyService(config: BrokerConfig): ServiceDeclaration | nul
     requestBytesMax: config.kavkaRestProxyMaxRequestBytes,
     streamsMax: config.kavkaRestProxyMaxStreams,
     corsOrigins,
+    settingsError:
+      invalid === undefined
+        ? null
+        : `kavka.rest.proxy.cors.allowed.origins: ${invalid} is not an origin such as https://example.com`,
     create: async (settings, deps) => {
-      const invalid = corsOrigins.find((origin) => origin !== '*' && !/^https?:\/\/[^/*\s]+\/?$/i.test(origin))
-      if (invalid !== undefined)
-        return failure(`kavka.rest.proxy.cors.allowed.origins: ${invalid} is not an origin such as https://example.com`)
       const { createRestProxy } = await import('@kavka/rest-proxy')
       const options = {
         nodeId: config.nodeId,
@@ -41,7 +43,7 @@ export function restProxyService(config: BrokerConfig): ServiceDeclaration | nul
         instanceTimeoutMs: config.kavkaRestProxyConsumerInstanceTimeoutMs,
         registersSchemas: !config.kavkaSchemaRegistryReadOnly,
       }
-      return success(createRestProxy(options, proxyNodeOf(settings, deps)))
+      return createRestProxy(options, proxyNodeOf(settings, deps))
     },
   }
 }

@@ -1,5 +1,4 @@
 /** Declares the schema registry as an HTTP service. Its code is loaded only if it is enabled. */
-import { failure, success } from '@kavka/kernel'
 import type { BrokerConfig } from '@kavka/kernel'
 import { isInternalTopic, topicNameProblem } from '@kavka/protocol'
 import type { ServiceDeclaration } from './service-declaration.ts'
@@ -9,6 +8,8 @@ const SCHEMA_REGISTRY_PREFIX = 'kavka.schema.registry'
 export function schemaRegistryService(config: BrokerConfig): ServiceDeclaration | null {
   if (!config.kavkaSchemaRegistryEnable) return null
   const readOnly = config.kavkaSchemaRegistryReadOnly || config.kavkaConsoleReadOnly
+  const topic = config.kavkaSchemaRegistryTopic
+  const problem = isInternalTopic(topic) ? 'it is an internal topic' : topicNameProblem(topic)
   return {
     title: 'schema registry',
     settingsPrefix: SCHEMA_REGISTRY_PREFIX,
@@ -18,10 +19,8 @@ export function schemaRegistryService(config: BrokerConfig): ServiceDeclaration 
     requestBytesMax: config.kavkaSchemaRegistryMaxRequestBytes,
     streamsMax: 0,
     corsOrigins: [],
+    settingsError: problem === null ? null : `Invalid kavka.schema.registry.topic '${topic}': ${problem}`,
     create: async (settings, deps) => {
-      const topic = config.kavkaSchemaRegistryTopic
-      const problem = isInternalTopic(topic) ? 'it is an internal topic' : topicNameProblem(topic)
-      if (problem !== null) return failure(`Invalid kavka.schema.registry.topic '${topic}': ${problem}`)
       const [{ BuiltInRegistry }, { registryNodeOf }, { recordSchemasOf }] = await Promise.all([
         import('@kavka/schema-registry'),
         import('./registry-node.ts'),
@@ -41,7 +40,7 @@ export function schemaRegistryService(config: BrokerConfig): ServiceDeclaration 
       const registry = new BuiltInRegistry(options, registryNodeOf(settings, deps))
       deps.schemaRegistry.current = registry
       deps.schemaRegistry.recordSchemas = recordSchemasOf(registry)
-      return success(registry.service)
+      return registry.service
     },
   }
 }

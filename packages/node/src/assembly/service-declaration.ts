@@ -2,7 +2,7 @@
 import type { BrokerConnector, HttpService, Peers, Route } from '@kavka/http'
 import type { ClientDeps } from '@kavka/client'
 import type { AuditTrail } from '@kavka/controller'
-import type { Metrics, Result } from '@kavka/kernel'
+import type { Metrics } from '@kavka/kernel'
 import type { FailedAttempts, HttpLogins, NodeSecurity } from '@kavka/network'
 import type { PeerServices } from '@kavka/broker'
 import type { AdminHttp } from '../http/admin-http.ts'
@@ -44,6 +44,8 @@ export interface ServiceDeclaration extends HttpFeature {
   readonly requestBytesMax: number
   readonly streamsMax: number
   readonly corsOrigins: readonly string[]
-  /** Called before the node has joined the cluster. The error is a message for the operator. */
-  create(settings: NodeSettings, deps: ServiceDependencies): Promise<Result<HttpService, string>>
+  /** A mistake in the service's own settings, as a message for the operator. */
+  readonly settingsError: string | null
+  /** Called before the node has joined the cluster. */
+  create(settings: NodeSettings, deps: ServiceDependencies): Promise<HttpService>
 }
