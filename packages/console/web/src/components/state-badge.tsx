@@ -9,6 +9,7 @@ const TONES: Readonly<Record<string, Tone>> = {
   ongoing: 'info',
   online: 'good',
   completed: 'good',
+  degraded: 'warning',
   maintenance: 'warning',
   decommissioning: 'warning',
   cordoned: 'warning',

@@ -1,6 +1,6 @@
 import { Link, useParams } from '@tanstack/react-router'
 import { useClusterPermissions } from '../../api/cluster-permissions.ts'
-import type { BrokerList } from '../../api/contracts.ts'
+import type { BrokerList, Overview } from '../../api/contracts.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { PageHeader } from '../../components/page-header.tsx'
 import { StateBadge } from '../../components/state-badge.tsx'
@@ -10,6 +10,7 @@ import { numberColumn } from '../../components/table/number-column.ts'
 import { formatBytes } from '../../format/quantities.ts'
 import { SettingsCard } from '../settings/settings-card.tsx'
 import { BrokerActions, DrainButton } from './broker-actions.tsx'
+import { shownState } from './shown-state.ts'
 import { useBrokerModes } from './use-broker-modes.ts'
 
 const columnsOf = (broker: number): Column<BrokerList['brokers'][number]['logDirs'][number]>[] => [
@@ -33,6 +34,7 @@ export function BrokerScreen() {
   const { id } = useParams({ from: '/brokers/$id' })
   const can = useClusterPermissions()
   const broker = useResource<BrokerList>('/brokers').data?.brokers.find((one) => String(one.id) === id)
+  const overview = useResource<Overview>('/overview').data
   const mode = useBrokerModes().get(Number(id))
   return (
     <>
@@ -42,7 +44,7 @@ export function BrokerScreen() {
         badges={
           broker && (
             <>
-              <StateBadge state={broker.state} />
+              <StateBadge state={shownState(broker, overview)} />
               {mode && <StateBadge state={mode} />}
               <span className="muted">
                 {broker.host}:{broker.port}

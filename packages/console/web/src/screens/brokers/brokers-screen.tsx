@@ -1,4 +1,4 @@
-import type { BrokerList } from '../../api/contracts.ts'
+import type { BrokerList, Overview } from '../../api/contracts.ts'
 import { useResource } from '../../api/use-resource.ts'
 import { StateBadge } from '../../components/state-badge.tsx'
 import type { Column } from '../../components/table/columns.ts'
@@ -8,10 +8,13 @@ import { formatBytes } from '../../format/quantities.ts'
 import { BrokerLink } from '../../navigation/broker-link.tsx'
 import { RebalanceButton } from '../rebalancing/rebalance-button.tsx'
 import { ElectLeadersButton } from './elect-leaders-button.tsx'
+import { shownState } from './shown-state.ts'
 import { useBrokerModes } from './use-broker-modes.ts'
 import type { BrokerMode } from './use-broker-modes.ts'
 
-const COLUMNS: Column<BrokerList['brokers'][number] & { readonly mode: BrokerMode | undefined }>[] = [
+const COLUMNS: Column<
+  Omit<BrokerList['brokers'][number], 'state'> & { readonly state: string; readonly mode: BrokerMode | undefined }
+>[] = [
   { title: 'Broker', value: (broker) => broker.id, cell: ({ id }) => <BrokerLink id={id} /> },
   {
     title: 'State',
@@ -36,12 +39,15 @@ const COLUMNS: Column<BrokerList['brokers'][number] & { readonly mode: BrokerMod
 
 export function BrokersScreen() {
   const query = useResource<BrokerList>('/brokers')
+  const overview = useResource<Overview>('/overview').data
   const modes = useBrokerModes()
   return (
     <ListPage
       title="Brokers"
       query={query}
-      rows={(data) => data.brokers.map((broker) => ({ ...broker, mode: modes.get(broker.id) }))}
+      rows={(data) =>
+        data.brokers.map((broker) => ({ ...broker, state: shownState(broker, overview), mode: modes.get(broker.id) }))
+      }
       columns={COLUMNS}
       rowKey={(broker) => broker.id}
       empty="No broker is registered."

@@ -5,10 +5,10 @@ import { formatByteRate, formatCount, formatDuration, formatRate, plural } from 
 
 export function ClusterStats({ overview, sample }: { overview: Overview; sample: TimelineSample | undefined }) {
   const { offlinePartitions, underMinIsrPartitions, underReplicatedPartitions, controllerId } = overview
+  const isStale = overview.problems.some(({ kind }) => kind === 'no-controller')
   // The controller is also unknown to a user who may not describe the cluster.
-  const unknownController = overview.problems.some(({ kind }) => kind === 'no-controller')
-    ? 'No active controller'
-    : 'Controller not shown'
+  const unknownController = isStale ? 'No active controller' : 'Controller not shown'
+  const ifStale = isStale && { value: 'Unknown', detail: 'Needs an active controller' }
   const brokers = overview.nodes.filter((node) => node.isBroker)
   const up = brokers.filter((node) => node.state === 'up').length
   return (
@@ -36,12 +36,14 @@ export function ClusterStats({ overview, sample }: { overview: Overview; sample:
           value: formatCount(underReplicatedPartitions),
           tone: underReplicatedPartitions > 0 ? 'warning' : undefined,
           detail: `${formatCount(underMinIsrPartitions)} under min ISR`,
+          ...ifStale,
         },
         {
           label: 'Offline',
           value: formatCount(offlinePartitions),
           tone: offlinePartitions > 0 ? 'danger' : undefined,
           detail: 'Partitions',
+          ...ifStale,
         },
         ...backupStats(overview),
       ]}

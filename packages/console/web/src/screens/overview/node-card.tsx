@@ -3,6 +3,7 @@ import type { Overview } from '../../api/contracts.ts'
 import { Badge } from '../../components/badge.tsx'
 import { StateBadge } from '../../components/state-badge.tsx'
 import { plural } from '../../format/quantities.ts'
+import { shownState } from '../brokers/shown-state.ts'
 import { NodeControls } from './node-controls.tsx'
 
 export function NodeCard({ node, overview }: { node: Overview['nodes'][number]; overview: Overview }) {
@@ -26,7 +27,7 @@ export function NodeCard({ node, overview }: { node: Overview['nodes'][number]; 
         </h2>
         <div className="row">
           {node.id === overview.controllerId && <Badge tone="info">Active controller</Badge>}
-          <StateBadge state={node.state} />
+          <StateBadge state={shownState(node, overview)} />
         </div>
       </header>
       <p className="muted">{facts.filter(Boolean).join(' · ')}</p>
