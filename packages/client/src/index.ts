@@ -90,6 +90,8 @@ export {
 export { addVoter, describeQuorum, QuorumChangeError, removeVoter, unregisterController } from './admin/quorum.ts'
 export type { QuorumDescription } from './admin/quorum.ts'
 export type { ActiveController } from './admin/active-controller.ts'
+export { startupProblem } from './admin/startup-problem.ts'
+export { bootstrapAddresses } from './cluster/bootstrap.ts'
 export { brokerReport } from './admin/broker-report.ts'
 export { clusterEvidence } from './admin/cluster-evidence.ts'
 export { describeCluster, fencedBrokers } from './admin/describe-cluster.ts'

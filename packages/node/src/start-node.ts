@@ -7,6 +7,7 @@ import type { ListenerLayout, Result } from '@kavka/kernel'
 import { AUDIT_LOGGER, AuditTrail, emptyImage, modeOf } from '@kavka/controller'
 import type { ClusterClock } from '@kavka/controller'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
+import type { NodeId } from '@kavka/protocol'
 import {
   ClientGate,
   ControllerMembership,
@@ -272,7 +273,8 @@ function createEndpoints(
   stops: StopList,
 ): Endpoints {
   const { metrics, dynamicConfig, nodeSecurity, trust, clients } = deps
-  const { loader, channel, imageChanges } = metadata
+  const { loader } = metadata
+  const hasActiveController = (): boolean => metadata.quorum.role.leaderId !== null
   const nodeId = brandedNodeId(settings.config.nodeId)
   const topicMeters = broker === null ? null : new TopicMeters(metrics)
   const nodeQuotas = createQuotas(dynamicConfig, deps, () => loader.publishedImage.clientQuotas)
@@ -296,15 +298,11 @@ function createEndpoints(
     meters: new RequestMeters(metrics),
     image: () => loader.image,
     tableOf: (role) => tables[role]!,
+    startupReport: () => ({ nodeId, hasController: hasActiveController(), lostQuorum: metadata.lostQuorum() }),
   })
   const { listeners, pools } = nodeListeners
   for (const feature of broker?.features ?? []) feature.useListeners?.(nodeListeners)
-  const memberships: readonly Membership[] = [
-    ...(metadata.controller === null
-      ? []
-      : [new ControllerMembership({ nodeId }, { ...deps, channel, imageChanges, image: () => loader.image })]),
-    ...(broker === null ? [] : [broker.membership]),
-  ]
+  const memberships = membershipsOf(nodeId, { deps, metadata, broker })
 
   registerNodeMetrics(settings, deps, metadata, listeners)
   registerMemoryPoolMetrics(metrics, pools)
@@ -315,7 +313,7 @@ function createEndpoints(
   stops.add(() => vitals?.stop())
   const readiness = new ReadinessProbe({
     nodeId,
-    hasActiveController: () => metadata.quorum.role.leaderId !== null,
+    hasActiveController,
     image: () => loader.image,
     lifecycle: () => broker?.membership ?? null,
     controllerFailure: () => trust.controllerFailure,
@@ -339,6 +337,18 @@ function createEndpoints(
   deps.assembled?.({ metadata, broker, tables, listeners, nodeSecurity, schemaRegistry: deps.schemaRegistry, failed })
 
   return { ...nodeListeners, http, logins, memberships, reporter, peerServices }
+}
+
+function membershipsOf(
+  nodeId: NodeId,
+  { deps, metadata, broker }: Pick<NodeState, 'deps' | 'metadata' | 'broker'>,
+): Membership[] {
+  const { controller, loader, channel, imageChanges } = metadata
+  const image = () => loader.image
+  return [
+    ...(controller === null ? [] : [new ControllerMembership({ nodeId }, { ...deps, channel, imageChanges, image })]),
+    ...(broker === null ? [] : [broker.membership]),
+  ]
 }
 
 /** Resolves when the quorum has an active controller and that controller has admitted this node. */

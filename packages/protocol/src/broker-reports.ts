@@ -3,7 +3,7 @@
  * Fields may only be added, because nodes of different versions exchange reports.
  */
 import type { DescribeReportRequest, DescribeReportResponse } from './gen/index.ts'
-import type { BrokerSelfReport, ClusterEvidence } from './health-reports.ts'
+import type { BrokerSelfReport, ClusterEvidence, StartupReport } from './health-reports.ts'
 import type { TopicPartition } from './ids.ts'
 import type { PlacementIntent } from './placement-commands.ts'
 import type { PlacementPlanReport, PlacementStatusReport } from './placement-reports.ts'
@@ -161,6 +161,8 @@ export interface BrokerReports {
   readonly health: { readonly query: 'quick' | 'thorough'; readonly report: ClusterEvidence }
   /** Requires ClusterAction. */
   readonly self: { readonly query: null; readonly report: BrokerSelfReport }
+  /** Only a starting broker has it. It must be the first request of a connection, because all others wait. */
+  readonly startup: { readonly query: null; readonly report: StartupReport }
   /** One topic, or all. */
   readonly topics: { readonly query: string | null; readonly report: readonly TopicReport[] }
   /** The bytes in the bucket for each partition of one tiered topic, or of all. Requires Describe on the cluster. */

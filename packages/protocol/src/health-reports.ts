@@ -21,6 +21,19 @@ export type ControllerEvidence =
   /** The active controller has not responded yet. */
   | { readonly kind: 'unknown' }
 
+/** A node knows no active controller, and has recent messages from fewer than a majority of the voters. */
+export interface LostQuorum {
+  readonly voters: readonly number[]
+  readonly missing: readonly number[]
+}
+
+/** The state of a broker that does not serve clients yet. Like `/readyz`, it needs no authentication. */
+export interface StartupReport {
+  readonly nodeId: number
+  readonly hasController: boolean
+  readonly lostQuorum: LostQuorum | null
+}
+
 /** The facts that only the broker itself knows. */
 export interface BrokerSelfReport {
   /** The active controller that this broker follows. */
@@ -143,6 +156,8 @@ export interface ClusterEvidence extends TopicsEvidence {
   /** The broker that gathered the evidence. Null if a client gathered it with Kafka's APIs. */
   readonly observer: number | null
   readonly controller: ControllerEvidence
+  /** Absent before 0.5.0, and without Describe on the cluster. */
+  readonly lostQuorum?: LostQuorum | null
   /** The registered brokers. */
   readonly brokers: readonly BrokerEvidence[]
   /** The running placement operation. */

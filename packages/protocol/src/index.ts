@@ -172,6 +172,8 @@ export type {
   TieringTrouble,
   TopicsEvidence,
   UpgradeEvidence,
+  LostQuorum,
+  StartupReport,
 } from './health-reports.ts'
 export * from './schema-id-reservation.ts'
 export { FORMAT_LEVEL_FEATURE, releaseOfFormatLevel } from './format-levels.ts'

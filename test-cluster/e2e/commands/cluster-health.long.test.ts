@@ -6,6 +6,7 @@ import { KafkaClient } from '@kavka/client'
 import { eventually } from '../../support/process/eventually.ts'
 import { kavkaCommand } from '../../support/process/node-process.ts'
 import { ProcessCluster } from '../../support/process/process-cluster.ts'
+import { runKavka } from '../../support/process/run-kavka.ts'
 
 interface Told {
   readonly healthy: boolean
@@ -47,7 +48,25 @@ test('cluster health reports the controller, missing brokers, and loss of the ma
       told: { healthy: false, controller: leader, brokersDown: [first] },
     })
     await cluster.node(second).signal('SIGKILL')
-    expect(ask('health')).toMatchObject({ status: 1, told: { healthy: false, controller: null } })
+    const missing = `Controllers ${first}, ${second} do not respond`
+    const [json, text, doctor] = await Promise.all([
+      runKavka(cluster.bootstrap, 'cluster health --json'),
+      runKavka(cluster.bootstrap, 'cluster health'),
+      runKavka(cluster.bootstrap, 'doctor'),
+    ])
+    expect([json.status, JSON.parse(json.stdout)]).toMatchObject([
+      1,
+      { healthy: false, controller: null, stale: true, controllersDown: [first, second], leaderless: [] },
+    ])
+    expect(text.stdout).toMatch(/offline partitions +unknown/)
+    expect(doctor.stdout).toContain(missing)
+    // After a restart, the last node holds all client requests.
+    await cluster.node(leader).signal('SIGKILL')
+    cluster.node(leader).launch()
+    await eventually(() => fetch(`${cluster.httpAddress(leader)}/healthz`), { what: 'the node listens' })
+    const runs = await Promise.all(['cluster health', 'doctor'].map((line) => runKavka(cluster.bootstrap, line)))
+    for (const { status, stdout: out, stderr } of runs)
+      expect([status, out + stderr]).toEqual([1, expect.stringContaining(missing)])
   } finally {
     client.close()
     await cluster.dispose()

@@ -19,6 +19,7 @@ import type {
   DelegateConnectionRequest,
   MessageCodec,
   RequestHead,
+  StartupReport,
 } from '@kavka/protocol'
 import { isClientSoftwareWord, Session, TOO_MANY_ATTEMPTS } from '@kavka/network'
 import type {
@@ -38,8 +39,10 @@ import type { ApiMeter, RequestMoments } from '../meters/request-meters.ts'
 import { acceptedNow, ApiCall, reportFailure, throttleTimeOf } from './api-call.ts'
 import type { ApiCallDeps } from './api-call.ts'
 import { LISTING_BYTES, replyLaneOf } from './large-responses.ts'
+import { startupResponse } from './startup-response.ts'
 
 export interface DispatcherDeps extends ApiCallDeps {
+  readonly startupReport: () => StartupReport
   readonly isFromBroker: (proof: Buffer, peer: Peer) => boolean
   /** Whether the peer is a node of this cluster, and may therefore send the extension APIs that only nodes use. */
   readonly isNode: (peer: Peer, isFromBroker: boolean) => boolean
@@ -87,6 +90,8 @@ class DispatchedRequest implements PipelinedRequest {
     this.#memory = memory
     const opening = this.#peer.role === 'broker' ? this.#deps.clients.opening : null
     if (opening === null) return this.#startWithMemory()
+    const buffers = startupResponse(this.#frame, this.#deps.startupReport)
+    if (buffers !== null) return { kind: 'reply', buffers }
     return opening.then((state) => (state === 'open' ? this.#startWithMemory() : close('the node is shutting down')))
   }
 

@@ -22,6 +22,7 @@ import type {
   ClusterEvidence,
   ControllerEvidence,
   DescribeQuorumResponse,
+  LostQuorum,
   NodeId,
   QueryOf,
   TopicsEvidence,
@@ -45,6 +46,7 @@ export interface ClusterObserverDependencies extends Pick<
   readonly build: string
   /** The epoch of this process's registration. */
   brokerEpoch(): number
+  lostQuorum(): LostQuorum | null
   minIsr(topic: string): number
   offlineDirectories(): readonly string[]
   replicationProblems(): readonly string[]
@@ -144,7 +146,7 @@ export class ClusterObserver {
       controller: viewer.mayDescribeCluster || controller.kind !== 'active' ? controller : { kind: 'unauthorized' },
       brokers: brokers.toSorted((a, b) => a.id - b.id),
       operation: viewer.mayDescribeCluster ? (runningOperation(image)?.type ?? null) : null,
-      ...(viewer.mayDescribeCluster && { upgrade: upgradeStatus(image) }),
+      ...(viewer.mayDescribeCluster && { upgrade: upgradeStatus(image), lostQuorum: this.#deps.lostQuorum() }),
       ...this.#merged((feature) => feature.evidence?.(image, viewer)),
     }
   }
@@ -158,7 +160,7 @@ export class ClusterObserver {
   }
 
   async #ask(waitMs: number): Promise<Round> {
-    const { nodeId, controller, probes } = this.#deps
+    const { nodeId, controller, probes, scheduler } = this.#deps
     const others = () => [...this.#deps.image().brokers.values()].filter(({ id, fenced }) => id !== nodeId && !fenced)
     const keys = new Map(others().map(({ id, epoch }) => [id, `${id} ${epoch}`]))
     const current = new Set(['controller', ...keys.values()])
@@ -169,10 +171,18 @@ export class ClusterObserver {
       const response = await probes.request(id, 'DescribeReport', reportRequest('self', null))
       return response === null ? undefined : reportIn('self', response)
     }
+    // A broker that is known not to respond gets only enough time to show that it has recovered.
+    const waitMsOf = (id: NodeId, key: string): number => {
+      const isSilent = scheduler.monotonicMs() - (this.#askedSinceMs.get(key) ?? Infinity) >= SILENT_MS
+      return isSilent || degradationOf(this.#deps.image(), id)?.cause === 'disk-hung' ? WAIT_MS.quick : waitMs
+    }
     const [quorum, peers] = await Promise.all([
       this.#outcomeOf('controller', waitMs, () => this.#describeQuorum(waitMs)),
       Promise.all(
-        Array.from(keys, async ([id, key]) => [id, await this.#outcomeOf(key, waitMs, () => askPeer(id))] as const),
+        Array.from(
+          keys,
+          async ([id, key]) => [id, await this.#outcomeOf(key, waitMsOf(id, key), () => askPeer(id))] as const,
+        ),
       ),
     ])
     const isLost = 'isSilent' in quorum && (quorum.isSilent || controller.activeControllerId() === null)

@@ -131,6 +131,18 @@ export class BrokerConnection {
     }
   }
 
+  /** Sends version 0 of one request on a new connection, without ApiVersions and without SASL. */
+  static async requestOnce<Name extends ApiName>(
+    address: BrokerAddress,
+    options: ConnectionOptions,
+    scheduler: Scheduler,
+    { name, body }: { readonly name: Name; readonly body: Encodable<RequestOf<Name>> },
+  ): Promise<ResponseOf<Name>> {
+    const socket = await openSocket(address, { security: UNSECURED, ...options }, scheduler)
+    const connection = new BrokerConnection(address, options, { socket, scheduler })
+    return connection.requestInVersion(name, 0, body).finally(() => connection.close())
+  }
+
   get isOpen(): boolean {
     return this.#ended === null
   }

@@ -11,7 +11,7 @@ const INCLUDES_ADVICE = /certificate|TLS|security\.protocol|sasl\.|credentials|p
 export function unreachableBootstrap(address: BrokerAddress, reason: string): Finding {
   if (INCLUDES_ADVICE.test(reason)) return problem(address, `${reason}.`)
   const advice = /refused/.test(reason)
-    ? 'Check that the node is running and listens on this port. `kavka dev` starts a development node'
+    ? 'Check that the node is running and listens on this port. A new node may be waiting for the controllers: see its log. `kavka dev` starts a development node'
     : 'Check the `listeners` setting of the node and any firewall in between'
   return problem(address, `${reason}. ${advice}.`)
 }
@@ -74,7 +74,7 @@ export function unreachableListener({ name, address }: NamedListener, nodeId: nu
   }
 }
 
-function problem(address: BrokerAddress, text: string): Finding {
+export function problem(address: BrokerAddress, text: string): Finding {
   return { address: addressText(address), kind: 'problem', text }
 }
 

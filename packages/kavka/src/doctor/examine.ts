@@ -8,6 +8,7 @@ import {
   unreachableAdvertisedAddress,
   otherCluster,
   otherNode,
+  problem,
   sharedAddress,
   unreachableBootstrap,
   unreachableListener,
@@ -26,12 +27,14 @@ export async function examine(first: readonly BrokerAddress[], probe: Probe): Pr
   const results = await Promise.all(first.map(async (address) => ({ address, result: await probe(address, null) })))
   const findings: Finding[] = results.map(({ address, result }) =>
     result.kind === 'unreachable'
-      ? unreachableBootstrap(address, result.reason)
+      ? (result.isStarting ? problem : unreachableBootstrap)(address, result.reason)
       : fine(address, `reachable: ${result.nodes.length}-broker cluster (${result.clusterId ?? 'no cluster ID'})`),
   )
   const reachableBootstraps = results.flatMap(({ address, result }) =>
     result.kind === 'broker' ? [{ address, result }] : [],
   )
+  for (const { address, result } of reachableBootstraps)
+    if (result.quorumProblem) findings.push(problem(address, result.quorumProblem))
   const clusterId = reachableBootstraps[0]?.result.clusterId ?? null
   const advertised = distinct(
     reachableBootstraps.flatMap(({ address, result }) => result.nodes.map((node) => ({ ...node, by: address }))),
@@ -55,6 +58,7 @@ function fine(address: BrokerAddress, text: string): Finding {
 }
 
 function findingOf(node: DiscoveredNode, result: ProbeResult, clusterId: string | null): Finding {
+  if (result.kind === 'unreachable' && result.isStarting) return problem(node.address, result.reason)
   if (result.kind === 'unreachable') return unreachableAdvertisedAddress(node, node.by, result.reason)
   if (result.clusterId !== clusterId) return otherCluster(node, result.clusterId)
   if (!result.isExpected) return otherNode(node)

@@ -3,13 +3,16 @@ import {
   addressText,
   BrokerConnection,
   ClientError,
+  diagnoseCluster,
   loadClientConfig,
   parseBrokerAddress,
+  RequestTimeoutError,
   securityOf,
+  startupProblem,
 } from '@kavka/client'
 import type { BrokerAddress, ClientProperties, ConnectionSecurity } from '@kavka/client'
 import { systemScheduler } from '@kavka/kernel'
-import { ConfigResourceType, ErrorCode, GROUP_METADATA_TOPIC } from '@kavka/protocol'
+import { ConfigResourceType, ErrorCode, GROUP_METADATA_TOPIC, reportIn, reportRequest } from '@kavka/protocol'
 
 /** A node and its advertised address. */
 export interface AdvertisedNode {
@@ -24,7 +27,7 @@ export interface NamedListener {
 
 /** The result of probing an address. */
 export type ProbeResult =
-  | { readonly kind: 'unreachable'; readonly reason: string }
+  | { readonly kind: 'unreachable'; readonly reason: string; readonly isStarting?: true }
   | {
       readonly kind: 'broker'
       readonly clusterId: string | null
@@ -33,12 +36,16 @@ export type ProbeResult =
       readonly isExpected: boolean
       /** The node's advertised client listeners; empty if they could not be described. */
       readonly listeners: readonly NamedListener[]
+      /** The cause and the fix, if a bootstrap broker reaches no active controller. */
+      readonly quorumProblem?: string | null
     }
 
 /** `nodeId` is the expected node, or null for a bootstrap address. */
 export type Probe = (address: BrokerAddress, nodeId: number | null) => Promise<ProbeResult>
 
 const OPTIONS = { clientId: 'kavka-doctor', requestTimeoutMs: 5_000, setupTimeoutMs: 3_000 }
+/** Longer than a broker waits for other nodes. */
+const REPORT_TIMEOUT_MS = 7_000
 
 /** Returns a probe that opens real connections with these client properties. */
 export function probeWith(properties: ClientProperties): Probe {
@@ -63,13 +70,29 @@ async function probeAddress(
     }))
     const { isExpected, listeners } =
       nodeId === null ? { isExpected: true, listeners: [] } : await describeListeners(connection, nodeId)
-    return { kind: 'broker', clusterId, nodes, isExpected, listeners }
+    const quorumProblem = nodeId === null ? await quorumProblemOf(connection) : null
+    return { kind: 'broker', clusterId, nodes, isExpected, listeners, quorumProblem }
   } catch (error) {
     if (!(error instanceof ClientError)) throw error
+    const starting =
+      error instanceof RequestTimeoutError ? await startupProblem(address, security, systemScheduler) : null
+    if (starting !== null) return { kind: 'unreachable', reason: starting, isStarting: true }
     return { kind: 'unreachable', reason: error.message.replace(`${addressText(address)}: `, '') }
   } finally {
     connection?.close()
   }
+}
+
+/** The thorough report waits longer than a controller election takes. Apache Kafka has no such report. */
+async function quorumProblemOf(connection: BrokerConnection): Promise<string | null> {
+  if (!connection.versions.hasExtensions) return null
+  const request = reportRequest('health', 'thorough')
+  const evidence = reportIn(
+    'health',
+    await connection.request('DescribeReport', request, { timeoutMs: REPORT_TIMEOUT_MS }),
+  )
+  const lost = evidence && diagnoseCluster(evidence).verdicts.find(({ kind }) => kind === 'no-controller')
+  return lost ? `${lost.cause} ${lost.fix}` : null
 }
 
 /**

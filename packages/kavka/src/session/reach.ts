@@ -1,5 +1,13 @@
 /** A command's first request to the cluster. It fails fast because a user is waiting. */
-import { ConnectionLostError, DeadlineError, NotConnectedError, RequestTimeoutError } from '@kavka/client'
+import {
+  bootstrapAddresses,
+  ConnectionLostError,
+  DeadlineError,
+  NotConnectedError,
+  RequestTimeoutError,
+  securityOf,
+  startupProblem,
+} from '@kavka/client'
 import type { ClientProperties, KafkaClient } from '@kavka/client'
 import { visibleText } from '@kavka/kernel'
 import { commandName } from '../command-name.ts'
@@ -24,9 +32,15 @@ export async function reach(client: KafkaClient, properties: ClientProperties): 
     })
   } catch (error) {
     const cause = error instanceof DeadlineError ? error.cause : error
+    const starting = await startingBrokerProblem(client, cause)
+    if (starting !== null) throw new UsageError(`kavka: ${starting}`)
+    if (cause instanceof RequestTimeoutError)
+      throw new UsageError(
+        `kavka: ${cause.message}. The broker may be stalled, or waiting for the controller quorum. Check its log.`,
+      )
     if (cause instanceof ConnectionLostError && properties['security.protocol'] === undefined) {
       throw new UsageError(
-        `kavka: ${cause.message}. For a secured cluster, pass your client properties: --command-config admin.properties.`,
+        `kavka: ${cause.message}. For a secured cluster, pass your client properties: --command-config admin.properties. A broker with a hung disk also closes connections, so try another broker.`,
       )
     }
     if (!(cause instanceof NotConnectedError)) throw error
@@ -37,6 +51,18 @@ export async function reach(client: KafkaClient, properties: ClientProperties): 
         : `Run \`${commandName()} doctor --brokers ${brokers}\` to diagnose the problem`
     throw new UsageError(`kavka: cannot reach any broker: ${cause.message}. ${advice}.`)
   }
+}
+
+/** A starting broker holds all requests. The failure is that of the last address, so all addresses are asked. */
+export async function startingBrokerProblem(
+  { config, scheduler }: KafkaClient,
+  failure: unknown,
+): Promise<string | null> {
+  const cause = failure instanceof DeadlineError ? failure.cause : failure
+  if (!(cause instanceof RequestTimeoutError || cause instanceof NotConnectedError)) return null
+  const security = securityOf(config)
+  const problems = await Promise.all(bootstrapAddresses(config).map((one) => startupProblem(one, security, scheduler)))
+  return problems.find((problem) => problem !== null) ?? null
 }
 
 /**

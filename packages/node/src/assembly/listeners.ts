@@ -58,6 +58,7 @@ export interface NodeListenersDependencies extends PartDependencies, Pick<World,
   readonly quotas: RequestQuotas
   readonly connectionRate: ConnectionRateLimit
   readonly clients: ClientGate
+  readonly startupReport: DispatcherDeps['startupReport']
   readonly nodeSecurity: NodeSecurity
   readonly trust: NodeTrust
   readonly guesses: FailedAttempts
@@ -119,14 +120,24 @@ export function createListeners(settings: NodeSettings, deps: NodeListenersDepen
 }
 
 function callDependencies(deps: NodeListenersDependencies): Omit<DispatcherDeps, 'isFromBroker' | 'isNode'> {
-  const { meters, quotas, scheduler, clients, audit } = deps
+  const { meters, quotas, scheduler, clients, audit, startupReport } = deps
   const logger = deps.loggers.get('kafka.request.logger')
   const trace = {
     settings: () => deps.dynamicConfig.current,
     topicIdOf: (name: string) => deps.image().topics.byName.get(name)?.id,
     logger: logger.child({}, { level: 'debug' }),
   }
-  return { tableOf: (role) => deps.tableOf(role), meters, quotas, scheduler, logger, trace, clients, audit }
+  return {
+    tableOf: (role) => deps.tableOf(role),
+    meters,
+    quotas,
+    scheduler,
+    logger,
+    trace,
+    clients,
+    audit,
+    startupReport,
+  }
 }
 
 /** How the dispatcher recognizes other brokers. */

@@ -2,7 +2,7 @@
 import { makeDirectoryDurably, Signal } from '@kavka/kernel'
 import type { KeyValueStore, ListenerLayout, Logger, QuorumFile } from '@kavka/kernel'
 import { nodeId as brandedNodeId } from '@kavka/protocol'
-import type { NodeId, Uuid } from '@kavka/protocol'
+import type { LostQuorum, NodeId, Uuid } from '@kavka/protocol'
 import {
   corruptLogAdvice,
   formatLevel,
@@ -37,9 +37,10 @@ import type { ControllerTransport, NodeTransport, QuorumTransport } from '../wor
 import type { World } from '../world/world.ts'
 import { handOver } from './controller-hand-over.ts'
 import { readFirstUsers } from './first-users.ts'
-import { METADATA_FOLDER, missingMetadataError, noteSecondLog } from './metadata-directory.ts'
+import { holdsMetadata, METADATA_FOLDER, missingMetadataError, noteSecondLog } from './metadata-directory.ts'
 import type { NodeSettings, PartDependencies } from './node-settings.ts'
 import { voterAddressesOf } from './voter-addresses.ts'
+import { VoterContacts } from './voter-contacts.ts'
 import { initialRecordOf, noteJoined, ownEndpointsOf } from './voters.ts'
 
 /** Covers the difference between the startup times of nodes that are started together. */
@@ -60,6 +61,9 @@ export interface MetadataSide {
   start(bound: readonly ListenerLayout[]): Promise<void>
   /** See VoterMembership. */
   isJoiningQuorum(): boolean
+  /** Whether this node had no metadata log when it started. */
+  readonly isNew: boolean
+  lostQuorum(): LostQuorum | null
   quorumState(): QuorumState
   quorumTraffic(): QuorumTraffic
   /** If this is the active controller, completes its pending requests and hands over leadership. */
@@ -90,6 +94,7 @@ export async function createMetadataSide(
   deps: MetadataSideDependencies,
 ): Promise<MetadataSide> {
   const { scheduler, loggers, transport } = deps
+  const isNew = !holdsMetadata(settings.layout.metadataDirectory, deps.fs)
   const store = await openStore(settings, deps)
   const loaderLog = loggers.get('org.apache.kafka.image.loader.MetadataLoader')
   const loader = new MetadataLoader({ codec: protobufRecordCodec, scheduler, log: loaderLog })
@@ -102,7 +107,7 @@ export async function createMetadataSide(
     detector.setEpoch(epoch)
     roleChanges.notify()
   })
-  const { peers, quorum } = createQuorum(settings, deps, { store, stateMachine, detector: () => detector })
+  const { peers, quorum, contacts } = createQuorum(settings, deps, { store, stateMachine, detector: () => detector })
   let endpoints: readonly VoterEndpoint[] = []
   const addresses = voterAddressesOf(settings, { ...deps, ownEndpoints: () => endpoints })
   const controller = createController(settings, deps, { loader, probe: transport.probe, quorum, addresses })
@@ -110,12 +115,9 @@ export async function createMetadataSide(
   const leader = () => loader.image.controllers.get(quorum.role.leaderId ?? (-1 as NodeId))
   const channel = withLegacyForms(remote, leader, () => formatLevel(loader.image))
   const detector: SilentHostDetector = createDetector(settings, deps, { peers, quorum, controller, loader })
+  const { clusterId, config } = settings
   const membership = new VoterMembership(
-    {
-      nodeId: idOf(settings),
-      clusterId: settings.clusterId,
-      joinsAutomatically: settings.config.controllerQuorumAutoJoinEnable,
-    },
+    { nodeId: idOf(settings), clusterId, joinsAutomatically: config.controllerQuorumAutoJoinEnable },
     { ...deps, quorum, channel, log: loggers.get('org.apache.kafka.raft.KafkaRaftClient') },
   )
   imageChanges.subscribe(joinedNoter(settings, quorum, deps))
@@ -128,6 +130,8 @@ export async function createMetadataSide(
     voterLease: detector.lease,
     clock: deps.clusterClock,
     isJoiningQuorum: () => membership.isJoining,
+    isNew,
+    lostQuorum: () => contacts.lostQuorum(quorum.role.leaderId, deps.voters.set.ids),
     quorumState: () => quorum.state,
     quorumTraffic: () => peers.traffic,
     start: async (bound) => {
@@ -191,10 +195,15 @@ function createQuorum(
     readonly stateMachine: QuorumStateMachine
     readonly detector: () => SilentHostDetector
   },
-): { readonly peers: QuorumTransport; readonly quorum: QuorumDriver } {
+): { readonly peers: QuorumTransport; readonly quorum: QuorumDriver; readonly contacts: VoterContacts } {
   const { store, stateMachine, detector } = parts
+  const { controllerQuorumFetchTimeoutMs: fetchMs, controllerQuorumElectionTimeoutMs: electionMs } = settings.config
+  const contacts = new VoterContacts(idOf(settings), fetchMs + electionMs, scheduler)
   const peers: QuorumTransport = transport.quorumPeers({
-    receive: (message) => quorum.receive(message),
+    receive: (message) => {
+      if (voters.set.has(message.from)) contacts.receivedFrom(message.from)
+      quorum.receive(message)
+    },
     peerReachable: (peer) => {
       detector().compareClocks()
       quorum.peerReachable(peer)
@@ -217,7 +226,7 @@ function createQuorum(
     { ...raftOptions(settings), voters, directoryId },
     { store, stateMachine, peers, scheduler, random, logger, onFatal },
   )
-  return { peers, quorum }
+  return { peers, quorum, contacts }
 }
 
 /** Returns null without the controller role. */

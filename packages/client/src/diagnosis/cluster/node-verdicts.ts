@@ -1,6 +1,7 @@
 /** Verdicts on brokers, controllers and log directories. */
 import type { ClusterEvidence } from '@kavka/protocol'
 import { counted, numbered, subject } from '../wording.ts'
+import { explainLostQuorum } from './lost-quorum.ts'
 import { explain, isDown, startFix } from './replica-causes.ts'
 import type { Brokers } from './replica-causes.ts'
 import { ascending, verdict } from './verdict.ts'
@@ -10,7 +11,7 @@ import type { Verdict } from './verdict.ts'
  * Without a controller, the observer's metadata may be stale, so this verdict replaces all others. An observer cannot
  * tell its own isolation from a failure of all other nodes.
  */
-export function lostController({ observer, controller, brokers }: ClusterEvidence): Verdict | null {
+export function lostController({ observer, controller, brokers, lostQuorum }: ClusterEvidence): Verdict | null {
   const peers = brokers.filter(({ id, isFenced }) => id !== observer && !isFenced)
   const silent = peers.filter(({ responds }) => responds === false).map(({ id }) => id)
   const isAlone = peers.length > 0 && silent.length === peers.length
@@ -31,6 +32,8 @@ export function lostController({ observer, controller, brokers }: ClusterEvidenc
       evidence: [...evidence, `Broker ${witness.id} follows controller ${witness.self!.controllerId}.`],
       nodes: [observer],
     })
+  if (observer !== null && lostQuorum != null)
+    return verdict({ ...base, ...explainLostQuorum(observer, lostQuorum), reason: 'unknown', evidence })
   const [who, it] =
     observer === null ? ['the broker that was asked', 'that broker'] : [`broker ${observer}`, `broker ${observer}`]
   return verdict({

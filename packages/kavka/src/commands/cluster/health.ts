@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { clusterEvidence, controllerIdOf, diagnoseCluster } from '@kavka/client'
 import type { ActiveController, KafkaClient, Verdict, VerdictKind } from '@kavka/client'
+import type { BrokerEvidence, ClusterEvidence } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import { clientCommand, wholeNumber } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
@@ -23,8 +24,10 @@ interface Health {
   readonly healthy: boolean
   /** Why the cluster is not healthy; empty when it is. */
   readonly problems: readonly string[]
+  /** Without an active controller, the lists of brokers and partitions are only the last known ones. */
+  readonly stale: boolean
   readonly controller: ActiveController
-  /** Voters of the controller quorum that are stopped or have never started. */
+  /** Voters of the controller quorum that are stopped, unreachable or have never started. */
   readonly controllersDown: readonly number[]
   readonly brokers: readonly number[]
   /**
@@ -85,12 +88,18 @@ export function addHealthCommand(cluster: Command): void {
     .action(async (options: HealthOptions) => {
       const { wait = false, timeout = Infinity, minBrokers = 1 } = options
       if (!wait && timeout !== Infinity) throw new UsageError('kavka: --timeout requires --wait')
-      if (wait) await untilHealthy(options, timeout, async (client) => (await healthOf(client, minBrokers)).problems)
+      if (wait)
+        await untilHealthy(options, timeout, async (client) => healthOf(await evidenceOf(client), minBrokers).problems)
       await runAndPrint(options, async (client) => {
-        const health = await healthOf(client, minBrokers)
+        const evidence = await evidenceOf(client)
+        const health = healthOf(evidence, minBrokers)
         if (!health.healthy) process.exitCode = 1
         const [logs, warnings] = await Promise.all([
-          logProblems(client, health.brokers),
+          logProblems(
+            client,
+            health.brokers,
+            evidence.brokers.filter(isUnresponsive).map(({ id }) => id),
+          ),
           healthWarnings(client, health.verdicts, [...health.brokers, ...health.brokersDown]),
         ])
         return {
@@ -102,10 +111,18 @@ export function addHealthCommand(cluster: Command): void {
     })
 }
 
-async function healthOf(client: KafkaClient, minBrokers: number): Promise<Health> {
+async function evidenceOf(client: KafkaClient): Promise<ClusterEvidence> {
   const [evidence] = await Promise.all([clusterEvidence(client), client.refresh([])])
+  return evidence
+}
+
+function isUnresponsive({ responds, degradation }: BrokerEvidence): boolean {
+  return responds === false || (responds === null && degradation?.cause === 'disk-hung')
+}
+
+function healthOf(evidence: ClusterEvidence, minBrokers: number): Health {
   const { controller } = evidence
-  const { verdicts, brokersDown, offline, underReplicated } = diagnoseCluster(evidence)
+  const { verdicts, brokersDown, offline, underReplicated, isStale } = diagnoseCluster(evidence)
   const brokers = evidence.brokers.filter(({ isFenced }) => !isFenced).map(({ id }) => id)
   const nodesOf = (faults: readonly Verdict[]) => faults.flatMap(({ nodes }) => nodes).toSorted((a, b) => a - b)
   const problems = Object.entries(PROBLEMS).flatMap(([kind, text]) => {
@@ -116,8 +133,11 @@ async function healthOf(client: KafkaClient, minBrokers: number): Promise<Health
   return {
     healthy: problems.length === 0,
     problems,
+    stale: isStale,
     controller,
-    controllersDown: nodesOf(verdicts.filter(({ kind }) => kind === 'controllers-down')),
+    controllersDown: isStale
+      ? (evidence.lostQuorum?.missing ?? [])
+      : nodesOf(verdicts.filter(({ kind }) => kind === 'controllers-down')),
     brokers,
     brokersDown,
     leaderless: offline,
@@ -130,16 +150,17 @@ function textOf(
   { healthy, ...parts }: Health,
   { uncleanable, blockedDeadLetters, uncleanableUnknownOn: unknown }: LogProblems,
 ): string {
+  const ifFresh = (text: string): string => (parts.stale ? 'unknown' : text)
   const summary = table(
     ['HEALTHY', !healthy ? 'no' : parts.controller.kind === 'unauthorized' ? 'yes, as far as your ACLs show' : 'yes'],
     [
       ...(healthy ? [] : [['problems', parts.problems.join('; ')]]),
       ['controller', CONTROLLER_WORDS[parts.controller.kind] ?? controllerIdOf(parts.controller)],
-      ['controllers down', parts.controllersDown.join(',')],
-      ['brokers', parts.brokers.join(',')],
-      ['brokers down', parts.brokersDown.join(',')],
-      ['offline partitions', listed(parts.leaderless)],
-      ['under-replicated partitions', listed(parts.underReplicated)],
+      ['controllers down', parts.controllersDown.join(',') || ifFresh('')],
+      ['brokers', parts.stale ? `unknown (last known: ${parts.brokers.join(',')})` : parts.brokers.join(',')],
+      ['brokers down', ifFresh(parts.brokersDown.join(','))],
+      ['offline partitions', ifFresh(listed(parts.leaderless))],
+      ['under-replicated partitions', ifFresh(listed(parts.underReplicated))],
       [
         'uncleanable logs',
         `${uncleanable.length}${unknown.length === 0 ? '' : `; unknown for brokers: ${unknown.join(',')}`}`,

@@ -21,13 +21,19 @@ export interface LogProblems {
 /** An unresponsive broker must not delay the results of the others. */
 const RESPONSE_TIMEOUT_MS = 3_000
 
-export async function logProblems(client: KafkaClient, brokers: readonly number[]): Promise<LogProblems> {
+/** The brokers in `unresponsive` are not asked. */
+export async function logProblems(
+  client: KafkaClient,
+  brokers: readonly number[],
+  unresponsive: readonly number[] = [],
+): Promise<LogProblems> {
   const tooLate = client.pause(RESPONSE_TIMEOUT_MS).then(
     () => null,
     () => null,
   )
   const results = await Promise.all(
     brokers.map(async (broker) => {
+      if (unresponsive.includes(broker)) return { broker, logs: null }
       const logs = await Promise.race([logsOf(client, broker).catch(() => null), tooLate])
       return { broker, logs }
     }),

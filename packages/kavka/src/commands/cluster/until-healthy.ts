@@ -4,6 +4,7 @@ import { systemScheduler, visibleText } from '@kavka/kernel'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { clientPropertiesOf } from '../../session/client-properties.ts'
 import { asUsageError, errorMessageOf } from '../../session/failures.ts'
+import { startingBrokerProblem } from '../../session/reach.ts'
 import { clientOf } from '../../session/session.ts'
 import { UsageError } from '../../usage-error.ts'
 
@@ -31,8 +32,9 @@ export async function untilHealthy(options: ClientOptions, timeoutMs: number, ch
       const problems = await client
         .refresh([], { timeoutMs: RESPONSE_MS_MAX, shouldGiveUp: () => true })
         .then(() => check(client))
-        .catch((error: unknown) => {
-          if (error instanceof ClientError && isRetriable(error)) return [errorMessageOf(error)]
+        .catch(async (error: unknown) => {
+          if (error instanceof ClientError && isRetriable(error))
+            return [(await startingBrokerProblem(client, error)) ?? errorMessageOf(error)]
           throw error
         })
       if (problems.length === 0) return
