@@ -30,7 +30,7 @@ const variables = {
   },
 }
 
-function dashboardOf({ file, title, description, variables: names, rows }) {
+function dashboardOf({ file, title, description, variables: names, rows, collapsed = [] }) {
   return {
     uid: `kavka-${file}`,
     title,
@@ -47,7 +47,7 @@ function dashboardOf({ file, title, description, variables: names, rows }) {
         ...names.map(variableOf),
       ],
     },
-    panels: placed(rows),
+    panels: placed(rows, collapsed),
   }
 }
 
@@ -68,27 +68,23 @@ function variableOf(name) {
   }
 }
 
-/** Lays out panels from left to right under the title of their row. */
-function placed(rows) {
+/** Lays out panels from left to right under the title of their row. A collapsed row contains its panels. */
+function placed(rows, collapsedTitles) {
   const panels = []
-  let y = 0
+  let [id, top] = [0, 0]
   for (const [title, members] of rows) {
-    panels.push({
-      id: panels.length + 1,
-      type: 'row',
-      title,
-      collapsed: false,
-      gridPos: { h: 1, w: COLUMNS, x: 0, y },
-      panels: [],
-    })
-    y += 1
-    let x = 0
+    const collapsed = collapsedTitles.includes(title)
+    const row = { id: ++id, type: 'row', title, collapsed, gridPos: { h: 1, w: COLUMNS, x: 0, y: top }, panels: [] }
+    panels.push(row)
+    const parent = collapsed ? row.panels : panels
+    let [x, y, bottom] = [0, top + 1, top + 1]
     for (const { width, height, ...panel } of members) {
-      if (x + width > COLUMNS) [x, y] = [0, y + height]
-      panels.push({ id: panels.length + 1, ...panel, gridPos: { h: height, w: width, x, y } })
+      if (x + width > COLUMNS) [x, y] = [0, bottom]
+      parent.push({ id: ++id, ...panel, gridPos: { h: height, w: width, x, y } })
       x += width
+      bottom = Math.max(bottom, y + height)
     }
-    y += members.at(-1).height
+    top = collapsed ? top + 1 : bottom
   }
   return panels
 }

@@ -28,6 +28,11 @@ export const programs = {
     ['year', 'bench/year/main.ts', 'memory and disk growth of two nodes in a year of virtual time'],
   ],
   scenario: [
+    [
+      'alerts',
+      'scenarios/alerts/main.ts',
+      'checks the alert rules with Prometheus under real faults (about 10 minutes)',
+    ],
     ['kill', 'scenarios/kill/main.ts', 'kills random nodes under load and reports each write outage'],
     ['link-from-kafka', 'scenarios/link-from-kafka/main.ts', 'migrates from Apache Kafka 4.3 and 2.1 and returns'],
     [

@@ -1,5 +1,5 @@
 // The cluster dashboard: health, throughput, latency and replication.
-import { series, stat } from './panels.mjs'
+import { names, series, stat, state } from './panels.mjs'
 
 const here = '{job="$job", namespace="$namespace", instance=~"$instance"}'
 /** Selects the totals: byte and record counters also have one series per topic. */
@@ -7,6 +7,17 @@ const allTopics = '{job="$job", namespace="$namespace", instance=~"$instance", t
 const perSecond = (name, labels = here) => `sum by (instance, process) (rate(${name}${labels}[$__rate_interval]))`
 const latency = (request) =>
   `kafka_network_requestmetrics_totaltimems{job="$job", namespace="$namespace", instance=~"$instance", request="${request}", quantile="0.99"}`
+const produce = (part) =>
+  `rate(kafka_network_requestmetrics_totaltimems_${part}{job="$job", namespace="$namespace", instance=~"$instance", request="Produce"}[$__rate_interval])`
+
+// Without an active controller, the nodes export their last known counts. These queries then return nothing.
+const all = '{job="$job", namespace="$namespace"}'
+const isController = `kafka_controller_kafkacontroller_activecontrollercount${all}`
+const ofController = (name) => `max(kafka_controller_kafkacontroller_${name}${all} and ${isController} == 1)`
+const ofLeaders = (name) => `sum(kafka_server_replicamanager_${name}${all}) and on () ${isController} == 1`
+const freshStatus = `kavka_cluster_status${all} unless ignoring (kind) kavka_cluster_problems{job="$job", namespace="$namespace", kind="no-controller"} > 0`
+const orNone = (query) => `${query} or on () label_replace(0 * max(${freshStatus}), "kind", "none", "", "")`
+
 const REMOTE = 'kafka_server_brokertopicmetrics_remote'
 const remoteByTopic = (name) =>
   `topk(20, sum by (topic) (${REMOTE}${name}{job="$job", namespace="$namespace", instance=~"$instance", topic!=""}))`
@@ -16,39 +27,45 @@ export const cluster = {
   title: 'Kavka: cluster',
   description: 'Cluster health, throughput, request latency and replication.',
   variables: ['job', 'namespace', 'instance'],
+  collapsed: ['Tiered storage', 'Backup', 'Cluster links'],
   rows: [
     [
       'Health',
       [
-        stat(
-          'Active brokers',
-          'max(kafka_controller_kafkacontroller_activebrokercount{job="$job", namespace="$namespace"})',
+        state('Health verdict', `max(${freshStatus}) or max(kavka_cluster_status${all})`, [
+          ['Healthy', 'green'],
+          ['Degraded', 'orange'],
+          ['Unavailable', 'red'],
+        ]),
+        names('Problems and notices', orNone(`max by (kind) (kavka_cluster_problems${all}) > 0`), '{{kind}}', 'orange'),
+        names(
+          'Faulty nodes',
+          orNone(`group by (kind, node) (kavka_cluster_problem_node${all})`),
+          '{{kind}} {{node}}',
+          'red',
         ),
-        stat(
-          'Fenced brokers',
-          'max(kafka_controller_kafkacontroller_fencedbrokercount{job="$job", namespace="$namespace"})',
-          { badFrom: 1 },
-        ),
-        stat(
-          'Active controllers',
-          'sum(kafka_controller_kafkacontroller_activecontrollercount{job="$job", namespace="$namespace"})',
-          { goodIs: 1 },
-        ),
-        stat(
-          'Offline partitions',
-          'max(kafka_controller_kafkacontroller_offlinepartitionscount{job="$job", namespace="$namespace"})',
-          { badFrom: 1 },
-        ),
-        stat(
-          'Under min ISR partitions',
-          'sum(kafka_server_replicamanager_underminisrpartitioncount{job="$job", namespace="$namespace"})',
-          { badFrom: 1 },
-        ),
-        stat(
-          'Under-replicated partitions',
-          'sum(kafka_server_replicamanager_underreplicatedpartitions{job="$job", namespace="$namespace"})',
-          { badFrom: 1 },
-        ),
+        {
+          ...series('Write latency', 'ms', [
+            [`max(${latency('Produce')} and ignoring (quantile) ${produce('count')} > 0)`, 'p99 of the slowest leader'],
+            [`sum(${produce('sum')}) / (sum(${produce('count')}) > 0)`, 'mean'],
+          ]),
+          width: 12,
+        },
+        {
+          ...series('Consumer lag in seconds, and its cause', 's', [
+            [
+              `topk(10, max by (consumergroup, cause) (kavka_consumergroup_lag_cause${all} * ignoring (cause) group_left kavka_consumergroup_lag_seconds${all}))`,
+              '{{consumergroup}} (cause: {{cause}})',
+            ],
+          ]),
+          width: 12,
+        },
+        stat('Active brokers', ofController('activebrokercount')),
+        stat('Fenced brokers', ofController('fencedbrokercount'), { badFrom: 1 }),
+        stat('Active controllers', `sum(${isController})`, { goodIs: 1 }),
+        stat('Offline partitions', ofController('offlinepartitionscount'), { badFrom: 1 }),
+        stat('Under min ISR partitions', ofLeaders('underminisrpartitioncount'), { badFrom: 1 }),
+        stat('Under-replicated partitions', ofLeaders('underreplicatedpartitions'), { badFrom: 1 }),
       ],
     ],
     [

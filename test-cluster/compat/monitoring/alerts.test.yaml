@@ -548,3 +548,152 @@ tests:
               summary: "Cluster link old of shop fails"
               description: The brokers cannot copy some records, topics, committed offsets, ACLs or quotas, or a verification has failed. `kavka link status` shows the errors.
               runbook: docs/runbook.md#kafkalinkfailing
+
+  - name: three recent crashes count, but clean restarts and an old crash do not
+    interval: 1m
+    input_series:
+      - series: kavka_unclean_start_time_seconds{job="shop", instance="a"}
+        values: _x40 2400 2460 2520x40
+      - series: kavka_unclean_start_time_seconds{job="shop", instance="b"}
+        values: 1x40 2460 2520x40
+      - series: process_start_time_seconds{job="shop", instance="c"}
+        values: 1x35 2160+60x6 2520x40
+      - series: kafka_server_kafkaserver_brokerstate{job="shop", instance="c"}
+        values: 3x80
+      - series: kavka_build_info{job="shop", instance="c"}
+        values: 1x80
+      - series: process_start_time_seconds{job="shop", instance="d"}
+        values: 1x35 2160+60x4 2400x40
+      - series: kavka_build_info{job="shop", instance="d"}
+        values: 1x80
+    alert_rule_test:
+      - alertname: KafkaNodeKeepsCrashing
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {job: shop, instance: a, severity: warning}
+            exp_annotations:
+              summary: "a keeps crashing: 3 restarts in 30 minutes"
+              description: Each crash causes a failover. Read the node's log before each start, and check the kernel log for out-of-memory kills.
+              runbook: docs/runbook.md#kafkanodekeepscrashing
+          - exp_labels: {job: shop, instance: d, severity: warning}
+            exp_annotations:
+              summary: "d keeps crashing: 5 restarts in 30 minutes"
+              description: Each crash causes a failover. Read the node's log before each start, and check the kernel log for out-of-memory kills.
+              runbook: docs/runbook.md#kafkanodekeepscrashing
+      - {alertname: KafkaNodeKeepsCrashing, eval_time: 75m, exp_alerts: []}
+
+  - name: slow writes name the slow followers instead of their leader, and end with the writes
+    interval: 1m
+    input_series:
+      - series: kafka_network_requestmetrics_totaltimems_sum{job="shop", instance="a", request="Produce"}
+        values: 0+30000x15 450000x10
+      - series: kafka_network_requestmetrics_totaltimems_count{job="shop", instance="a", request="Produce"}
+        values: 0+60x15 900x10
+      - series: kafka_log_logflushstats_logflushrateandtimems_sum{job="shop", instance="a"}
+        values: 0+120x25
+      - series: kafka_log_logflushstats_logflushrateandtimems_count{job="shop", instance="a"}
+        values: 0+60x25
+      - series: kafka_log_logflushstats_logflushrateandtimems_sum{job="shop", instance="b"}
+        values: 0+24000x25
+      - series: kafka_log_logflushstats_logflushrateandtimems_count{job="shop", instance="b"}
+        values: 0+60x25
+      - series: nodejs_eventloop_lag_p90_seconds{job="shop", instance="c"}
+        values: 0.2x25
+    alert_rule_test:
+      - alertname: KafkaWritesSlow
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "Writes to shop take 500ms; disk syncs of b take 400ms; the event loop of c is 200ms late"
+              description: This is the mean produce latency of the slowest leader. If no node is named, check the network between the brokers and the load.
+              runbook: docs/runbook.md#kafkawritesslow
+      - {alertname: KafkaWritesSlow, eval_time: 20m, exp_alerts: []}
+
+  - name: old lag alerts unless the group catches up or belongs to a redrive
+    interval: 1m
+    input_series:
+      - series: kavka_consumergroup_lag_seconds{job="shop", consumergroup="dead"}
+        values: 0+60x30
+      - series: kavka_consumergroup_lag_cause{job="shop", consumergroup="dead", cause="no-members"}
+        values: 1x30
+      - series: kavka_consumergroup_lag_seconds{job="shop", consumergroup="replay"}
+        values: 0+60x30
+      - series: kavka_consumergroup_lag_cause{job="shop", consumergroup="replay", cause="none"}
+        values: 1x30
+      - series: kavka_consumergroup_lag_seconds{job="shop", consumergroup="redrive.jobs"}
+        values: 0+60x30
+      - series: kavka_consumergroup_lag_cause{job="shop", consumergroup="redrive.jobs", cause="awaiting-redrive"}
+        values: 1x30
+    alert_rule_test:
+      - {alertname: KafkaGroupLagTooOld, eval_time: 15m, exp_alerts: []}
+      - alertname: KafkaGroupLagTooOld
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, consumergroup: dead, severity: warning}
+            exp_annotations:
+              summary: "Group dead of shop is 25m 0s behind: no-members"
+              description: The group is not catching up. `kavka group describe` gives the evidence and the remedy.
+              runbook: docs/runbook.md#kafkagrouplagtooold
+
+  - name: alerts name the faulty node instead of the nodes that report it
+    interval: 1m
+    input_series:
+      - series: kavka_broker_degraded{job="shop", instance="a", broker="2", cause="disk-slow", demoted="true"}
+        values: 400x8 stale
+      - series: kavka_broker_degraded{job="shop", instance="c", broker="2", cause="disk-slow", demoted="true"}
+        values: _x9 400x5
+      - series: kafka_controller_kafkacontroller_activecontrollercount{job="shop", instance="a"}
+        values: 1x15
+      - series: kavka_cluster_problems{job="shop", instance="a", kind="brokers-unreachable"}
+        values: 1x15
+      - series: kavka_cluster_problem_node{job="shop", instance="a", kind="brokers-unreachable", node="4"}
+        values: 1x15
+      - series: kavka_cluster_problems{job="shop", instance="c", kind="brokers-unreachable"}
+        values: 1x15
+      - series: kavka_cluster_problem_node{job="shop", instance="c", kind="brokers-unreachable", node="4"}
+        values: 1x15
+      - series: kavka_cluster_problems{job="shop", instance="a", kind="brokers-down"}
+        values: 2x15
+      - series: kavka_cluster_problem_node{job="shop", instance="a", kind="brokers-down", node="5"}
+        values: 1x15
+      - series: kavka_cluster_problem_node{job="shop", instance="a", kind="brokers-down", node="6"}
+        values: 1x15
+      - series: kavka_log_scrub_age_seconds{job="shop", instance="a", directory="/data"}
+        values: 700000x15
+      - series: kavka_log_scrub_age_seconds{job="shop", instance="b", directory="/data"}
+        values: 1296000x15
+    alert_rule_test:
+      - {alertname: KavkaBrokerDegraded, eval_time: 2m, exp_alerts: []}
+      - alertname: KavkaBrokerDegraded
+        eval_time: 11m
+        exp_alerts:
+          - exp_labels: {job: shop, broker: "2", cause: disk-slow, severity: warning}
+            exp_annotations:
+              summary: "Broker 2 of shop is degraded: disk-slow"
+              description: The controller demotes the broker if the others are healthier. `kavka cluster health` gives the measured value and the fix.
+              runbook: docs/runbook.md#kavkabrokerdegraded
+      - alertname: KafkaBrokerUnreachable
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: shop, node: "4", severity: warning}
+            exp_annotations:
+              summary: "Broker 4 does not respond to 2 of the other brokers"
+              description: The cluster has an active controller, so a connection between nodes is probably broken. Run `kavka cluster health` against this broker.
+              runbook: docs/runbook.md#kafkabrokerunreachable
+      - alertname: KafkaBrokerDown
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: warning}
+            exp_annotations:
+              summary: "2 of the brokers of shop are down: node 5, node 6"
+              description: The controller has fenced these brokers, because they have stopped or cannot reach it. `kavka cluster health` names them.
+              runbook: docs/runbook.md#kafkabrokerdown
+      - alertname: KafkaScrubOverdue
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: shop, instance: b, directory: /data, severity: warning}
+            exp_annotations:
+              summary: "Log directory /data of b has had no full scrub for 15d 0h 0m 0s"
+              description: Corruption of old records can stay unnoticed. Run `kavka broker scrub --status`, and raise kavka.scrub.bytes.per.second.
+              runbook: docs/runbook.md#kafkascruboverdue

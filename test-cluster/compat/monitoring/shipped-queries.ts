@@ -16,9 +16,16 @@ const VARIABLES: ReadonlyArray<readonly [string, string]> = [
 
 export const alertsFile = join(monitoring, 'alerts.yaml')
 
+interface Panel {
+  readonly title: string
+  readonly targets?: readonly { readonly expr: string }[]
+  /** The panels of a collapsed row. */
+  readonly panels?: readonly Panel[]
+}
+
 interface Dashboard {
   readonly title: string
-  readonly panels: readonly { readonly title: string; readonly targets?: readonly { readonly expr: string }[] }[]
+  readonly panels: readonly Panel[]
 }
 
 /** Returns each query with the name of its panel. */
@@ -29,15 +36,17 @@ export function queriesOfDashboards(): readonly { readonly panel: string; readon
   return files
     .map((text) => JSON.parse(text) as Dashboard)
     .flatMap(({ title, panels }) =>
-      panels.flatMap((panel) =>
-        (panel.targets ?? []).map(({ expr }) => ({ panel: `${title}, ${panel.title}`, expression: filledIn(expr) })),
-      ),
+      panels
+        .flatMap((panel) => panel.panels ?? panel)
+        .flatMap((panel) =>
+          (panel.targets ?? []).map(({ expr }) => ({ panel: `${title}, ${panel.title}`, expression: filledIn(expr) })),
+        ),
     )
 }
 
 /** Returns the series that the alerts use. An inactive alert has no result, so its input series are checked instead. */
 export function seriesOfAlerts(): readonly string[] {
-  const expressions = [...readFileSync(alertsFile, 'utf8').matchAll(/^ +expr: (.*)$/gm)].map(
+  const expressions = [...readFileSync(alertsFile, 'utf8').matchAll(/(?:^ +expr:|printf) (.*)$/gm)].map(
     ([, expression]) => expression!,
   )
   return [

@@ -32,10 +32,21 @@ const AFTER_ONE_KILL = [
   'KafkaWritesRefused',
 ]
 
+const UNKNOWN_WITHOUT_QUORUM = [
+  'Active brokers',
+  'Fenced brokers',
+  'Offline partitions',
+  'Under min ISR partitions',
+  'Under-replicated partitions',
+]
+
 /** These metrics have no series in a healthy cluster, so only their declaration can be checked. */
 const ABSENT_WHILE_HEALTHY = [
   'kavka_tombstone_removal_blocked_partitions',
   'kavka_log_lost_offsets',
+  'kavka_broker_degraded',
+  'kavka_cluster_problem_node',
+  'kavka_unclean_start_time_seconds',
   'kavka_log_directory_time_to_full_seconds',
 ]
 /** Only a node with several processes exports this metric. `host-processes.long.test.ts` checks it. */
@@ -89,10 +100,13 @@ async function watchCluster(): Promise<void> {
         await everyQueryAnswers(prometheus, load)
         await checkDeclared(cluster, ABSENT_WHILE_HEALTHY)
         await fires(prometheus, [])
+        await shows(prometheus, 'Health verdict', 0)
         await cluster.node(3).signal('SIGKILL')
         await fires(prometheus, AFTER_ONE_KILL)
         await cluster.node(2).signal('SIGKILL')
         await fires(prometheus, ['KafkaNoActiveController'])
+        await shows(prometheus, 'Health verdict', 2)
+        for (const panel of UNKNOWN_WITHOUT_QUORUM) await shows(prometheus, panel, null)
         for (const nodeId of [2, 3]) cluster.node(nodeId).launch()
         await fires(prometheus, [])
       })
@@ -119,10 +133,16 @@ async function linkTopic(source: ProcessCluster, cluster: ProcessCluster): Promi
 
 /** Adapts the Compose file's Prometheus configuration to these nodes, with shorter intervals. */
 function configFor(cluster: ProcessCluster, directory: string): string {
-  writeFileSync(join(directory, 'alerts.yaml'), readFileSync(alertsFile, 'utf8').replaceAll(/for: \d+m/g, 'for: 1s'))
+  const rules = readFileSync(alertsFile, 'utf8')
+    .replaceAll(/for: \d+m/g, 'for: 1s')
+    // These windows are shorter than their `for` periods, so they must shrink too.
+    .replaceAll(/\[[12]m\]/g, '[5s]')
+  writeFileSync(join(directory, 'alerts.yaml'), rules)
   const targets = cluster.nodes.map(({ nodeId }) => cluster.httpAddress(nodeId).replace('http://', ''))
+  // The interval is also the scrape timeout, and a broker without a quorum waits 500 ms for the other nodes.
   return readFileSync(scrapeConfig, 'utf8')
-    .replaceAll(/_interval: \d+s/g, '_interval: 500ms')
+    .replace(/evaluation_interval: \d+s/, 'evaluation_interval: 500ms')
+    .replace(/scrape_interval: \d+s/, 'scrape_interval: 2s')
     .replace(/targets: \[.*\]/, `targets: [${targets.join(', ')}]`)
 }
 
@@ -152,6 +172,15 @@ async function everyQueryAnswers(prometheus: PrometheusServer, load: WriteLoad):
       { what: `${panel} returns data: ${expression}`, withinMs: 20_000, everyMs: 250 },
     )
   }
+}
+
+/** Waits until a panel of the cluster dashboard has this value. Null is shown as "unknown". */
+async function shows(prometheus: PrometheusServer, title: string, value: number | null): Promise<void> {
+  const { expression } = queriesOfDashboards().find(({ panel }) => panel === `Kavka: cluster, ${title}`)!
+  await eventually(async () => (await prometheus.value(expression)) === value, {
+    what: `${title} is ${value}`,
+    everyMs: 250,
+  })
 }
 
 /** Waits until the named alerts fire, or until no alert fires if `names` is empty. */

@@ -8,8 +8,10 @@ export interface Sample {
   readonly value: readonly [atSeconds: number, value: string]
 }
 
-interface Alerts {
-  readonly alerts: readonly { readonly state: string; readonly labels: { readonly alertname: string } }[]
+export interface Alert {
+  readonly state: 'pending' | 'firing'
+  readonly labels: { readonly alertname: string }
+  readonly annotations: { readonly summary: string }
 }
 
 /** Runs Debian's Prometheus for the duration of `body`. */
@@ -67,8 +69,13 @@ export class PrometheusServer {
 
   /** Returns the names of the firing alerts. */
   async firing(): Promise<ReadonlySet<string>> {
+    return new Set(
+      (await this.alerts()).filter(({ state }) => state === 'firing').map(({ labels }) => labels.alertname),
+    )
+  }
+
+  async alerts(): Promise<readonly Alert[]> {
     const answer = await fetch(`${this.#address}/api/v1/alerts`)
-    const { data } = (await answer.json()) as { readonly data: Alerts }
-    return new Set(data.alerts.filter(({ state }) => state === 'firing').map(({ labels }) => labels.alertname))
+    return ((await answer.json()) as { readonly data: { readonly alerts: readonly Alert[] } }).data.alerts
   }
 }

@@ -1,6 +1,8 @@
 # Prometheus alert rules. The labels `namespace` (on Kubernetes) and `job` identify a cluster, so every aggregation and
 # match must keep both. The annotation `runbook` is a path in the Kavka checkout or npm package.
-# `npm run compat -- monitoring` tests the rules against a real cluster.
+# `npm run compat -- monitoring` and `npm run scenario -- alerts` test the rules against a real cluster.
+#
+# A summary looks up causes and nodes with `query`, because a label that changes would restart the `for` period.
 #
 # kavka_cluster_problems and kavka_consumergroup_lag_cause hold the verdicts of `kavka cluster health` and `kavka group
 # describe`. The Kafka metric after `or` applies while no broker exports that verdict: the brokers run an earlier
@@ -26,7 +28,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} of the brokers of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are down"
+          summary: >-
+            {{ $value }} of the brokers of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are down
+            {{- with printf "group by (node) (kavka_cluster_problem_node{namespace=%q, job=%q, kind=~'brokers-down'})" $labels.namespace $labels.job | query }}:{{ range $i, $one := sortByLabel "node" . }}{{ if $i }},{{ end }} node {{ $one.Labels.node }}{{ end }}{{ end }}
           description: The controller has fenced these brokers, because they have stopped or cannot reach it. `kavka cluster health` names them.
           runbook: docs/runbook.md#kafkabrokerdown
 
@@ -49,6 +53,46 @@ groups:
           summary: "Broker {{ $labels.process }} on {{ $labels.instance }} keeps restarting"
           description: The supervisor (kavka.processes) has restarted this process at least three times in 30 minutes. The node's log gives the cause.
           runbook: docs/runbook.md#kafkaprocesskeepsrestarting
+
+      # Each value of the gauge is one crash. The oldest value counts only if that start was within the window.
+      # A node without the broker role does not record a clean shutdown, so all its starts count, with a higher limit.
+      - alert: KafkaNodeKeepsCrashing
+        expr: (changes(kavka_unclean_start_time_seconds[30m]) + (min_over_time(kavka_unclean_start_time_seconds[30m]) > bool time() - 1800) >= 3 unless on (namespace, job, instance, process) increase(kavka_process_restarts_total[30m]) > 2.5) or (changes(process_start_time_seconds[30m]) >= 5 and on (namespace, job, instance) last_over_time(kavka_build_info[30m]) unless on (namespace, job, instance) last_over_time(kafka_server_kafkaserver_brokerstate[30m]))
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps crashing: {{ $value }} restarts in 30 minutes"
+          description: Each crash causes a failover. Read the node's log before each start, and check the kernel log for out-of-memory kills.
+          runbook: docs/runbook.md#kafkanodekeepscrashing
+
+      # One slow follower delays the writes of every leader, so the latency does not show which node is at fault. The
+      # summary names the nodes whose own disk or event loop is slow. Unlike a quantile, the mean ends with the writes.
+      - alert: KafkaWritesSlow
+        expr: max by (namespace, job) (rate(kafka_network_requestmetrics_totaltimems_sum{request="Produce"}[2m]) / rate(kafka_network_requestmetrics_totaltimems_count{request="Produce"}[2m]) / 1000 > 0.25)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Writes to {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} take {{ $value | humanizeDuration }}
+            {{- $cluster := printf "{namespace=%q, job=%q}" $labels.namespace $labels.job }}
+            {{- range printf "max by (instance) (rate(kafka_log_logflushstats_logflushrateandtimems_sum%s[2m]) / rate(kafka_log_logflushstats_logflushrateandtimems_count%s[2m]) / 1000 > 0.1)" $cluster $cluster | query | sortByLabel "instance" }};
+            disk syncs of {{ .Labels.instance }} take {{ .Value | humanizeDuration }}{{ end }}
+            {{- range printf "max by (instance) (avg_over_time(nodejs_eventloop_lag_p90_seconds%s[2m]) > 0.1)" $cluster | query | sortByLabel "instance" }};
+            the event loop of {{ .Labels.instance }} is {{ .Value | humanizeDuration }} late{{ end }}
+          description: This is the mean produce latency of the slowest leader. If no node is named, check the network between the brokers and the load.
+          runbook: docs/runbook.md#kafkawritesslow
+
+      # The window bridges a controller failover, and the short returns of a broker that relapses.
+      - alert: KavkaBrokerDegraded
+        expr: max by (namespace, job, broker, cause) (last_over_time(kavka_broker_degraded[1m]))
+        for: 3m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Broker {{ $labels.broker }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is degraded: {{ $labels.cause }}"
+          description: The controller demotes the broker if the others are healthier. `kavka cluster health` gives the measured value and the fix.
+          runbook: docs/runbook.md#kavkabrokerdegraded
 
       # The second operand counts 0 when all controllers are down and the metric is absent.
       - alert: KafkaNoActiveController
@@ -158,6 +202,19 @@ groups:
           description: Retention can delete records before the group reads them. `kavka group describe` gives the cause if it is known.
           runbook: docs/runbook.md#kafkagroupfallsbehind
 
+      # A group that catches up has the cause "none". With the other two causes, no consumer is expected to read.
+      - alert: KafkaGroupLagTooOld
+        expr: max by (namespace, job, consumergroup) (kavka_consumergroup_lag_seconds) > 900 unless on (namespace, job, consumergroup) kavka_consumergroup_lag_cause{cause=~"none|awaiting-redrive|not-subscribed"}
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Group {{ $labels.consumergroup }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is {{ $value | humanizeDuration }} behind
+            {{- with printf "kavka_consumergroup_lag_cause{namespace=%q, job=%q, consumergroup=%q}" $labels.namespace $labels.job $labels.consumergroup | query }}: {{ . | first | label "cause" }}{{ end }}
+          description: The group is not catching up. `kavka group describe` gives the evidence and the remedy.
+          runbook: docs/runbook.md#kafkagrouplagtooold
+
       - alert: KafkaNodeOverloaded
         expr: nodejs_eventloop_lag_p99_seconds > 0.5 and on (namespace, job, instance) kafka_server_kafkaserver_brokerstate
         for: 5m
@@ -208,23 +265,37 @@ groups:
           description: Consumers cannot read past the corruption until it is repaired. `kavka cluster health` says what the repair waits for.
           runbook: docs/runbook.md#kafkalogcorrupt
 
+      # The limit is twice the default of kavka.scrub.interval.ms.
+      - alert: KafkaScrubOverdue
+        expr: kavka_log_scrub_age_seconds > 14 * 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Log directory {{ $labels.directory }} of {{ $labels.instance }} has had no full scrub for {{ $value | humanizeDuration }}"
+          description: Corruption of old records can stay unnoticed. Run `kavka broker scrub --status`, and raise kavka.scrub.bytes.per.second.
+          runbook: docs/runbook.md#kafkascruboverdue
+
       - alert: KafkaControllerMissing
         expr: max by (namespace, job) (sum without (kind) (kavka_cluster_problems{kind=~"controllers-down|controllers-replaced"})) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} controllers of {{ $labels.job }} do not vote"
+          summary: >-
+            {{ $value }} controllers of {{ $labels.job }} do not vote
+            {{- with printf "group by (node) (kavka_cluster_problem_node{namespace=%q, job=%q, kind=~'controllers-down|controllers-replaced'})" $labels.namespace $labels.job | query }}:{{ range $i, $one := sortByLabel "node" . }}{{ if $i }},{{ end }} node {{ $one.Labels.node }}{{ end }}{{ end }}
           description: The quorum tolerates fewer failures. `kavka cluster health` says whether to start a controller or to run `kavka quorum add`.
           runbook: docs/runbook.md#kafkacontrollermissing
 
+      # The alert names the reporting broker only if that broker blames no other, as when it is cut off itself.
       - alert: KafkaBrokerUnreachable
-        expr: sum without (kind) (kavka_cluster_problems{kind=~"brokers-unreachable|no-controller"}) > 0 and on (namespace, job) sum by (namespace, job) (kafka_controller_kafkacontroller_activecontrollercount) == 1
+        expr: (count by (namespace, job, node) (kavka_cluster_problem_node{kind="brokers-unreachable"}) or (sum without (kind) (kavka_cluster_problems{kind=~"brokers-unreachable|no-controller"}) > 0 unless on (namespace, job, instance, process) kavka_cluster_problem_node{kind="brokers-unreachable"})) and on (namespace, job) sum by (namespace, job) (kafka_controller_kafkacontroller_activecontrollercount) == 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot reach another broker or the active controller"
+          summary: "{{ with $labels.node }}Broker {{ . }} does not respond to {{ $value }} of the other brokers{{ else }}{{ $labels.instance }} cannot reach another broker or the active controller{{ end }}"
           description: The cluster has an active controller, so a connection between nodes is probably broken. Run `kavka cluster health` against this broker.
           runbook: docs/runbook.md#kafkabrokerunreachable
 

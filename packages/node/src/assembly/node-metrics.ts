@@ -106,6 +106,13 @@ export function registerBrokerMetrics(
   registerLogDirectoryMetrics(metrics, broker.logs)
   registerPartitions(settings, metrics, metadata, () => broker.replicas.partitions())
   registerBrokerState(metrics, broker, metadata)
+  const startedSeconds = deps.scheduler.wallMs() / 1_000
+  const hasCrashed = !metadata.isNew && broker.logs.previousBrokerEpoch < 0
+  metrics.gauge({
+    name: 'kavka_unclean_start_time_seconds',
+    help: 'Start time of this broker, if its previous run did not end with a clean shutdown.',
+    collect: () => (hasCrashed ? [[startedSeconds]] : []),
+  })
   return registerLag(settings, deps, image, broker)
 }
 
