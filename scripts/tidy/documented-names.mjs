@@ -48,7 +48,8 @@ function commandProblems(words, commands) {
     const isGroup = commands.some(({ name }) => name.startsWith(`${words} `))
     return isGroup ? [] : [`kavka ${words} is not in ${COMMAND_REFERENCE}`]
   }
-  return (words.match(OPTION) ?? [])
+  // The words after `--` belong to another program.
+  return (words.split(' -- ')[0].match(OPTION) ?? [])
     .filter((option) => !command.options.includes(option))
     .map((option) => `kavka ${command.name} has no option ${option}`)
 }

@@ -38,7 +38,7 @@ export const KNOWN_WORKERS: readonly KnownWorker[] = [
   worker('kafkajs', 'correct', null),
   worker('kafkajs', 'commits-first', ['kill-after-commit', 'early-commit']),
   worker('kafkajs', 'acks-1', ['isolate-leader', 'weak-acks']),
-  worker('kafkajs', 'ignores-errors', ['kill-leader', 'ignored-write-error']),
+  worker('kafkajs', 'ignores-errors', ['drop-request', 'ignored-write-error']),
   worker('kafkajs', 'hangs', ['drop-response', 'no-progress']),
   worker('kafkajs', 'file', null, CHECK),
   worker('kafkajs', 'file-commits-first', ['kill-after-commit', 'early-commit'], CHECK),

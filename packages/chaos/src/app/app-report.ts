@@ -43,12 +43,16 @@ export function appPage({ outcome, headline, experiments }: AppResult): string {
 
 function sectionOf(result: ExperimentResult): string[] {
   const { name, reason, findings, timeline } = result
+  // The page gets shared, and the command line may contain a password.
+  const repeat = `the same command with --experiment ${name}`
   const element = (tag: string, lines: readonly string[]): string =>
     lines.length === 0 ? '' : `<${tag}>${escapeHtml(lines.map(visibleLine).join('\n'))}</${tag}>`
   return [
     element('h2', [name]),
     element('p', reason === null ? [] : [reason]),
-    ...findings.map((one) => element('p', [one.summary]) + element('pre', detailsOf(one, result, PAGE_IDS_MAX))),
+    ...findings.map(
+      (one) => element('p', [one.summary]) + element('pre', detailsOf(one, { ...result, repeat }, PAGE_IDS_MAX)),
+    ),
     timeline.length === 0
       ? ''
       : htmlTable(

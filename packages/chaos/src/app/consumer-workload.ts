@@ -1,5 +1,5 @@
 /** Feeds a program that consumes, restarts it as a supervisor would, and follows each record by its ID. */
-import { readSinks } from './sinks.ts'
+import { isProcessed, maskedLosses, readSinks } from './sinks.ts'
 import type { Sightings } from './sinks.ts'
 import type { Moment } from './traffic.ts'
 import type { Fault, Trial } from './trial.ts'
@@ -49,7 +49,8 @@ export class ConsumerWorkload implements Workload {
       outputDelayMs,
       joinsGroup: (await trial.memberCount()) > 0,
       writes: trial.traffic.ledger.writes.length > 0,
-      outputsPerId: this.#sightings.map((counts) => Math.max(1, ...counts.values())),
+      outputsPerId: this.#sightings.map((counts) => (counts.size === 0 ? 1 : Math.min(...counts.values()))),
+      requiredSinks: this.#sightings.map((counts) => this.#ids.every((id) => counts.has(id))),
     }
     return this.#baseline
   }
@@ -95,14 +96,24 @@ export class ConsumerWorkload implements Workload {
     if (ending === 'skipped') await this.#trial.stopProgram()
     // Offsets first: a correct program writes its output before it commits.
     const locate = await this.#locator()
-    const missing = (await this.#missing()).map(locate)
+    const { traffic, options } = this.#trial
+    const weakWrites = traffic.ledger.writes.filter(({ isAcknowledged, acks }) => isAcknowledged && acks !== -1)
+    const missingIds = await this.#missing()
+    const missing = missingIds.map(locate).map((record) => ({
+      ...record,
+      // A write that one output kept does not explain why another output lacks the record.
+      writes: record.writes.filter(({ topic }) => !this.#sightings[options.outputs.indexOf(topic)]!.has(record.id)),
+    }))
+    const masked = maskedLosses(this.#ids, weakWrites, options.outputs, this.#sightings).filter(
+      (id) => !missingIds.includes(id),
+    )
     const isSkipped = ({ id, input }: AffectedRecord): boolean =>
       input === null || input.committed === null ? this.#isOvertaken(id) : input.committed > input.offset
     const isDuplicated = (id: string): boolean =>
       this.#sightings.some((counts, sink) => (counts.get(id) ?? 0) > this.#baseline!.outputsPerId[sink]!)
     return {
       records: this.#ids.length,
-      lost: missing.filter(isSkipped),
+      lost: [...missing.filter(isSkipped), ...masked.map((id) => ({ ...locate(id), isMasked: true }))],
       stalled: missing.filter((record) => !isSkipped(record)),
       duplicated: this.#ids.filter(isDuplicated).map(locate),
       crash: this.#exits.length > 1 ? this.#exits.at(-1)! : null,
@@ -182,7 +193,7 @@ export class ConsumerWorkload implements Workload {
 
   async #missing(): Promise<string[]> {
     this.#sightings = await readSinks(this.#trial, new RegExp(`${this.#idPrefix}\\d{${SEQUENCE_DIGITS}}`, 'g'))
-    const missing = this.#ids.filter((id) => !this.#sightings.some((counts) => counts.has(id)))
+    const missing = this.#ids.filter((id) => !isProcessed(id, this.#sightings, this.#baseline?.requiredSinks ?? []))
     if (this.#ids.length - missing.length > this.#processed) {
       this.#progressMs = this.#trial.elapsedMs
       this.#exits = []

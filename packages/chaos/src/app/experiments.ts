@@ -46,6 +46,7 @@ export const APP_EXPERIMENTS: readonly Experiment[] = [
     needs: 'commits',
     run: moveCoordinator,
   },
+  { name: 'drop-request', description: 'drop a write before it is stored', needs: 'writes', run: dropRequest },
   { name: 'drop-response', description: 'store a write and drop its response', needs: 'writes', run: dropResponse },
   {
     name: 'malformed-record',
@@ -153,6 +154,15 @@ function moveCoordinator(trial: Trial, workload: Workload): Promise<void> {
     await Promise.all([node.stop(), trial.cluster.failedOver(nodeId).then(() => void commit.respond())])
     await node.start()
     trial.note(`Restarted broker ${nodeId}.`)
+  })
+}
+
+/** A dead leader also disturbs the consumer, whose redelivery can hide an ignored write error. This fault does not. */
+function dropRequest(trial: Trial, workload: Workload): Promise<void> {
+  return workload.at('write', (write) => {
+    trial.noteFault(`Broker ${write.nodeId} closed the connection instead of storing ${write.description}.`)
+    write.close()
+    return Promise.resolve()
   })
 }
 

@@ -83,6 +83,7 @@ export function findingsOf(tally: Tally, circumstances: Circumstances): Finding[
       evidence: [
         kind === 'duplicated' ? null : inputEvidence(example, circumstances),
         outputEvidence(kind, example),
+        example.isMasked ? 'The ID is in the output only because the program wrote it more than once.' : null,
         kind === 'stalled' && tally.crash !== null ? `The program repeatedly ${tally.crash}.` : null,
       ]
         .filter((sentence) => sentence !== null)
@@ -124,7 +125,7 @@ function inputEvidence({ id, input }: AffectedRecord, circumstances: Circumstanc
 function outputEvidence(kind: Kind, { id, writes }: AffectedRecord): string {
   const write = writes.find(({ isAcknowledged }) => isAcknowledged) ?? writes[0]
   if (write === undefined)
-    return kind === 'duplicated' ? `The --check command prints ${id} repeatedly.` : 'No output contains its ID.'
+    return kind === 'duplicated' ? `The --check command prints ${id} repeatedly.` : 'Its ID is missing from an output.'
   const { nodeId, topic, partition, acks, isAcknowledged, isIdempotent } = write
   if (kind === 'duplicated')
     return `The program sent ${id} to ${topic} ${writes.length} times, ${isIdempotent ? 'with' : 'without'} idempotence.`

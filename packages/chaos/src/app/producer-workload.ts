@@ -31,7 +31,15 @@ export class ProducerWorkload implements Workload {
       throw new Error(
         `The program wrote no record to ${options.outputs.join(' or ') || 'any topic'}. If it consumes a topic, pass --input.`,
       )
-    return { commits: 'none', commitDelayMs: 0, outputDelayMs: 0, joinsGroup: false, writes: true, outputsPerId: [] }
+    return {
+      commits: 'none',
+      commitDelayMs: 0,
+      outputDelayMs: 0,
+      joinsGroup: false,
+      writes: true,
+      outputsPerId: [],
+      requiredSinks: [],
+    }
   }
 
   /** The fault hits the first write, because a script may send only one. */

@@ -2,6 +2,7 @@
 import { ProcessTree } from './process-tree.ts'
 import type { Trial } from './trial.ts'
 import { contentOf } from './write-ledger.ts'
+import type { Write } from './write-ledger.ts'
 
 /** For each sink, the number of records or lines that contain each ID. */
 export type Sightings = readonly ReadonlyMap<string, number>[]
@@ -14,6 +15,30 @@ export async function readSinks(trial: Trial, idPattern: RegExp): Promise<Sighti
     const counts = new Map<string, number>()
     for (const text of texts) for (const id of new Set(text.match(idPattern))) counts.set(id, (counts.get(id) ?? 0) + 1)
     return counts
+  })
+}
+
+/** The ID must be in all required sinks, or in another one, such as a dead-letter queue. */
+export function isProcessed(id: string, sightings: Sightings, required: readonly boolean[]): boolean {
+  if (sightings.some((counts, sink) => !required[sink] && counts.has(id))) return true
+  return required.includes(true) && sightings.every((counts, sink) => !required[sink] || counts.has(id))
+}
+
+/**
+ * Returns the processed IDs that have fewer records in an output topic than acknowledged writes. A fault that loses a
+ * write may also fail the next commit, and the redelivery then hides the loss by chance.
+ */
+export function maskedLosses(
+  ids: readonly string[],
+  acknowledged: readonly Pick<Write, 'topic' | 'content'>[],
+  outputs: readonly string[],
+  sightings: Sightings,
+): string[] {
+  return ids.filter((id) => {
+    const writes = acknowledged.filter(({ content }) => content.includes(id))
+    const isShort = (output: string, sink: number): boolean =>
+      writes.filter(({ topic }) => topic === output).length > (sightings[sink]!.get(id) ?? 0)
+    return sightings.some((counts) => counts.has(id)) && outputs.some(isShort)
   })
 }
 

@@ -85,9 +85,14 @@ export async function testApplication(options: AppOptions, deps: AppDeps): Promi
         experiment: name,
         hasNewGroup: trial.traffic.groups.size > groups,
       })
+      if (tally.records === 0 && findings.length === 0)
+        return {
+          outcome: 'skipped',
+          reason: 'The program gave up its write, so no record was acknowledged. Check that it reports the error.',
+        }
       return { outcome: findings.some(({ fails }) => fails) ? 'violated' : 'passed', records: tally.records, findings }
     })
-    results.push({ ...result, repeat: deps.repeatCommand(name) })
+    results.push({ ...result, repeat: result.findings.length > 0 ? deps.repeatCommand(name) : null })
   }
   return { ...verdictOf(results, deps.signal.aborted), experiments: results }
 }

@@ -11,6 +11,8 @@ export interface TrialEvent {
 
 export type Fault = (request: HeldRequest) => Promise<void>
 
+/** Replaced if they are set, so that the program does not reach the user's real cluster. */
+const ADDRESS_VARIABLES = ['KAFKA_BROKERS', 'KAVKA_BROKERS', 'BOOTSTRAP_SERVERS', 'SPRING_KAFKA_BOOTSTRAP_SERVERS']
 const POLL_INTERVAL_MS = 100
 const SHUTDOWN_MS_MAX = 5_000
 
@@ -33,6 +35,7 @@ export class Trial {
     this.cluster = parts.cluster
     this.traffic = parts.traffic
     this.environment = { ...process.env, KAFKA_BOOTSTRAP_SERVERS: this.cluster.bootstrap.join() }
+    for (const name of ADDRESS_VARIABLES) this.environment[name] &&= this.cluster.bootstrap.join()
     this.program = new Program(options.command, this.environment, parts.logFile)
     this.#startedMs = deps.scheduler.monotonicMs()
   }

@@ -14,6 +14,8 @@ export interface Baseline {
   readonly writes: boolean
   /** For each sink, how many records or lines it writes for one ID. */
   readonly outputsPerId: readonly number[]
+  /** For each sink, whether it received every ID. */
+  readonly requiredSinks: readonly boolean[]
 }
 
 export interface AffectedRecord {
@@ -22,6 +24,8 @@ export interface AffectedRecord {
   /** The record's position in the input topic, and the committed offset of that partition. */
   readonly input: { readonly partition: number; readonly offset: number; readonly committed: number | null } | null
   readonly writes: readonly Write[]
+  /** An acknowledged write was lost, but another write with the same ID was kept. */
+  readonly isMasked?: boolean
 }
 
 export interface Tally {
