@@ -48,6 +48,7 @@ import { secureNode } from './assembly/secure-node.ts'
 import type { SecuredNode } from './assembly/secure-node.ts'
 import type { SchemaRegistrySlot } from './assembly/registry-slot.ts'
 import { createTables } from './assembly/services.ts'
+import { startupReportOf } from './assembly/startup-report.ts'
 import { StopList } from './assembly/stop-list.ts'
 import { noteJoining, noteOwnPort, readQuorumFile, votersOf, withQuorumAddresses } from './assembly/voters.ts'
 import type { NodeTransport } from './world/node-transport.ts'
@@ -298,7 +299,7 @@ function createEndpoints(
     meters: new RequestMeters(metrics),
     image: () => loader.image,
     tableOf: (role) => tables[role]!,
-    startupReport: () => ({ nodeId, hasController: hasActiveController(), lostQuorum: metadata.lostQuorum() }),
+    startupReport: (peer) => startupReportOf(settings, metadata, peer),
   })
   const { listeners, pools } = nodeListeners
   for (const feature of broker?.features ?? []) feature.useListeners?.(nodeListeners)

@@ -664,15 +664,15 @@ tests:
       - series: kavka_log_scrub_age_seconds{job="shop", instance="b", directory="/data"}
         values: 1296000x15
     alert_rule_test:
-      - {alertname: KavkaBrokerDegraded, eval_time: 2m, exp_alerts: []}
-      - alertname: KavkaBrokerDegraded
+      - {alertname: KafkaBrokerDegraded, eval_time: 2m, exp_alerts: []}
+      - alertname: KafkaBrokerDegraded
         eval_time: 11m
         exp_alerts:
           - exp_labels: {job: shop, broker: "2", cause: disk-slow, severity: warning}
             exp_annotations:
               summary: "Broker 2 of shop is degraded: disk-slow"
               description: The controller demotes the broker if the others are healthier. `kavka cluster health` gives the measured value and the fix.
-              runbook: docs/runbook.md#kavkabrokerdegraded
+              runbook: docs/runbook.md#kafkabrokerdegraded
       - alertname: KafkaBrokerUnreachable
         eval_time: 10m
         exp_alerts:

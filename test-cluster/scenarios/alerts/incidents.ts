@@ -36,7 +36,7 @@ export function crashesAndSlowDisk(directory: string): Promise<void> {
     const repair = disk.set('syncDelayMs', 600)
     await monitored.raises({
       KafkaNodeKeepsCrashing: /^node-3 keeps crashing: 3 restarts/,
-      KavkaBrokerDegraded: /^Broker 2 .* disk-slow$/,
+      KafkaBrokerDegraded: /^Broker 2 .* disk-slow$/,
       KafkaWritesSlow: /^[^;]+; disk syncs of node-2 take [^;]+$/,
     })
     repair()

@@ -84,7 +84,7 @@ groups:
           runbook: docs/runbook.md#kafkawritesslow
 
       # The window bridges a controller failover, and the short returns of a broker that relapses.
-      - alert: KavkaBrokerDegraded
+      - alert: KafkaBrokerDegraded
         expr: max by (namespace, job, broker, cause) (last_over_time(kavka_broker_degraded[1m]))
         for: 3m
         labels:
@@ -92,7 +92,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is degraded: {{ $labels.cause }}"
           description: The controller demotes the broker if the others are healthier. `kavka cluster health` gives the measured value and the fix.
-          runbook: docs/runbook.md#kavkabrokerdegraded
+          runbook: docs/runbook.md#kafkabrokerdegraded
 
       # The second operand counts 0 when all controllers are down and the metric is absent.
       - alert: KafkaNoActiveController

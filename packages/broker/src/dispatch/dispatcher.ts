@@ -42,7 +42,7 @@ import { LISTING_BYTES, replyLaneOf } from './large-responses.ts'
 import { startupResponse } from './startup-response.ts'
 
 export interface DispatcherDeps extends ApiCallDeps {
-  readonly startupReport: () => StartupReport
+  readonly startupReport: (peer: Peer) => StartupReport
   readonly isFromBroker: (proof: Buffer, peer: Peer) => boolean
   /** Whether the peer is a node of this cluster, and may therefore send the extension APIs that only nodes use. */
   readonly isNode: (peer: Peer, isFromBroker: boolean) => boolean
@@ -90,7 +90,7 @@ class DispatchedRequest implements PipelinedRequest {
     this.#memory = memory
     const opening = this.#peer.role === 'broker' ? this.#deps.clients.opening : null
     if (opening === null) return this.#startWithMemory()
-    const buffers = startupResponse(this.#frame, this.#deps.startupReport)
+    const buffers = startupResponse(this.#frame, () => this.#deps.startupReport(this.#peer))
     if (buffers !== null) return { kind: 'reply', buffers }
     return opening.then((state) => (state === 'open' ? this.#startWithMemory() : close('the node is shutting down')))
   }
