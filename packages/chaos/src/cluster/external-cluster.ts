@@ -36,7 +36,17 @@ export class ExternalCluster implements ChaosCluster {
     const access = new ClusterAccess(properties)
     try {
       await access.admin.refresh()
-      return new ExternalCluster(access, commands)
+      const cluster = new ExternalCluster(access, commands)
+      for (const action of ['stop', 'kill', 'pause'] as const) {
+        const template = commands[`${action}Command`]
+        if (!template?.includes('{host}')) continue
+        const distinct = new Set(
+          cluster.nodes.map(({ nodeId }) => commandFor(template, access.admin.cluster.broker(nodeId)!)),
+        )
+        if (distinct.size < cluster.nodes.length)
+          throw new Error(`Several nodes advertise the same host, so --${action}-command must contain {node}`)
+      }
+      return cluster
     } catch (error) {
       access.close()
       throw error
@@ -60,7 +70,7 @@ export class ExternalCluster implements ChaosCluster {
     const failures: string[] = []
     for (const node of this.nodes)
       await node
-        .start()
+        .restore()
         .catch((error: unknown) => failures.push(`Node ${node.nodeId} may still be down. ${errorText(error)}`))
     return failures
   }
@@ -76,6 +86,7 @@ class ExternalNode implements ChaosNode {
   readonly #commands: NodeCommands
   readonly #access: ClusterAccess
   #undo: { readonly action: Action; readonly command: string } | null = null
+  #wasDown = false
 
   constructor(broker: BrokerView, commands: NodeCommands, access: ClusterAccess) {
     this.nodeId = broker.nodeId
@@ -106,8 +117,22 @@ class ExternalNode implements ChaosNode {
 
   /** Undoes the last fault, whichever it was. */
   async start(): Promise<void> {
-    if (this.#undo !== null) await runCommand(this.#undo.command)
+    if (this.#undo !== null)
+      await runCommand(this.#undo.command, `--${this.#undo.action}-command of node ${this.nodeId}`)
     this.#undo = null
+  }
+
+  /** A start command can succeed without effect, for example while the old process is still shutting down. */
+  async restore(): Promise<void> {
+    if (!this.#wasDown) return
+    await this.start()
+    const reach = (): Promise<string[]> =>
+      this.#access.open(this.#broker).then(
+        () => [],
+        (error: unknown) => [errorText(error)],
+      )
+    const [problem] = await untilNone(reach, { withinMs: EFFECT_MS_MAX, everyMs: 200 })
+    if (problem !== undefined) throw new Error(problem)
   }
 
   resume(): Promise<void> {
@@ -125,13 +150,12 @@ class ExternalNode implements ChaosNode {
     const witness = await this.#access.open(admin.cluster.broker(this.nodeId) ?? this.#broker)
     // A command that fails may still have stopped the node.
     this.#undo = { action: undo, command: this.#command(undo) }
-    await runCommand(command)
+    this.#wasDown = true
+    await runCommand(command, `--${action}-command of node ${this.nodeId}`)
     const [problem] = await untilNone(
       () =>
         witness.request('Metadata', { topics: [] }, { timeoutMs: RESPONSE_MS_MAX }).then(
-          () => [
-            `Node ${this.nodeId} still responds ${EFFECT_MS_MAX / 1000} s after \`${command}\`. Check --${action}-command`,
-          ],
+          () => [`Node ${this.nodeId} still responds ${EFFECT_MS_MAX / 1000} s after its --${action}-command`],
           () => [],
         ),
       { withinMs: EFFECT_MS_MAX, everyMs: 200 },

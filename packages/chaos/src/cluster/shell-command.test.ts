@@ -8,6 +8,6 @@ test.each(['a;b', '-a', 'a b'])('rejects the advertised host %j', (host) => {
   expect(() => commandFor('ssh {host}', { nodeId: 2, host })).toThrow('invalid host name')
 })
 
-test('the error of a failed command includes the command', async () => {
-  await expect(runCommand('exit 3')).rejects.toThrow('The command `exit 3` failed with exit code 3')
+test('the error of a failed command does not quote the command', async () => {
+  await expect(runCommand('exit 3', 'stop')).rejects.toThrow('The stop failed with exit code 3')
 })

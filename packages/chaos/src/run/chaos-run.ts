@@ -154,6 +154,8 @@ class ChaosRun {
     const { seed, nemeses, log, gapMsMax, replicationFactor } = this.#options
     const workload = this.#workload
     const stalls = faults.every(({ isRecovered }) => isRecovered) ? this.#outages : this.#incomplete
+    if (nemeses === 'watch' && faults.at(-1)?.isRecovered === false)
+      this.#obstacles.push(`The cluster had not recovered when the watch ended: ${faults.at(-1)!.description}`)
     log('Waiting until the groups consume every partition')
     stalls.push(...(await this.#untilOwned()))
     const endedMs = performance.now()
@@ -222,7 +224,11 @@ class ChaosRun {
     await Promise.all([workload.stop(), transfers.stop()])
     const ends = await workload.offsets('LATEST')
     stalls.push(...(await workload.readEverything(ends)))
-    audits.push(...(await transfers.judge()))
+    for (const result of await transfers.judge()) {
+      // A node that is still down explains a timeout.
+      if (result.checker === 'K-TXN-READ-BLOCK' && stalls === this.#obstacles) stalls.push(...result.messages)
+      else audits.push(result)
+    }
     log(transfers.describe())
     if (audit === undefined) return
     // Reading detects corruption. Wait until affected replicas are re-replicated before comparing them.

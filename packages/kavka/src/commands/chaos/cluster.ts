@@ -46,6 +46,9 @@ export function addClusterTestCommand(chaos: Command): void {
 async function testCluster(options: ClusterTestOptions): Promise<Outcome> {
   const nemeses = chosenNemeses(options)
   const topicConfigs = pairsOf(options.topicConfig, '--topic-config')
+  const deleting = Object.keys(topicConfigs).find((key) => /^(retention\.|cleanup\.policy)/.test(key))
+  if (deleting !== undefined)
+    throw new Error(`--topic-config cannot set ${deleting}, because deleted records would count as lost`)
   const warnings = isDeployed(options) ? await withClient(options, outageWarnings) : []
   checkWritable(options.report)
   const cluster = isDeployed(options)
@@ -60,7 +63,12 @@ async function testCluster(options: ClusterTestOptions): Promise<Outcome> {
       plan = planText({ ...run, ...limits }, cluster)
       // Commands can contain credentials, so the report leaves them out.
       note(['', plan, ...commandLines(options), ...warnings, ''].join('\n'))
-      if (!cluster.isManaged && nemeses !== 'watch') await confirm('Take these nodes down, one at a time?', options)
+      if (cluster.isManaged || nemeses === 'watch') return
+      if (warnings.length > 0 && options.yes !== true && !process.stdin.isTTY)
+        throw new Error(
+          'the faults would cause an outage, so nothing was changed; add --yes to accept the warnings of the plan',
+        )
+      await confirm('Take these nodes down, one at a time?', options)
     }
     const result = await runChaos({ ...run, approve }, cluster)
     const verdict = verdictOf(result)
@@ -99,7 +107,11 @@ function runOptionsOf(options: ClusterTestOptions, { nodes, isManaged }: ChaosCl
 
 function interruption(cluster: ChaosCluster): AbortSignal {
   const controller = new AbortController()
+  // Closing the terminal after Ctrl-C must not skip the start of a node.
+  let isHangUp = false
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => (isHangUp = signal === 'SIGHUP'))
   const exitNow = (): void => {
+    if (isHangUp) return
     if (cluster instanceof ExternalCluster) {
       note('Exiting without clean-up. Delete the topics and groups of the plan yourself.')
       for (const command of cluster.pendingCommands()) note(`A node may still be down. Run: ${command}`)

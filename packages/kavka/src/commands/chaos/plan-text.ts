@@ -1,6 +1,14 @@
 /** Describes a chaos test before it changes anything. */
 import type { ChaosCluster, ChaosOptions, RunLimits } from '@kavka/chaos'
-import { counted, describeTopicSetting, durationText, listed, numbered } from '@kavka/client'
+import {
+  ClientError,
+  counted,
+  describeQuorum,
+  describeTopicSetting,
+  durationText,
+  listed,
+  numbered,
+} from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { NODE_ACTIONS } from './cluster-options.ts'
 import type { ClusterTestOptions } from './cluster-options.ts'
@@ -40,8 +48,26 @@ export function commandLines(options: ClusterTestOptions): string[] {
   )
 }
 
-/** Names the user's topics that cannot spare a replica. */
+/** Describes the outages that the loss of one node causes. */
 export async function outageWarnings(client: KafkaClient): Promise<string[]> {
+  return [...(await topicWarnings(client)), ...(await quorumWarnings(client))]
+}
+
+async function quorumWarnings(client: KafkaClient): Promise<string[]> {
+  try {
+    const { voters } = await describeQuorum(client)
+    if (voters.length >= 3 || voters.every(({ id }) => client.cluster.broker(id) === null)) return []
+    return [
+      line('Warning', `a quorum of ${counted(voters.length, 'controller')} cannot elect leaders while one is down`),
+    ]
+  } catch (error) {
+    // A cluster with ZooKeeper has no quorum, and the health check reports other failures.
+    if (error instanceof ClientError) return []
+    throw error
+  }
+}
+
+async function topicWarnings(client: KafkaClient): Promise<string[]> {
   const { topics } = await client.refresh('all')
   if (topics.length === 0) return []
   const inSyncMin = await describeTopicSetting(
