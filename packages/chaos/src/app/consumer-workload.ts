@@ -1,5 +1,5 @@
 /** Feeds a program that consumes, restarts it as a supervisor would, and follows each record by its ID. */
-import { isProcessed, maskedLosses, readSinks } from './sinks.ts'
+import { expectedOutputs, isProcessed, maskedLosses, readSinks } from './sinks.ts'
 import type { Sightings } from './sinks.ts'
 import type { Moment } from './traffic.ts'
 import type { Fault, Trial } from './trial.ts'
@@ -35,6 +35,8 @@ export class ConsumerWorkload implements Workload {
   async measure(): Promise<Baseline> {
     const trial = this.#trial
     await this.warmUp()
+    // The output of the next wave may still be incomplete when it is measured.
+    const settledIds = [...this.#ids]
     const commitsAll = await this.#awaitCommits()
     // This wave directly follows a commit, so its delay shows the whole interval of a periodic commit.
     const fedMs = trial.elapsedMs
@@ -49,8 +51,7 @@ export class ConsumerWorkload implements Workload {
       outputDelayMs,
       joinsGroup: (await trial.memberCount()) > 0,
       writes: trial.traffic.ledger.writes.length > 0,
-      outputsPerId: this.#sightings.map((counts) => (counts.size === 0 ? 1 : Math.min(...counts.values()))),
-      requiredSinks: this.#sightings.map((counts) => this.#ids.every((id) => counts.has(id))),
+      ...expectedOutputs(settledIds, this.#sightings),
     }
     return this.#baseline
   }

@@ -1,6 +1,7 @@
 /** Searches the output topics and the output of `--check` for record IDs. */
 import { ProcessTree } from './process-tree.ts'
 import type { Trial } from './trial.ts'
+import type { Baseline } from './workload.ts'
 import { contentOf } from './write-ledger.ts'
 import type { Write } from './write-ledger.ts'
 
@@ -16,6 +17,18 @@ export async function readSinks(trial: Trial, idPattern: RegExp): Promise<Sighti
     for (const text of texts) for (const id of new Set(text.match(idPattern))) counts.set(id, (counts.get(id) ?? 0) + 1)
     return counts
   })
+}
+
+/** Uses the median, so that neither a duplicate nor an unfinished record sets the expected count. */
+export function expectedOutputs(
+  ids: readonly string[],
+  sightings: Sightings,
+): Pick<Baseline, 'outputsPerId' | 'requiredSinks'> {
+  const sorted = sightings.map((counts) => ids.flatMap((id) => counts.get(id) ?? []).sort((a, b) => a - b))
+  return {
+    outputsPerId: sorted.map((counts) => counts[Math.floor(counts.length / 2)] ?? 1),
+    requiredSinks: sorted.map((counts) => counts.length === ids.length),
+  }
 }
 
 /** The ID must be in all required sinks, or in another one, such as a dead-letter queue. */

@@ -11,3 +11,7 @@ test.each(['a;b', '-a', 'a b'])('rejects the advertised host %j', (host) => {
 test('the error of a failed command does not quote the command', async () => {
   await expect(runCommand('exit 3', 'stop')).rejects.toThrow('The stop failed with exit code 3')
 })
+
+test('the stderr of a command is a file, which a closed terminal or pipe cannot break', async () => {
+  await expect(runCommand('test -f /dev/stderr', 'start')).resolves.toBeUndefined()
+})
