@@ -58,7 +58,7 @@ export const unseen: Checker = perPartition(
           .filter((value) => !found.has(value))
           .map(
             (value) =>
-              `${partition.key}: ${value} of ${send.process}, acknowledged at ${placeOf(send.baseOffset)}, is not there`,
+              `${partition.key}: value ${value} from the producer "${send.process}" was acknowledged at ${placeOf(send.baseOffset)}, but is missing`,
           ),
       )
   },

@@ -76,8 +76,8 @@ export function someLeader<Node extends ChaosNode>(stage: Stage<Node>): Node {
   return cluster.nodes.find(({ nodeId }) => nodeId === chosen) ?? anyNode(stage)
 }
 
-/** Describes a node and its roles, for example `node 2 (controller, leads 3)`. */
+/** Describes a node and its roles, for example `node 2 (controller, leads 3 partitions)`. */
 export function describeNode({ view, cluster }: Stage, { nodeId }: ChaosNode): string {
   const leads = view.partitions().filter(({ leader }) => cluster.nodeOf(leader) === nodeId).length
-  return `node ${nodeId} (${view.controller === nodeId ? 'controller, ' : ''}leads ${leads})`
+  return `node ${nodeId} (${view.controller === nodeId ? 'controller, ' : ''}leads ${leads} partition${leads === 1 ? '' : 's'})`
 }
