@@ -1,4 +1,5 @@
-import type { NodeId } from '@kavka/protocol'
+import { ApiKey } from '@kavka/protocol'
+import type { MetadataResponse, NodeId } from '@kavka/protocol'
 import { withTieredCluster } from '../tiering/tiered-cluster.ts'
 import type { TieredCluster, TieredClusterOptions } from '../tiering/tiered-cluster.ts'
 import { makeSick } from './sick-node.ts'
@@ -65,6 +66,8 @@ test.each(['another node', 'the active controller'])('writes continue within 5 s
     expect(scene.degraded).toEqual([`${sick} disk-hung true`])
     expect(scene.isrSizes).toEqual([2, 2, 2])
     expect(test.cluster.activeController?.id).not.toBe(sick)
+    const { brokers } = await test.ask<MetadataResponse>(others[1], ApiKey.Metadata, 12, { topics: null })
+    expect(brokers.map(({ nodeId }) => nodeId)).not.toContain(sick)
     cure()
     await test.until(() => NAMES.map((name) => test.leaderOf(name)).join() === '1,2,3')
     expect([scene.degraded, scene.isrSizes]).toEqual([[], [3, 3, 3]])

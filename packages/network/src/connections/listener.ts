@@ -175,7 +175,7 @@ export class Listener {
     await serverClosed
   }
 
-  /** Closes the Kafka connections and refuses new ones, until it is called with null. gRPC is not affected. */
+  /** Closes the Kafka connections and resets all new connections, until it is called with null. */
   rejectClients(reason: string | null): void {
     this.#rejection = reason
     if (reason !== null) for (const connection of this.#connections.keys()) connection.destroy()
@@ -198,11 +198,13 @@ export class Listener {
       this.#refused(address, 'it sent no data, and file descriptors are exhausted: raise ulimit -n')
       socket.destroy()
     }
-    const refusal = this.#deps.limits.admit(address, this.#options, evict)
+    const refusal = this.#rejection ?? this.#deps.limits.admit(address, this.#options, evict)
     if (refusal !== null) {
       this.totals.refused++
       this.#deps.refusals.write({ listener: this.name, peer: address }, `connection refused: ${refusal}`)
       socket.on('error', () => {})
+      // kafkajs tries the next bootstrap server after a reset, but not after an orderly close.
+      if (this.#rejection !== null) socket.resetAndDestroy?.()
       socket.destroy()
       return
     }

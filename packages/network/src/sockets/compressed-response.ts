@@ -1,5 +1,6 @@
 import { promisify } from 'node:util'
 import { constants, gzip } from 'node:zlib'
+import { backgroundScheduler } from '@kavka/kernel'
 
 export interface EncodedBody {
   readonly body: Buffer
@@ -8,6 +9,10 @@ export interface EncodedBody {
 
 /** Smaller bodies are not worth compressing. */
 const BYTES_MIN = 1_024
+const COMPRESSION_MS_MAX = 1_000
+
+/** The compressions that have missed their time limit and still wait for a thread. */
+const overdue = new Set<Promise<Buffer>>()
 
 /**
  * Compresses the body if the client accepts gzip. Compression runs outside the event loop, because the response for
@@ -16,9 +21,26 @@ const BYTES_MIN = 1_024
 export async function answerFor(acceptEncoding: string | undefined, body: string | Buffer): Promise<EncodedBody> {
   const plain = typeof body === 'string' ? Buffer.from(body) : body
   const headers = { vary: 'accept-encoding' }
-  if (plain.length < BYTES_MIN || !acceptsGzip(acceptEncoding)) return { body: plain, headers }
-  const compressed = await (typeof body === 'string' ? compress(plain, constants.Z_BEST_SPEED) : compressOnce(body))
+  if (plain.length < BYTES_MIN || overdue.size > 0 || !acceptsGzip(acceptEncoding)) return { body: plain, headers }
+  const compressed = await inTime(
+    typeof body === 'string' ? compress(plain, constants.Z_BEST_SPEED) : compressOnce(body),
+  )
+  if (compressed === null) return { body: plain, headers }
   return { body: compressed, headers: { ...headers, 'content-encoding': 'gzip' } }
+}
+
+/** A hung disk can occupy the whole thread pool, and `/metrics` must still respond. Null means too late. */
+function inTime(compressing: Promise<Buffer>): Promise<Buffer | null> {
+  return new Promise((resolve, reject) => {
+    const timer = backgroundScheduler.after(COMPRESSION_MS_MAX, () => {
+      overdue.add(compressing)
+      resolve(null)
+    })
+    void compressing.then(resolve, reject).finally(() => {
+      timer.cancel()
+      overdue.delete(compressing)
+    })
+  })
 }
 
 /** `gzip;q=0` rejects gzip, and `*` matches any coding that is not listed. */

@@ -117,6 +117,8 @@ export interface ClientSocket {
   readonly writableLength: number
   /** The bytes that the kernel has accepted, including those of an unfinished write. */
   flushedBytes?(): number
+  /** Closes a TCP connection with a reset. */
+  resetAndDestroy?(): unknown
   readonly destroyed?: boolean
   allowHalfOpen: boolean
   on(event: 'data', listener: (chunk: Buffer) => void): unknown

@@ -2,7 +2,7 @@
 import { SLOW_SYNC_MS, VITALS_INTERVAL_MS } from '@kavka/controller'
 import type { Vitals } from '@kavka/controller'
 import type { Clock } from '@kavka/kernel'
-import { RecentSamples } from './recent-samples.ts'
+import { RecentSamples, WINDOW_MS } from './recent-samples.ts'
 
 /** A few slow syncs on an idle disk do not make it a slow disk. */
 const SLOW_SAMPLES_MIN = 12
@@ -56,6 +56,8 @@ class OperationMeter {
   /** A stall grows by one interval per call, so that a pause of the process is not blamed on the disk. */
   sample(nowMs: number): void {
     const isWaiting = this.#pending > 0 && this.#completed === 0
+    // The samples of a long hang would make the disk look slow after it has recovered.
+    if (!isWaiting && this.stallMs >= WINDOW_MS / 2) this.#delays.clear()
     this.stallMs = isWaiting ? this.stallMs + VITALS_INTERVAL_MS : 0
     if (this.#completed > 0) this.#lastDelayMs = this.#completedMs / this.#completed
     const delayMs = Math.max(this.#lastDelayMs, isWaiting ? nowMs - this.#busySinceMs : 0)

@@ -1,4 +1,4 @@
-const WINDOW_MS = 8_000
+export const WINDOW_MS = 8_000
 
 /** The measurements of the last seconds. Their median ignores a single pause. */
 export class RecentSamples {
@@ -8,6 +8,10 @@ export class RecentSamples {
   add(value: number | null, nowMs: number): void {
     if (value !== null) this.#samples.push({ atMs: nowMs, value })
     while (this.#samples.length > 0 && this.#samples[0]!.atMs <= nowMs - WINDOW_MS) this.#samples.shift()
+  }
+
+  clear(): void {
+    this.#samples.length = 0
   }
 
   get count(): number {

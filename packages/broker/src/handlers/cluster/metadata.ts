@@ -10,6 +10,7 @@
  * LISTENER_NOT_FOUND, v8 authorized operations (KIP-430) and v10 topic IDs (KIP-516). v11 removes the cluster's
  * authorized operations (KIP-700). v13 adds a top-level error.
  */
+import { degradationOf } from '@kavka/controller'
 import type { MetadataImage, PartitionRegistration, TopicImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, isInternalTopic, isTopicName, ZERO_UUID } from '@kavka/protocol'
 import type { Encodable, MetadataRequest, MetadataResponse, NodeId } from '@kavka/protocol'
@@ -78,11 +79,13 @@ function answerTo(
   const topics = answer
     .topics()
     .map((topic) => (isUnknown(topic.errorCode) && mayExist(topic) ? inDoubt(topic) : topic))
+  const usable = brokers.filter(({ nodeId }) => !isHung(image, nodeId, topics))
+  const listed = usable.length < brokers.length && !isLibrdkafkaProducer(request, context) ? usable : brokers
   const body = {
-    brokers: brokers.map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack })),
+    brokers: listed.map(({ nodeId, host, port, rack }) => ({ nodeId, host, port, rack })),
     clusterId: services.clusterId,
     controllerId: randomBroker(
-      brokers.filter(({ nodeId }) => !image.brokers.get(nodeId)!.fenced),
+      usable.filter(({ nodeId }) => !image.brokers.get(nodeId)!.fenced),
       services,
     ),
     topics,
@@ -104,6 +107,13 @@ function isLibrdkafkaProducer(
 ): boolean {
   if (topics === null || topics.length === 0 || !allowAutoTopicCreation) return false
   return clientSoftware !== undefined && `${clientSoftware.name} ${clientSoftware.version}`.includes('rdkafka')
+}
+
+/** A demoted broker with a hung disk rejects clients, so they must not pick it for requests that any broker serves. */
+function isHung(image: MetadataImage, nodeId: NodeId, topics: readonly Topic[]): boolean {
+  const degradation = degradationOf(image, nodeId)
+  if (degradation?.cause !== 'disk-hung' || !degradation.isDemoted) return false
+  return !topics.some(({ partitions }) => partitions?.some(({ leaderId }) => leaderId === nodeId))
 }
 
 function randomBroker(brokers: readonly BrokerAddress[], services: BrokerServices): number {

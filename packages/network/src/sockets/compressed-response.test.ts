@@ -1,0 +1,24 @@
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+
+test('a response is sent uncompressed while a file operation blocks the thread pool', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'kavka-pool-'))
+  execFileSync('mkfifo', ['pipe'], { cwd: directory })
+  const script = `
+    const { answerFor } = require(${JSON.stringify(resolve('packages/network/dist/sockets/compressed-response.js'))})
+    require('node:fs').open('pipe', () => {})
+    answerFor('gzip', 'x'.repeat(5000)).then(({ body }) => process.stdout.write(String(body.length)))`
+  const options = { cwd: directory, env: { UV_THREADPOOL_SIZE: '1' }, timeout: 15_000 }
+  const child = spawn(process.execPath, ['-e', script], options)
+  const closed = once(child, 'close')
+  try {
+    expect(String(await Promise.race([once(child.stdout, 'data'), closed]))).toBe('5000')
+  } finally {
+    child.kill('SIGKILL')
+    await closed
+    rmSync(directory, { recursive: true })
+  }
+}, 20_000)
