@@ -47,6 +47,17 @@ export interface ControllerCounters {
   silentBrokersFenced: number
 }
 
+export function newCounters(): ControllerCounters {
+  return {
+    uncleanLeaderElections: 0,
+    riskyLeaderElections: 0,
+    newActiveControllers: 0,
+    operationsStarted: 0,
+    timedOutBrokerHeartbeats: 0,
+    silentBrokersFenced: 0,
+  }
+}
+
 /** Returns a live view. Values are computed only when they are read. */
 export function metricsView(sources: {
   readonly image: () => IndexedImage

@@ -3,13 +3,12 @@
  * controller once this node leads and has replayed all earlier entries. Only the active controller changes metadata.
  */
 import { logEvent, Signal } from '@kavka/kernel'
-import type { Logger, Random, Scheduler, TimerHandle } from '@kavka/kernel'
+import type { TimerHandle } from '@kavka/kernel'
 import { ApiKey, errorCodesIn, fromLegacyForm } from '@kavka/protocol'
 import type { BrokerHeartbeatRequest, ElectLeadersRequest, NodeId } from '@kavka/protocol'
 import type { SilenceEvidence } from '../liveness/evidence.ts'
-import type { MetadataLoader, ReplayObserver } from '../loader/metadata-loader.ts'
+import type { ReplayObserver } from '../loader/metadata-loader.ts'
 import { changedThings } from '../audit/changed-things.ts'
-import type { AuditTrail } from '../audit/audit-trail.ts'
 import { authorizerOf, isOfNode, servesClients } from '../metadata/access/permissions.ts'
 import { BrokerSessions } from '../metadata/brokers/broker-sessions.ts'
 import { Reachability } from '../metadata/reachability.ts'
@@ -21,17 +20,14 @@ import { logIdOf } from '../metadata/log-id.ts'
 import type { IndexedImage } from '../metadata/partition-index.ts'
 import { UNCLEAN } from '../metadata/partitions/elect-leaders.ts'
 import { avoidedLeaders } from '../metadata/partitions/maintenance.ts'
-import type { RecordCodec } from '../metadata/record-codec.ts'
 import type { BrokerChangeRecord, MetadataRecord } from '../metadata/records.ts'
 import { GRACE_MS } from '../metadata/unclean-recovery/choose-leader.ts'
 import { UncleanRecovery } from '../metadata/unclean-recovery/unclean-recovery.ts'
 import { optionalFeatures } from '../metadata/optional-features.ts'
 import { sendConverted } from '../extension-requests.ts'
-import type { ControllerReply, ControllerRequest, ControllerService, LivenessProbe } from '../ports.ts'
-import type { Quorum } from '../quorum/driver-contract.ts'
+import type { ControllerReply, ControllerRequest, ControllerService } from '../ports.ts'
 import type { RoleState } from '../raft/ready.ts'
 import { VoterChanges } from '../voters/voter-changes.ts'
-import type { VoterAddresses } from '../voters/voter-changes.ts'
 import { runVoterStep } from '../voters/voter-requests.ts'
 import { BrokerWatch } from './broker-watch.ts'
 import {
@@ -46,8 +42,8 @@ import {
   uncleanRecoveryDuty,
 } from './duties.ts'
 import { LeadershipHandback } from './leadership-handback.ts'
-import type { ControllerCounters, ControllerMetricsView } from './metrics-view.ts'
-import { metricsView } from './metrics-view.ts'
+import type { ControllerMetricsView } from './metrics-view.ts'
+import { metricsView, newCounters } from './metrics-view.ts'
 import type { Operation } from './operation.ts'
 import { OperationQueue } from './operation-queue.ts'
 import { startPeriodicDuties } from './periodic-duties.ts'
@@ -57,6 +53,7 @@ import { tokenKeysOf } from './token-keys.ts'
 import { assuranceOf, decideRequest } from './request-operations.ts'
 import { causeOfRequest, metadataEvents } from './metadata-events.ts'
 import { DegradationWatch } from './degradation-watch.ts'
+import type { QuorumControllerDependencies } from './controller-dependencies.ts'
 
 /** A commit takes milliseconds. If it takes longer than this, the other voters are probably down. */
 const HAND_OVER_MS_MAX = 500
@@ -66,24 +63,6 @@ const KNOWN_EVERYWHERE_MS_MAX = 250
 const PROCESS_GONE = {
   reason: 'connection-refused',
   description: 'its connection closed and its port refuses connections',
-}
-
-export interface QuorumControllerDependencies {
-  readonly quorum: Pick<
-    Quorum,
-    'state' | 'role' | 'logEndOffset' | 'append' | 'appendVoters' | 'knownEverywhere' | 'resign'
-  >
-  readonly addresses: VoterAddresses
-  /** This node's loader. Decisions are based on the image that it has replayed. */
-  readonly loader: MetadataLoader
-  readonly codec: RecordCodec
-  readonly probe: LivenessProbe
-  readonly scheduler: Scheduler
-  /** The clock for stored timestamps and their expiry. Defaults to `scheduler`. */
-  readonly calendar?: Scheduler
-  readonly random: Random
-  readonly log: Logger
-  readonly audit: AuditTrail
 }
 
 type Activity =
@@ -109,14 +88,7 @@ export class QuorumController implements ControllerService, ReplayObserver {
   readonly #watch: BrokerWatch
   readonly #handback: LeadershipHandback
   readonly #services: RequestServices
-  readonly #counters: ControllerCounters = {
-    uncleanLeaderElections: 0,
-    riskyLeaderElections: 0,
-    newActiveControllers: 0,
-    operationsStarted: 0,
-    timedOutBrokerHeartbeats: 0,
-    silentBrokersFenced: 0,
-  }
+  readonly #counters = newCounters()
   #activity: Activity = { kind: 'standby' }
   #isHandingOver = false
   /** Committed requests whose responses wait for the commit to reach all nodes. */
