@@ -14,6 +14,7 @@ import type { Reachability } from '../metadata/reachability.ts'
 import type { Quorum } from '../quorum/driver-contract.ts'
 import { duty } from './duties.ts'
 import type { Operation } from './operation.ts'
+import { isActive } from '../metadata/partitions/partition-changes.ts'
 
 /** A longer gap between two reviews is a pause of this process, and says nothing about the brokers. */
 const STEP_MS_MAX = 1_000
@@ -74,7 +75,8 @@ export class DegradationWatch implements TimerHandle {
     this.#lastReviewMs = reviewMs
     const image = this.#deps.committedImage()
     if (formatLevel(image) < FormatLevel.V0_5) return
-    this.#recent.add(image, this.#nowMs)
+    const active = [...image.brokers.keys()].filter((id) => isActive(image, id))
+    this.#recent.add(image, Math.min(...active.map((id) => this.#leaseOffsets.get(id) ?? -1)), this.#nowMs)
     if (!this.#isChanging) this.#compare(image)
     this.#demoteAll()
     if (!isDemoted(image, this.#nodeId)) this.#resignAtMs = this.#nowMs + RESIGN_AFTER_MS

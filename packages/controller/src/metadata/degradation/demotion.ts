@@ -44,10 +44,12 @@ export class RecentImages {
     this.#expiryMs = expiryMs
   }
 
-  add(image: MetadataImage, nowMs: number): void {
+  /** `lowestLeaseOffset` is the lowest of all active brokers. No earlier image is needed again. */
+  add(image: MetadataImage, lowestLeaseOffset: number, nowMs: number): void {
     const images = this.#images
     if (images.at(-1)?.image !== image) images.push({ image, atMs: nowMs })
-    while (images.length > 1 && nowMs - images[1]!.atMs >= this.#expiryMs) images.shift()
+    const known = this.knownTo(lowestLeaseOffset, nowMs)
+    if (known !== null) while (images[0]!.image !== known) images.shift()
   }
 
   /** `leaseOffset` is the metadata offset below which the broker has confirmed that it holds no lease. */
