@@ -124,6 +124,20 @@ test('writes stop waiting for a slow disk, which rejoins the ISR when another re
     expect(scene.isrSizes).toEqual([2, 2, 2])
   }))
 
+test('a distant node is not degraded', () =>
+  withThreeNodes(async (scene) => {
+    const { network, nodeIds } = scene.test.cluster
+    const writing = scene.write(10_000)
+    for (let round = 0; round < 25; round++) {
+      for (const peer of nodeIds) network.block(scene.others[0], peer, 'clogged')
+      await scene.test.sleep(390)
+      network.heal()
+      await scene.test.sleep(10)
+      expect(scene.degraded).toEqual([])
+    }
+    expect(await writing).toBeGreaterThan(100)
+  }))
+
 test('a paused leader stays in the ISR of its former partition while its lease can hold', () =>
   withThreeNodes(async (scene) => {
     const [paused] = scene.others
