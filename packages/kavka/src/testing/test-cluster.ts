@@ -274,7 +274,11 @@ export class TestCluster implements Cluster {
 
   /** Resolves when the other nodes know that this node leads no partition. It is not part of the public API. */
   async failedOver(id: number): Promise<void> {
+    // The other nodes may not know yet of a new topic that this node leads.
+    const failed = [...this.#parts.members.values()].find((member) => member.id === id)
+    const offset = failed?.parts?.metadata.loader.publishedImage.offset ?? -1
     const isReplaced = ({ parts }: Member): boolean =>
+      parts!.metadata.loader.publishedImage.offset >= offset &&
       [...parts!.metadata.loader.publishedImage.topics.byName.values()].every(({ partitions }) =>
         partitions.every(({ leader }) => leader !== id),
       )
