@@ -185,5 +185,6 @@ export type {
   PlacementStall,
   PlacementStatusReport,
 } from './placement-reports.ts'
+export * from './link-findings.ts'
 export * from './link-reports.ts'
 export * from './degradation.ts'

@@ -1,5 +1,6 @@
 /** The JSON documents in the responses to AlterLink, DescribeLinks and LinkProgress. Null stands for unknown. */
 import type { TopicPartition, Uuid } from './ids.ts'
+import type { LinkFinding } from './link-findings.ts'
 
 /** The client ID of links in their own cluster. Release 0.4.0 takes the `ClientRole` from both of these IDs. */
 export const LINK_CLIENT_ID = 'kavka-link'
@@ -144,6 +145,30 @@ export interface LinkSync {
   /** The source's SCRAM users that this cluster lacks. */
   readonly missingUsers: readonly string[] | null
   readonly problems: readonly LinkProblem[]
+  /** Findings that name no topic or group. This field and the next ones are absent in release 0.4.0. */
+  readonly findings?: readonly LinkFinding[]
+  /** The groups that read linked topics in the source, but do not match `--groups`. */
+  readonly unselectedGroups?: readonly { readonly groupId: string; readonly topics: readonly string[] }[]
+  /** The topics on which the source denies Write to all principals. */
+  readonly lockedTopics?: readonly string[]
+  /** The records that the source has received in promoted partitions, from `offset` on. */
+  readonly lateWrites?: readonly LinkLateWrite[]
+  /** The background verification of each linked topic. */
+  readonly verification?: readonly LinkTopicVerification[]
+}
+
+export interface LinkLateWrite extends TopicPartition {
+  readonly offset: number
+  readonly records: number
+}
+
+export interface LinkTopicVerification {
+  readonly topic: string
+  readonly verifiedOffsets: number
+  /** The copied offsets that are not compared yet. Null if a leader has not reported its partition. */
+  readonly pendingOffsets: number | null
+  /** The error that is being retried. */
+  readonly problem: string | null
 }
 
 /** One broker's part of a status. */
@@ -213,13 +238,6 @@ export interface LinkUpstream {
   readonly groupIds: readonly string[]
 }
 
-export interface LinkFinding {
-  /** An `error` keeps something from being copied. */
-  readonly level: 'error' | 'warning' | 'note'
-  readonly subject: LinkProblem['subject'] | 'settings' | 'formats' | 'replicas' | 'disk' | 'users' | 'schemas'
-  readonly message: string
-}
-
 export interface LinkCheck {
   readonly sourceClusterId: string
   readonly sourceBrokers: number
@@ -246,8 +264,11 @@ export interface LinkCheck {
 }
 
 export interface LinkCutover {
-  /** The reasons why a promotion was refused. Nothing has changed if there is one. */
+  /** Absent in release 0.4.0. */
+  readonly findings?: readonly LinkFinding[]
+  /** The messages of the findings that have prevented a promotion. Nothing has changed if there is one. */
   readonly obstacles: readonly string[]
+  /** The messages of the other findings, except notes, and those of the command's earlier attempts. */
   readonly warnings: readonly string[]
   readonly partitions: readonly (TopicPartition & {
     /** False after a dry run, and for a partition that becomes writable later because it has no leader or ISR. */

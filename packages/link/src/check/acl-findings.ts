@@ -1,6 +1,7 @@
 /** Finds the ACLs that can have another effect here than in the source. */
 import type { Acl } from '@kavka/client'
 import { isAddressRange, problemOfAddressRange } from '@kavka/kernel'
+import { linkFinding } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
 
 /** Eight groups in lower case, without leading zeros. */
@@ -17,7 +18,7 @@ export function aclFindings(acls: readonly Acl[], hasLegacyNames: boolean): Link
 function principalFindings(acls: readonly Acl[]): LinkFinding[] {
   const others = [...new Set(acls.map(({ principal }) => principal))].filter(isSubjectInOtherSpelling)
   const message = `These principals of ACLs are certificate subjects in another spelling than Java's, which Kafka does not match: ${others.join(', ')}. Kavka also matches OpenSSL's spelling. For the same access as in Kafka, set kavka.ssl.legacy.principal.names=false`
-  return others.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
+  return others.length === 0 ? [] : [linkFinding('acls-differ', 'acls', message)]
 }
 
 function isSubjectInOtherSpelling(principal: string): boolean {
@@ -28,7 +29,7 @@ function isSubjectInOtherSpelling(principal: string): boolean {
 function rangeFindings(acls: readonly Acl[]): LinkFinding[] {
   const invalid = [...new Set(acls.map(({ host }) => host))].filter(isInvalidRange)
   const message = `This cluster rejects the ACLs for these hosts, which are invalid CIDR ranges: ${invalid.join(', ')}. Correct or delete them in the source, because they prevent a promotion`
-  return invalid.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
+  return invalid.length === 0 ? [] : [linkFinding('acls-differ', 'acls', message)]
 }
 
 function isInvalidRange(host: string): boolean {
@@ -42,7 +43,7 @@ function hostFindings(acls: readonly Acl[]): LinkFinding[] {
       ({ permission, principal, host, resourceName }) => `${permission} ${principal} from ${host} on ${resourceName}`,
     )
   const message = `These ACLs have a CIDR range or an IPv6 address in another form than Java's, which Kavka applies and Kafka 4.3 and earlier ignore: ${ignored.join(', ')}. If the source ignores them, check the access that they give or deny`
-  return ignored.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message }]
+  return ignored.length === 0 ? [] : [linkFinding('acls-differ', 'acls', message)]
 }
 
 /** Kafka compares the host with the client's address as text. */

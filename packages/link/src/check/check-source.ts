@@ -2,7 +2,7 @@
 import { BrokerError, describeConfigs, listed } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { Result } from '@kavka/kernel'
-import { ConfigResourceType, GROUP_METADATA_TOPIC, topicPartitionName } from '@kavka/protocol'
+import { ConfigResourceType, GROUP_METADATA_TOPIC, linkFinding, topicPartitionName } from '@kavka/protocol'
 import type { LinkCheck, LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -53,12 +53,11 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
     ])
     const copied = topics.filter(({ obstacle }) => obstacle === null)
     const isTiered = link.configs.some(({ name }) => name === 'remote.storage.enable')
-    const none: LinkFinding = {
-      level: 'error',
-      subject: 'topics',
-      message:
-        "No topic matches. --topics is a regular expression for whole names, such as 'orders|pay.*'. The source also hides the topics that the link's principal may not describe",
-    }
+    const none: LinkFinding = linkFinding(
+      'copy-failed',
+      'topics',
+      "No topic matches. --topics is a regular expression for whole names, such as 'orders|pay.*'. The source also hides the topics that the link's principal may not describe",
+    )
     return {
       sourceClusterId: client.cluster.clusterId ?? '',
       sourceBrokers: client.cluster.brokers.length,
@@ -83,7 +82,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
       ],
       findings: [
         ...(topics.length === 0 ? [none] : topicFindings(topics, ports.image().brokers.size)),
-        ...hidden.map((message): LinkFinding => ({ level: 'warning', subject: 'topics', message })),
+        ...hidden.map((message): LinkFinding => linkFinding('not-checked', 'topics', message)),
         ...groups.findings,
         ...access.findings,
         ...(await mergedAccessFindings(ports, link, client, copied)),
@@ -179,7 +178,7 @@ async function checkGroups(ports: LinkPorts, link: LinkRecord, client: KafkaClie
       },
     ],
     findings: [
-      ...warnings.map((message): LinkFinding => ({ level: 'warning', subject: 'groups', message })),
+      ...warnings.map((message): LinkFinding => linkFinding('not-checked', 'groups', message)),
       ...errorOf('groups', 'the list of groups', 'Describe on the cluster', all),
       ...failed
         .slice(0, 1)
@@ -213,19 +212,19 @@ async function checkAccess(ports: LinkPorts, link: LinkRecord, client: KafkaClie
     ...(copiesQuotas ? errorOf('quotas', 'the quotas', 'DescribeConfigs on the cluster', quotas) : []),
     ...(quotas.ok ? quotaFindings(quotas.value ?? [], client) : []),
   ]
-  const add = (level: LinkFinding['level'], subject: LinkFinding['subject'], message: string): void =>
-    void findings.push({ level, subject, message })
-  if (counts.acls !== 0 && (await aclsOf(ports.local)) === null) add('error', 'acls', NO_AUTHORIZER)
+  const add = (code: LinkFinding['code'], subject: LinkFinding['subject'], message: string): void =>
+    void findings.push(linkFinding(code, subject, message))
+  if (counts.acls !== 0 && (await aclsOf(ports.local)) === null) add('copy-failed', 'acls', NO_AUTHORIZER)
   else if (counts.acls !== 0)
     add(
-      'note',
+      'info',
       'acls',
       'Broker settings are not copied. Compare super.users, allow.everyone.if.no.acl.found and ssl.principal.mapping.rules yourself',
     )
   if (quotas.ok && counts.quotas === null)
-    add('warning', 'quotas', 'The source cannot list quotas (Kafka before 2.6). Create them with `kavka quota set`')
+    add('not-checked', 'quotas', 'The source cannot list quotas (Kafka before 2.6). Create them with `kavka quota set`')
   const loop = await accessLoop(ports, link, client)
-  if (loop !== null) add('error', 'acls', loop)
+  if (loop !== null) add('copy-failed', 'acls', loop)
   findings.push(...userFindings(users.ok ? users.value : null))
   const permissions = [
     {
@@ -259,5 +258,5 @@ function errorOf(subject: LinkFinding['subject'], what: string, permission: stri
     isGranted([outcome]) === false
       ? `the source denied the request. Grant the link's principal ${permission}, or ${alternative}`
       : outcome.error.message
-  return [{ level: 'error', subject, message: `Failed to read ${what}: ${cause}` }]
+  return [linkFinding('copy-failed', subject, `Failed to read ${what}: ${cause}`)]
 }

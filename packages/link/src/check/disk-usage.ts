@@ -1,7 +1,7 @@
 /** Compares the size of the source's topics with the free disk space of this cluster. */
 import { bytesText, describeLogDirs } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
-import { topicPartitionName } from '@kavka/protocol'
+import { linkFinding, topicPartitionName } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
 import type { CheckedTopic } from './topic-findings.ts'
 
@@ -22,22 +22,22 @@ export async function diskFinding(
   isTiered: boolean,
 ): Promise<LinkFinding> {
   if (topics.some(({ sizeBytes }) => sizeBytes === null))
-    return {
-      level: 'warning',
-      subject: 'disk',
-      message: 'The source does not report the size of all topics, so the disk space was not checked',
-    }
+    return linkFinding(
+      'not-checked',
+      'disk',
+      'The source does not report the size of all topics, so the disk space was not checked',
+    )
   await local.refresh([])
   const freeBytes = (await directoriesOf(local, [])).reduce((sum, { usableBytes }) => sum + Math.max(0, usableBytes), 0)
   const neededBytes = topics.reduce((sum, { sizeBytes, replicationFactor }) => sum + sizeBytes! * replicationFactor, 0)
   const growth = topics.some(({ hasOldFormat }) => hasOldFormat)
     ? ', and about 40 bytes for each uncompressed record in an old format'
     : ''
-  return {
-    level: neededBytes > freeBytes && !isTiered ? 'error' : neededBytes > 0.8 * freeBytes ? 'warning' : 'note',
-    subject: 'disk',
-    message: `All replicas need ${bytesText(neededBytes)}, plus any records in the source's tiered storage${growth}. The log directories report ${bytesText(freeBytes)} free in total`,
-  }
+  return linkFinding(
+    neededBytes > freeBytes && !isTiered ? 'copy-failed' : neededBytes > 0.8 * freeBytes ? 'capacity' : 'info',
+    'disk',
+    `All replicas need ${bytesText(neededBytes)}, plus any records in the source's tiered storage${growth}. The log directories report ${bytesText(freeBytes)} free in total`,
+  )
 }
 
 async function directoriesOf(client: KafkaClient, partitions: [] | null) {

@@ -1,5 +1,6 @@
 /** Recognizes the source's topics that a link has already copied. Pure. */
 import type { MetadataImage } from '@kavka/controller'
+import { linkFinding } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
 import type { SourceTopic } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
@@ -14,14 +15,11 @@ export function existingCopyFinding(
   const copy = local && links.topics.get(local.id)
   const link = copy && links.byId.get(copy.linkId)
   if (copy === undefined || link === undefined) return null
-  const finding = (level: LinkFinding['level'], fact: string): LinkFinding => ({
-    level,
-    subject: 'topics',
-    message: `Link ${link.name} ${fact}. See \`kavka link status ${link.name}\``,
-  })
+  const finding = (code: LinkFinding['code'], fact: string): LinkFinding =>
+    linkFinding(code, 'topics', `Link ${link.name} ${fact}. See \`kavka link status ${link.name}\``)
   if (copy.sourceClusterId !== sourceClusterId || isRecreated(copy, topicId))
-    return finding('error', 'has copied another topic with this name. Use --exclude-topics')
+    return finding('copy-failed', 'has copied another topic with this name. Use --exclude-topics')
   return copy.state === 'linked'
-    ? finding('note', 'already copies this topic')
-    : finding('warning', `no longer copies this topic, because it was ${copy.state.replace('-', ' ')}`)
+    ? finding('info', 'already copies this topic')
+    : finding('not-checked', `no longer copies this topic, because it was ${copy.state.replace('-', ' ')}`)
 }

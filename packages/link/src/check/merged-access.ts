@@ -1,5 +1,6 @@
 /** Finds the ACLs of a source that would open the topics of another source or of this cluster, and the reverse. */
 import type { Acl, KafkaClient } from '@kavka/client'
+import { linkFinding } from '@kavka/protocol'
 import type { LinkFinding, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { topicsOfOtherSources } from '../link-metadata.ts'
@@ -71,5 +72,5 @@ function findingOf(
   messageOf: (names: string) => string,
 ): LinkFinding[] {
   const opened = topics.filter((name) => acls.some((acl) => coversTopicOrSubject(acl, name)))
-  return opened.length === 0 ? [] : [{ level: 'warning', subject: 'acls', message: messageOf(opened.join(', ')) }]
+  return opened.length === 0 ? [] : [linkFinding('acls-differ', 'acls', messageOf(opened.join(', ')))]
 }

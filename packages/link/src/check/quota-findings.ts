@@ -1,5 +1,6 @@
 /** Finds the source's quotas that can throttle the link's own requests. Pure. */
 import type { KafkaClient, QuotaEntity } from '@kavka/client'
+import { linkFinding } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
 import { saslUserOf } from '../source/access-entries.ts'
 import type { QuotaValue } from '../source/access-entries.ts'
@@ -17,11 +18,11 @@ export function quotaFindings(quotas: readonly QuotaValue[], source: KafkaClient
     .toSorted((one, other) => precedenceOf(other.entity) - precedenceOf(one.entity))
   return KEYS.flatMap((key) => matching.find((quota) => quota.key === key) ?? []).map(({ entity, key, value }) => {
     const owner = entity.map(({ type, name }) => (name === null ? `the default ${type}` : `${type} ${name}`))
-    return {
-      level: entity.every(({ name }) => name === null) ? 'warning' : 'note',
-      subject: 'quotas',
-      message: `The source's quota ${key}=${value} for ${owner.join(' and ')} can throttle the link. To copy faster, give the link's user a higher quota in the source`,
-    }
+    return linkFinding(
+      entity.every(({ name }) => name === null) ? 'capacity' : 'info',
+      'quotas',
+      `The source's quota ${key}=${value} for ${owner.join(' and ')} can throttle the link. To copy faster, give the link's user a higher quota in the source`,
+    )
   })
 }
 

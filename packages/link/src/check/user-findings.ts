@@ -1,30 +1,31 @@
 /** Says which SCRAM users of the source this cluster needs. Pure. */
+import { linkFinding } from '@kavka/protocol'
 import type { LinkFinding } from '@kavka/protocol'
 import type { SourceUsers } from '../source/access-entries.ts'
 
-const finding = (level: LinkFinding['level'], message: string): LinkFinding => ({ level, subject: 'users', message })
+const finding = (code: LinkFinding['code'], message: string): LinkFinding => linkFinding(code, 'users', message)
 
 export function* userFindings(users: SourceUsers | null): Generator<LinkFinding> {
   if (users === null)
     return yield finding(
-      'warning',
+      'not-checked',
       'The source does not list its SCRAM users. That needs Kafka 2.7 and Describe on the cluster',
     )
   const { missing, mechanisms, inSettings, own } = users
   const described = missing.map((user) => `${user} (${mechanisms.get(user)!.join(' and ')})`)
   if (missing.length > 0)
     yield finding(
-      'warning',
+      'users-differ',
       `SCRAM passwords cannot be read. Create these users with \`kavka user create --mechanism\`: ${described.join(', ')}`,
     )
   if (inSettings.length > 0)
     yield finding(
-      'warning',
+      'users-differ',
       `This cluster already defines these users in sasl.jaas.config: ${inSettings.join(', ')}. Do not create them. Their clients need this cluster's password`,
     )
   if (own !== null)
     yield finding(
-      'note',
+      'info',
       `The link needs its user ${own} only in the source. Create it here if other clients or a reversed link will use it`,
     )
 }

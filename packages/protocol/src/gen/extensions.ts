@@ -76,6 +76,7 @@ export interface AlterLinkRequest {
   readonly quietMs: number
   readonly timeoutMs: number
   readonly validateOnly: boolean
+  readonly accepted: readonly string[]
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -116,6 +117,7 @@ export const alterLinkRequestCodec: MessageCodec<AlterLinkRequest> = defineCodec
         quietMs: 2000,
         timeoutMs: 30000,
         validateOnly: false,
+        accepted: [],
       }
     }
 
@@ -138,7 +140,20 @@ export const alterLinkRequestCodec: MessageCodec<AlterLinkRequest> = defineCodec
       const quietMs: number = r.int32()
       const timeoutMs: number = r.int32()
       const validateOnly: boolean = r.bool()
-      const unknownTags = r.unknownTags()
+      let accepted: readonly string[] = []
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            accepted = r.compactStrings(r.compactArrayCount(1))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
       if (unknownTags !== undefined) {
         return {
           commandId,
@@ -158,6 +173,7 @@ export const alterLinkRequestCodec: MessageCodec<AlterLinkRequest> = defineCodec
           quietMs,
           timeoutMs,
           validateOnly,
+          accepted,
           unknownTags,
         }
       }
@@ -179,6 +195,7 @@ export const alterLinkRequestCodec: MessageCodec<AlterLinkRequest> = defineCodec
         quietMs,
         timeoutMs,
         validateOnly,
+        accepted,
       }
     }
 
@@ -226,7 +243,20 @@ export const alterLinkRequestCodec: MessageCodec<AlterLinkRequest> = defineCodec
       w.int32(timeoutMs)
       const validateOnly = x.validateOnly ?? false
       w.bool(validateOnly)
-      w.unknownTagsOnly(x.unknownTags)
+      const accepted = x.accepted ?? []
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (accepted.length !== 0) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (accepted.length !== 0) {
+        const start = w.beginTag(0)
+        w.unsignedVarint(accepted.length + 1)
+        w.compactStrings(accepted)
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
     }
 
     function readAlterLinkRequestProperty(r: Reader, _v: number): AlterLinkRequestProperty {
