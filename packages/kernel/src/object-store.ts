@@ -19,6 +19,8 @@ export interface StoredObject {
   readonly size: number
   /** The time of the write on the store's clock, in milliseconds since the Unix epoch. */
   readonly modifiedMs: number
+  /** The object is in an archive storage class, where reads fail until it is restored. */
+  readonly isArchived?: true
 }
 
 export interface ObjectPage {

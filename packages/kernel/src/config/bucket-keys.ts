@@ -37,6 +37,13 @@ export const bucketKeys = {
     default: 'sha256',
     doc: 'The checksum with which an S3 store verifies an upload. sha256 signs the payload. md5 sends Content-MD5, which buckets with Object Lock require. none saves CPU time and relies on TLS.',
   }),
+  kavkaBucketSse: oneOf('kavka.bucket.sse', ['none', 'AES256', 'aws:kms'], {
+    default: 'none',
+    doc: "The server-side encryption that each upload requests (x-amz-server-side-encryption). AES256 is SSE-S3, and aws:kms is SSE-KMS. none sends no header, so the bucket's default encryption applies.",
+  }),
+  kavkaBucketSseKmsKeyId: optional('kavka.bucket.sse.kms.key.id', parseKmsKeyId, String, {
+    doc: 'The ID, ARN or alias of the KMS key for kavka.bucket.sse=aws:kms. Default: the AWS managed key aws/s3.',
+  }),
 } as const
 
 type BucketConfig = ConfigValues<typeof bucketKeys>
@@ -51,6 +58,8 @@ export interface BucketSettings {
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string } | null
   readonly caFile: string | null
   readonly uploadChecksum: BucketConfig['kavkaBucketUploadChecksum']
+  /** Null leaves the encryption to the bucket's default. */
+  readonly encryption: { readonly algorithm: 'AES256' | 'aws:kms'; readonly kmsKeyId: string | null } | null
 }
 
 /** Returns null if no bucket is configured. */
@@ -60,6 +69,7 @@ export function bucketSettingsOf(config: BucketConfig): BucketSettings | null {
   // A key that comes from a file or a Kubernetes Secret often ends with a newline.
   const accessKeyId = config.kavkaBucketAccessKeyId?.trim()
   const secretAccessKey = config.kavkaBucketSecretAccessKey?.trim()
+  const algorithm = config.kavkaBucketSse
   const isDnsLabel = location.kind === 's3' && /^[a-z0-9-]{1,63}$/.test(location.bucket)
   return {
     location,
@@ -69,6 +79,7 @@ export function bucketSettingsOf(config: BucketConfig): BucketSettings | null {
     credentials: accessKeyId === undefined || secretAccessKey === undefined ? null : { accessKeyId, secretAccessKey },
     caFile: config.kavkaBucketCaFile,
     uploadChecksum: config.kavkaBucketUploadChecksum,
+    encryption: algorithm === 'none' ? null : { algorithm, kmsKeyId: config.kavkaBucketSseKmsKeyId },
   }
 }
 
@@ -88,6 +99,17 @@ export function contradictionsOfBucket(config: BucketConfig & { readonly kavkaBa
     const problem = 'kavka.bucket.endpoint is an IP address, which cannot include the bucket name'
     errors.push({ key: bucketKeys.kavkaBucketPathStyle.name, value: 'false', problem })
   }
+  const { kavkaBucketSse: sse, kavkaBucketSseKmsKeyId: kmsKeyId } = bucketKeys
+  if (config.kavkaBucketSseKmsKeyId !== null && config.kavkaBucketSse !== 'aws:kms')
+    errors.push({
+      key: sse.name,
+      value: config.kavkaBucketSse,
+      problem: `must be aws:kms, because ${kmsKeyId.name} is set`,
+    })
+  if (config.kavkaBucketSse !== 'none' && config.kavkaBucketUrl?.kind === 'directory') {
+    const problem = 'needs an s3:// bucket, but kavka.bucket.url is a directory, which Kavka does not encrypt'
+    errors.push({ key: sse.name, value: config.kavkaBucketSse, problem })
+  }
   return errors
 }
 
@@ -98,6 +120,10 @@ export function mayHoldBucketCredentials(name: string, text: string): boolean {
 
 function parseRegion(text: string): Result<string, string> {
   return /^[\w-]+$/.test(text) ? success(text) : failure('expected a region name such as eu-west-1')
+}
+
+function parseKmsKeyId(text: string): Result<string, string> {
+  return /^[\w:/.-]{1,2048}$/.test(text) ? success(text) : failure('expected the ID, ARN or alias of a KMS key')
 }
 
 function optional<T>(

@@ -58,6 +58,29 @@ describe('requests', () => {
     expect(mock.requests[0]!.headers).toMatchObject(headers)
   })
 
+  test.each<[Record<string, string>, (string | undefined)[]]>([
+    [{}, [undefined, undefined]],
+    [{ sse: 'AES256' }, ['AES256', undefined]],
+    [{ sse: 'aws:kms', 'sse.kms.key.id': 'alias/logs' }, ['aws:kms', 'alias/logs']],
+  ])('with %j have encryption headers only on uploads', async (settings, expected) => {
+    const store = open(settings)
+    await store.put('a', DATA)
+    await store.get('a')
+    const name = 'x-amz-server-side-encryption'
+    expect(mock.requests.map(({ headers }) => [headers[name], headers[`${name}-aws-kms-key-id`]])).toEqual([
+      expected,
+      [undefined, undefined],
+    ])
+  })
+
+  test('a listing marks archived objects', async () => {
+    const entry = (storageClass: string): string =>
+      `<Contents><Key>one/a</Key><LastModified>2026-01-01</LastModified><Size>1</Size><StorageClass>${storageClass}</StorageClass></Contents>`
+    mock.next.push(respondWith(200, `<ListBucketResult>${entry('GLACIER')}${entry('GLACIER_IR')}</ListBucketResult>`))
+    const page = await open().list('')
+    expect(page.ok && page.value.objects.map(({ isArchived }) => isArchived)).toEqual([true, undefined])
+  })
+
   test('delete at most 1,000 keys each, or one each if the store has no batch delete', async () => {
     const store = open()
     expect(await outcomeOf(store.delete(Array.from({ length: 1002 }, (_, i) => `k${i}`)))).toBe('ok')
@@ -147,6 +170,23 @@ describe('errors', () => {
       /^misconfigured: .*clock .* min ahead of/,
       s3Error(403, 'RequestTimeTooSkewed', '', { date: new Date(0).toUTCString() }),
     ],
+    [/^denied: .*set kavka.bucket.sse$/, s3Error(403, 'AccessDenied')],
+    [/^denied: .*Grant kms:/, s3Error(403, 'AccessDenied', '<Message>not allowed: kms:GenerateDataKey</Message>')],
+    [/^misconfigured: .*sse.kms.key.id/, s3Error(400, 'KMS.NotFoundException')],
+    [/^misconfigured: .*the object is archived/, s3Error(403, 'InvalidObjectState')],
+    [
+      /^misconfigured: .*Object Lock.*checksum=md5/,
+      s3Error(
+        400,
+        'InvalidRequest',
+        '<Message>Content-MD5 HTTP header is required with Object Lock parameters</Message>',
+      ),
+    ],
+    [
+      /^denied: .*Object Lock protects/,
+      s3Error(403, 'AccessDenied', '<Message>Access Denied because object protected by object lock.</Message>'),
+    ],
+    [/^denied: .*Object Lock protects/, s3Error(400, 'InvalidRequest', '<Message>Object is WORM protected</Message>')],
     [/^misconfigured: .*has no bucket logs/, s3Error(404, 'NoSuchBucket')],
     [/^misconfigured: .*EntityTooLarge/, s3Error(200, 'EntityTooLarge', '', { etag: '"1"' })],
   ])('%s is not retried', async (expected, fault) => {

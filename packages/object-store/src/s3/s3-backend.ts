@@ -11,6 +11,7 @@ import { elementsOf, textOf } from './s3-xml.ts'
 
 const KEYS_PER_DELETE = 1000
 const SINGLE_DELETES_IN_FLIGHT = 16
+const ARCHIVE_CLASSES = ['GLACIER', 'DEEP_ARCHIVE']
 
 /**
  * The five S3 calls that Kavka needs. A response counts as a success only if it looks like S3's, because a web server
@@ -42,6 +43,7 @@ export class S3Backend implements Backend {
         'content-type': 'application/octet-stream',
         'x-amz-content-sha256': checksum === 'sha256' ? digest!.toString('hex') : 'UNSIGNED-PAYLOAD',
         ...(checksum === 'md5' ? { 'content-md5': digest!.toString('base64') } : {}),
+        ...encryptionHeaders(this.#options),
       },
       body: parts,
       read: ({ status, headers, body }, reject) => {
@@ -121,7 +123,8 @@ export class S3Backend implements Backend {
     const [size, modifiedMs] = [Number(textOf(entry, 'Size')), Date.parse(textOf(entry, 'LastModified') ?? '')]
     if (Number.isNaN(size + modifiedMs))
       throw new StoreFailure('unavailable', `the listing has no size or time for ${key}`)
-    return [{ key, size, modifiedMs }]
+    const isArchived = ARCHIVE_CLASSES.includes(textOf(entry, 'StorageClass') ?? '')
+    return [{ key, size, modifiedMs, ...(isArchived && { isArchived }) }]
   }
 
   #deleteOne(key: string): Promise<void> {
@@ -164,6 +167,16 @@ export class S3Backend implements Backend {
       },
     })
     return this.#hasBatchDelete
+  }
+}
+
+/** Only an upload may have these headers. S3 rejects a read that has them. */
+function encryptionHeaders({ encryption }: S3Options): Record<string, string> {
+  if (encryption === null) return {}
+  const { algorithm, kmsKeyId } = encryption
+  return {
+    'x-amz-server-side-encryption': algorithm,
+    ...(kmsKeyId !== null && { 'x-amz-server-side-encryption-aws-kms-key-id': kmsKeyId }),
   }
 }
 

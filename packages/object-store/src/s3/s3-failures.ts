@@ -15,8 +15,15 @@ export interface RequestContext {
 
 /** Codes of temporary failures that do not always have a 5xx status. A checksum mismatch is corruption in transit. */
 const TEMPORARY =
-  /^(InternalError|SlowDown\w*|ServiceUnavailable|RequestTimeout|OperationAborted|IncompleteBody|BadDigest|XAmzContentSHA256Mismatch)$/
+  /^(InternalError|KMS\.ThrottlingException|SlowDown\w*|ServiceUnavailable|RequestTimeout|OperationAborted|IncompleteBody|BadDigest|XAmzContentSHA256Mismatch)$/
 const REJECTED_TOKEN = /^(ExpiredToken|InvalidToken\w*|TokenRefreshRequired)$/
+const NEEDS_CHECKSUM = /^MissingContentMD5|Content-MD5.*(required|Object Lock)|required.*Content-MD5/i
+const LOCKED = /object ?lock|WORM protected|legal hold|retention policy/i
+/** What else causes AccessDenied, by the permission of the request. */
+const OTHER_CAUSES: Readonly<Record<string, string>> = {
+  's3:GetObject': '. Without s3:ListBucket, a missing object causes this error too',
+  's3:PutObject': '. If the bucket policy requires server-side encryption, set kavka.bucket.sse',
+}
 const CLOCK_SKEW_MS_MAX = 15 * 60_000
 
 /** Returns true if renewed credentials may succeed. */
@@ -37,6 +44,8 @@ export function failureOfResponse(response: HttpResponse, xml: string, context: 
   return (
     wrongRegion(response, xml, code, context) ??
     wrongClock(response, code, context) ??
+    archivedOrLocked(code, reported, context) ??
+    wrongEncryption(code, reported) ??
     denial(status, code, reported, context) ??
     wrongAddress(status, code, reported, context)
   )
@@ -70,6 +79,32 @@ export function skewText(aheadMs: number): string {
   return `${Math.round(Math.abs(aheadMs) / 60_000)} min ${aheadMs > 0 ? 'ahead of' : 'behind'}`
 }
 
+/** These errors have the status, and often the code, of a missing permission. */
+function archivedOrLocked(code: string, reported: string, { permission }: RequestContext) {
+  if (code === 'InvalidObjectState')
+    return new StoreFailure(
+      'misconfigured',
+      `the object is archived (${code}). Restore it from the archive storage class, and remove the lifecycle rule that archives objects under the prefix`,
+    )
+  if (permission === 's3:PutObject' && NEEDS_CHECKSUM.test(reported))
+    return new StoreFailure(
+      'misconfigured',
+      `the bucket requires Content-MD5, as buckets with Object Lock do (${reported}). Set kavka.bucket.upload.checksum=md5`,
+    )
+  if (!LOCKED.test(reported)) return undefined
+  return new StoreFailure(
+    'denied',
+    `Object Lock protects the object (${reported}). It cannot be changed or deleted until its retention period or legal hold ends`,
+  )
+}
+
+function wrongEncryption(code: string, reported: string) {
+  if (code === 'AccessDenied' && /\bkms:/.test(reported))
+    return new StoreFailure('denied', `${reported}. Grant kms:GenerateDataKey and kms:Decrypt on the KMS key`)
+  if (code === 'AccessDenied' || !/\bKMS|server.side.encryption/i.test(reported)) return undefined
+  return new StoreFailure('misconfigured', `${reported}. Check kavka.bucket.sse and kavka.bucket.sse.kms.key.id`)
+}
+
 function denial(status: number, code: string, reported: string, { permission }: RequestContext) {
   const denied = (cause: string): StoreFailure => new StoreFailure('denied', cause)
   if (code === 'InvalidAccessKeyId')
@@ -83,11 +118,9 @@ function denial(status: number, code: string, reported: string, { permission }: 
   if (REJECTED_TOKEN.test(code))
     return denied(`the session token is expired or invalid (${code}). Renew the credentials`)
   if (code === 'AccessDenied') {
-    const listing =
-      permission === 's3:GetObject' ? '. Without s3:ListBucket, a missing object causes this error too' : ''
     return new StoreFailure(
       'denied',
-      `${reported}. Grant ${permission} on the bucket and prefix${listing}`,
+      `${reported}. Grant ${permission} on the bucket and prefix${OTHER_CAUSES[permission] ?? ''}`,
       'permission',
     )
   }
