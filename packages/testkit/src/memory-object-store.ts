@@ -66,6 +66,8 @@ export class MemoryObjectStore implements ObjectStore {
   /** The number of requests, including failed ones. */
   readonly requests: Record<StoreOperation, number> = { put: 0, get: 0, delete: 0, list: 0 }
   readonly bytes = { written: 0, read: 0 }
+  /** The keys that `remove` has taken, so that an invariant can tell them from wrong deletions. */
+  readonly removed = new Set<string>()
   /** Called just before a put or a delete takes effect, so that an invariant can inspect the previous state. */
   onWrite: ((operation: 'put' | 'delete', key: string) => void) | undefined
 
@@ -158,7 +160,7 @@ export class MemoryObjectStore implements ObjectStore {
 
   /** Removes an object without a request, as a lifecycle rule or an operator would. */
   remove(key: string): void {
-    this.#objects.delete(key)
+    if (this.#objects.delete(key)) this.removed.add(key)
   }
 
   #serve<T>({ operation, effect }: Call<T>, respond: (outcome: Outcome<T>, delayMs: number) => void): void {

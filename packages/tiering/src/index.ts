@@ -23,6 +23,8 @@ export {
 } from './bucket/layout.ts'
 export type { Attempt } from './bucket/layout.ts'
 export { checkChunk } from './check/chunk-check.ts'
+export { MissingObjectSearch } from './check/missing-objects.ts'
+export type { MissingObject } from './check/missing-objects.ts'
 export { inheritedLocations, isInheriting } from './inherited-objects.ts'
 export { ManifestDraft } from './manifest/manifest-draft.ts'
 export { blocksOf, visitNodes } from './manifest/manifest-search.ts'

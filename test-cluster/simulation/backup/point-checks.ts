@@ -79,7 +79,9 @@ export class PointChecks {
     const point = readPoint(world.bucket, summary, this.#mayLoseMarkers)
     this.#published.set(summaryKey, point)
     for (const key of point.keys) this.#used.add(key)
-    const missing = [...point.keys].find((key) => world.bucket.peek(key) === undefined)
+    const missing = [...point.keys].find(
+      (key) => world.bucket.peek(key) === undefined && !world.bucket.removed.has(key),
+    )
     if (!bucket.isRewound)
       world.judge('B9 PointHasItsObjects', missing === undefined, { point: point.sequence, missing })
     return point

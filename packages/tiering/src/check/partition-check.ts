@@ -60,7 +60,8 @@ export class PartitionCheck {
       if (!page.ok) return page
       const { next } = page.value
       const objects = page.value.objects.filter(({ key }) => key.startsWith(prefix))
-      const listed = new Map(objects.map(({ key, size }) => [key.slice(prefix.length), size]))
+      const readable = objects.filter(({ isArchived }) => isArchived !== true)
+      const listed = new Map(readable.map(({ key, size }) => [key.slice(prefix.length), size]))
       const lastName = next === undefined ? null : (objects.at(-1)?.key.slice(prefix.length) ?? '')
       const isCovered = await this.#checkChunks(listed, lastName)
       if (!isCovered.ok) return isCovered

@@ -23,6 +23,20 @@ export class PartitionObjects {
 
   readonly readPage: ReadPage = (name) => this.#json<PageContent>(name)
 
+  /** Reads a page or a manifest from the bucket, because the cache could hide its loss. */
+  uncachedPage(name: string): Outcome<PageContent> {
+    return this.#read(name, ({ bucket, key }) => bucket.uncachedJson<PageContent>(key))
+  }
+
+  probe(name: string, sizeBytes: number): Outcome<void> {
+    return this.#read(name, ({ bucket, key }) => bucket.probe(key, sizeBytes))
+  }
+
+  /** The key at the last location, which is the partition's own. */
+  keyOf(name: string): string {
+    return this.#locationsOf(name).at(-1)!.key
+  }
+
   manifest(state: Attempt | null): Outcome<ManifestContent> {
     if (state === null || state.manifestVersion === 0) return Promise.resolve(success(EMPTY_MANIFEST))
     return this.#json<ManifestContent>(manifestName(state))
