@@ -1,6 +1,6 @@
 /** Reads and changes the metadata of a link. */
 import { BrokerError, throwUnlessNone } from '@kavka/client'
-import { currentTopicId, nodeRequest } from '@kavka/controller'
+import { currentTopicId, legacyChange, nodeRequest } from '@kavka/controller'
 import type { LinkChange, LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkedPartitionRecord, LinkRecord, UpdateLinkResponse, Uuid } from '@kavka/protocol'
@@ -20,7 +20,7 @@ export class ControllerTimeoutError extends BrokerError {
 export async function changeLink(ports: LinkPorts, linkId: Uuid, change: LinkChange): Promise<void> {
   const { nodeId, controller, changes, image, scheduler, stopped } = ports
   if (stopped.count > 0) throw new BrokerError(ErrorCode.NOT_COORDINATOR, `Broker ${nodeId} is stopping`)
-  const body = { brokerId: nodeId, linkId, term: ports.term ?? ZERO_UUID, change: Buffer.from(JSON.stringify(change)) }
+  const body = { brokerId: nodeId, linkId, term: ports.term ?? ZERO_UUID, change: legacyChange(change) }
   const reply = await controller.request(
     nodeRequest(nodeId, { apiKey: ApiKey.UpdateLink, apiVersion: 0, body }),
     REQUEST_TIMEOUT_MS,

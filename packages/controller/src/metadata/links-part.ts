@@ -6,10 +6,22 @@ import {
   linkedPartitionRecordCodec,
   linkedTopicRecordCodec,
   linkEntryRecordCodec,
+  linkLedgerRecordCodec,
   linkRecordCodec,
 } from '@kavka/protocol'
-import type { LinkedPartitionRecord, LinkedTopicRecord, LinkEntryRecord, LinkRecord, Uuid } from '@kavka/protocol'
+import type {
+  LinkedPartitionRecord,
+  LinkedTopicRecord,
+  LinkEntryRecord,
+  LinkLedgerRecord,
+  LinkRecord,
+  Uuid,
+} from '@kavka/protocol'
+import { FormatLevel } from './features/format-level.ts'
 import type { ImagePart } from './image-part.ts'
+import { legacyEntryIn, legacyEntryText } from './legacy-link-entries.ts'
+import { entryIn, entryMessage, ledgerOf } from './link-ledger.ts'
+import type { LedgerEntry, LinkLedger } from './link-ledger.ts'
 import { PersistentMap } from './persistent-map.ts'
 
 export interface LinkedTopic extends LinkedTopicRecord {
@@ -19,8 +31,7 @@ export interface LinkedTopic extends LinkedTopicRecord {
 export interface Links {
   readonly byId: PersistentMap<Uuid, LinkRecord>
   readonly topics: PersistentMap<Uuid, LinkedTopic>
-  /** The ACLs, quotas and groups that each link owns. */
-  readonly entries: PersistentMap<Uuid, PersistentMap<string, true>>
+  readonly ledgers: PersistentMap<Uuid, LinkLedger>
 }
 
 export const linksPart: ImagePart<
@@ -29,17 +40,18 @@ export const linksPart: ImagePart<
     link: LinkRecord
     'linked-topic': LinkedTopicRecord
     'linked-partition': LinkedPartitionRecord
+    'link-ledger': LinkLedgerRecord
     'link-entry': LinkEntryRecord
   }
 > = {
-  empty: { byId: PersistentMap.empty(), topics: PersistentMap.empty(), entries: PersistentMap.empty() },
+  empty: { byId: PersistentMap.empty(), topics: PersistentMap.empty(), ledgers: PersistentMap.empty() },
   records: {
     link: {
       codec: linkRecordCodec,
-      replay: ({ byId, topics, entries }, record) =>
+      replay: ({ byId, topics, ledgers }, record) =>
         record.state === 'removed'
-          ? { byId: byId.delete(record.linkId), topics, entries: entries.delete(record.linkId) }
-          : { byId: byId.set(record.linkId, record), topics, entries },
+          ? { byId: byId.delete(record.linkId), topics, ledgers: ledgers.delete(record.linkId) }
+          : { byId: byId.set(record.linkId, record), topics, ledgers },
     },
     'linked-topic': {
       codec: linkedTopicRecordCodec,
@@ -58,24 +70,38 @@ export const linksPart: ImagePart<
         return { ...links, topics: links.topics.set(record.topicId, { ...topic, partitions }) }
       },
     },
+    'link-ledger': {
+      codec: linkLedgerRecordCodec,
+      replay: (links, { linkId, entry, isRemoved }) => withEntry(links, linkId, entryIn(entry), isRemoved),
+    },
     'link-entry': {
       codec: linkEntryRecordCodec,
-      replay(links, { linkId, entry, isRemoved }) {
-        const before = links.entries.get(linkId) ?? PersistentMap.empty<string, true>()
-        const after = isRemoved ? before.delete(entry) : before.set(entry, true)
-        return { ...links, entries: after.size === 0 ? links.entries.delete(linkId) : links.entries.set(linkId, after) }
-      },
+      replay: (links, { linkId, entry, isRemoved }) => withEntry(links, linkId, legacyEntryIn(entry), isRemoved),
     },
   },
-  *snapshot({ byId, topics, entries }) {
+  *snapshot({ byId, topics, ledgers }, formatLevel = FormatLevel.V0_4) {
     for (const link of byId.values()) yield { ...link, kind: 'link' }
     for (const topic of topics.values()) {
       yield linkedTopicRecord(topic, topic.state, topic.cutoverMs)
       for (const record of topic.partitions.values()) yield { ...record, kind: 'linked-partition' }
     }
-    for (const [linkId, ofLink] of entries)
-      for (const entry of ofLink.keys()) yield { kind: 'link-entry', linkId, entry, isRemoved: false }
+    for (const [linkId, { entries }] of ledgers)
+      for (const entry of entries) yield ledgerRecord(formatLevel, linkId, entry, false)
   },
+}
+
+/** The record that adds or removes an entry, in the form of the cluster's format level. */
+export function ledgerRecord(formatLevel: number, linkId: Uuid, entry: LedgerEntry, isRemoved: boolean) {
+  return formatLevel >= FormatLevel.V0_5
+    ? ({ kind: 'link-ledger', linkId, entry: entryMessage(entry), isRemoved } as const)
+    : ({ kind: 'link-entry', linkId, entry: legacyEntryText(entry), isRemoved } as const)
+}
+
+function withEntry(links: Links, linkId: Uuid, entry: LedgerEntry | null, isRemoved: boolean): Links {
+  if (entry === null) return links
+  const { ledgers } = links
+  const ledger = ledgerOf(links, linkId).changed(entry, isRemoved)
+  return { ...links, ledgers: ledger.byKind.size === 0 ? ledgers.delete(linkId) : ledgers.set(linkId, ledger) }
 }
 
 type TopicIdentity = Pick<LinkedTopicRecord, 'topicId' | 'name' | 'linkId' | 'sourceClusterId' | 'sourceTopicId'>

@@ -110,7 +110,7 @@ export async function failOver(command: Command): Promise<LinkCutover> {
   const isRepeat = topics.length > 0 && linked.length === 0
   const found = isRepeat ? [] : syncWarnings(command, link, topics)
   const groups = await GroupsAhead.read(command, linked)
-  found.push(...(await unmatchedOffsets(command, link, groups.all)))
+  found.push(...unmatchedOffsets(command, link, groups.all))
   const before = await clusterProgress(ports, link.linkId)
   found.push(
     ...excludedGroups(link, groups.all),

@@ -35,17 +35,13 @@ export async function leftoverOffsets(
       warnings: [`The committed offsets were not compared with the source. ${groups.error.message}`],
       failures: [],
     }
-  const inherited = await inheritedOffsets(command, link, groups.value)
+  const inherited = inheritedOffsets(command, link, groups.value)
   const { warnings, failures } = await offsetsOnlyHere(link, source, inherited)
   return { warnings: [...warnings, ...excludedGroups(link, groups.value)], failures }
 }
 
 /** The same for a failover, which knows the source's groups only from the runner's last round. */
-export async function unmatchedOffsets(
-  command: Command,
-  link: LinkRecord,
-  groups: readonly LocalGroup[],
-): Promise<string[]> {
+export function unmatchedOffsets(command: Command, link: LinkRecord, groups: readonly LocalGroup[]): string[] {
   const { groups: synced, readMs } = command.runnerOf(link.linkId).groups
   if (readMs === null) return []
   const scope = scopeOf(link)
@@ -56,7 +52,7 @@ export async function unmatchedOffsets(
     const offsets = one.offsets.filter(({ committed }) => known.get(one.group.groupId)?.has(committed.topic) !== true)
     return scope.group(one.group.groupId) && offsets.length > 0 ? { ...one, offsets } : []
   })
-  const inherited = (await inheritedOffsets(command, link, unmatched)).filter(({ offsets }) => offsets.length > 0)
+  const inherited = inheritedOffsets(command, link, unmatched).filter(({ offsets }) => offsets.length > 0)
   return inherited.length === 0
     ? []
     : [
@@ -65,18 +61,15 @@ export async function unmatchedOffsets(
 }
 
 /** Omits the groups' own commits. */
-async function inheritedOffsets(command: Command, link: LinkRecord, groups: readonly LocalGroup[]) {
+function inheritedOffsets(command: Command, link: LinkRecord, groups: readonly LocalGroup[]) {
   const unused = new UnusedGroups(command.ports, link)
   const former = new FormerOffsets(command.ports, link)
-  const idleShares = groups.filter(({ group, isActive }) => isShareGroup(group) && !isActive)
-  const checks = await attemptEach(idleShares, ({ group }) => unused.check(group))
-  const moved = new Set(checks.flatMap(([{ group }, isUnused]) => (isUnused.ok && isUnused.value ? [] : group.groupId)))
   return groups.map(({ group, isActive, offsets }) => ({
     group,
     offsets: offsets.filter(({ committed, partition }) => {
       if (link.isReversed && !isActive) return committed.leaderEpoch <= copyEpochOf(partition)
-      // The offsets of a share group have no leader epoch. The rounds delete them until the group has run here.
-      if (isShareGroup(group)) return moved.has(group.groupId) && unused.claimed(group, [committed]).length > 0
+      // The offsets of a share group have no leader epoch.
+      if (isShareGroup(group)) return !isActive && unused.isClaimed(group)
       return (
         committed.leaderEpoch === copyEpochOf(partition) || former.isReplaceable(group.groupId, partition, committed)
       )

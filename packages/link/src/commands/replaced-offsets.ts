@@ -21,7 +21,6 @@ export async function noteReplacedOffsets(command: Command, partitions: readonly
   const moved = request.choice === 'recopy' ? await withLocalCommits(groups, unused) : []
   const truncated = withOffsets(groups, isPastTruncation)
   if (!request.validateOnly) {
-    await unused.markUsed(moved.map(({ group }) => group).filter((group) => !isShareGroup(group)))
     await new TruncatedOffsets(ports, link).note(
       truncated.map(({ group, offsets }) => ({ ...group, offsets: offsets.map(({ committed }) => committed) })),
     )

@@ -3,6 +3,7 @@
  * It therefore stores them before its changes, and a repeated command reports them.
  */
 import { groupBy } from '@kavka/client'
+import type { LedgerValues } from '@kavka/controller'
 import type { LinkRecord, Uuid } from '@kavka/protocol'
 import { attempt, chunksOf } from '../attempts.ts'
 import { Ledger } from '../sync/ledger.ts'
@@ -17,7 +18,7 @@ export interface Origin {
   /** The topic of a `resolve` that changes only one. A `recopy` replaces its ID. */
   readonly topic?: string | undefined
   /** The choice of a `resolve`. */
-  readonly choice?: string
+  readonly choice?: string | undefined
 }
 
 /** A warning can name more groups than one metadata record holds. */
@@ -33,7 +34,7 @@ const PARTS_PER_REQUEST = 100
 /** Use one instance for one attempt. */
 export class StoredWarnings {
   readonly origin: Origin
-  readonly #ledger: Ledger<Part>
+  readonly #ledger: Ledger<'warning'>
   readonly #isDryRun: boolean
   readonly #earlier: readonly Part[]
   #stored = new Map<string, Part[]>()
@@ -47,7 +48,7 @@ export class StoredWarnings {
     this.origin = { commandId, action, timeMs: Math.floor(ports.calendar.wallMs()), ...subject }
     this.#ledger = new Ledger(ports, link, 'warning')
     this.#isDryRun = validateOnly
-    this.#earlier = this.#ledger.entries
+    this.#earlier = this.#ledger.entries.map(partIn)
   }
 
   /** Whether an earlier attempt of this command has passed its checks, and left a warning. */
@@ -61,8 +62,8 @@ export class StoredWarnings {
     const wanted = new Map(warnings.map((text) => [text, this.#stored.get(text) ?? this.#split(text)]))
     const added = [...wanted].flatMap(([text, parts]) => (this.#stored.has(text) ? [] : parts))
     const removed = [...this.#stored].flatMap(([text, parts]) => (wanted.has(text) ? [] : parts))
-    for (const chunk of chunksOf(added, PARTS_PER_REQUEST)) await this.#ledger.add(chunk)
-    for (const chunk of chunksOf(removed, PARTS_PER_REQUEST)) await this.#ledger.remove(chunk)
+    for (const chunk of chunksOf(added, PARTS_PER_REQUEST)) await this.#ledger.add(chunk.map(entryOf))
+    for (const chunk of chunksOf(removed, PARTS_PER_REQUEST)) await this.#ledger.remove(chunk.map(entryOf))
     this.#stored = wanted
   }
 
@@ -88,5 +89,18 @@ export class StoredWarnings {
     for (let start = 0; start < text.length; start += PART_LENGTH)
       parts.push({ ...this.origin, warning, start, text: text.slice(start, start + PART_LENGTH) })
     return parts
+  }
+}
+
+function entryOf(part: Part): LedgerValues['warning'] {
+  return { ...part, topicId: part.topicId ?? null, topic: part.topic ?? null, choice: part.choice ?? null }
+}
+
+function partIn({ topicId, topic, choice, ...entry }: LedgerValues['warning']): Part {
+  return {
+    ...entry,
+    topicId: (topicId as Uuid | null) ?? undefined,
+    topic: topic ?? undefined,
+    choice: choice ?? undefined,
   }
 }

@@ -1,11 +1,11 @@
 /** The source's topics that have no copy. The metadata log stores them, so that a failover can name them. */
-import type { LinkProblem, LinkRecord, Uuid } from '@kavka/protocol'
+import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { discardedTopicsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { hiddenAmong } from '../source/hidden-topics.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
-import { Ledger } from './ledger.ts'
+import { MarkedNames } from './ledger.ts'
 
 const DISCARDED = 'It is not copied again yet'
 const IN_TRASH = `${DISCARDED}. \`kavka topic restore\` returns the former copy from the trash`
@@ -16,15 +16,15 @@ const UNCOPIED = 'The source had this topic at the last contact, but the link ha
 export class AbsentTopics {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
-  readonly #uncopied: Ledger<string>
+  readonly #uncopied: MarkedNames
   /** The discarded topics that a round has copied again, or found missing in the source. See `awaitsRecopy`. */
-  readonly #replaced: Ledger<Uuid>
+  readonly #replaced: MarkedNames
 
   constructor(ports: LinkPorts, link: LinkRecord) {
     this.#ports = ports
     this.#link = link
-    this.#uncopied = new Ledger(ports, link, 'uncopied-topic')
-    this.#replaced = new Ledger(ports, link, 'replaced-topic')
+    this.#uncopied = new MarkedNames(ports, link, 'uncopied-topic')
+    this.#replaced = new MarkedNames(ports, link, 'replaced-topic')
   }
 
   /** Runs a round, and stores the topics that it has failed to create. */

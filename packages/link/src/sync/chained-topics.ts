@@ -4,10 +4,10 @@ import type { KafkaClient } from '@kavka/client'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from '../source/link-scope.ts'
-import { Ledger } from './ledger.ts'
+import { MarkedNames } from './ledger.ts'
 
-export function chainedTopics(ports: LinkPorts, link: LinkRecord): Ledger<string> {
-  return new Ledger(ports, link, 'chained-topic')
+export function chainedTopics(ports: LinkPorts, link: LinkRecord): MarkedNames {
+  return new MarkedNames(ports, link, 'chained-topic')
 }
 
 /** Throws for a source that is not Kavka. */

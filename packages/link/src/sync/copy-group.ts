@@ -7,7 +7,6 @@ import { gapEndOf } from '../copy/release.ts'
 import { byPartition, FIRST_ASSIGNMENT_EPOCH, hasMembers, isShareGroup } from '../source/group-offsets.ts'
 import { compareActiveGroup } from './active-group.ts'
 import type { ConfirmedOffsets } from './confirmed-offsets.ts'
-import { undeletableTopics } from './deleted-offsets.ts'
 import type { FormerOffsets } from './former-offsets.ts'
 import { recordOf } from './group-round.ts'
 import type { ConfirmedRound } from './group-round.ts'
@@ -34,7 +33,7 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
   if (stored === null) return compareActiveGroup(round, group)
   const locals = byPartition(stored.offsets.filter(({ isAssumed }) => isAssumed !== true))
   const unset = unsetOffsets(round, group, stored)
-  if (isShareGroup(group)) await unused.claim(group, [...group.offsets, ...unset])
+  if (isShareGroup(group)) await unused.claim(group)
   // No leader epoch marks the copied offsets of a share group, so they all count as copies until it has run here.
   const isCopiedShare =
     isShareGroup(group) &&
@@ -105,7 +104,10 @@ function unsetOffsets(round: CopyRound, { unset }: SourceGroup, stored: LocalOff
 function leftoverTopics(round: CopyRound, group: SourceGroup, locals: readonly CommittedOffset[]): string[] {
   const { former, deleting } = round
   const linked = locals.filter((one) => recordOf(round, one)?.stopReason === '')
-  if (isShareGroup(group)) return undeletableTopics(linked, [...group.offsets, ...group.unset])
+  if (isShareGroup(group)) {
+    const listed = new Set([...group.offsets, ...group.unset].map(topicPartitionName))
+    return linked.filter((one) => one.offset > 0 && !listed.has(topicPartitionName(one))).map(({ topic }) => topic)
+  }
   const theirs = byPartition(group.offsets)
   return (deleting.has(group.groupId) ? [] : linked).flatMap((one) => {
     const record = recordOf(round, one)!

@@ -84,7 +84,6 @@ async function applyDeletion(round: GroupRound, group: Deletion): Promise<readon
     { event: 'link-offsets-deleted', link: link.name, group: group.groupId, offsets },
     `Cluster link ${link.name} deleted offsets of group ${group.groupId}, because its source no longer has them`,
   )
-  await unused.release(group, deleted)
   return deleted
 }
 
@@ -92,12 +91,12 @@ async function applyDeletion(round: GroupRound, group: Deletion): Promise<readon
 async function deletableOffsets(round: GroupRound, group: ListedGroup): Promise<CommittedOffset[]> {
   const { ports, unused } = round
   // The coordinator deletes no offsets under the empty ID. A promotion names the group instead.
-  if (!(await unused.check(group)) || group.groupId === '') return []
+  if (isShareGroup(group) || !(await unused.check(group)) || group.groupId === '') return []
   const ours = await offsetsOf(ports.local, group, true)
   // Consumers that assign their own partitions commit without being members. Their commits among the records from
   // before a reversal look like the offsets that the reversal has kept.
   if (!isShareGroup(group) && !ours.every((one) => isCopy(one, ports.image()))) return []
-  return unused.claimed(group, ours).filter((one) => recordOf(round, one) !== undefined)
+  return ours.filter((one) => recordOf(round, one) !== undefined)
 }
 
 /** The group's offsets that are not among `others`. Those of a share group are deleted by topic. */
@@ -143,16 +142,4 @@ async function confirmedDeletions(
   const absent = absentOffsets(group, await listedPartitions(source, group))
   const after = await shownTopics()
   return absent.filter(({ topic }) => before.has(topic) && after.has(topic))
-}
-
-/**
- * The topics in which the source has only some of a share group's start offsets. Deleting the others would delete all
- * of them for a moment, and a failover could make that permanent.
- */
-export function undeletableTopics(ours: readonly CommittedOffset[], theirs: readonly TopicPartition[]): string[] {
-  const topics = new Set(theirs.map(({ topic }) => topic))
-  const kept = new Set(theirs.map(topicPartitionName))
-  return ours
-    .filter((one) => one.offset > 0 && topics.has(one.topic) && !kept.has(topicPartitionName(one)))
-    .map(({ topic }) => topic)
 }

@@ -1,4 +1,5 @@
 /** Remembers the offsets that a link has deleted, because it cannot tell a deletion in the source from a loss. */
+import type { LedgerValues } from '@kavka/controller'
 import { expiryTimeMs } from '@kavka/kernel'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
@@ -10,13 +11,7 @@ interface GroupOffsets {
   readonly offsets: readonly TopicPartition[]
 }
 
-interface Entry {
-  readonly groupId: string
-  readonly topic: string
-  /** Older entries have none. */
-  readonly partitions?: readonly number[]
-  readonly timeMs: number
-}
+type Entry = LedgerValues['deletion']
 
 /** By default, the offsets of a group that has not run for this long expire anyway. */
 const KEPT_MS = 7 * 24 * 3_600_000
@@ -25,11 +20,11 @@ const PARTITIONS_PER_ENTRY = 500
 
 export class DeletionHistory {
   readonly #ports: LinkPorts
-  readonly #ledger: Ledger<Entry>
+  readonly #ledger: Ledger<'deletion'>
 
   constructor(ports: LinkPorts, link: LinkRecord) {
     this.#ports = ports
-    this.#ledger = new Ledger(ports, link, 'deleted-offsets')
+    this.#ledger = new Ledger(ports, link, 'deletion')
   }
 
   /** Returns the groups that have lost offsets in these topics, the latest first. */
@@ -57,7 +52,7 @@ export class DeletionHistory {
     const current = new Map(sourceGroups.map(({ groupId, offsets }) => [groupId, offsets]))
     const kept = new Map<string, Entry>()
     for (const entry of this.#latestFirst) {
-      const { groupId, topic, partitions = [0] } = entry
+      const { groupId, topic, partitions } = entry
       const key = `${topic} ${partitions.join()} ${groupId}`
       const committed = new Set(partitionsIn(current.get(groupId) ?? [], topic))
       const hasOffsets = partitions.every((partition) => committed.has(partition))

@@ -5,20 +5,20 @@
 import type { KafkaClient } from '@kavka/client'
 import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
-import { Ledger } from './ledger.ts'
+import { MarkedNames } from './ledger.ts'
 import { loopingGroups } from './upstreams.ts'
 
 /** Use one instance for one round. */
 export class FollowedGroups {
   readonly #ports: LinkPorts
   readonly #source: KafkaClient
-  readonly #ledger: Ledger<string>
+  readonly #ledger: MarkedNames
   #looping: Promise<ReadonlySet<string>> | null = null
 
   constructor(ports: LinkPorts, link: LinkRecord, source: KafkaClient) {
     this.#ports = ports
     this.#source = source
-    this.#ledger = new Ledger(ports, link, 'followed-group')
+    this.#ledger = new MarkedNames(ports, link, 'followed-group')
   }
 
   get ids(): string[] {

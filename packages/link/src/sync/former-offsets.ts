@@ -3,6 +3,7 @@
  * Leader epochs cannot tell the two apart, because a consumer that reads old records commits their old epochs.
  */
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
+import type { LedgerValues } from '@kavka/controller'
 import { topicPartitionName, UNCHANGED_COPY_EPOCH } from '@kavka/protocol'
 import type { LinkedPartitionRecord, LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
@@ -15,19 +16,16 @@ export interface FormerGroup {
   readonly offsets: readonly CommittedOffset[]
 }
 
-interface Entry extends Omit<CommittedOffset, 'metadata'> {
-  readonly groupId: string
-  readonly isActive: boolean
-}
+type Entry = LedgerValues['offset']
 
 /** Use one instance for one round or command. */
 export class FormerOffsets {
-  readonly #ledger: Ledger<Entry>
+  readonly #ledger: Ledger<'offset'>
   readonly #entries: ReadonlyMap<string, Entry>
 
   constructor(ports: LinkPorts, link: LinkRecord) {
-    this.#ledger = new Ledger(ports, link, 'former-offset')
-    this.#entries = new Map(this.#ledger.entries.map((one) => [keyOf(one.groupId, one), one]))
+    this.#ledger = new Ledger(ports, link, 'offset')
+    this.#entries = new Map(this.#ledger.entries.filter(isFormer).map((one) => [keyOf(one.groupId, one), one]))
   }
 
   /** Replaces what an earlier attempt has stored for these topics. `UnusedGroups` decides for share groups. */
@@ -35,7 +33,8 @@ export class FormerOffsets {
     const entries = groups
       .filter(({ group }) => !isShareGroup(group))
       .flatMap(({ group: { groupId }, isActive, offsets }) =>
-        offsets.map(({ topic, partition, offset, leaderEpoch }) => ({
+        offsets.map(({ topic, partition, offset, leaderEpoch }): Entry => ({
+          reason: 'former',
           groupId,
           isActive,
           topic,
@@ -44,8 +43,7 @@ export class FormerOffsets {
           leaderEpoch,
         })),
       )
-    await this.#ledger.remove(this.#ledger.entries.filter(({ topic }) => topics.has(topic)))
-    await this.#ledger.add(entries)
+    await this.#ledger.set(entries, (one) => isFormer(one) && topics.has(one.topic))
   }
 
   /** `source` is absent if the source has no offset for the partition. */
@@ -66,6 +64,10 @@ export class FormerOffsets {
   release(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
     return this.#ledger.remove(partitions.flatMap((one) => this.#entries.get(keyOf(groupId, one)) ?? []))
   }
+}
+
+function isFormer({ reason }: Entry): boolean {
+  return reason === 'former'
 }
 
 function keyOf(groupId: string, partition: TopicPartition): string {

@@ -1,6 +1,6 @@
 /** The entries of one kind that a link owns or must remember. The metadata log stores them. */
-import { succeedsLink } from '@kavka/controller'
-import type { AccessRequest } from '@kavka/controller'
+import { ledgerKey, ledgerOf, succeedsLink } from '@kavka/controller'
+import type { AccessRequest, LedgerEntry, LedgerKind, LedgerMark, LedgerValues } from '@kavka/controller'
 import type { LinkRecord } from '@kavka/protocol'
 import { chunksOf } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
@@ -8,46 +8,23 @@ import type { LinkPorts } from '../link-ports.ts'
 
 export const ENTRIES_PER_REQUEST = 500
 
-type EntryKind =
-  | 'acl'
-  | 'quota'
-  | 'group'
-  | 'used-group'
-  | 'group-topic'
-  | 'group-setting'
-  | 'followed-group'
-  | 'former-offset'
-  | 'truncated-offset'
-  | 'deleted-offsets'
-  | 'uncopied-topic'
-  | 'replaced-topic'
-  | 'failed-subject'
-  | 'failure'
-  | 'emptied-topic'
-  | 'warning'
-  | 'upstream'
-  | 'chained-topic'
-  | 'hidden-name'
-
-export class Ledger<Entry> {
+export class Ledger<Kind extends LedgerKind, Entry extends LedgerValues[Kind] = LedgerValues[Kind]> {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
-  readonly #prefix: string
+  readonly #kind: Kind
 
-  constructor(ports: LinkPorts, link: LinkRecord, kind: EntryKind) {
+  constructor(ports: LinkPorts, link: LinkRecord, kind: Kind) {
     this.#ports = ports
     this.#link = link
-    this.#prefix = `${kind} `
+    this.#kind = kind
   }
 
   get entries(): Entry[] {
-    return [...(this.#ports.image().links.entries.get(this.#link.linkId)?.keys() ?? [])]
-      .filter((text) => text.startsWith(this.#prefix))
-      .map((text) => JSON.parse(text.slice(this.#prefix.length)) as Entry)
+    return ledgerOf(this.#ports.image().links, this.#link.linkId).values(this.#kind) as Entry[]
   }
 
   has(entry: Entry, { linkId } = this.#link): boolean {
-    return this.#ports.image().links.entries.get(linkId)?.has(this.#textOf(entry)) === true
+    return ledgerOf(this.#ports.image().links, linkId).has(this.#entryOf(entry))
   }
 
   /**
@@ -60,8 +37,8 @@ export class Ledger<Entry> {
     isAdoptable?: (entry: Entry) => boolean,
   ): Promise<{ missing: Entry[]; obsolete: Entry[] }> {
     const { isReversed } = this.#link
-    const present = new Set(ours.map((one) => this.#textOf(one)))
-    const isMissing = (one: Entry): boolean => !present.has(this.#textOf(one))
+    const present = new Set(ours.map((one) => this.#keyOf(one)))
+    const isMissing = (one: Entry): boolean => !present.has(this.#keyOf(one))
     const unlisted = theirs.filter((one) => !this.has(one))
     await this.add(
       unlisted.filter(
@@ -84,10 +61,10 @@ export class Ledger<Entry> {
     return own
   }
 
-  /** Writes only the difference. */
-  async set(entries: readonly Entry[]): Promise<void> {
+  /** Replaces the entries, or those that `isReplaced` selects. Writes only the difference. */
+  async set(entries: readonly Entry[], isReplaced: (stored: Entry) => boolean = () => true): Promise<void> {
     await this.add(entries.filter((one) => !this.has(one)))
-    await this.remove(this.#except(entries))
+    await this.remove(this.#except(entries).filter(isReplaced))
   }
 
   add(entries: readonly Entry[]): Promise<void> {
@@ -105,14 +82,14 @@ export class Ledger<Entry> {
       kind: 'access',
       version,
       request,
-      entries: entries.map((one) => this.#textOf(one)),
+      entries: entries.map((one) => this.#entryOf(one)),
       isRemoved: effect === 'delete',
     })
   }
 
   #except(entries: readonly Entry[]): Entry[] {
-    const texts = new Set(entries.map((one) => this.#textOf(one)))
-    return this.entries.filter((one) => !texts.has(this.#textOf(one)))
+    const keys = new Set(entries.map((one) => this.#keyOf(one)))
+    return this.entries.filter((one) => !keys.has(this.#keyOf(one)))
   }
 
   #sharers(entry: Entry): LinkRecord[] {
@@ -126,19 +103,58 @@ export class Ledger<Entry> {
   }
 
   #hasStoppedCopying({ copiesAcls, copiesQuotas }: LinkRecord): boolean {
-    return this.#prefix === 'acl ' ? !copiesAcls : this.#prefix === 'quota ' && !copiesQuotas
+    return this.#kind === 'acl' ? !copiesAcls : this.#kind === 'quota' && !copiesQuotas
   }
 
   async #write(entries: readonly Entry[], isRemoved: boolean): Promise<void> {
     for (const chunk of chunksOf(entries, ENTRIES_PER_REQUEST))
       await changeLink(this.#ports, this.#link.linkId, {
         kind: 'entries',
-        entries: chunk.map((one) => this.#textOf(one)),
+        entries: chunk.map((one) => this.#entryOf(one)),
         isRemoved,
       })
   }
 
-  #textOf(entry: Entry): string {
-    return this.#prefix + JSON.stringify(entry)
+  #keyOf(value: Entry): string {
+    return ledgerKey(this.#entryOf(value))
+  }
+
+  #entryOf(value: Entry): LedgerEntry {
+    return { kind: this.#kind, value } as LedgerEntry
+  }
+}
+
+/** The names that have one mark in a link's ledger. */
+export class MarkedNames {
+  readonly #ledger: Ledger<'mark'>
+  readonly #mark: LedgerMark
+
+  constructor(ports: LinkPorts, link: LinkRecord, mark: LedgerMark) {
+    this.#ledger = new Ledger(ports, link, 'mark')
+    this.#mark = mark
+  }
+
+  get entries(): string[] {
+    return this.#ledger.entries.filter(({ mark }) => mark === this.#mark).map(({ name }) => name)
+  }
+
+  has(name: string, link?: LinkRecord): boolean {
+    return this.#ledger.has({ mark: this.#mark, name }, link)
+  }
+
+  set(names: readonly string[]): Promise<void> {
+    return this.#ledger.set(this.#marked(names), ({ mark }) => mark === this.#mark)
+  }
+
+  add(names: readonly string[]): Promise<void> {
+    return this.#ledger.add(this.#marked(names))
+  }
+
+  remove(names: readonly string[]): Promise<void> {
+    return this.#ledger.remove(this.#marked(names))
+  }
+
+  #marked(names: readonly string[]): LedgerValues['mark'][] {
+    return names.map((name) => ({ mark: this.#mark, name }))
   }
 }

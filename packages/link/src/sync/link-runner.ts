@@ -13,7 +13,7 @@ import { Source } from '../source/source.ts'
 import { StallDetector } from '../source/stalled-metadata.ts'
 import { AbsentTopics } from './absent-topics.ts'
 import { storeChainedTopics } from './chained-topics.ts'
-import { Ledger } from './ledger.ts'
+import { MarkedNames } from './ledger.ts'
 import { PROBLEMS_MAX, StoredFailures } from './stored-failures.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
 import { GroupSync } from './sync-groups.ts'
@@ -41,7 +41,7 @@ export class LinkRunner {
   readonly unseen: UnseenTopics
   readonly #ports: Required<LinkPorts>
   readonly #absent: AbsentTopics
-  readonly #failed: Ledger<Subject>
+  readonly #failed: MarkedNames
   readonly #failures: StoredFailures
   readonly #stalls = new StallDetector()
   readonly #tasks = new Map(
@@ -62,7 +62,7 @@ export class LinkRunner {
     this.groups = new GroupSync(ports)
     this.unseen = new UnseenTopics(ports, link)
     this.#absent = new AbsentTopics(ports, link)
-    this.#failed = new Ledger(ports, link, 'failed-subject')
+    this.#failed = new MarkedNames(ports, link, 'failed-subject')
     this.#failures = new StoredFailures(ports, link)
   }
 

@@ -1,12 +1,12 @@
 /** Finds the linked topics, of all links from one source, that the source has deleted, recreated or hidden. */
 import type { LinkedTopic } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
-import type { LinkRecord, Uuid } from '@kavka/protocol'
+import type { LinkRecord } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { hiddenAmong } from '../source/hidden-topics.ts'
 import type { Source } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
-import { Ledger } from './ledger.ts'
+import { MarkedNames } from './ledger.ts'
 
 interface LostTopics {
   /** It includes other links' topics that this link cannot describe, and the copies that `recopy` has dropped. */
@@ -34,7 +34,7 @@ export async function lostTopics(
   const taken = new Set([...joining, ...entries.flatMap(({ name, state }) => (state === 'discarded' ? [] : name))])
   const dropped = known.filter(({ name }) => !taken.has(name))
   const lost = new Set([...linked.filter(isMissing), ...dropped].map(({ name }) => name))
-  const emptied = new Ledger<Uuid>(ports, link, 'emptied-topic')
+  const emptied = new MarkedNames(ports, link, 'emptied-topic')
   const links = [...image.links.byId.values()]
   const wasEmptied = ({ topicId }: LinkedTopic): boolean => links.some((one) => emptied.has(topicId, one))
   // The applications of a topic that has failed over still need the ACLs that an emptied source lacks.

@@ -2,6 +2,7 @@
 import { alterConfigs, ClientError, groupBy } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
 import { readOnlyReason, resourceKey } from '@kavka/controller'
+import type { LedgerValues } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
@@ -19,7 +20,7 @@ import { Ledger } from './ledger.ts'
 import { lostTopics } from './lost-topics.ts'
 
 /** The last value that the link has seen in the source. */
-type Setting = readonly [groupId: string, name: string, value: string]
+type Setting = LedgerValues['setting']
 
 /** Use one instance for one round. */
 export class ShareSettings {
@@ -29,7 +30,7 @@ export class ShareSettings {
   readonly #link: LinkRecord
   readonly #source: Source
   readonly #isSelected: (groupId: string) => boolean
-  readonly #ledger: Ledger<Setting>
+  readonly #ledger: Ledger<'setting'>
   readonly #known: ReadonlyMap<string, readonly Setting[]>
   readonly #followed: FollowedGroups
   #isDoubted = false
@@ -41,9 +42,9 @@ export class ShareSettings {
     this.#link = link
     this.#source = source
     this.#isSelected = (groupId) => scope.group(groupId)
-    this.#ledger = new Ledger(ports, link, 'group-setting')
+    this.#ledger = new Ledger(ports, link, 'setting')
     this.#followed = new FollowedGroups(ports, link, source.client)
-    this.#known = groupBy(this.#ledger.entries, ([groupId]) => groupId)
+    this.#known = groupBy(this.#ledger.entries, ({ groupId }) => groupId)
   }
 
   /** For a group that the source lists as a share group. One that has moved is only compared. */
@@ -95,7 +96,7 @@ export class ShareSettings {
       const own = this.#ownOf(id)
       if (!this.#isSelected(id) || this.#known.has(id) || own.size === 0) continue
       if (await this.#readsOtherTopic(id, reversed)) continue
-      settings.push(...Array.from(own, ([name, value]): Setting => [id, name, value]))
+      settings.push(...Array.from(own, ([name, value]): Setting => ({ groupId: id, name, value })))
       const delay = (await this.#followed.isLooping(id)) ? ', once the source stops copying it from this cluster' : ''
       for (const [name, value] of (await overridesOf(client, id)) ?? [])
         if (own.has(name) && own.get(name) !== value) replaced.push(`${id} (${name}=${own.get(name)}${delay})`)
@@ -114,7 +115,7 @@ export class ShareSettings {
     if (this.#followed.has(groupId) && (!hasSettings || (!mayFollow && (await this.#readsOtherTopic(groupId)))))
       await this.#followed.release(groupId)
     const isFollowed = mayFollow && hasSettings && !isLooping && (await this.#followed.claim(groupId))
-    const before = new Map(known.map(([, name, value]) => [name, value]))
+    const before = new Map(known.map(({ name, value }) => [name, value]))
     const own = this.#ownOf(groupId)
     const differing = theirs.filter(([name, value]) => (own.get(name) ?? null) !== value)
     const following = differing.filter(([name]) => isFollowed && own.get(name) === before.get(name))
@@ -131,9 +132,9 @@ export class ShareSettings {
     const changed = theirs
       .filter((one) => !withheld.includes(one) && !needed.includes(one))
       .filter(([name, value]) => (before.get(name) ?? null) !== value)
-    await this.#ledger.remove(known.filter(([, name]) => changed.some(([other]) => other === name)))
+    await this.#ledger.remove(known.filter(({ name }) => changed.some(([other]) => other === name)))
     await this.#ledger.add(
-      changed.flatMap(([name, value]): Setting[] => (value === null ? [] : [[groupId, name, value]])),
+      changed.flatMap(([name, value]): Setting[] => (value === null ? [] : [{ groupId, name, value }])),
     )
     if (withheld.length === 0) return true
     const changes = withheld.map(([name, value]) => (value === null ? `deleted ${name}` : `set ${name}=${value}`))

@@ -10,12 +10,12 @@ const MESSAGE_LENGTH_MAX = 500
 export class StoredFailures {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
-  readonly #ledger: Ledger<LinkProblem>
+  readonly #ledger: Ledger<'problem'>
 
   constructor(ports: LinkPorts, link: LinkRecord) {
     this.#ports = ports
     this.#link = link
-    this.#ledger = new Ledger(ports, link, 'failure')
+    this.#ledger = new Ledger(ports, link, 'problem')
   }
 
   async store(subject: LinkProblem['subject'], problems: readonly LinkProblem[]): Promise<void> {

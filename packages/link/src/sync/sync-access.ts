@@ -44,7 +44,7 @@ export async function syncAcls(
   const { lost, isIntact } = await lostTopics(ports, link, source, joining)
   const linked = topicsOf(ports.image(), link).flatMap(({ name, state }) => (state === 'linked' ? name : []))
   const promoted = new PromotedAccess([...independentTopics(ports.image(), link, joining), ...lost], theirs, ours)
-  const ledger = new Ledger<Acl>(ports, link, 'acl')
+  const ledger = new Ledger<'acl', Acl>(ports, link, 'acl')
   const { allowEveryoneIfNoAclFound } = ports.config()
   const isRestriction = ({ permission, resourceName }: Acl): boolean =>
     permission === 'DENY' || (allowEveryoneIfNoAclFound && !ours.some((acl) => coversTopic(acl, resourceName)))
@@ -128,7 +128,7 @@ export async function syncQuotas(ports: LinkPorts, link: LinkRecord, source: Sou
   const theirs = await readAgreed(source, 'quotas', quotasOf)
   const ours = await quotasOf(ports.local)
   if (theirs === null) return []
-  const ledger = new Ledger<QuotaValue>(ports, link, 'quota')
+  const ledger = new Ledger(ports, link, 'quota')
   const { missing, obsolete } = await ledger.compare(theirs, ours ?? [])
   const create = (one: QuotaValue) =>
     ledger.apply('create', [one], alterQuotasRequest(one.entity, [[one.key, one.value]]))

@@ -85,7 +85,7 @@ async function follow(ports: LinkPorts, link: LinkRecord, { client }: Source, to
   // Compacted topics cannot be tiered.
   const own = link.configs.filter((one) => !(isCompacted && /^(remote|local)\./.test(one.name)))
   const foreign = linked === null ? foreignAclsOf(ports.image().links, link, name) : []
-  const revoked = foreign.map(({ acl }) => acl as Acl)
+  const revoked = foreign.map(({ entry }) => entry.value as Acl)
   const current = Object.fromEntries(topicOverrides(ports.image(), name))
   await changeLink(ports, link.linkId, {
     kind: 'topic',

@@ -15,10 +15,10 @@ interface GroupOffsets {
 }
 
 export class TruncatedOffsets {
-  readonly #ledger: Ledger<ReturnType<typeof entryOf>>
+  readonly #ledger: Ledger<'offset'>
 
   constructor(ports: LinkPorts, link: LinkRecord) {
-    this.#ledger = new Ledger(ports, link, 'truncated-offset')
+    this.#ledger = new Ledger(ports, link, 'offset')
   }
 
   /** Call it before a command changes the offsets. */
@@ -32,7 +32,7 @@ export class TruncatedOffsets {
 
   /** Drops the offsets that have changed in the source. An absent one stays, because an ACL can hide it. */
   async prune(sourceGroups: readonly GroupOffsets[]): Promise<void> {
-    const { entries } = this.#ledger
+    const entries = this.#ledger.entries.filter(({ reason }) => reason === 'truncated')
     if (entries.length === 0) return
     const current = new Map(sourceGroups.map(({ groupId, offsets }) => [groupId, byPartition(offsets)]))
     await this.#ledger.remove(
@@ -45,5 +45,5 @@ export class TruncatedOffsets {
 }
 
 function entryOf(groupId: string, { topic, partition, offset }: CommittedOffset) {
-  return { groupId, topic, partition, offset }
+  return { reason: 'truncated', groupId, topic, partition, offset, leaderEpoch: -1, isActive: false } as const
 }

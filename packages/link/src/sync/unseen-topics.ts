@@ -4,7 +4,7 @@ import { topicsOf } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { hiddenNames, topicAclsOf } from '../source/hidden-names.ts'
 import type { Source } from '../source/source.ts'
-import { Ledger } from './ledger.ts'
+import { MarkedNames } from './ledger.ts'
 
 /** Kafka logs each denial, so a probe is repeated sooner only if the ACLs have changed. */
 const PROBE_INTERVAL_MS = 60_000
@@ -12,13 +12,13 @@ const PROBE_INTERVAL_MS = 60_000
 export class UnseenTopics {
   readonly #ports: LinkPorts
   readonly #link: LinkRecord
-  readonly #ledger: Ledger<string>
+  readonly #ledger: MarkedNames
   #lastProbe = { acls: '', timeMs: -Infinity }
 
   constructor(ports: LinkPorts, link: LinkRecord) {
     this.#ports = ports
     this.#link = link
-    this.#ledger = new Ledger(ports, link, 'hidden-name')
+    this.#ledger = new MarkedNames(ports, link, 'hidden-name')
   }
 
   get names(): string[] {

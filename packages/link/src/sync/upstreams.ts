@@ -11,7 +11,7 @@ import { upstreamsOf } from '../source/access-entries.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { LinkScope } from '../source/link-scope.ts'
 import { isClusterDenial } from '../source/permissions.ts'
-import { Ledger } from './ledger.ts'
+import { Ledger, MarkedNames } from './ledger.ts'
 
 type Subject = LinkUpstream['subject']
 type Path = Pick<LinkUpstream, 'subject' | 'clusterIds'>
@@ -21,10 +21,10 @@ const SUBJECTS = ['acls', 'quotas', 'groups'] as const
 export function localUpstreams(ports: LinkPorts, visible: LinkScope): LinkUpstream[] {
   return [...ports.image().links.byId.values()].flatMap((link) => {
     const scope = scopeOf(link)
-    const followed = new Ledger<string>(ports, link, 'followed-group').entries
+    const followed = new MarkedNames(ports, link, 'followed-group').entries
     const groupIds = followed.filter((groupId) => scope.group(groupId) && visible.group(groupId))
     const direct = SUBJECTS.map((subject): Path => ({ subject, clusterIds: [] }))
-    return [...direct, ...new Ledger<Path>(ports, link, 'upstream').entries]
+    return [...direct, ...new Ledger(ports, link, 'upstream').entries]
       .filter(({ subject }) => copies(link, subject))
       .map(({ subject, clusterIds }) => ({
         link: link.name,
@@ -38,7 +38,7 @@ export function localUpstreams(ports: LinkPorts, visible: LinkScope): LinkUpstre
 export async function storeUpstreams(ports: LinkPorts, link: LinkRecord, source: KafkaClient): Promise<void> {
   // Without this filter, the paths of a loop would grow for ever and outlast it.
   const open = (await upstreamsOf(source)).filter(({ clusterIds }) => !clusterIds.includes(ports.clusterId))
-  await new Ledger<Path>(ports, link, 'upstream').set(open.map(({ subject, clusterIds }) => ({ subject, clusterIds })))
+  await new Ledger(ports, link, 'upstream').set(open.map(({ subject, clusterIds }) => ({ subject, clusterIds })))
 }
 
 /** Describes a loop that the link closes for one of these subjects, or returns null. */

@@ -15,6 +15,7 @@
 //   schema/metadata-records/feature-level-record.kschema
 //   schema/metadata-records/fence-broker-record.kschema
 //   schema/metadata-records/link-entry-record.kschema
+//   schema/metadata-records/link-ledger-record.kschema
 //   schema/metadata-records/link-record.kschema
 //   schema/metadata-records/linked-partition-record.kschema
 //   schema/metadata-records/linked-topic-record.kschema
@@ -1069,6 +1070,811 @@ export const linkEntryRecordCodec: MessageCodec<LinkEntryRecord> = defineCodec({
     }
 
     return { read: readLinkEntryRecord, write: writeLinkEntryRecord, defaults: defaultLinkEntryRecord }
+  },
+})
+
+export interface LinkLedgerRecord {
+  readonly linkId: Uuid
+  readonly entry: LinkLedgerRecordLedgerEntry
+  readonly isRemoved: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordLedgerEntry {
+  readonly acl: LinkLedgerRecordCopiedAcl | null
+  readonly quota: LinkLedgerRecordCopiedQuota | null
+  readonly group: LinkLedgerRecordCopiedGroup | null
+  readonly setting: LinkLedgerRecordCopiedSetting | null
+  readonly offset: LinkLedgerRecordNotedOffset | null
+  readonly deletion: LinkLedgerRecordDeletion | null
+  readonly mark: LinkLedgerRecordMark | null
+  readonly problem: LinkLedgerRecordProblem | null
+  readonly upstream: LinkLedgerRecordUpstream | null
+  readonly warning: LinkLedgerRecordWarningPart | null
+  readonly term: LinkLedgerRecordRunnerTerm | null
+  readonly verified: LinkLedgerRecordVerified | null
+  readonly lateWrite: LinkLedgerRecordLateWrite | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordCopiedAcl {
+  readonly principal: string
+  readonly host: string
+  readonly resourceType: string
+  readonly resourceName: string
+  readonly patternType: string
+  readonly operation: string
+  readonly permission: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordCopiedQuota {
+  readonly entity: readonly LinkLedgerRecordQuotaEntityPart[]
+  readonly key: string
+  readonly value: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordQuotaEntityPart {
+  readonly type: string
+  readonly name: string | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordCopiedGroup {
+  readonly groupId: string
+  readonly epoch: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordCopiedSetting {
+  readonly groupId: string
+  readonly name: string
+  readonly value: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordNotedOffset {
+  readonly reason: string
+  readonly groupId: string
+  readonly isActive: boolean
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly leaderEpoch: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordDeletion {
+  readonly groupId: string
+  readonly topic: string
+  readonly partitions: readonly number[]
+  readonly timeMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordMark {
+  readonly mark: string
+  readonly name: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordProblem {
+  readonly subject: string
+  readonly name: string | null
+  readonly message: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordUpstream {
+  readonly subject: string
+  readonly clusterIds: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordWarningPart {
+  readonly commandId: Uuid
+  readonly action: string
+  readonly timeMs: number
+  readonly topicId: string | null
+  readonly choice: string | null
+  readonly topic: string | null
+  readonly warning: number
+  readonly start: number
+  readonly text: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordRunnerTerm {
+  readonly version: number
+  readonly term: Uuid
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordVerified {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly offset: number
+  readonly basis: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordLateWrite {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly records: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec({
+  name: 'LinkLedgerRecord',
+  apiKey: 1057,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultLinkLedgerRecord(): LinkLedgerRecord {
+      return {
+        linkId: ZERO_UUID,
+        entry: defaultLinkLedgerRecordLedgerEntry(),
+        isRemoved: false,
+      }
+    }
+
+    function readLinkLedgerRecord(r: Reader, v: number): LinkLedgerRecord {
+      const linkId: Uuid = r.uuid()
+      const entry: LinkLedgerRecordLedgerEntry = readLinkLedgerRecordLedgerEntry(r, v)
+      const isRemoved: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { linkId, entry, isRemoved, unknownTags }
+      }
+      return { linkId, entry, isRemoved }
+    }
+
+    function writeLinkLedgerRecord(w: Writer, x: Encodable<LinkLedgerRecord>, v: number): void {
+      const linkId = x.linkId ?? ZERO_UUID
+      w.uuid(linkId)
+      const entry = x.entry ?? {}
+      writeLinkLedgerRecordLedgerEntry(w, entry, v)
+      const isRemoved = x.isRemoved ?? false
+      w.bool(isRemoved)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function defaultLinkLedgerRecordLedgerEntry(): LinkLedgerRecordLedgerEntry {
+      return {
+        acl: null,
+        quota: null,
+        group: null,
+        setting: null,
+        offset: null,
+        deletion: null,
+        mark: null,
+        problem: null,
+        upstream: null,
+        warning: null,
+        term: null,
+        verified: null,
+        lateWrite: null,
+      }
+    }
+
+    function readLinkLedgerRecordLedgerEntry(r: Reader, v: number): LinkLedgerRecordLedgerEntry {
+      let acl: LinkLedgerRecordCopiedAcl | null = null
+      let quota: LinkLedgerRecordCopiedQuota | null = null
+      let group: LinkLedgerRecordCopiedGroup | null = null
+      let setting: LinkLedgerRecordCopiedSetting | null = null
+      let offset: LinkLedgerRecordNotedOffset | null = null
+      let deletion: LinkLedgerRecordDeletion | null = null
+      let mark: LinkLedgerRecordMark | null = null
+      let problem: LinkLedgerRecordProblem | null = null
+      let upstream: LinkLedgerRecordUpstream | null = null
+      let warning: LinkLedgerRecordWarningPart | null = null
+      let term: LinkLedgerRecordRunnerTerm | null = null
+      let verified: LinkLedgerRecordVerified | null = null
+      let lateWrite: LinkLedgerRecordLateWrite | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            acl = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordCopiedAcl(r, v))
+            break
+          case 1:
+            quota = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordCopiedQuota(r, v))
+            break
+          case 2:
+            group = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordCopiedGroup(r, v))
+            break
+          case 3:
+            setting = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordCopiedSetting(r, v))
+            break
+          case 4:
+            offset = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordNotedOffset(r, v))
+            break
+          case 5:
+            deletion = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordDeletion(r, v))
+            break
+          case 6:
+            mark = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordMark(r, v))
+            break
+          case 7:
+            problem = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordProblem(r, v))
+            break
+          case 8:
+            upstream = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordUpstream(r, v))
+            break
+          case 9:
+            warning = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordWarningPart(r, v))
+            break
+          case 10:
+            term = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordRunnerTerm(r, v))
+            break
+          case 11:
+            verified = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordVerified(r, v))
+            break
+          case 12:
+            lateWrite = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordLateWrite(r, v))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
+      if (unknownTags !== undefined) {
+        return {
+          acl,
+          quota,
+          group,
+          setting,
+          offset,
+          deletion,
+          mark,
+          problem,
+          upstream,
+          warning,
+          term,
+          verified,
+          lateWrite,
+          unknownTags,
+        }
+      }
+      return {
+        acl,
+        quota,
+        group,
+        setting,
+        offset,
+        deletion,
+        mark,
+        problem,
+        upstream,
+        warning,
+        term,
+        verified,
+        lateWrite,
+      }
+    }
+
+    function writeLinkLedgerRecordLedgerEntry(w: Writer, x: Encodable<LinkLedgerRecordLedgerEntry>, v: number): void {
+      const acl = x.acl ?? null
+      const quota = x.quota ?? null
+      const group = x.group ?? null
+      const setting = x.setting ?? null
+      const offset = x.offset ?? null
+      const deletion = x.deletion ?? null
+      const mark = x.mark ?? null
+      const problem = x.problem ?? null
+      const upstream = x.upstream ?? null
+      const warning = x.warning ?? null
+      const term = x.term ?? null
+      const verified = x.verified ?? null
+      const lateWrite = x.lateWrite ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (acl !== null) tags++
+      if (quota !== null) tags++
+      if (group !== null) tags++
+      if (setting !== null) tags++
+      if (offset !== null) tags++
+      if (deletion !== null) tags++
+      if (mark !== null) tags++
+      if (problem !== null) tags++
+      if (upstream !== null) tags++
+      if (warning !== null) tags++
+      if (term !== null) tags++
+      if (verified !== null) tags++
+      if (lateWrite !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (acl !== null) {
+        const start = w.beginTag(0)
+        if (acl === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordCopiedAcl(w, acl, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (quota !== null) {
+        const start = w.beginTag(1)
+        if (quota === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordCopiedQuota(w, quota, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 2)
+      if (group !== null) {
+        const start = w.beginTag(2)
+        if (group === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordCopiedGroup(w, group, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 3)
+      if (setting !== null) {
+        const start = w.beginTag(3)
+        if (setting === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordCopiedSetting(w, setting, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 4)
+      if (offset !== null) {
+        const start = w.beginTag(4)
+        if (offset === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordNotedOffset(w, offset, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 5)
+      if (deletion !== null) {
+        const start = w.beginTag(5)
+        if (deletion === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordDeletion(w, deletion, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 6)
+      if (mark !== null) {
+        const start = w.beginTag(6)
+        if (mark === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordMark(w, mark, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 7)
+      if (problem !== null) {
+        const start = w.beginTag(7)
+        if (problem === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordProblem(w, problem, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 8)
+      if (upstream !== null) {
+        const start = w.beginTag(8)
+        if (upstream === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordUpstream(w, upstream, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 9)
+      if (warning !== null) {
+        const start = w.beginTag(9)
+        if (warning === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordWarningPart(w, warning, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 10)
+      if (term !== null) {
+        const start = w.beginTag(10)
+        if (term === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordRunnerTerm(w, term, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 11)
+      if (verified !== null) {
+        const start = w.beginTag(11)
+        if (verified === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordVerified(w, verified, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 12)
+      if (lateWrite !== null) {
+        const start = w.beginTag(12)
+        if (lateWrite === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordLateWrite(w, lateWrite, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readLinkLedgerRecordCopiedAcl(r: Reader, _v: number): LinkLedgerRecordCopiedAcl {
+      const principal: string = r.compactString()
+      const host: string = r.compactString()
+      const resourceType: string = r.compactString()
+      const resourceName: string = r.compactString()
+      const patternType: string = r.compactString()
+      const operation: string = r.compactString()
+      const permission: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          principal,
+          host,
+          resourceType,
+          resourceName,
+          patternType,
+          operation,
+          permission,
+          unknownTags,
+        }
+      }
+      return { principal, host, resourceType, resourceName, patternType, operation, permission }
+    }
+
+    function writeLinkLedgerRecordCopiedAcl(w: Writer, x: Encodable<LinkLedgerRecordCopiedAcl>, _v: number): void {
+      const principal = x.principal ?? ''
+      w.compactString(principal)
+      const host = x.host ?? ''
+      w.compactString(host)
+      const resourceType = x.resourceType ?? ''
+      w.compactString(resourceType)
+      const resourceName = x.resourceName ?? ''
+      w.compactString(resourceName)
+      const patternType = x.patternType ?? ''
+      w.compactString(patternType)
+      const operation = x.operation ?? ''
+      w.compactString(operation)
+      const permission = x.permission ?? ''
+      w.compactString(permission)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordCopiedQuota(r: Reader, v: number): LinkLedgerRecordCopiedQuota {
+      const entity: readonly LinkLedgerRecordQuotaEntityPart[] = readLinkLedgerRecordQuotaEntityPartList(r, v, r.compactArrayCount(3))
+      const key: string = r.compactString()
+      const value: number = r.float64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { entity, key, value, unknownTags }
+      }
+      return { entity, key, value }
+    }
+
+    function writeLinkLedgerRecordCopiedQuota(w: Writer, x: Encodable<LinkLedgerRecordCopiedQuota>, v: number): void {
+      const entity = x.entity ?? []
+      w.unsignedVarint(entity.length + 1)
+      writeLinkLedgerRecordQuotaEntityPartList(w, entity, v)
+      const key = x.key ?? ''
+      w.compactString(key)
+      const value = x.value ?? 0
+      w.float64(value)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordQuotaEntityPart(r: Reader, _v: number): LinkLedgerRecordQuotaEntityPart {
+      const type: string = r.compactString()
+      const name: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { type, name, unknownTags }
+      }
+      return { type, name }
+    }
+
+    function readLinkLedgerRecordQuotaEntityPartList(r: Reader, v: number, count: number): LinkLedgerRecordQuotaEntityPart[] {
+      const list: LinkLedgerRecordQuotaEntityPart[] = []
+      for (let i = 0; i < count; i++) list.push(readLinkLedgerRecordQuotaEntityPart(r, v))
+      return list
+    }
+
+    function writeLinkLedgerRecordQuotaEntityPart(w: Writer, x: Encodable<LinkLedgerRecordQuotaEntityPart>, _v: number): void {
+      const type = x.type ?? ''
+      w.compactString(type)
+      const name = x.name === undefined ? '' : x.name
+      w.compactNullableString(name)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeLinkLedgerRecordQuotaEntityPartList(w: Writer, list: readonly Encodable<LinkLedgerRecordQuotaEntityPart>[], v: number): void {
+      for (const item of list) writeLinkLedgerRecordQuotaEntityPart(w, item, v)
+    }
+
+    function readLinkLedgerRecordCopiedGroup(r: Reader, _v: number): LinkLedgerRecordCopiedGroup {
+      const groupId: string = r.compactString()
+      const epoch: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, epoch, unknownTags }
+      }
+      return { groupId, epoch }
+    }
+
+    function writeLinkLedgerRecordCopiedGroup(w: Writer, x: Encodable<LinkLedgerRecordCopiedGroup>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const epoch = x.epoch ?? 0
+      w.int32(epoch)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordCopiedSetting(r: Reader, _v: number): LinkLedgerRecordCopiedSetting {
+      const groupId: string = r.compactString()
+      const name: string = r.compactString()
+      const value: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, name, value, unknownTags }
+      }
+      return { groupId, name, value }
+    }
+
+    function writeLinkLedgerRecordCopiedSetting(w: Writer, x: Encodable<LinkLedgerRecordCopiedSetting>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const name = x.name ?? ''
+      w.compactString(name)
+      const value = x.value ?? ''
+      w.compactString(value)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordNotedOffset(r: Reader, _v: number): LinkLedgerRecordNotedOffset {
+      const reason: string = r.compactString()
+      const groupId: string = r.compactString()
+      const isActive: boolean = r.bool()
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const leaderEpoch: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { reason, groupId, isActive, topic, partition, offset, leaderEpoch, unknownTags }
+      }
+      return { reason, groupId, isActive, topic, partition, offset, leaderEpoch }
+    }
+
+    function writeLinkLedgerRecordNotedOffset(w: Writer, x: Encodable<LinkLedgerRecordNotedOffset>, _v: number): void {
+      const reason = x.reason ?? ''
+      w.compactString(reason)
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const isActive = x.isActive ?? false
+      w.bool(isActive)
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const leaderEpoch = x.leaderEpoch ?? 0
+      w.int32(leaderEpoch)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordDeletion(r: Reader, _v: number): LinkLedgerRecordDeletion {
+      const groupId: string = r.compactString()
+      const topic: string = r.compactString()
+      const partitions: readonly number[] = r.int32s(r.compactArrayCount(4))
+      const timeMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, topic, partitions, timeMs, unknownTags }
+      }
+      return { groupId, topic, partitions, timeMs }
+    }
+
+    function writeLinkLedgerRecordDeletion(w: Writer, x: Encodable<LinkLedgerRecordDeletion>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      w.int32s(partitions)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordMark(r: Reader, _v: number): LinkLedgerRecordMark {
+      const mark: string = r.compactString()
+      const name: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { mark, name, unknownTags }
+      }
+      return { mark, name }
+    }
+
+    function writeLinkLedgerRecordMark(w: Writer, x: Encodable<LinkLedgerRecordMark>, _v: number): void {
+      const mark = x.mark ?? ''
+      w.compactString(mark)
+      const name = x.name ?? ''
+      w.compactString(name)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordProblem(r: Reader, _v: number): LinkLedgerRecordProblem {
+      const subject: string = r.compactString()
+      const name: string | null = r.compactNullableString()
+      const message: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { subject, name, message, unknownTags }
+      }
+      return { subject, name, message }
+    }
+
+    function writeLinkLedgerRecordProblem(w: Writer, x: Encodable<LinkLedgerRecordProblem>, _v: number): void {
+      const subject = x.subject ?? ''
+      w.compactString(subject)
+      const name = x.name === undefined ? '' : x.name
+      w.compactNullableString(name)
+      const message = x.message ?? ''
+      w.compactString(message)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordUpstream(r: Reader, _v: number): LinkLedgerRecordUpstream {
+      const subject: string = r.compactString()
+      const clusterIds: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { subject, clusterIds, unknownTags }
+      }
+      return { subject, clusterIds }
+    }
+
+    function writeLinkLedgerRecordUpstream(w: Writer, x: Encodable<LinkLedgerRecordUpstream>, _v: number): void {
+      const subject = x.subject ?? ''
+      w.compactString(subject)
+      const clusterIds = x.clusterIds ?? []
+      w.unsignedVarint(clusterIds.length + 1)
+      w.compactStrings(clusterIds)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordWarningPart(r: Reader, _v: number): LinkLedgerRecordWarningPart {
+      const commandId: Uuid = r.uuid()
+      const action: string = r.compactString()
+      const timeMs: number = r.int64()
+      const topicId: string | null = r.compactNullableString()
+      const choice: string | null = r.compactNullableString()
+      const topic: string | null = r.compactNullableString()
+      const warning: number = r.int32()
+      const start: number = r.int32()
+      const text: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { commandId, action, timeMs, topicId, choice, topic, warning, start, text, unknownTags }
+      }
+      return { commandId, action, timeMs, topicId, choice, topic, warning, start, text }
+    }
+
+    function writeLinkLedgerRecordWarningPart(w: Writer, x: Encodable<LinkLedgerRecordWarningPart>, _v: number): void {
+      const commandId = x.commandId ?? ZERO_UUID
+      w.uuid(commandId)
+      const action = x.action ?? ''
+      w.compactString(action)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      const topicId = x.topicId ?? null
+      w.compactNullableString(topicId)
+      const choice = x.choice ?? null
+      w.compactNullableString(choice)
+      const topic = x.topic ?? null
+      w.compactNullableString(topic)
+      const warning = x.warning ?? 0
+      w.int32(warning)
+      const start = x.start ?? 0
+      w.int32(start)
+      const text = x.text ?? ''
+      w.compactString(text)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordRunnerTerm(r: Reader, _v: number): LinkLedgerRecordRunnerTerm {
+      const version: number = r.int32()
+      const term: Uuid = r.uuid()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { version, term, unknownTags }
+      }
+      return { version, term }
+    }
+
+    function writeLinkLedgerRecordRunnerTerm(w: Writer, x: Encodable<LinkLedgerRecordRunnerTerm>, _v: number): void {
+      const version = x.version ?? 0
+      w.int32(version)
+      const term = x.term ?? ZERO_UUID
+      w.uuid(term)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordVerified(r: Reader, _v: number): LinkLedgerRecordVerified {
+      const topicId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const basis: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, partition, offset, basis, unknownTags }
+      }
+      return { topicId, partition, offset, basis }
+    }
+
+    function writeLinkLedgerRecordVerified(w: Writer, x: Encodable<LinkLedgerRecordVerified>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const basis = x.basis ?? ''
+      w.compactString(basis)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordLateWrite(r: Reader, _v: number): LinkLedgerRecordLateWrite {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const records: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, offset, records, unknownTags }
+      }
+      return { topic, partition, offset, records }
+    }
+
+    function writeLinkLedgerRecordLateWrite(w: Writer, x: Encodable<LinkLedgerRecordLateWrite>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const records = x.records ?? 0
+      w.int64(records)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readLinkLedgerRecord, write: writeLinkLedgerRecord, defaults: defaultLinkLedgerRecord }
   },
 })
 

@@ -42,8 +42,7 @@ test.each([
 )
 
 function termOf({ links }: MetadataImage): Uuid {
-  const entries = [...links.entries.values()].flatMap((ofLink) => [...ofLink.keys()])
-  return entries.find((entry) => entry.startsWith('term '))!.split(' ')[2] as Uuid
+  return [...links.ledgers.values()][0]!.values('term')[0]!.term
 }
 
 /** The request of a link that has found a group without offsets that never had a member. */

@@ -176,14 +176,14 @@ test('the link keeps a start offset that is set here while the source has none',
     expect(await describeShareGroupOffsets(target.kafka, GROUP.name)).toMatchObject([{ startOffset: 1 }])
   }))
 
-test('a group whose start offsets the source deletes never counts as moved', () =>
+test('a group keeps the start offsets that the source deletes, and needs a review', () =>
   withLinkedOrders(2, async (source, target) => {
     await seek(source, 0, 1)
     await target.sleep(SYNC_MS)
     await deleteShareGroupOffsets(source.kafka, GROUP.name, ['orders'])
-    await target.link('promote', { validateOnly: true, quietMs: 0 })
-    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'ready' }])
-    expect(await describeShareGroupOffsets(target.kafka, GROUP.name)).toEqual([])
+    await target.sleep(SYNC_MS)
+    expect((await target.linkStatus()).sync?.groups).toMatchObject([{ state: 'review', aheadTopics: ['orders'] }])
+    expect(await describeShareGroupOffsets(target.kafka, GROUP.name)).toMatchObject([{ startOffset: 1 }])
   }))
 
 test('a promotion does not advise a seek to the start for a group that has moved', () =>

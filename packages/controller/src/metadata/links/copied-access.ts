@@ -7,6 +7,9 @@ import type { LinkRecord } from '@kavka/protocol'
 import { decideCreateAcls } from '../acls/create-acls.ts'
 import { decideDeleteAcls } from '../acls/delete-acls.ts'
 import type { DecisionContext } from '../decision.ts'
+import { formatLevel } from '../features/format-level.ts'
+import { ledgerOf } from '../link-ledger.ts'
+import { ledgerRecord } from '../links-part.ts'
 import { decideAlterClientQuotas } from '../quotas/alter-client-quotas.ts'
 import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
@@ -15,14 +18,16 @@ import type { AccessRequest, CopiedAccess } from './link-change.ts'
 export function decideCopiedAccess(context: DecisionContext, link: LinkRecord, change: CopiedAccess): Update {
   const { linkId, name, version } = link
   const { entries, isRemoved } = change
-  const ledger = context.image.links.entries.get(linkId)
-  if (change.version !== version || !entries.every((entry) => ledger?.has(entry) === true))
+  const ledger = ledgerOf(context.image.links, linkId)
+  if (change.version !== version || !entries.every((entry) => ledger.has(entry)))
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, `Link ${name} has changed meanwhile`)
   const { records, outcomes = [] } = decideRequest(context, change.request)
   // An invalid entry must not hold back the others.
   for (const { errorCode = ErrorCode.NONE, errorMessage = null } of outcomes)
     if (errorCode !== ErrorCode.NONE) return { ...rejected(errorCode, errorMessage), records }
-  const unlisted = isRemoved ? entries.map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved }) as const) : []
+  const unlisted = isRemoved
+    ? entries.map((entry) => ledgerRecord(formatLevel(context.image), linkId, entry, true))
+    : []
   return updated([...records, ...unlisted])
 }
 

@@ -5,38 +5,35 @@
 import type { LinkRecord, Uuid } from '@kavka/protocol'
 import { decideDeleteAcls } from '../acls/delete-acls.ts'
 import type { DecisionContext } from '../decision.ts'
-import { topicsCutFrom } from '../links-part.ts'
+import { formatLevel } from '../features/format-level.ts'
+import { ledgerKey, ledgerOf } from '../link-ledger.ts'
+import type { LedgerEntry } from '../link-ledger.ts'
+import { ledgerRecord, topicsCutFrom } from '../links-part.ts'
 import type { Links } from '../links-part.ts'
 import type { MetadataRecord } from '../records.ts'
 import type { FollowedTopic } from './link-change.ts'
 
-const PREFIX = 'acl '
-
 interface ForeignAcl {
   readonly linkId: Uuid
-  readonly entry: string
-  /** The entry's content, which is an `Acl` of `@kavka/client`. */
-  readonly acl: Readonly<Record<string, string>>
+  readonly entry: LedgerEntry<'acl'>
 }
 
 /** The literal ALLOW entries on topic `name` that only the links of other sources follow. */
 export function foreignAclsOf(all: Links, link: LinkRecord, name: string): ForeignAcl[] {
-  const { byId, entries } = all
+  const { byId } = all
   const links = [...byId.values()]
   const own = links.filter(({ sourceClusterId }) => sourceClusterId === link.sourceClusterId)
-  const quotedName = JSON.stringify(name)
+  const isLiteralAllow = ({ permission, resourceType, patternType, resourceName }: ForeignAcl['entry']['value']) =>
+    permission === 'ALLOW' && resourceType === 'TOPIC' && patternType === 'LITERAL' && resourceName === name
   return links
     .filter((other) => !own.includes(other) && other.copiesAcls && other.state !== 'ended')
     .flatMap(({ linkId }) =>
-      [...(entries.get(linkId)?.keys() ?? [])]
-        .filter((entry) => entry.startsWith(PREFIX) && entry.includes(quotedName))
-        .map((entry) => ({ linkId, entry, acl: JSON.parse(entry.slice(PREFIX.length)) as ForeignAcl['acl'] })),
+      ledgerOf(all, linkId)
+        .values('acl')
+        .filter(isLiteralAllow)
+        .map((value): ForeignAcl => ({ linkId, entry: { kind: 'acl', value } })),
     )
-    .filter(
-      ({ acl: { permission, resourceType, patternType, resourceName } }) =>
-        permission === 'ALLOW' && resourceType === 'TOPIC' && patternType === 'LITERAL' && resourceName === name,
-    )
-    .filter(({ entry }) => !own.some(({ linkId, state }) => state !== 'ended' && entries.get(linkId)?.has(entry)))
+    .filter(({ entry }) => !own.some(({ linkId, state }) => state !== 'ended' && ledgerOf(all, linkId).has(entry)))
     .filter(({ linkId }) => !topicsCutFrom(all, byId.get(linkId)!.sourceClusterId).has(name))
 }
 
@@ -48,11 +45,12 @@ export function foreignAclRemovals(
 ): MetadataRecord[] | null {
   if (foreignAcls === undefined) return []
   const current = foreignAclsOf(context.image.links, link, name)
-  const expected = new Set(foreignAcls.entries)
-  if (current.length !== foreignAcls.entries.length || current.some(({ entry }) => !expected.has(entry))) return null
+  const expected = new Set(foreignAcls.entries.map(ledgerKey))
+  if (current.length !== foreignAcls.entries.length || current.some(({ entry }) => !expected.has(ledgerKey(entry))))
+    return null
   if (current.length === 0) return []
   return [
     ...decideDeleteAcls(context, foreignAcls.request).records,
-    ...current.map(({ linkId, entry }) => ({ kind: 'link-entry', linkId, entry, isRemoved: true }) as const),
+    ...current.map(({ linkId, entry }) => ledgerRecord(formatLevel(context.image), linkId, entry, true)),
   ]
 }

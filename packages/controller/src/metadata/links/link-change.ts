@@ -8,6 +8,7 @@ import type {
   LinkRecord,
   Uuid,
 } from '@kavka/protocol'
+import type { LedgerEntry } from '../link-ledger.ts'
 
 export type LinkChange =
   | { readonly kind: 'put'; readonly link: LinkRecord }
@@ -27,7 +28,7 @@ export type LinkChange =
       readonly endsLink: boolean
       readonly nowMs: number
     }
-  | { readonly kind: 'entries'; readonly entries: readonly string[]; readonly isRemoved: boolean }
+  | { readonly kind: 'entries'; readonly entries: readonly LedgerEntry[]; readonly isRemoved: boolean }
   | { readonly kind: 'partitions'; readonly updates: readonly PartitionUpdate[] }
   | { readonly kind: 'verified'; readonly partitions: readonly VerifiedPartition[] }
   | { readonly kind: 'differences'; readonly partitions: readonly PartitionDifference[] }
@@ -39,7 +40,7 @@ export interface NewTerm {
   readonly kind: 'term'
   readonly term: Uuid
   readonly version: number
-  readonly previous: string | null
+  readonly previous: LedgerEntry<'term'> | null
 }
 
 /** Creates a linked topic, or gives it the source's partitions and settings. */
@@ -55,7 +56,7 @@ export interface FollowedTopic {
   readonly compactsLess?: boolean
   readonly partitions: readonly { readonly sourceEpoch: number; readonly startOffset: number }[]
   /** For a new topic: the ledger entries that `foreignAclsOf` has returned, and the request that deletes their ACLs. */
-  readonly foreignAcls?: { readonly entries: readonly string[]; readonly request: DeleteAclsRequest }
+  readonly foreignAcls?: { readonly entries: readonly LedgerEntry[]; readonly request: DeleteAclsRequest }
   readonly nowMs: number
 }
 
@@ -108,7 +109,7 @@ export interface CopiedAccess {
   readonly kind: 'access'
   readonly version: number
   readonly request: AccessRequest
-  readonly entries: readonly string[]
+  readonly entries: readonly LedgerEntry[]
   /** The entries leave the ledger in the same step. */
   readonly isRemoved: boolean
 }

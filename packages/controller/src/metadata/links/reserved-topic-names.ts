@@ -3,14 +3,15 @@ import { ErrorCode, unifiedTopicName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { apiError } from '../decision.ts'
 import type { ApiError } from '../decision.ts'
+import { ledgerOf } from '../link-ledger.ts'
 import type { LinkedTopic, Links } from '../links-part.ts'
 
 /** True until the link has copied the topic again, has found it missing in the source, or has ended. */
-export function awaitsRecopy({ byId, entries }: Links, { state, linkId, topicId }: LinkedTopic): boolean {
+export function awaitsRecopy(links: Links, { state, linkId, topicId }: LinkedTopic): boolean {
   return (
     state === 'discarded' &&
-    (byId.get(linkId)?.state ?? 'ended') !== 'ended' &&
-    entries.get(linkId)?.has(`replaced-topic ${JSON.stringify(topicId)}`) !== true
+    (links.byId.get(linkId)?.state ?? 'ended') !== 'ended' &&
+    !ledgerOf(links, linkId).has({ kind: 'mark', value: { mark: 'replaced-topic', name: topicId } })
   )
 }
 

@@ -5,36 +5,38 @@
  */
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkRecord, Uuid } from '@kavka/protocol'
+import { formatLevel } from '../features/format-level.ts'
+import type { MetadataImage } from '../image.ts'
+import { ledgerOf } from '../link-ledger.ts'
+import { ledgerRecord } from '../links-part.ts'
 import type { Links } from '../links-part.ts'
 import { rejected, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import type { NewTerm } from './link-change.ts'
 
-const PREFIX = 'term '
 export const TERM_ENDED = 'The link or its runner has changed meanwhile'
 
-export function isCurrentTerm({ byId, entries }: Links, linkId: Uuid, term: Uuid): boolean {
-  const link = byId.get(linkId)
-  return link !== undefined && entries.get(linkId)?.has(entryOf(link, term)) === true
+export function isCurrentTerm(links: Links, linkId: Uuid, term: Uuid): boolean {
+  const last = lastTermOf(links, linkId)?.value
+  return last?.term === term && last.version === links.byId.get(linkId)?.version
 }
 
 export function newTerm(links: Links, { linkId, version }: LinkRecord, term: Uuid): NewTerm {
-  return { kind: 'term', term, version, previous: lastEntryOf(links, linkId) }
+  return { kind: 'term', term, version, previous: lastTermOf(links, linkId) }
 }
 
-export function decideTerm(links: Links, link: LinkRecord, { term, version, previous }: NewTerm): Update {
+export function decideTerm(image: MetadataImage, link: LinkRecord, { term, version, previous }: NewTerm): Update {
   const { linkId } = link
-  if (isCurrentTerm(links, linkId, term)) return updated([])
-  if (version !== link.version || previous !== lastEntryOf(links, linkId))
+  if (isCurrentTerm(image.links, linkId, term)) return updated([])
+  const last = lastTermOf(image.links, linkId)
+  if (version !== link.version || previous?.value.term !== last?.value.term)
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, TERM_ENDED)
-  const ended = previous === null ? [] : [{ kind: 'link-entry', linkId, entry: previous, isRemoved: true } as const]
-  return updated([...ended, { kind: 'link-entry', linkId, entry: entryOf(link, term), isRemoved: false }])
+  const level = formatLevel(image)
+  const ended = last === null ? [] : [ledgerRecord(level, linkId, last, true)]
+  return updated([...ended, ledgerRecord(level, linkId, { kind: 'term', value: { version, term } }, false)])
 }
 
-function entryOf({ version }: LinkRecord, term: Uuid): string {
-  return `${PREFIX}${version} ${term}`
-}
-
-function lastEntryOf({ entries }: Links, linkId: Uuid): string | null {
-  return [...(entries.get(linkId)?.keys() ?? [])].find((entry) => entry.startsWith(PREFIX)) ?? null
+function lastTermOf(links: Links, linkId: Uuid): NewTerm['previous'] {
+  const [value] = ledgerOf(links, linkId).values('term')
+  return value === undefined ? null : { kind: 'term', value }
 }

@@ -1,6 +1,7 @@
 import { ApiKey, ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkRecord, LinkStopReason, UpdateLinkResponse } from '@kavka/protocol'
 import { TestCluster } from '../../testing/test-cluster.ts'
+import { legacyChange } from './legacy-link-changes.ts'
 import type { LinkChange } from './link-change.ts'
 import { newTerm } from './runner-term.ts'
 
@@ -21,7 +22,9 @@ const LINK: LinkRecord = {
   configs: [],
   properties: [],
 }
-const entries = ['quota of ann']
+const entries = [
+  { kind: 'quota', value: { entity: [{ type: 'user', name: 'ann' }], key: 'producer_byte_rate', value: 1_000 } },
+] as const
 
 function quotaChange(isRemoved: boolean): LinkChange {
   const entity = [{ entityType: 'user', entityName: 'ann' }]
@@ -42,7 +45,7 @@ function linkedCluster() {
       brokerId: 1,
       linkId: LINK.linkId,
       term,
-      change: Buffer.from(JSON.stringify(change)),
+      change: legacyChange(change),
     }).errorCode
   update({ kind: 'put', link: LINK })
   update({ kind: 'entries', entries, isRemoved: false })

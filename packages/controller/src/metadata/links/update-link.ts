@@ -5,15 +5,19 @@ import { apiError } from '../decision.ts'
 import type { ApiError, DecisionContext } from '../decision.ts'
 import { deleteRetentionMsOf } from './linked-settings.ts'
 import { topicOverrides } from '../effective-configs.ts'
+import { formatLevel } from '../features/format-level.ts'
 import { checkAllNodesCanRead } from '../features/readable-parts.ts'
 import type { MetadataImage } from '../image.ts'
-import { isReadOnlyCopy, linkedTopicRecord, needsCutover, succeedsLink } from '../links-part.ts'
+import { ledgerOf } from '../link-ledger.ts'
+import type { LedgerKind } from '../link-ledger.ts'
+import { isReadOnlyCopy, ledgerRecord, linkedTopicRecord, needsCutover, succeedsLink } from '../links-part.ts'
 import { PRODUCER_ID_GAP, producerIdBaseOf, producerIdsFrom } from '../producer-ids/allocate-producer-ids.ts'
 import type { MetadataRecord } from '../records.ts'
 import { rejected, runnerOf, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import { decideCopiedAccess } from './copied-access.ts'
+import { legacyChangeIn } from './legacy-link-changes.ts'
 import type { LinkChange } from './link-change.ts'
 import {
   decideResolve,
@@ -29,7 +33,7 @@ import { absentSchemasGap, schemaIdGap } from '../configs/schema-id-gap.ts'
 
 const LINKS_MAX = 32
 /** The other entries of a ledger are reports, which say nothing about another link. */
-const OWNED_ENTRY = /^(?:acl|quota|group[\w-]*) /
+const OWNED_KINDS: readonly LedgerKind[] = ['acl', 'quota', 'group', 'setting']
 const RECORDS_PER_PASS_MAX = 1_000
 
 export function decideUpdateLink(context: DecisionContext, request: UpdateLinkRequest): Update {
@@ -42,7 +46,7 @@ export function decideUpdateLink(context: DecisionContext, request: UpdateLinkRe
 
 function decideChange(context: DecisionContext, { brokerId, linkId, term, change: text }: UpdateLinkRequest): Update {
   const { image } = context
-  const change = JSON.parse(text.toString()) as LinkChange
+  const change = legacyChangeIn(text)
   if (change.kind === 'partitions') return updated(partitionUpdates(image, brokerId, change.updates))
   if (brokerId !== runnerOf(image))
     return rejected(ErrorCode.NOT_COORDINATOR, `Broker ${brokerId} is not the link runner`)
@@ -56,11 +60,11 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
   if (change.kind === 'verified') return updated(verifiedRecords(image, change.partitions))
   if (change.kind === 'differences') return updated(differenceRecords(image, change.partitions))
   if (change.kind === 'entries')
-    return updated(change.entries.map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved: change.isRemoved })))
+    return updated(change.entries.map((entry) => ledgerRecord(formatLevel(image), linkId, entry, change.isRemoved)))
   if (link.state === 'ended') return rejected(ErrorCode.INVALID_REQUEST, `Link ${link.name} has ended`)
   switch (change.kind) {
     case 'term':
-      return decideTerm(image.links, link, change)
+      return decideTerm(image, link, change)
     case 'topic':
       return decideFollowedTopic(context, link, change)
     case 'source-ids':
@@ -106,14 +110,15 @@ function decidePut(image: MetadataImage, link: LinkRecord): Update {
 }
 
 /** The entries of a deleted link become local ones, which the link of another source must not delete. */
-function disowned({ links: { byId, entries } }: MetadataImage, deleted: LinkRecord): MetadataRecord[] {
-  const own = [...(entries.get(deleted.linkId)?.keys() ?? [])].filter((entry) => OWNED_ENTRY.test(entry))
-  return [...byId.values()]
+function disowned(image: MetadataImage, deleted: LinkRecord): MetadataRecord[] {
+  const { links } = image
+  const own = ledgerOf(links, deleted.linkId).entries.filter(({ kind }) => OWNED_KINDS.includes(kind))
+  return [...links.byId.values()]
     .filter((other) => !succeedsLink(other, deleted))
     .flatMap(({ linkId }) =>
       own
-        .filter((entry) => entries.get(linkId)?.has(entry) === true)
-        .map((entry) => ({ kind: 'link-entry', linkId, entry, isRemoved: true }) as const),
+        .filter((entry) => ledgerOf(links, linkId).has(entry))
+        .map((entry) => ledgerRecord(formatLevel(image), linkId, entry, true)),
     )
 }
 

@@ -1,0 +1,77 @@
+/**
+ * Release 0.4.0 has the entries of a link's ledger as texts: a name, a space and JSON. A cluster keeps that form below
+ * format level 5, and version 0 of UpdateLink always has it. That release compares the texts, so the order of the JSON
+ * keys matters. It stores the texts of newer kinds without reading them.
+ */
+import type { Uuid } from '@kavka/protocol'
+import { declaredForm, LEDGER_KINDS } from './link-ledger.ts'
+import type { LedgerEntry } from './link-ledger.ts'
+
+/** These entries only allowed or prevented a deletion that the link no longer makes. */
+const OBSOLETE = new Set(['used-group', 'group-topic'])
+
+export function legacyEntryText(given: LedgerEntry): string {
+  const entry = declaredForm(given)
+  switch (entry.kind) {
+    case 'term':
+      return `term ${entry.value.version} ${entry.value.term}`
+    case 'mark':
+      return textOf(entry.value.mark, entry.value.name)
+    case 'setting':
+      return textOf('group-setting', [entry.value.groupId, entry.value.name, entry.value.value])
+    case 'offset': {
+      const { reason, ...former } = entry.value
+      const { groupId, topic, partition, offset } = former
+      return textOf(`${reason}-offset`, reason === 'former' ? former : { groupId, topic, partition, offset })
+    }
+    case 'deletion':
+      return textOf('deleted-offsets', entry.value)
+    case 'problem':
+      return textOf('failure', entry.value)
+    case 'warning':
+      return textOf('warning', Object.fromEntries(Object.entries(entry.value).filter(([, value]) => value !== null)))
+    default:
+      return textOf(entry.kind, entry.value)
+  }
+}
+
+/** Returns null for an obsolete or unreadable entry. Without an entry, a link deletes less, so it can be dropped. */
+export function legacyEntryIn(text: string): LedgerEntry | null {
+  const space = text.indexOf(' ')
+  try {
+    const entry = parsed(text.slice(0, space), text.slice(space + 1))
+    return entry === null ? null : declaredForm(entry as LedgerEntry)
+  } catch {
+    return null
+  }
+}
+
+function parsed(name: string, content: string): { kind: string; value: unknown } | null {
+  if (OBSOLETE.has(name)) return null
+  if (name === 'term') {
+    const [version, term] = content.split(' ')
+    return { kind: 'term', value: { version: Number(version), term: term as Uuid } }
+  }
+  const json: unknown = JSON.parse(content)
+  if (typeof json === 'string') return { kind: 'mark', value: { mark: name, name: json } }
+  switch (name) {
+    case 'group-setting': {
+      const [groupId, setting, value] = json as string[]
+      return { kind: 'setting', value: { groupId, name: setting, value } }
+    }
+    case 'former-offset':
+      return { kind: 'offset', value: { ...(json as object), reason: 'former' } }
+    case 'truncated-offset':
+      return { kind: 'offset', value: { ...(json as object), reason: 'truncated', leaderEpoch: -1 } }
+    case 'deleted-offsets':
+      return { kind: 'deletion', value: json }
+    case 'failure':
+      return { kind: 'problem', value: json }
+    default:
+      return LEDGER_KINDS.some((kind) => kind === name) ? { kind: name, value: json } : null
+  }
+}
+
+function textOf(name: string, content: unknown): string {
+  return `${name} ${JSON.stringify(content)}`
+}
