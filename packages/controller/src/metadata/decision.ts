@@ -4,7 +4,7 @@ import type { NodeId, UserScramCredentialRecord } from '@kavka/protocol'
 import type { TopicImage } from './image.ts'
 import type { Reachability } from './reachability.ts'
 import type { IndexedImage } from './partition-index.ts'
-import type { ConfigRecord, MetadataRecord } from './records.ts'
+import type { ConfigRecord, MetadataRecord, TopicRecord } from './records.ts'
 
 /**
  * The records to append, and the response to send once they are committed. By default, the records are appended
@@ -69,6 +69,7 @@ export interface FeatureRules {
   readonly checkTopicConfigs?: ConfigCheck
   readonly checkBrokerConfigs?: ConfigCheck
   recordsBeforeConfigs?(context: DecisionContext, configs: readonly ConfigRecord[]): MetadataRecord[]
+  recordsAfterAutoCreation?(context: DecisionContext, topic: TopicRecord): MetadataRecord[]
   recordsBeforeDeletion?(context: DecisionContext, topic: TopicImage, nowMs: number): MetadataRecord[]
 }
 

@@ -38,6 +38,8 @@ export interface LedgerValues {
 
 /** What the link knows about a name. */
 export type LedgerMark =
+  /** A broker has created the local topic with this ID automatically. */
+  | 'auto-created-topic'
   /** The source has this topic, but the link has failed to create it. */
   | 'uncopied-topic'
   /** The discarded topic with this ID is copied again, or missing in the source. */

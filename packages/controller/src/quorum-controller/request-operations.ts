@@ -118,7 +118,7 @@ const table: ReadonlyMap<number, ControllerApi> = new Map<number, ControllerApi>
   [ApiKey.AlterPartitionReassignments, api(onCluster('Alter'), decideAlterReassignments)],
   [ApiKey.ListPartitionReassignments, api(onCluster('Describe'), decideListReassignments)],
   [ApiKey.ElectLeaders, decideElections],
-  [ApiKey.CreateTopics, api(createTopicsAccess, decideCreateTopics)],
+  [ApiKey.CreateTopics, withAutoCreation(api(createTopicsAccess, decideCreateTopics))],
   [ApiKey.DeleteTopics, withPinnedTopicIds(api(deleteTopicsAccess, decideDeleteTopicsNow))],
   [ApiKey.CreatePartitions, api(createPartitionsAccess, decideCreatePartitions)],
   [ApiKey.AlterConfigs, api(alterConfigsAccess, decideAlterConfigs)],
@@ -189,6 +189,18 @@ function decideElections(
     decideElectLeaders(context, body, services.recovery),
   )
   return decide(context, request, services)
+}
+
+/** A node sends CreateTopics on its own behalf when it creates a topic automatically. */
+function withAutoCreation(decide: ControllerApi): ControllerApi {
+  return (context, request, services) => {
+    const decision = decide(context, request, services)
+    if (!isOfNode(request)) return decision
+    const added = decision.records
+      .filter((record) => record.kind === 'topic')
+      .flatMap((topic) => context.rules.flatMap((rule) => rule.recordsAfterAutoCreation?.(context, topic) ?? []))
+    return { ...decision, records: [...decision.records, ...added] }
+  }
 }
 
 /** If the request carries topic IDs, its topic names resolve only to those topics. */

@@ -5,6 +5,7 @@ import type { LinkPorts } from '../link-ports.ts'
 import { hiddenAmong } from '../source/hidden-topics.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import type { Source } from '../source/source.ts'
+import { lateFirstRecords } from './empty-topics.ts'
 import { MarkedNames } from './ledger.ts'
 
 const DISCARDED = 'It is not copied again yet'
@@ -62,6 +63,7 @@ export class AbsentTopics {
     const named = new Set([...discarded.keys(), ...explained.map(({ name }) => name)])
     const uncopied = this.#withoutCopy(this.#uncopied.entries.filter((name) => !named.has(name)))
     return [
+      ...lateFirstRecords(this.#ports, this.#link),
       ...Array.from(discarded, ([name, message]) => ({ subject: 'topics', name, message }) as const),
       ...uncopied.map((name) => ({ subject: 'topics', name, message: UNCOPIED }) as const),
     ]

@@ -14,6 +14,7 @@ import { compactsLess } from '../source/cleanup-settings.ts'
 import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
+import { discardEmptyTopics } from './empty-topics.ts'
 import { storeNewTopicIds } from './new-topic-ids.ts'
 import { logDeletions } from './sync-access.ts'
 import { withheldCleanups } from './withheld-cleanups.ts'
@@ -24,7 +25,8 @@ export async function syncTopics(
   source: Source,
   copyAcls: (joining: ReadonlySet<string>) => Promise<unknown>,
 ): Promise<LinkProblem[]> {
-  const topics = await surveyTopics(ports, link, source)
+  const found = await surveyTopics(ports, link, source)
+  const topics = (await discardEmptyTopics(ports, link, found)) ? await surveyTopics(ports, link, source) : found
   const due = topics.filter((topic) => topic.obstacle === null && !isCurrent(ports.image(), topic))
   const joining = new Set(due.filter(({ linked }) => linked === null).map(({ name }) => name))
   // A wildcard ACL could otherwise give access to a new topic that the source denies.

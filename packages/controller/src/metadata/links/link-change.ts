@@ -14,6 +14,7 @@ export type LinkChange =
   | { readonly kind: 'put'; readonly link: LinkRecord }
   | NewTerm
   | FollowedTopic
+  | DiscardedTopic
   | SourceIds
   | ReversedTopic
   | ResolvedStops
@@ -57,6 +58,13 @@ export interface FollowedTopic {
   readonly partitions: readonly { readonly sourceEpoch: number; readonly startOffset: number }[]
   /** For a new topic: the ledger entries that `foreignAclsOf` has returned, and the request that deletes their ACLs. */
   readonly foreignAcls?: { readonly entries: readonly LedgerEntry[]; readonly request: DeleteAclsRequest }
+  readonly nowMs: number
+}
+
+/** Moves an empty, auto-created topic to the trash, so that the link can take its name. */
+export interface DiscardedTopic {
+  readonly kind: 'discard'
+  readonly topicId: Uuid
   readonly nowMs: number
 }
 

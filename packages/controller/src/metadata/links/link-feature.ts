@@ -2,6 +2,7 @@ import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { ControllerFeature } from '../controller-feature.ts'
 import { apiError } from '../decision.ts'
 import { readOnlyReason } from '../links-part.ts'
+import { markAutoCreated } from './auto-created-topics.ts'
 import { checkLinkedSettings, loweredTombstoneRetentions } from './linked-settings.ts'
 import { checkNameIsNotReserved } from './reserved-topic-names.ts'
 import { decideUpdateLink, linkUpkeep } from './update-link.ts'
@@ -14,6 +15,7 @@ export const linkFeature: ControllerFeature = {
     return reason === null ? null : apiError(ErrorCode.POLICY_VIOLATION, reason)
   },
   checkTopicConfigChange: checkLinkedSettings,
+  recordsAfterAutoCreation: markAutoCreated,
   recordsBeforeConfigs: loweredTombstoneRetentions,
   upkeep: {
     cause: { reason: 'links', description: 'a topic of a cluster link was erased' },

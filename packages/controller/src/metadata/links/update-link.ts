@@ -16,6 +16,7 @@ import type { MetadataRecord } from '../records.ts'
 import { rejected, runnerOf, updated } from '../runner-updates.ts'
 import type { Update } from '../runner-updates.ts'
 import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
+import { decideDiscard } from './auto-created-topics.ts'
 import { decideCopiedAccess } from './copied-access.ts'
 import { legacyChangeIn } from './legacy-link-changes.ts'
 import type { LinkChange } from './link-change.ts'
@@ -67,6 +68,8 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
       return decideTerm(image, link, change)
     case 'topic':
       return decideFollowedTopic(context, link, change)
+    case 'discard':
+      return decideDiscard(context, link, change)
     case 'source-ids':
       return decideSourceIds(image, change)
     case 'reverse':
