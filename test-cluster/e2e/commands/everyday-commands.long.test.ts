@@ -188,7 +188,7 @@ test('errors for common mistakes name the cause and the fix', async () => {
       shareConsumer,
     )
     expect(await errorOf('group describe shup')).toBe('kavka: group shup does not exist. Did you mean shop?\n')
-    expect(await errorOf('group describe workers')).toContain('workers is a share group: use `kafka-share-groups ')
+    expect((await kavka(environment, ['group', 'describe', 'workers'])).out).toMatch(/^type +share$/m)
     expect(await errorOf('config set topic nope retention.ms=3')).toMatch(/^kavka: nope: ./)
     expect(await errorOf('config list topic nope')).toBe('kavka: nope: the topic or partition does not exist\n')
     expect(await errorOf('config list broker 7')).toBe('kavka: broker 7 is not running; running brokers: 1\n')

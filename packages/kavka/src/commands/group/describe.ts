@@ -7,19 +7,26 @@ import { runAndPrint } from '../../session/session.ts'
 import { describeGroup } from './group-lag.ts'
 import type { GroupLag } from './group-lag.ts'
 
+const COMMITTED_OFFSETS = { column: 'COMMITTED', offset: 'committed offset', reset: 'auto.offset.reset' }
+const START_OFFSETS = { column: 'START', offset: 'start offset', reset: 'share.auto.offset.reset' }
+
 export function addDescribeGroupCommand(group: Command): void {
-  watchableCommand(group, 'describe <groups...>', 'show the members, committed offsets and lag of groups').action(
-    (names: readonly string[], options: ClientOptions) =>
-      runAndPrint(options, async (client) => {
-        const groups = await Promise.all(names.map((name) => describeGroup(client, name)))
-        return { json: groups.map(summaryOf), text: groups.map(textOf).join('\n') }
-      }),
+  watchableCommand(
+    group,
+    'describe <groups...>',
+    'show the members, committed offsets and lag of consumer, share and streams groups',
+  ).action((names: readonly string[], options: ClientOptions) =>
+    runAndPrint(options, async (client) => {
+      const groups = await Promise.all(names.map((name) => describeGroup(client, name)))
+      return { json: groups.map(summaryOf), text: groups.map(textOf).join('\n') }
+    }),
   )
 }
 
-function summaryOf({ groupId, state, assignor, coordinator, members, partitions, report }: GroupLag) {
+function summaryOf({ groupId, type, state, assignor, coordinator, members, partitions, report }: GroupLag) {
   return {
     group: groupId,
+    type,
     state,
     assignor,
     coordinator: `${addressText(coordinator)} (${coordinator.nodeId})`,
@@ -37,10 +44,11 @@ function summaryOf({ groupId, state, assignor, coordinator, members, partitions,
 }
 
 function textOf(group: GroupLag): string {
-  const { members, partitions, lag: known, lagSeconds, diagnosis, ...rest } = summaryOf(group)
+  const { type, members, partitions, lag: known, lagSeconds, diagnosis, ...rest } = summaryOf(group)
   const unknown = partitions.filter(({ lag }) => lag === null).length
   const summary = {
     ...rest,
+    ...(type === 'consumer' ? {} : { type }),
     lag: unknown === 0 ? known : `${known}, excluding ${unknown} of ${partitions.length} partitions`,
     ...(lagSeconds === null ? {} : { 'lag in seconds': Math.round(lagSeconds) }),
     ...(diagnosis === null ? {} : { diagnosis: diagnosis.summary, advice: diagnosis.advice }),
@@ -54,6 +62,7 @@ function textOf(group: GroupLag): string {
     lag,
     member,
   ])
+  const { column, offset, reset } = type === 'share' ? START_OFFSETS : COMMITTED_OFFSETS
   const uncommitted = partitions.filter(({ committed }) => committed === null).length
   return [
     table([summary.group, ''], [...Object.entries(summary).slice(1), ...evidence]),
@@ -70,11 +79,9 @@ function textOf(group: GroupLag): string {
         ]),
     ...(rows.length === 0
       ? []
-      : [section('PARTITIONS', table(['TOPIC', 'PARTITION', 'COMMITTED', 'END', 'LAG', 'MEMBER'], rows))]),
+      : [section('PARTITIONS', table(['TOPIC', 'PARTITION', column, 'END', 'LAG', 'MEMBER'], rows))]),
     ...(uncommitted === 0
       ? []
-      : [
-          `No committed offset for ${uncommitted} of ${partitions.length} partitions: consumers start there at auto.offset.reset.\n`,
-        ]),
+      : [`No ${offset} for ${uncommitted} of ${partitions.length} partitions: consumers start there at ${reset}.\n`]),
   ].join('\n')
 }

@@ -1,53 +1,40 @@
-import {
-  brokerReport,
-  ClientError,
-  describeConsumerGroup,
-  fetchCommitted,
-  listOffsets,
-  OffsetTime,
-} from '@kavka/client'
+import { brokerReport, ClientError, groupBy, listOffsets, OffsetTime } from '@kavka/client'
 import type { DescribedGroup, KafkaClient } from '@kavka/client'
 import type { GroupDetailReport, TopicPartition } from '@kavka/protocol'
-import { describeGroupError } from './unknown-group.ts'
+import { groupDetails } from './group-types.ts'
+import type { GroupDetails } from './group-types.ts'
 
 /**
  * A partition of a topic that the group uses. The group uses a topic if it subscribes to the topic, is assigned the
  * topic, or has committed offsets for it.
  */
 export interface PartitionLag extends TopicPartition {
-  /** The committed offset, or null before the first commit. */
+  /** The committed offset, or the start offset of a share group. Null before the first commit. */
   readonly committed: number | null
   readonly end: number | null
   readonly lag: number | null
   readonly lagSeconds: number | null
+  /** The members of a share group can share a partition, and are then separated by commas. */
   readonly member: string | null
   readonly host: string | null
 }
 
-export interface GroupLag extends DescribedGroup {
+export interface GroupLag extends GroupDetails, Pick<DescribedGroup, 'groupId' | 'coordinator'> {
   readonly partitions: readonly PartitionLag[]
   /** Null if the coordinator is Apache Kafka or an earlier version of Kavka. */
   readonly report: GroupDetailReport | null
 }
 
 export async function describeGroup(client: KafkaClient, groupId: string): Promise<GroupLag> {
-  const group = await describeConsumerGroup(client, groupId).catch(async (error: unknown) => {
-    throw await describeGroupError(client, groupId, error)
-  })
-  const committed = await fetchCommitted(client, groupId, null)
-  const offsets = new Map(committed.map((one) => [keyOf(one), one.offset]))
-  const owners = new Map(
-    group.members.flatMap((member) => member.assignment.map((one) => [keyOf(one), member] as const)),
-  )
-  const used = [...committed, ...group.members.flatMap(({ assignment }) => assignment)]
+  const group = await groupDetails(client, groupId)
+  const coordinatorId = await client.coordinatorOf({ type: 'group', key: groupId })
+  const offsets = new Map(group.offsets.map((one) => [keyOf(one), one]))
+  const assigned = group.members.flatMap((member) => member.assignment.map((one) => ({ ...one, member })))
+  const owners = groupBy(assigned, keyOf)
+  const used = [...group.offsets, ...assigned]
   // Partitions without a committed offset matter most. Consumers start these partitions at the auto.offset.reset
   // position and may skip records.
-  const topics = [
-    ...new Set([
-      ...used.map(({ topic }) => topic),
-      ...group.members.flatMap(({ subscribedTopics }) => subscribedTopics),
-    ]),
-  ]
+  const topics = [...new Set([...used.map(({ topic }) => topic), ...group.subscribedTopics])]
   await client.refresh(topics)
   const read = [
     ...used,
@@ -64,26 +51,28 @@ export async function describeGroup(client: KafkaClient, groupId: string): Promi
     sorted.map((one) => ({ ...one, time: OffsetTime.LATEST })),
     { timeoutMs: 5_000 },
   )
-  const report = await brokerReport(client, group.coordinator.nodeId, 'group', groupId).catch((error: unknown) => {
+  const report = await brokerReport(client, coordinatorId, 'group', groupId).catch((error: unknown) => {
     if (error instanceof ClientError) return null
     throw error
   })
   const ages = new Map(report?.partitions.map((one) => [keyOf(one), one.lagSeconds]))
   return {
     ...group,
+    groupId,
+    coordinator: client.cluster.broker(coordinatorId)!,
     report,
     partitions: sorted.map((one, index) => {
-      const offset = offsets.get(keyOf(one)) ?? null
+      const { offset = null, lag = null } = offsets.get(keyOf(one)) ?? {}
       const end = ends[index]!.value?.offset ?? null
-      const owner = owners.get(keyOf(one))
+      const members = owners.get(keyOf(one))?.map(({ member }) => member)
       return {
         ...one,
         committed: offset,
         end,
-        lag: offset === null || end === null ? null : Math.max(0, end - offset),
+        lag: lag ?? (offset === null || end === null ? null : Math.max(0, end - offset)),
         lagSeconds: offset === null ? null : (ages.get(keyOf(one)) ?? null),
-        member: owner?.memberId ?? null,
-        host: owner?.host ?? null,
+        member: members?.map(({ memberId }) => memberId).join() ?? null,
+        host: members?.map(({ host }) => host).join() ?? null,
       }
     }),
   }
