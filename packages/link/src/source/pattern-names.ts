@@ -1,11 +1,21 @@
-/** Relates a regular expression for topics to names and prefixes. Both functions err toward more selected topics. */
+/** Relates a regular expression for topics to names and prefixes. The results err toward more selected topics. */
 import { RE2JS } from 're2js'
 
-const TOKEN = /\\Q.*?(?:\\E|$)|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\]|./gs
+const TOKEN = /\\Q.*?(?:\\E|$)|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]\\])*\]|\{\d+,\d*\}|./gs
 const LITERAL_START = /^(?:(?:[\w-]|\\[._-]|\[[._-]\])(?![?*{]))*/
 const LEADING_GROUP = /^\((?:\?:)?(?!\?)((?:[\w.*+?|-]|\\[._d-]|\[[\w.-]+\])*)\)(?![?*+{])/
 /** A flag also applies to the later alternatives. */
 const FLAG = /\(\?[-imsU]+\)/
+
+/** Turns a list, as MirrorMaker takes it, into alternatives. A comma within brackets or braces separates nothing. */
+export function listAsPattern(list: string): string {
+  const items = splitAt(',', list)
+  if (items.length === 1) return list
+  return items
+    .map((item) => item.trim())
+    .filter((item) => item !== '')
+    .join('|')
+}
 
 /** The result covers all topics that the pattern matches. A final `*` marks a prefix. */
 export function namesOfPattern(pattern: string): string[] {
@@ -28,15 +38,19 @@ export function prefixMatcher(pattern: string): (prefix: string) => boolean {
 }
 
 function alternativesOf(pattern: string): string[] {
-  const alternatives = ['']
+  return splitAt('|', listAsPattern(pattern)).map((one) => one.replace(/^\^(?![?*+{])|(?<!\\)\$$/g, ''))
+}
+
+function splitAt(separator: string, pattern: string): string[] {
+  const parts = ['']
   let depth = 0
   for (const [token] of pattern.matchAll(TOKEN)) {
     if (token === '(') depth++
     if (token === ')') depth--
-    if (token === '|' && depth === 0) alternatives.push('')
-    else alternatives[alternatives.length - 1] += token
+    if (token === separator && depth === 0) parts.push('')
+    else parts[parts.length - 1] += token
   }
-  return alternatives.map((one) => one.replace(/^\^(?![?*+{])|(?<!\\)\$$/g, ''))
+  return parts
 }
 
 /** An expansion of all groups could grow exponentially. */

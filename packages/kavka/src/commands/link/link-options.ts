@@ -35,12 +35,23 @@ const DURATION_MAX_MS = 86_400_000
 export function withDefinitionOptions(command: Command): Command {
   return command
     .option('--from <addresses>', 'bootstrap servers of the source cluster, as the brokers reach them')
-    .option('--source-config <file>', 'Kafka client properties file with the TLS and SASL settings for the source')
-    .option('--topics <regex>', 'copy the topics whose whole name matches; a new link copies all', pattern('--topics'))
-    .option('--exclude-topics <regex>', 'skip the topics whose whole name matches', pattern('--exclude-topics'))
+    .option(
+      '--source-config <file>',
+      'Java or librdkafka client properties file with the TLS and SASL settings for the source',
+    )
+    .option(
+      '--topics <regex>',
+      'copy the topics whose whole name matches; takes a list with commas; a new link copies all',
+      pattern('--topics'),
+    )
+    .option(
+      '--exclude-topics <regex>',
+      'skip the topics whose whole name matches; takes a list with commas',
+      pattern('--exclude-topics'),
+    )
     .option(
       '--groups <regex>',
-      "copy the committed offsets of the matching groups, or '' for none; a new link copies all",
+      "copy the committed offsets of the matching groups, or '' for none; takes a list with commas; a new link copies all",
       pattern('--groups'),
     )
     .option('--no-acls', 'do not copy ACLs')

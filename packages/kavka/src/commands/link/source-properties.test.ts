@@ -65,3 +65,46 @@ test.each([
     /ssl.truststore.location=\S+ is corrupt, or the password is incorrect$/,
   )
 })
+
+test('ignores the blanks after a value, as Java does', async () => {
+  const store = [`ssl.truststore.location=${STORES}/trust.jks `, 'ssl.truststore.password=trustpass \t']
+  const { properties } = await sourcePropertiesOf(saved('bootstrap.servers=old-1', 'security.protocol=SSL ', ...store))
+  expect(properties['ssl.truststore.certificates']).toContain('BEGIN CERTIFICATE')
+})
+
+test("takes librdkafka's names, in which a backslash escapes nothing", async () => {
+  const stores = [`ssl.keystore.location=${STORES}/key.p12`, 'ssl.keystore.password=storepass']
+  const java = (await sourcePropertiesOf(saved('bootstrap.servers=old-1', 'security.protocol=SSL', ...stores)))
+    .properties
+  const [certificate, key] = [java['ssl.keystore.certificate.chain']!, java['ssl.keystore.key']!]
+  writeFileSync(join(directory, 'client.crt'), certificate)
+  writeFileSync(join(directory, 'client.key'), key)
+  const lines = [
+    'metadata.broker.list=old-1',
+    'security.protocol=sasl_ssl',
+    'sasl.mechanisms=SCRAM-SHA-512',
+    'sasl.username=link',
+    String.raw`sasl.password=a\b"c`,
+    `ssl.ca.location=${directory}/client.crt`,
+    `ssl.certificate.location=${directory}/client.crt`,
+    `ssl.key.location=${directory}/client.key`,
+    'ssl.endpoint.identification.algorithm=none',
+  ]
+  expect(await sourcePropertiesOf(saved(...lines))).toEqual({
+    properties: {
+      ...java,
+      'security.protocol': 'SASL_SSL',
+      'sasl.mechanism': 'SCRAM-SHA-512',
+      'sasl.jaas.config': String.raw`org.apache.kafka.common.security.scram.ScramLoginModule required username="link" password="a\\b\"c";`,
+      'ssl.truststore.certificates': certificate,
+      'ssl.endpoint.identification.algorithm': '',
+    },
+    ignored: [],
+  })
+  for (const [line, error] of [
+    ['ssl.ca.location=absent.crt', 'ssl.ca.location=absent.crt cannot be read'],
+    ['sasl.username=', 'needs sasl.username'],
+    ['enable.ssl.certificate.verification=false', 'always verifies'],
+  ])
+    await expect(sourcePropertiesOf(saved(...lines, line!))).rejects.toThrow(error)
+})

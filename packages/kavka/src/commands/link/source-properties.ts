@@ -6,6 +6,7 @@ import { rowsOf } from '@kavka/kernel'
 import { loadTlsMaterial } from '@kavka/security'
 import { withDefaultPort } from '../../session/default-brokers.ts'
 import { UsageError } from '../../usage-error.ts'
+import { withJavaNames } from './librdkafka-properties.ts'
 
 export interface SourceOptions {
   readonly from?: string
@@ -26,8 +27,8 @@ export async function sourcePropertiesOf(
   { from, sourceConfig }: SourceOptions,
   currentServers = '',
 ): Promise<SourceProperties> {
-  const file = sourceConfig === undefined ? {} : readPropertiesFile(sourceConfig)
-  const servers = (from ?? String(file['bootstrap.servers'] ?? currentServers)).trim()
+  const file = sourceConfig === undefined ? {} : readSourceConfig(sourceConfig)
+  const servers = (from ?? file['bootstrap.servers'] ?? currentServers).trim()
   if (servers === '')
     throw new UsageError(
       'kavka: the source cluster has no address: use --from HOST:PORT, or set bootstrap.servers in the file of --source-config',
@@ -46,9 +47,19 @@ export async function sourcePropertiesOf(
     known.has(name) && (usesTls || !name.startsWith('ssl.')) && (usesSasl || !name.startsWith('sasl.'))
   const kept = Object.entries(given).filter(([name]) => isUsed(name) && !STORE_KEY.test(name))
   return {
-    properties: { ...Object.fromEntries(kept), ...(usesTls ? await inlineStores(config) : {}) },
+    properties: {
+      ...Object.fromEntries(kept),
+      ...(file['security.protocol'] && { 'security.protocol': config.securityProtocol }),
+      ...(usesTls ? await inlineStores(config) : {}),
+    },
     ignored: Object.keys(file).filter((name) => REPORTED_KEY.test(name) && !isUsed(name)),
   }
+}
+
+/** Java's clients ignore the blanks around every value, including a password. */
+function readSourceConfig(path: string): Readonly<Record<string, string>> {
+  const entries = Object.entries(readPropertiesFile(path)).map(([name, value]) => [name, String(value).trim()] as const)
+  return withJavaNames(path, Object.fromEntries(entries))
 }
 
 /** Brokers read no files for a link, so the stores are sent as PEM. */
