@@ -105,6 +105,8 @@ export { SCHEMA_REGISTRY_FEATURE } from './metadata/features/schema-validation.t
 export { describeClientQuotas } from './metadata/quotas/describe-client-quotas.ts'
 export { tokenKeysOf } from './quorum-controller/token-keys.ts'
 export type { TokenKeys } from './metadata/delegation-tokens/token-decisions.ts'
+export { exportedUser, fingerprintOf } from './metadata/scram/exported-users.ts'
+export type { ExportedUser } from './metadata/scram/exported-users.ts'
 export { describeScramCredentials } from './metadata/scram/describe-scram-credentials.ts'
 export { decodePartRecord, encodePartRecord, isPartRecord } from './metadata/part-records.ts'
 export { defaultConnectionRate, limitInForce } from './metadata/quotas/limits-in-force.ts'

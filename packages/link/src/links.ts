@@ -7,6 +7,7 @@ import type { LinkOrigin, LinkProgress, LinkRecord, LinkStatus, LinkUpstream, Uu
 import { LinkCommands } from './commands/link-commands.ts'
 import { LinkCopier } from './copy/link-copier.ts'
 import { ReleasedStarts } from './copy/released-starts.ts'
+import { CredentialRotation } from './credential-rotation.ts'
 import type { LinkPorts } from './link-ports.ts'
 import type { LinkScope } from './source/link-scope.ts'
 import { clusterProgress } from './status/cluster-progress.ts'
@@ -37,9 +38,12 @@ export class Links {
       return this.#runners.get(linkId) ?? null
     })
     const starts = new ReleasedStarts(ports)
+    const credentials = new CredentialRotation(ports)
     starts.schedule()
+    credentials.check()
     ports.changes.subscribe(() => {
       starts.schedule()
+      credentials.check()
       if (this.#timer === null || ports.stopped.count > 0) this.#tick()
     })
     this.#tick()

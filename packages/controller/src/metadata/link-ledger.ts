@@ -28,6 +28,10 @@ export interface LedgerValues {
   readonly upstream: Pick<LinkUpstream, 'subject' | 'clusterIds'>
   /** A part of a warning that a repeated command reports again. */
   readonly warning: Declared<'warning'>
+  /** An address in the source, with the bootstrap servers that led to it. Other ones can select another listener. */
+  readonly broker: Declared<'broker'>
+  /** A SCRAM user that the link has copied. Without a fingerprint, it is a local user that the source has had too. */
+  readonly user: Declared<'user'>
   /** The current runner's term, and the version of the link for which it began. */
   readonly term: Declared<'term'>
   /** The partition equals its source below this offset, while `basis` is unchanged. */

@@ -17,6 +17,7 @@ import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
 import { isUnsupported, SHARE_GROUPS_DISABLED } from '../sync/local-offsets.ts'
+import { UserSync } from '../sync/sync-users.ts'
 import { accessLoop } from '../sync/upstreams.ts'
 import { diskFinding, partitionSizes } from './disk-usage.ts'
 import { existingCopyFinding } from './existing-copy.ts'
@@ -49,7 +50,7 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
     const [{ topics, reads }, groups, access] = await Promise.all([
       checkTopics(ports, link, source),
       checkGroups(ports, link, client),
-      checkAccess(ports, link, client),
+      checkAccess(ports, link, source),
     ])
     const copied = topics.filter(({ obstacle }) => obstacle === null)
     const isTiered = link.configs.some(({ name }) => name === 'remote.storage.enable')
@@ -194,7 +195,8 @@ async function checkGroups(ports: LinkPorts, link: LinkRecord, client: KafkaClie
   }
 }
 
-async function checkAccess(ports: LinkPorts, link: LinkRecord, client: KafkaClient) {
+async function checkAccess(ports: LinkPorts, link: LinkRecord, source: Source) {
+  const { client } = source
   const { copiesAcls, copiesQuotas } = link
   const [acls, quotas, users] = await Promise.all([
     attempt(() => aclsOf(client)),
@@ -225,7 +227,8 @@ async function checkAccess(ports: LinkPorts, link: LinkRecord, client: KafkaClie
     add('not-checked', 'quotas', 'The source cannot list quotas (Kafka before 2.6). Create them with `kavka quota set`')
   const loop = await accessLoop(ports, link, client)
   if (loop !== null) add('copy-failed', 'acls', loop)
-  findings.push(...userFindings(users.ok ? users.value : null))
+  const keys = await new UserSync(ports, link).readSource(source)
+  findings.push(...userFindings(users.ok ? users.value : null, keys.ok ? null : keys.error))
   const permissions = [
     {
       operation: 'Describe',

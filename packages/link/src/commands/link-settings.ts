@@ -4,12 +4,12 @@ import { isFollowedSetting } from '@kavka/controller'
 import { rowsOf, validateTopicConfig } from '@kavka/kernel'
 import type { AlterLinkRequest, LinkRecord } from '@kavka/protocol'
 import { scopeOf } from '../source/link-scope.ts'
+import { storedProperty } from '../source/stored-credentials.ts'
 import { invalid } from './command.ts'
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/
 const CLIENT_KEYS = new Set(rowsOf(clientKeys).map(([, { name }]) => name))
 const PROPERTIES_BYTES_MAX = 1 << 20
-const PIECE = /[^]{1,8000}/gu
 const OPTIONS = [
   ['topicPattern', '--topics'],
   ['excludePattern', '--exclude-topics'],
@@ -97,6 +97,6 @@ function storedProperties(properties: NonNullable<AlterLinkRequest['properties']
       throw invalid(
         `A link cannot use ${name} with a file. \`kavka link\` sends the content of key and trust stores, and an OAuth token endpoint must use HTTP or HTTPS`,
       )
-    return { name, pieces: text.match(PIECE) ?? [] }
+    return storedProperty(name, text)
   })
 }

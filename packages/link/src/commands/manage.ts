@@ -7,7 +7,8 @@ import { attempt } from '../attempts.ts'
 import { changeLink, topicsOf } from '../link-metadata.ts'
 import { aclsOf, NO_AUTHORIZER } from '../source/access-entries.ts'
 import { isClusterDenial } from '../source/permissions.ts'
-import { propertiesOf, withSource } from '../source/source.ts'
+import { withSource } from '../source/source.ts'
+import { propertiesOf, withEncryptedCredentials } from '../source/stored-credentials.ts'
 import { accessLoop } from '../sync/upstreams.ts'
 import { refuseSecondAclSource } from './acl-sources.ts'
 import { findLink, invalid, linkOf } from './command.ts'
@@ -51,7 +52,7 @@ export async function prepareLink(command: Command): Promise<LinkRecord> {
 export async function storeNewLink(command: Command, link: LinkRecord): Promise<void> {
   if (findLink(command)?.linkId === link.linkId) return
   command.checkAwaited()
-  await changeLink(command.ports, link.linkId, { kind: 'put', link })
+  await changeLink(command.ports, link.linkId, { kind: 'put', link: withEncryptedCredentials(command.ports, link) })
   command.changed(`cluster link ${link.name} created from ${propertiesOf(link)['bootstrap.servers']}`)
 }
 
@@ -90,7 +91,8 @@ export async function setState(command: Command, state: 'active' | 'paused' | 'r
 }
 
 async function put({ ports, changed }: Command, link: LinkRecord, verb: string): Promise<object> {
-  await changeLink(ports, link.linkId, { kind: 'put', link: { ...link, version: link.version + 1 } })
+  const stored = { ...withEncryptedCredentials(ports, link), version: link.version + 1 }
+  await changeLink(ports, link.linkId, { kind: 'put', link: stored })
   changed(`cluster link ${link.name} ${verb}`)
   return {}
 }

@@ -63,7 +63,11 @@ export async function sourceUsersOf(ports: LinkPorts, client: KafkaClient): Prom
     .filter(([user, theirs]) => !(ours.get(user) ?? []).some(({ mechanism }) => theirs.includes(mechanism)))
     .map(([user]) => user)
     .toSorted()
-  const inSettings = await staticUsersAmong(ports.local, names)
+  const inSettings = new Set(
+    (await staticCredentialsOf(ports.local, names)).flatMap(({ user, mechanism }) =>
+      mechanism.startsWith('SCRAM') ? user : [],
+    ),
+  )
   const absent = names.filter((name) => !inSettings.has(name))
   const own = saslUserOf(client)
   return {
@@ -74,10 +78,6 @@ export async function sourceUsersOf(ports: LinkPorts, client: KafkaClient): Prom
   }
 }
 
-export async function missingUsersOf(ports: LinkPorts, client: KafkaClient): Promise<string[] | null> {
-  return (await sourceUsersOf(ports, client))?.missing ?? null
-}
-
 /** Null unless the client authenticates with a user name. */
 export function saslUserOf({ config }: KafkaClient): string | null {
   if (!config.securityProtocol.startsWith('SASL')) return null
@@ -85,13 +85,14 @@ export function saslUserOf({ config }: KafkaClient): string | null {
   return modules.ok ? (modules.value[0]?.options.get('username') ?? null) : null
 }
 
-async function staticUsersAmong(local: KafkaClient, names: readonly string[]): Promise<Set<string>> {
-  if (names.length === 0) return new Set()
+/** The passwords that this broker's sasl.jaas.config defines for these users. */
+export async function staticCredentialsOf(local: KafkaClient, names: readonly string[]) {
+  if (names.length === 0) return []
   const { staticCredentials } = await local.toAnyBroker('DescribeUserScramCredentials', {
     users: names.map((name) => ({ name })),
     includeStaticCredentials: true,
   })
-  return new Set(staticCredentials.filter(({ mechanism }) => mechanism.startsWith('SCRAM')).map(({ user }) => user))
+  return staticCredentials
 }
 
 /** The links with which a Kavka source copies, or has copied, this cluster. */

@@ -11,7 +11,7 @@ const RETRY_MS = 100
 /** Accepts changed entries only when all fresh brokers have them, so that a lagging one cannot undo a change. */
 export async function readAgreed<Entry>(
   source: Source,
-  subject: 'ACLs' | 'quotas',
+  subject: 'ACLs' | 'quotas' | 'users',
   read: (client: KafkaClient) => Promise<Entry[] | null>,
 ): Promise<Entry[] | null> {
   const { client, agreedDigests } = source

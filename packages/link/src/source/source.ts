@@ -13,6 +13,8 @@ import type { LinkRecord, MetadataResponse } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { PartialSourceError, pollBrokers } from './broker-poll.ts'
 import { ForeignClusterError, openChecked } from './checked-connection.ts'
+import { bootstrapServersOf, configuredServersOf } from './known-brokers.ts'
+import { decryptedProperties } from './stored-credentials.ts'
 
 export type SourceTopic = MetadataResponse['topics'][number] & { readonly name: string }
 
@@ -44,19 +46,23 @@ export class Source {
     const { scheduler, random, stopped } = ports
     this.#ports = ports
     this.#link = link
+    const properties = decryptedProperties(ports, link)
     this.client = new KafkaClient(
       {
         'default.api.timeout.ms': 15_000,
         'socket.connection.setup.timeout.ms': 5_000,
-        ...propertiesOf(link),
+        ...properties,
+        'bootstrap.servers': bootstrapServersOf(ports, link),
         // A source that runs release 0.4.0 recognizes a link only by this ID.
         'client.id': SOURCE_CLIENT_ID_PREFIX + link.name,
       },
       {
         scheduler,
         random,
-        connect: (address, options) =>
-          openChecked(ports, link.sourceClusterId, address, { ...options, clientRole: ClientRole.REMOTE_LINK }),
+        connect: async (address, options) => {
+          if (properties === null) throw new ClientError(undecryptableText(link))
+          return openChecked(ports, link.sourceClusterId, address, { ...options, clientRole: ClientRole.REMOTE_LINK })
+        },
       },
     )
     this.#unsubscribe = stopped.subscribe(() => this.close())
@@ -153,7 +159,7 @@ export class Source {
 
   /** Clusters with the same settings can have the same ID, so only an address shows that the source is this one. */
   #problemOfIdentity({ clusterId, brokers }: MetadataResponse): string | null {
-    const address = this.client.config.bootstrapServers.join()
+    const address = configuredServersOf(this.#link)
     const own = [...this.#ports.image().brokers.values()].flatMap(({ endpoints }) => endpoints)
     if (
       clusterId === this.#ports.clusterId &&
@@ -164,8 +170,8 @@ export class Source {
   }
 }
 
-export function propertiesOf({ properties }: LinkRecord): Record<string, string> {
-  return Object.fromEntries(properties.map(({ name, pieces }) => [name, pieces.join('')]))
+function undecryptableText({ name }: LinkRecord): string {
+  return `the link's credentials are encrypted with another kavka.cluster.secret. Give this broker that secret, also as kavka.cluster.alternate.secret, or store them again with \`kavka link set ${name} --source-config FILE\``
 }
 
 export async function withSource<Value>(

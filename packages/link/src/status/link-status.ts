@@ -14,7 +14,7 @@ import type {
 } from '@kavka/protocol'
 import { hasKnownDifference, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { LinkScope } from '../source/link-scope.ts'
-import { propertiesOf } from '../source/source.ts'
+import { propertiesOf } from '../source/stored-credentials.ts'
 import type { ClusterProgress } from './cluster-progress.ts'
 
 type Lag = Pick<LinkStatus, 'lagRecords' | 'lagMs'>

@@ -6,8 +6,8 @@ import type { LinkProblem, LinkRecord, LinkSync } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { missingUsersOf } from '../source/access-entries.ts'
 import { PartialSourceError } from '../source/broker-poll.ts'
+import { rememberBrokers } from '../source/known-brokers.ts'
 import { isClusterDenial, mayHideGroups } from '../source/permissions.ts'
 import { Source } from '../source/source.ts'
 import { StallDetector } from '../source/stalled-metadata.ts'
@@ -18,6 +18,7 @@ import { PROBLEMS_MAX, StoredFailures } from './stored-failures.ts'
 import { syncAcls, syncQuotas } from './sync-access.ts'
 import { GroupSync } from './sync-groups.ts'
 import { syncTopics } from './sync-topics.ts'
+import { UserSync } from './sync-users.ts'
 import { UnseenTopics } from './unseen-topics.ts'
 import { refuseLoop, storeUpstreams } from './upstreams.ts'
 
@@ -41,6 +42,7 @@ export class LinkRunner {
   readonly unseen: UnseenTopics
   readonly #ports: Required<LinkPorts>
   readonly #absent: AbsentTopics
+  readonly #users: UserSync
   readonly #failed: MarkedNames
   readonly #failures: StoredFailures
   readonly #stalls = new StallDetector()
@@ -50,7 +52,6 @@ export class LinkRunner {
       { dueMs: -Infinity, last: Promise.resolve<LinkProblem[]>([]), problems: [] as LinkProblem[] },
     ]),
   )
-  #missingUsers: readonly string[] | null = null
   #hasTerm = false
   #isClosed = false
 
@@ -61,6 +62,7 @@ export class LinkRunner {
     this.source = new Source(ports, link)
     this.groups = new GroupSync(ports)
     this.unseen = new UnseenTopics(ports, link)
+    this.#users = new UserSync(ports, link)
     this.#absent = new AbsentTopics(ports, link)
     this.#failed = new MarkedNames(ports, link, 'failed-subject')
     this.#failures = new StoredFailures(ports, link)
@@ -78,7 +80,8 @@ export class LinkRunner {
       hiddenTopicNames: this.unseen.names,
       mayHideGroups: this.#failed.has('groups'),
       differentSettings: Array.from(differentSettings, ([groupId, names]) => ({ groupId, names })),
-      missingUsers: this.#missingUsers,
+      missingUsers: this.#users.missing,
+      findings: this.#users.findings,
       problems: [
         ...absent,
         ...this.#failures.except(problems),
@@ -152,6 +155,7 @@ export class LinkRunner {
     if (!begun.ok) return [roundFailure(subject, begun.error)]
     const reached = await attempt(() => this.source.reachFresh())
     if (!reached.ok) return [{ subject: 'source', name: null, message: outageText(reached.error) }]
+    if (subject === 'topics') await attempt(() => rememberBrokers(this.#ports, this.link, reached.value))
     const result = await attempt(() => this.#round(subject, topics))
     const problems = result.ok ? result.value : [roundFailure(subject, result.error)]
     // The next round repeats a failed write.
@@ -184,12 +188,12 @@ export class LinkRunner {
       return syncQuotas(this.#ports, link, source)
     }
     await attemptEach([storeUpstreams, storeChainedTopics], (store) => store(this.#ports, link, source.client))
-    const users = await attempt(() => missingUsersOf(this.#ports, source.client))
-    this.#missingUsers = users.ok ? users.value : null
     const result = await attempt(async () => {
       await refuseLoop(this.#ports, link, source.client, subject)
       return syncAcls(this.#ports, link, source, [...topics])
     })
+    // A new user must not log in before the ACLs that limit it.
+    await this.#users.run(source, result.ok)
     const failed: Subject[] = result.ok && result.value.length === 0 ? [] : ['acls']
     const hidesGroups = await mayHideGroups(link, source.client, link.copiesAcls && result.ok)
     if (hidesGroups ?? this.#failed.has('groups')) failed.push('groups')

@@ -28,6 +28,7 @@ test.each([
   [ApiKey.ScrubLogs, { start: true }, 'Alter Cluster'],
   [ApiKey.DescribeLinks, {}, 'Describe Cluster'],
   [ApiKey.CopyOffsets, {}, 'ClusterAction Cluster'],
+  [ApiKey.ExportUsers, {}, 'Alter Cluster'],
   [ApiKey.AlterLink, { action: 'check' }, 'Alter Cluster'],
 ])('the API %i with %j needs %s', (key, request, permission) => {
   const { access } = handlers.find(({ apiKey }) => apiKey === key)!

@@ -62,7 +62,7 @@ test('ACLs and quotas follow the source, except for local ones and those of a pr
     problems: [],
   })
   expect(await listAcls(client)).toHaveLength(3)
-  expect((await describeLinks(client))[0]!.sync?.missingUsers).toEqual(['ann'])
+  expect((await describeLinks(client))[0]!.sync?.missingUsers).toEqual([])
 
   await alterLink(client, 'promote', { name, quietMs: 0, topics: ['payments'] })
   await deleteAcls(source.client, [{}])

@@ -98,7 +98,9 @@ async function findingsOn(wanted: LinkFinding['subject']): Promise<string[]> {
 
 test("the users to create omit this cluster's administrator and the link's own user", async () => {
   expect((await check()).missingUsers).toEqual(['ann'])
-  expect((await findingsOn('users')).join()).toMatch(
+  expect((await findingsOn('users')).join()).toContain('note: The link copies SCRAM users')
+  const { findings } = await alterLink(target.client, 'check', { ...request(), copiesAcls: 0 })
+  expect(findings.map(({ message }) => message).join()).toMatch(
     /: ann \(SCRAM-SHA-512\),.*sasl.jaas.config: admin\..*its user link only/,
   )
 })

@@ -90,6 +90,8 @@ import {
   describeLinksResponseCodec,
   describeReportRequestCodec,
   describeReportResponseCodec,
+  exportUsersRequestCodec,
+  exportUsersResponseCodec,
   linkProgressRequestCodec,
   linkProgressResponseCodec,
   listTrashRequestCodec,
@@ -372,6 +374,7 @@ export const ApiKey = {
   RestoreBackup: 10012,
   AlterLink: 10013,
   DescribeLinks: 10014,
+  ExportUsers: 10019,
   CommitTier: 10020,
   RemoveTier: 10021,
   BackupStep: 10022,
@@ -406,6 +409,7 @@ export type ExtensionApiName =
   | 'RestoreBackup'
   | 'AlterLink'
   | 'DescribeLinks'
+  | 'ExportUsers'
   | 'CommitTier'
   | 'RemoveTier'
   | 'BackupStep'
@@ -1481,6 +1485,16 @@ export const apiRows = [
     latestVersionUnstable: false,
     requestCodec: describeLinksRequestCodec,
     responseCodec: describeLinksResponseCodec,
+  },
+  {
+    key: 10019,
+    name: 'ExportUsers',
+    listeners: ['broker'],
+    clusterAction: false,
+    forwardedToController: false,
+    latestVersionUnstable: false,
+    requestCodec: exportUsersRequestCodec,
+    responseCodec: exportUsersResponseCodec,
   },
   {
     key: 10020,

@@ -23,6 +23,8 @@
 //   schema/extensions/describe-links-response.kschema
 //   schema/extensions/describe-report-request.kschema
 //   schema/extensions/describe-report-response.kschema
+//   schema/extensions/export-users-request.kschema
+//   schema/extensions/export-users-response.kschema
 //   schema/extensions/link-progress-request.kschema
 //   schema/extensions/link-progress-response.kschema
 //   schema/extensions/list-trash-request.kschema
@@ -3208,6 +3210,179 @@ export const describeReportResponseCodec: MessageCodec<DescribeReportResponse> =
     }
 
     return { read: readDescribeReportResponse, write: writeDescribeReportResponse, defaults: defaultDescribeReportResponse }
+  },
+})
+
+export interface ExportUsersRequest {
+  readonly knownDigest: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const exportUsersRequestCodec: MessageCodec<ExportUsersRequest> = defineCodec({
+  name: 'ExportUsersRequest',
+  apiKey: 10019,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultExportUsersRequest(): ExportUsersRequest {
+      return {
+        knownDigest: '',
+      }
+    }
+
+    function readExportUsersRequest(r: Reader, _v: number): ExportUsersRequest {
+      const knownDigest: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { knownDigest, unknownTags }
+      }
+      return { knownDigest }
+    }
+
+    function writeExportUsersRequest(w: Writer, x: Encodable<ExportUsersRequest>, _v: number): void {
+      const knownDigest = x.knownDigest ?? ''
+      w.compactString(knownDigest)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    return { read: readExportUsersRequest, write: writeExportUsersRequest, defaults: defaultExportUsersRequest }
+  },
+})
+
+export interface ExportUsersResponse {
+  readonly throttleTimeMs: number
+  readonly errorCode: number
+  readonly digest: string
+  readonly users: readonly ExportUsersResponseExportedUser[] | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface ExportUsersResponseExportedUser {
+  readonly name: string
+  readonly credentials: readonly ExportUsersResponseExportedCredential[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface ExportUsersResponseExportedCredential {
+  readonly mechanism: number
+  readonly iterations: number
+  readonly salt: Buffer
+  readonly storedKey: Buffer
+  readonly serverKey: Buffer
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export const exportUsersResponseCodec: MessageCodec<ExportUsersResponse> = defineCodec({
+  name: 'ExportUsersResponse',
+  apiKey: 10019,
+  versions: [0, 0],
+  flexibleFrom: 0,
+  functions: () => {
+    function defaultExportUsersResponse(): ExportUsersResponse {
+      return {
+        throttleTimeMs: 0,
+        errorCode: 0,
+        digest: '',
+        users: null,
+      }
+    }
+
+    function readExportUsersResponse(r: Reader, v: number): ExportUsersResponse {
+      let n = 0
+      const throttleTimeMs: number = r.int32()
+      const errorCode: number = r.int16()
+      const digest: string = r.compactString()
+      const users: readonly ExportUsersResponseExportedUser[] | null = ((n = r.compactNullableArrayCount(3)) < 0 ? null : readExportUsersResponseExportedUserList(r, v, n))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { throttleTimeMs, errorCode, digest, users, unknownTags }
+      }
+      return { throttleTimeMs, errorCode, digest, users }
+    }
+
+    function writeExportUsersResponse(w: Writer, x: Encodable<ExportUsersResponse>, v: number): void {
+      const throttleTimeMs = x.throttleTimeMs ?? 0
+      w.int32(throttleTimeMs)
+      const errorCode = x.errorCode ?? 0
+      w.int16(errorCode)
+      const digest = x.digest ?? ''
+      w.compactString(digest)
+      const users = x.users ?? null
+      if (users === null) w.unsignedVarint(0)
+      else {
+        w.unsignedVarint(users.length + 1)
+        writeExportUsersResponseExportedUserList(w, users, v)
+      }
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readExportUsersResponseExportedUser(r: Reader, v: number): ExportUsersResponseExportedUser {
+      const name: string = r.compactString()
+      const credentials: readonly ExportUsersResponseExportedCredential[] = readExportUsersResponseExportedCredentialList(r, v, r.compactArrayCount(9))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, credentials, unknownTags }
+      }
+      return { name, credentials }
+    }
+
+    function readExportUsersResponseExportedUserList(r: Reader, v: number, count: number): ExportUsersResponseExportedUser[] {
+      const list: ExportUsersResponseExportedUser[] = []
+      for (let i = 0; i < count; i++) list.push(readExportUsersResponseExportedUser(r, v))
+      return list
+    }
+
+    function writeExportUsersResponseExportedUser(w: Writer, x: Encodable<ExportUsersResponseExportedUser>, v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const credentials = x.credentials ?? []
+      w.unsignedVarint(credentials.length + 1)
+      writeExportUsersResponseExportedCredentialList(w, credentials, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeExportUsersResponseExportedUserList(w: Writer, list: readonly Encodable<ExportUsersResponseExportedUser>[], v: number): void {
+      for (const item of list) writeExportUsersResponseExportedUser(w, item, v)
+    }
+
+    function readExportUsersResponseExportedCredential(r: Reader, _v: number): ExportUsersResponseExportedCredential {
+      const mechanism: number = r.int8()
+      const iterations: number = r.int32()
+      const salt: Buffer = r.compactBytes()
+      const storedKey: Buffer = r.compactBytes()
+      const serverKey: Buffer = r.compactBytes()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { mechanism, iterations, salt, storedKey, serverKey, unknownTags }
+      }
+      return { mechanism, iterations, salt, storedKey, serverKey }
+    }
+
+    function readExportUsersResponseExportedCredentialList(r: Reader, v: number, count: number): ExportUsersResponseExportedCredential[] {
+      const list: ExportUsersResponseExportedCredential[] = []
+      for (let i = 0; i < count; i++) list.push(readExportUsersResponseExportedCredential(r, v))
+      return list
+    }
+
+    function writeExportUsersResponseExportedCredential(w: Writer, x: Encodable<ExportUsersResponseExportedCredential>, _v: number): void {
+      const mechanism = x.mechanism ?? 0
+      w.int8(mechanism)
+      const iterations = x.iterations ?? 0
+      w.int32(iterations)
+      const salt = x.salt ?? NO_BYTES
+      w.compactBytes(salt)
+      const storedKey = x.storedKey ?? NO_BYTES
+      w.compactBytes(storedKey)
+      const serverKey = x.serverKey ?? NO_BYTES
+      w.compactBytes(serverKey)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeExportUsersResponseExportedCredentialList(w: Writer, list: readonly Encodable<ExportUsersResponseExportedCredential>[], v: number): void {
+      for (const item of list) writeExportUsersResponseExportedCredential(w, item, v)
+    }
+
+    return { read: readExportUsersResponse, write: writeExportUsersResponse, defaults: defaultExportUsersResponse }
   },
 })
 

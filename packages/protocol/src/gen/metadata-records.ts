@@ -1094,6 +1094,8 @@ export interface LinkLedgerRecordLedgerEntry {
   readonly term: LinkLedgerRecordRunnerTerm | null
   readonly verified: LinkLedgerRecordVerified | null
   readonly lateWrite: LinkLedgerRecordLateWrite | null
+  readonly broker: LinkLedgerRecordSourceBroker | null
+  readonly user: LinkLedgerRecordCopiedUser | null
   readonly unknownTags?: readonly UnknownTag[]
 }
 
@@ -1207,6 +1209,19 @@ export interface LinkLedgerRecordLateWrite {
   readonly unknownTags?: readonly UnknownTag[]
 }
 
+export interface LinkLedgerRecordSourceBroker {
+  readonly bootstrapServers: string
+  readonly nodeId: number
+  readonly address: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface LinkLedgerRecordCopiedUser {
+  readonly name: string
+  readonly fingerprint: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
 export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec({
   name: 'LinkLedgerRecord',
   apiKey: 1057,
@@ -1257,6 +1272,8 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
         term: null,
         verified: null,
         lateWrite: null,
+        broker: null,
+        user: null,
       }
     }
 
@@ -1274,6 +1291,8 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
       let term: LinkLedgerRecordRunnerTerm | null = null
       let verified: LinkLedgerRecordVerified | null = null
       let lateWrite: LinkLedgerRecordLateWrite | null = null
+      let broker: LinkLedgerRecordSourceBroker | null = null
+      let user: LinkLedgerRecordCopiedUser | null = null
       let unknownTags: UnknownTag[] | undefined
       for (let tags = r.unsignedVarint(); tags > 0; tags--) {
         const tag = r.unsignedVarint()
@@ -1318,6 +1337,12 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
           case 12:
             lateWrite = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordLateWrite(r, v))
             break
+          case 20:
+            broker = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordSourceBroker(r, v))
+            break
+          case 21:
+            user = (r.unsignedVarint() === 0 ? null : readLinkLedgerRecordCopiedUser(r, v))
+            break
           default:
             unknownTags = r.unknownTag(unknownTags, tag, end)
         }
@@ -1338,6 +1363,8 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
           term,
           verified,
           lateWrite,
+          broker,
+          user,
           unknownTags,
         }
       }
@@ -1355,6 +1382,8 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
         term,
         verified,
         lateWrite,
+        broker,
+        user,
       }
     }
 
@@ -1372,6 +1401,8 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
       const term = x.term ?? null
       const verified = x.verified ?? null
       const lateWrite = x.lateWrite ?? null
+      const broker = x.broker ?? null
+      const user = x.user ?? null
       const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
       let tags = unknown.length
       if (acl !== null) tags++
@@ -1387,6 +1418,8 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
       if (term !== null) tags++
       if (verified !== null) tags++
       if (lateWrite !== null) tags++
+      if (broker !== null) tags++
+      if (user !== null) tags++
       w.unsignedVarint(tags)
       let next = 0
       next = w.unknownTags(unknown, next, 0)
@@ -1516,6 +1549,26 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
         else {
           w.unsignedVarint(1)
           writeLinkLedgerRecordLateWrite(w, lateWrite, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 20)
+      if (broker !== null) {
+        const start = w.beginTag(20)
+        if (broker === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordSourceBroker(w, broker, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 21)
+      if (user !== null) {
+        const start = w.beginTag(21)
+        if (user === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeLinkLedgerRecordCopiedUser(w, user, v)
         }
         w.endTag(start)
       }
@@ -1871,6 +1924,45 @@ export const linkLedgerRecordCodec: MessageCodec<LinkLedgerRecord> = defineCodec
       w.int64(offset)
       const records = x.records ?? 0
       w.int64(records)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordSourceBroker(r: Reader, _v: number): LinkLedgerRecordSourceBroker {
+      const bootstrapServers: string = r.compactString()
+      const nodeId: number = r.int32()
+      const address: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { bootstrapServers, nodeId, address, unknownTags }
+      }
+      return { bootstrapServers, nodeId, address }
+    }
+
+    function writeLinkLedgerRecordSourceBroker(w: Writer, x: Encodable<LinkLedgerRecordSourceBroker>, _v: number): void {
+      const bootstrapServers = x.bootstrapServers ?? ''
+      w.compactString(bootstrapServers)
+      const nodeId = x.nodeId ?? 0
+      w.int32(nodeId)
+      const address = x.address ?? ''
+      w.compactString(address)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readLinkLedgerRecordCopiedUser(r: Reader, _v: number): LinkLedgerRecordCopiedUser {
+      const name: string = r.compactString()
+      const fingerprint: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, fingerprint, unknownTags }
+      }
+      return { name, fingerprint }
+    }
+
+    function writeLinkLedgerRecordCopiedUser(w: Writer, x: Encodable<LinkLedgerRecordCopiedUser>, _v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const fingerprint = x.fingerprint ?? ''
+      w.compactString(fingerprint)
       w.unknownTagsOnly(x.unknownTags)
     }
 

@@ -8,6 +8,7 @@ import type {
   LinkRecord,
   Uuid,
 } from '@kavka/protocol'
+import type { ExportedUser } from '../scram/exported-users.ts'
 import type { LedgerEntry } from '../link-ledger.ts'
 
 export type LinkChange =
@@ -19,6 +20,8 @@ export type LinkChange =
   | ReversedTopic
   | ResolvedStops
   | CopiedAccess
+  /** From format level 5. */
+  | { readonly kind: 'users'; readonly users: readonly ExportedUser[] }
   | {
       readonly kind: 'release'
       readonly topicIds: readonly Uuid[]

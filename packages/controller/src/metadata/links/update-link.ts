@@ -19,6 +19,7 @@ import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import { decideDiscard } from './auto-created-topics.ts'
 import { decideCopiedAccess } from './copied-access.ts'
 import { legacyChangeIn } from './legacy-link-changes.ts'
+import { decideCopiedUsers } from './copied-users.ts'
 import type { LinkChange } from './link-change.ts'
 import {
   decideResolve,
@@ -76,6 +77,8 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
       return decideReversedTopic(context, link, change)
     case 'resolve':
       return decideResolve(context, change)
+    case 'users':
+      return decideCopiedUsers(image, link, change.users)
     case 'access':
       return decideCopiedAccess(context, link, change)
     default:

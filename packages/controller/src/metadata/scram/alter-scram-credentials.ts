@@ -56,6 +56,14 @@ export function decideAlterScramCredentials(
   }
 }
 
+/** For a credential of another cluster, whose keys are already derived. */
+export function isUsableCredential(
+  name: string,
+  { mechanism, iterations }: Pick<Upsertion, 'mechanism' | 'iterations'>,
+): boolean {
+  return checkName({ name, mechanism }) === null && iterations >= ITERATIONS_MIN && iterations <= ITERATIONS_MAX
+}
+
 function checkName({ name, mechanism }: Deletion): ApiError | null {
   if (name === '') return apiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Username must not be empty')
   const isKnown = mechanism === SCRAM_SHA_256 || mechanism === SCRAM_SHA_512
@@ -75,7 +83,7 @@ function deleted({ image }: DecisionContext, { name, mechanism }: Deletion): Par
 }
 
 /** The requester of a token knows its HMAC, and could keep authenticating as the token's owner. */
-function tokenRevocations(tokens: DelegationTokens, principal: string): PartOutcome['records'] {
+export function tokenRevocations(tokens: DelegationTokens, principal: string): PartOutcome['records'] {
   return [...tokens.values()]
     .filter(({ owner, requester }) => owner === principal || requester === principal)
     .map(({ tokenId }) => ({ kind: 'remove-delegation-token', tokenId }))

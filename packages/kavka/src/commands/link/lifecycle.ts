@@ -39,7 +39,7 @@ export function addCreateLinkCommand(link: Command): void {
 export function addSetLinkCommand(link: Command): void {
   withDefinitionOptions(
     clientCommand(link, 'set <link>', "change a link's address, credentials, patterns or throttle")
-      .option('--acls', 'copy ACLs')
+      .option('--acls', 'copy ACLs and SCRAM users')
       .option('--quotas', 'copy quotas'),
   ).action((name: string, options: DefinitionOptions) =>
     runAndPrint(options, async (client) => {

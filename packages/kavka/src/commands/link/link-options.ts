@@ -54,7 +54,7 @@ export function withDefinitionOptions(command: Command): Command {
       "copy the committed offsets of the matching groups, or '' for none; takes a list with commas; a new link copies all",
       pattern('--groups'),
     )
-    .option('--no-acls', 'do not copy ACLs')
+    .option('--no-acls', 'do not copy ACLs and SCRAM users')
     .option('--no-quotas', 'do not copy quotas')
     .option('--throttle <rate>', 'bytes per second that each broker may copy, such as 50MiB; 0 is unlimited', (text) =>
       text === '0' ? 0 : rateParser('--throttle')(text),

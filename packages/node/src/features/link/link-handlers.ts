@@ -4,6 +4,7 @@ import type { ExtensionHandler } from '@kavka/broker'
 import type { Links } from '@kavka/link'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import { copyOffsetsHandler } from './copy-offsets.ts'
+import { exportUsersHandler } from './export-users.ts'
 
 type LoadLinks = () => Promise<Links>
 
@@ -65,4 +66,5 @@ export const linkHandlers = (load: LoadLinks) => [
   describeLinks(load),
   linkProgress(load),
   copyOffsetsHandler,
+  exportUsersHandler,
 ]
