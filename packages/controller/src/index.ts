@@ -190,12 +190,16 @@ export { copyEpochOf, isReadOnlyCopy, readOnlyReason, succeedsLink, topicsCutFro
 export type { LinkedTopic } from './metadata/links-part.ts'
 export type {
   AccessRequest,
-  EmptyEnd,
   LinkChange,
   PartitionDifference,
   PartitionUpdate,
   ReversedTopic,
 } from './metadata/links/link-change.ts'
+export { cutEndOf, cutOf, cutOffsetOf, EMPTY_END_EPOCH, storedStop } from './metadata/links/linked-partition.ts'
+export type { CopyProof, LinkedPartition, PartitionStop, TombstoneCoverage } from './metadata/links/linked-partition.ts'
+export { changedFields } from './metadata/links/partition-codec.ts'
+export { afterLeaderTransition, safeOffsetAfter } from './metadata/links/partition-transitions.ts'
+export type { LeaderTransition } from './metadata/links/partition-transitions.ts'
 export { choicesOf, rewindFloorOf } from './metadata/links/linked-partitions.ts'
 export { PRODUCER_ID_GAP } from './metadata/producer-ids/allocate-producer-ids.ts'
 export { canSpare, degradationOf, isAvoided, isDemoted } from './metadata/degradation-part.ts'

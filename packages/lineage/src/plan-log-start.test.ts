@@ -1,7 +1,6 @@
 import { emptyImage, lineageOf } from '@kavka/controller'
 import type { MetadataImage, PartitionLineage } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
-import type { LinkedPartitionRecord } from '@kavka/protocol'
 import { STAGES } from './log-start.ts'
 import type { LogStart, Stage } from './log-start.ts'
 import { planLogStart } from './plan-log-start.ts'
@@ -10,10 +9,10 @@ const byId = (value: object, id: string = ZERO_UUID) => new Map([[id, value]])
 const backup = (progress: [number, object][]) => ({
   restores: { topics: byId({ partitions: [{ startOffset: 10, endOffset: 20 }], progress: new Map(progress) }) },
 })
-const link = (change: Partial<LinkedPartitionRecord>, topicId: string = ZERO_UUID) => {
-  const epochs = { formerEpoch: 1, copyEpoch: 3, rewindEpoch: 6, replacedEpoch: 6, earlierEnds: [], rewoundEnds: [] }
-  const offsets = { startOffset: 5, groupStartOffset: 8, formerEndOffset: 7, rewindOffset: 50, gapEndOffset: -1 }
-  const partitions = new Map([[0, { topicId, ...epochs, ...offsets, cutOffset: -1, nextOffset: -1, ...change }]])
+const link = (isPending: boolean, state: object = { state: 'copying' }, topicId: string = ZERO_UUID) => {
+  const reversal = { epoch: 1, endOffset: 7, earlier: [] }
+  const history = { reversal, rewind: { epoch: 6, offset: 50, isPending }, replacedEpoch: 6, rewoundEnds: [] }
+  const partitions = new Map([[0, { topicId, copyEpoch: 3, startOffset: 5, groupStartOffset: 8, history, ...state }]])
   return { links: { byId: new Map(), topics: byId({ state: 'linked', partitions }, topicId) } }
 }
 const closing = { isComplete: true, logStartOffset: 15, endOffset: 40, lastEpoch: 4, restoreEpoch: 5, nextOffset: 42 }
@@ -21,10 +20,10 @@ const IMAGE_PARTS: Record<string, object> = {
   loading: backup([]),
   backup: backup([[0, { nextOffset: 30 }]]),
   trash: { restoredTopics: { byId: byId({ formerIds: ['former'], partitions: [closing] }) } },
-  link: link({}),
-  rewinding: link({ isRewinding: true }),
-  cutover: link({ cutOffset: 50, nextOffset: 52 }),
-  'former link': link({ isRewinding: true }, 'former'),
+  link: link(false),
+  rewinding: link(true),
+  cutover: link(false, { state: 'writable', cut: { offset: 50, gapEndOffset: null, nextOffset: 52 } }),
+  'former link': link(true, undefined, 'former'),
 }
 /** Producer 7 has committed a transaction that spans the end of the tier. */
 const spanningTransactions = [{ producerId: 7, producerEpoch: 0, isAborted: false }]

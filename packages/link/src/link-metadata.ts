@@ -1,14 +1,15 @@
 /** Reads and changes the metadata of a link. */
 import { BrokerError, throwUnlessNone } from '@kavka/client'
-import { currentTopicId, legacyChange, nodeRequest } from '@kavka/controller'
-import type { LinkChange, LinkedTopic, MetadataImage } from '@kavka/controller'
+import { currentTopicId, legacyChange, nodeRequest, storedStop } from '@kavka/controller'
+import type { LinkChange, LinkedPartition, LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
-import type { LinkedPartitionRecord, LinkRecord, UpdateLinkResponse, Uuid } from '@kavka/protocol'
+import type { LinkRecord, UpdateLinkResponse, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from './link-ports.ts'
 
 const REQUEST_TIMEOUT_MS = 10_000
 
-export type NamedPartition = LinkedPartitionRecord & { readonly topic: string }
+export type NamedPartition = LinkedPartition & { readonly topic: string }
+export type NamedStop = Extract<NamedPartition, { state: 'stopped' }>
 
 export class ControllerTimeoutError extends BrokerError {
   constructor() {
@@ -70,5 +71,7 @@ export function partitionsOf({ name, partitions }: LinkedTopic): NamedPartition[
 
 /** A verification has failed, so the topic and its source may not share the records below the cutover. */
 export function hasKnownDifference({ partitions }: LinkedTopic): boolean {
-  return [...partitions.values()].some((one) => one.difference !== '' || one.hasAcceptedDifference)
+  return [...partitions.values()].some(
+    (one) => storedStop(one)?.reason === 'different' || one.history.hasAcceptedDifference,
+  )
 }

@@ -9,7 +9,15 @@ export const SOURCE_CLIENT_ID_PREFIX = 'kavka-link-'
 /** A link gets this leader epoch from a Kavka source for a committed offset that another link has copied there. */
 export const UNCHANGED_COPY_EPOCH = -2
 
-export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' | 'tombstones' | 'unreadable' | 'gap'
+export type LinkStopReason =
+  | 'truncated'
+  | 'recreated'
+  | 'deleted'
+  | 'expired'
+  | 'tombstones'
+  | 'unreadable'
+  | 'gap'
+  | 'different'
 
 /**
  * - `rewind` sets aside the records that the source no longer has, and continues.
@@ -21,8 +29,8 @@ export type LinkStopReason = 'truncated' | 'recreated' | 'deleted' | 'expired' |
 export const LINK_CHOICES = ['rewind', 'skip', 'recopy', 'retry', 'accept'] as const
 export type LinkChoice = (typeof LINK_CHOICES)[number]
 
-export interface LinkStop<Reason = LinkStopReason> {
-  readonly reason: Reason
+export interface LinkStop {
+  readonly reason: LinkStopReason
   readonly message: string
   readonly choices: readonly LinkChoice[]
 }
@@ -53,18 +61,8 @@ export interface LinkPartitionProgress extends TopicPartition {
   readonly awaitsReplication?: true
   /** Present if retention.bytes may delete records after the cutover. */
   readonly isOverSizeLimit?: true
-  /** Present if the copy has continued without the source's leader epochs, and so may have missed a truncation. */
-  readonly lacksEpochCheck?: true
-  /** Present if compaction may have caused a difference, until a verification finds both clusters equal. */
-  readonly hasUnverifiedGaps?: true
-  /** Present if a replica lacks old records that the leader had at the reversal. */
-  readonly hasLaterReplica?: true
   /** Present from a verification that has found a difference, until one finds none or the operator accepts it. */
   readonly difference?: string
-  /** The number of offsets at the source's end for which it returns no records, if there are any. */
-  readonly emptyEndOffsets?: number
-  /** The number of offsets that the source has below the copy's log start offset, if there are any. */
-  readonly deletedOffsets?: number
   /** Present while the leader's log or an object in its bucket needs a repair. */
   readonly corruption?: string
 }
@@ -327,8 +325,7 @@ export interface LinkResults {
   readonly promote: LinkCutover
   readonly failover: LinkCutover
   readonly resolve: {
-    /** A `different` partition has failed a verification, but has not stopped. */
-    readonly partitions: readonly (TopicPartition & LinkStop<LinkStopReason | 'different'>)[]
+    readonly partitions: readonly (TopicPartition & LinkStop)[]
     readonly warnings: readonly string[]
   }
   readonly verify: LinkVerification

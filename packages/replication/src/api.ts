@@ -196,8 +196,6 @@ export interface PartitionView {
   readonly isAtMinIsr: boolean
   /** True on a leader whose high watermark covers everything that earlier leaders have committed. */
   readonly knowsCommitted: boolean
-  /** On a leader: the log start offset that the follower has reported in this leader epoch, or null. */
-  followerStartOffset(follower: NodeId): number | null
   /** On a leader: appends batches that already have their offsets and this leader's epoch. */
   appendCopied(batches: Buffer): FollowerAppendOutcome
   /** On a leader: applies a new result of `tombstoneHold`. */

@@ -28,7 +28,8 @@ export function judgeIdleGroup(site: Site, id: PartitionId): Promise<void> {
     const offset = await member.committed(id)
     const startOffset = site.leaderView(id)?.records.startOffset
     if (offset === null || startOffset === undefined) return `${id.topic}-${id.partition} cannot be read`
-    const isTooLow = offset >= 0 && offset < Math.min(startOffset, record.nextOffset < 0 ? Infinity : record.nextOffset)
+    const isTooLow =
+      offset >= 0 && offset < Math.min(startOffset, record.state === 'writable' ? record.cut.nextOffset : Infinity)
     // A new leader can still have records that the former one has deleted.
     const isTooHigh = offset > Math.max(OFFSET, startOffset, site.history.of(id).lineage.trimmedOffset)
     return isTooLow || isTooHigh ? `${id.topic}-${id.partition} starts at ${startOffset}, the group at ${offset}` : null

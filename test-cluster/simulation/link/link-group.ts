@@ -1,4 +1,5 @@
 /** X6: a group that runs in whichever cluster is writable, and resumes at the offsets that it finds there. */
+import { cutOffsetOf } from '@kavka/controller'
 import type { Client } from '../clients/client.ts'
 import { pickIfAny } from '../operator/operator-load.ts'
 import { ConsumerMember, ShareMember } from './group-members.ts'
@@ -63,7 +64,10 @@ export class LinkGroup {
     if (id.topic !== COMPACTED_TOPIC) {
       // A link raises the offsets before it repeats a deletion of its source, so it can still serve those records.
       const record = cluster.image.links.topics.get(id.topicId)?.partitions.get(id.partition)
-      const deletedEnd = record?.cutOffset === -1 ? Math.min(record.groupStartOffset, lineage.trimmedOffset) : 0
+      const deletedEnd =
+        record !== undefined && cutOffsetOf(record) === null
+          ? Math.min(record.groupStartOffset, lineage.trimmedOffset)
+          : 0
       const skipped = content.records.find(
         (one) =>
           one.offset >= deletedEnd &&
@@ -94,7 +98,7 @@ export class LinkGroup {
       this.#type === 'consumer' &&
       images.every(({ links }) => {
         const topic = links.topics.get(topicId)
-        return (topic?.partitions.get(partition)?.nextOffset ?? -1) >= 0
+        return topic?.partitions.get(partition)?.state === 'writable'
       })
     )
   }

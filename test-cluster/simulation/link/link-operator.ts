@@ -81,7 +81,10 @@ export class LinkOperator {
   async resolve(random: Random): Promise<boolean> {
     const { cluster, linkedTopics } = this.target
     const stops = linkedTopics.flatMap(({ name, partitions }) => {
-      const choices = [...partitions.values()].flatMap((record) => choicesOf(cluster.image, record))
+      // An accepted difference would excuse the copy from X2.
+      const choices = [...partitions.values()]
+        .flatMap((record) => choicesOf(cluster.image, record))
+        .filter((choice) => choice !== 'accept')
       return choices.length === 0
         ? []
         : [{ topics: [name], choice: pickFrom(random, [choices[0]!, choices[0]!, ...choices]) }]

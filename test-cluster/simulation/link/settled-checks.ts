@@ -86,7 +86,7 @@ export async function judgeCopies(target: Site, source: Site): Promise<(readonly
 
 function copyingPairs({ name: topic, topicId, sourceTopicId, partitions }: LinkedTopic) {
   return [...partitions.values()]
-    .filter(({ stopReason }) => stopReason === '')
+    .filter(({ state }) => state !== 'stopped')
     .map(
       ({ partition }) =>
         [

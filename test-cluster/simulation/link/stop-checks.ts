@@ -1,7 +1,6 @@
 /** X2: follows the links in a cluster's metadata, and checks that each stop has a cause in the other cluster. */
-import { tierOf } from '@kavka/controller'
-import type { LinkedTopic, MetadataImage } from '@kavka/controller'
-import type { LinkedPartitionRecord } from '@kavka/protocol'
+import { cutEndOf, cutOf, storedStop, tierOf } from '@kavka/controller'
+import type { LinkedPartition, LinkedTopic, MetadataImage } from '@kavka/controller'
 import { COMPACTED_TOPIC } from './link-load.ts'
 import type { Site } from './site.ts'
 
@@ -33,27 +32,30 @@ export function watchLinks(target: Site, source: Site): void {
     }
   }
 
-  function changed(topic: LinkedTopic, record: LinkedPartitionRecord, before: LinkedPartitionRecord | undefined): void {
+  function changed(topic: LinkedTopic, record: LinkedPartition, before: LinkedPartition | undefined): void {
     const { world } = cluster
     const { rewinds, lineage, highWatermark, mayHaveShrunk = false } = history.of(record)
-    const { partition, stopReason, stopMessage, rewindEpoch, rewindOffset } = record
+    const { partition } = record
+    const { rewind, reversal } = record.history
     const name = `${target.name} ${topic.name}-${partition}`
-    if (record.cutOffset < 0 && rewindEpoch > (before?.rewindEpoch ?? -1)) {
-      world.note(`${name} is rewound to ${rewindOffset} in epoch ${rewindEpoch}`)
-      rewinds.push({ epoch: rewindEpoch, offset: rewindOffset })
+    if (cutOf(record) === null && rewind !== null && rewind.epoch > (before?.history.rewind?.epoch ?? -1)) {
+      world.note(`${name} is rewound to ${rewind.offset} in epoch ${rewind.epoch}`)
+      rewinds.push({ epoch: rewind.epoch, offset: rewind.offset })
       Object.assign(history.of(record), { highWatermark: 0, mayHaveShrunk: false })
     }
-    if (record.nextOffset >= 0 && before?.nextOffset === -1) {
-      world.note(`${name} is ${topic.state} at ${record.cutOffset}`)
-      world.judge('P6 NoCommittedLoss', mayHaveShrunk || record.nextOffset >= highWatermark, { name, highWatermark })
+    if (record.state === 'writable' && before !== undefined && before.state !== 'writable') {
+      world.note(`${name} is ${topic.state} at ${record.cut.offset}`)
+      world.judge('P6 NoCommittedLoss', mayHaveShrunk || record.cut.nextOffset >= highWatermark, {
+        name,
+        highWatermark,
+      })
       // Consumers keep their offsets up to the last rewind, even if it has emptied the log.
-      const isLostLater = mayHaveShrunk && !record.isRewinding
-      world.judge('X6 OffsetSkipsNothing', isLostLater || record.nextOffset >= (rewinds.at(-1)?.offset ?? 0), {
+      const isLostLater = mayHaveShrunk && rewind?.isPending !== true
+      world.judge('X6 OffsetSkipsNothing', isLostLater || record.cut.nextOffset >= (rewinds.at(-1)?.offset ?? 0), {
         name,
         rewinds,
       })
-      if (record.nextOffset > Math.max(record.cutOffset, record.gapEndOffset))
-        world.probes.hit('link: transaction aborted by a cutover')
+      if (record.cut.nextOffset > cutEndOf(record.cut)) world.probes.hit('link: transaction aborted by a cutover')
     }
     const tierEnd = tierOf(cluster.image, record.topicId)?.partitions.get(partition)?.endOffset
     if (tierEnd !== undefined && record.startOffset !== before?.startOffset) {
@@ -63,9 +65,12 @@ export function watchLinks(target: Site, source: Site): void {
         end: record.startOffset,
       }
     }
-    if (record.acceptedOffset >= 0 && record.acceptedOffset !== before?.acceptedOffset)
-      lineage.skippedEnd = Math.max(lineage.skippedEnd, record.acceptedOffset, lineage.writtenEnd)
-    if (stopReason === '' || stopReason === before?.stopReason) return
+    const acceptedOffset = acceptedOffsetOf(record)
+    if (acceptedOffset !== null && acceptedOffset !== acceptedOffsetOf(before))
+      lineage.skippedEnd = Math.max(lineage.skippedEnd, acceptedOffset, lineage.writtenEnd)
+    const stop = storedStop(record)
+    if (stop === null || stop.reason === (before && storedStop(before))?.reason) return
+    const { reason: stopReason, message: stopMessage } = stop
     world.note(`${name} stops: ${stopMessage}`)
     const isGone = !source.cluster.image.topics.byId.has(topic.sourceTopicId)
     const transactionOffset = Number(/transaction that starts at offset (\d+)/.exec(stopMessage)?.[1])
@@ -74,21 +79,27 @@ export function watchLinks(target: Site, source: Site): void {
       const view = cluster.node(id)?.replicas?.partition({ topic: topic.name, partition })
       return view?.role === 'leader' ? view.log.logEndOffset : []
     })
+    const isCompacted = topic.name === COMPACTED_TOPIC
+    const mayMissTombstones =
+      isCompacted && (cluster.swarm.link!.deleteRetentionMs !== null || lineage.hadUncleanElection)
     const causes = {
       truncated:
         lineage.hadUncleanElection ||
-        (record.formerEpoch >= 0 && transactionOffset < Math.max(lineage.trimmedOffset, tierEnd ?? 0)),
+        (reversal !== null && transactionOffset < Math.max(lineage.trimmedOffset, tierEnd ?? 0)),
       // After a reversal, a second unclean election can bring back a record that the first one has replaced.
       recreated:
-        isGone || (lineage.hadUncleanElection && record.formerEpoch >= 0 && stopMessage.includes('different record')),
+        isGone || (lineage.hadUncleanElection && reversal !== null && stopMessage.includes('different record')),
       deleted: isGone,
       expired: lineage.trimmedOffset > Math.min(highWatermark, ...logEnds),
-      tombstones:
-        topic.name === COMPACTED_TOPIC &&
-        (cluster.swarm.link!.deleteRetentionMs !== null || lineage.hadUncleanElection),
+      tombstones: mayMissTombstones,
+      different: mayMissTombstones || lineage.differenceExemption(stopMessage, isCompacted) !== null,
     }
     const reason = stopReason as keyof typeof causes
-    world.probes.hit(`link: stopped as ${reason}`)
+    if (reason !== 'different') world.probes.hit(`link: stopped as ${reason}`)
     world.judge('X2 StopHasCause', causes[reason], { name, stopReason, stopMessage, highWatermark })
   }
+}
+
+function acceptedOffsetOf(linked: LinkedPartition | undefined): number | null {
+  return linked !== undefined && 'proof' in linked ? linked.proof.acceptedOffset : null
 }

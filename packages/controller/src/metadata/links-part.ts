@@ -22,10 +22,13 @@ import type { ImagePart } from './image-part.ts'
 import { legacyEntryIn, legacyEntryText } from './legacy-link-entries.ts'
 import { entryIn, entryMessage, ledgerOf } from './link-ledger.ts'
 import type { LedgerEntry, LinkLedger } from './link-ledger.ts'
+import type { LinkedPartition } from './links/linked-partition.ts'
+import { decodePartition, encodePartition } from './links/partition-codec.ts'
+import { released } from './links/partition-transitions.ts'
 import { PersistentMap } from './persistent-map.ts'
 
 export interface LinkedTopic extends LinkedTopicRecord {
-  readonly partitions: PersistentMap<number, LinkedPartitionRecord>
+  readonly partitions: PersistentMap<number, LinkedPartition>
 }
 
 export interface Links {
@@ -57,7 +60,10 @@ export const linksPart: ImagePart<
       codec: linkedTopicRecordCodec,
       replay(links, record) {
         if (record.state === 'removed') return { ...links, topics: links.topics.delete(record.topicId) }
-        const partitions = links.topics.get(record.topicId)?.partitions ?? PersistentMap.empty()
+        const before = links.topics.get(record.topicId)?.partitions ?? PersistentMap.empty<number, LinkedPartition>()
+        const partitions = isCutOver(record)
+          ? PersistentMap.of(Array.from(before, ([index, one]) => [index, released(one)] as const))
+          : before
         return { ...links, topics: links.topics.set(record.topicId, { ...record, partitions }) }
       },
     },
@@ -66,7 +72,7 @@ export const linksPart: ImagePart<
       replay(links, record) {
         const topic = links.topics.get(record.topicId)
         if (topic === undefined) return links
-        const partitions = topic.partitions.set(record.partition, record)
+        const partitions = topic.partitions.set(record.partition, decodePartition(record, isCutOver(topic)))
         return { ...links, topics: links.topics.set(record.topicId, { ...topic, partitions }) }
       },
     },
@@ -83,7 +89,7 @@ export const linksPart: ImagePart<
     for (const link of byId.values()) yield { ...link, kind: 'link' }
     for (const topic of topics.values()) {
       yield linkedTopicRecord(topic, topic.state, topic.cutoverMs)
-      for (const record of topic.partitions.values()) yield { ...record, kind: 'linked-partition' }
+      for (const one of topic.partitions.values()) yield { ...encodePartition(one), kind: 'linked-partition' }
     }
     for (const [linkId, { entries }] of ledgers)
       for (const entry of entries) yield ledgerRecord(formatLevel, linkId, entry, false)
@@ -102,6 +108,10 @@ function withEntry(links: Links, linkId: Uuid, entry: LedgerEntry | null, isRemo
   const { ledgers } = links
   const ledger = ledgerOf(links, linkId).changed(entry, isRemoved)
   return { ...links, ledgers: ledger.byKind.size === 0 ? ledgers.delete(linkId) : ledgers.set(linkId, ledger) }
+}
+
+function isCutOver({ state }: LinkedTopicRecord): boolean {
+  return state === 'promoted' || state === 'failed-over'
 }
 
 type TopicIdentity = Pick<LinkedTopicRecord, 'topicId' | 'name' | 'linkId' | 'sourceClusterId' | 'sourceTopicId'>
@@ -124,7 +134,7 @@ export function succeedsLink(link: LinkRecord, ended: LinkRecord): boolean {
 /** The names of the topics that have been promoted or failed over from this source. Their ACLs are local ones. */
 export function topicsCutFrom({ topics }: Links, sourceClusterId: string): Set<string> {
   const own = [...topics.values()].filter((one) => one.sourceClusterId === sourceClusterId)
-  return new Set(own.flatMap(({ name, state }) => (state === 'promoted' || state === 'failed-over' ? name : [])))
+  return new Set(own.filter(isCutOver).map(({ name }) => name))
 }
 
 /** Whether a link would copy the topic or its ACLs again without the entry of its cutover. */
@@ -138,7 +148,7 @@ export function needsCutover({ byId }: Links, { linkId, sourceClusterId }: Linke
 /** True until every partition is writable. */
 export function isReadOnlyCopy({ state, partitions }: LinkedTopic): boolean {
   return (
-    state === 'linked' || (state !== 'discarded' && [...partitions.values()].some(({ nextOffset }) => nextOffset < 0))
+    state === 'linked' || (state !== 'discarded' && [...partitions.values()].some((one) => one.state !== 'writable'))
   )
 }
 
@@ -153,6 +163,6 @@ export function readOnlyReason({ byId, topics }: Links, topicId: Uuid): string |
 }
 
 /** The leader epoch that marks a committed offset as a copy. All local epochs since the link began are above it. */
-export function copyEpochOf({ copyEpoch, firstEpoch }: LinkedPartitionRecord): number {
-  return copyEpoch < 0 ? firstEpoch - 1 : copyEpoch
+export function copyEpochOf({ copyEpoch }: LinkedPartition): number {
+  return copyEpoch
 }

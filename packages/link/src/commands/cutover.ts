@@ -1,6 +1,7 @@
 /** Promotion and failover. Both can be repeated: topics that are no longer linked are only reported. */
 import { isReadOnlyCopy } from '@kavka/controller'
-import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
+import { cutEndOf, cutOffsetOf } from '@kavka/controller'
+import type { LinkedTopic } from '@kavka/controller'
 import type { LinkCutover, LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
@@ -18,23 +19,8 @@ import { GroupsAhead } from './groups-ahead.ts'
 import type { EndOf } from './groups-ahead.ts'
 import { withLateWrites } from './late-writes.ts'
 import { excludedGroups, leftoverOffsets, unmatchedOffsets } from './leftover-offsets.ts'
-import {
-  checkPromotion,
-  copyMetadata,
-  currentPartitions,
-  differencesOf,
-  disagreements,
-  stopsOf,
-  textOf,
-} from './promotion-checks.ts'
-import {
-  copyWarnings,
-  emptyEndsOf,
-  emptyEndWarnings,
-  formerCopies,
-  pendingRepairs,
-  unfinishedRecopies,
-} from './record-warnings.ts'
+import { checkPromotion, copyMetadata, currentPartitions, disagreements, stopsOf, textOf } from './promotion-checks.ts'
+import { copyWarnings, formerCopies, pendingRepairs, unfinishedRecopies } from './record-warnings.ts'
 import { schemaWarnings, uncopiedSchemas } from './schema-warnings.ts'
 import { StoredWarnings } from './stored-warnings.ts'
 import type { Origin } from './stored-warnings.ts'
@@ -43,7 +29,6 @@ import { chainWarnings, upstreamWarnings } from './upstream-links.ts'
 interface Release {
   readonly state: 'promoted' | 'failed-over'
   readonly before: ClusterProgress
-  readonly emptyEnds?: readonly EmptyEnd[]
   /** It becomes the topics' cutover time, by which a repeated command finds the stored warnings. */
   readonly timeMs: number
 }
@@ -64,7 +49,7 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
   if (metadata.obstacles.length > 0) return refused(metadata.obstacles)
   const topics = cutoverTopics(command, link)
   const linked = topics.filter(({ state }) => state === 'linked')
-  const { obstacles, emptyEnds = [] } = await checkPromotion(command, runner, source, linked)
+  const { obstacles } = await checkPromotion(command, runner, source, linked)
   const stored = new StoredWarnings(command, link)
   if (obstacles.length > 0) return { ...refused(obstacles), warnings: stored.withEarlier([], isCutoverOf(topics)) }
   const warnings = [
@@ -83,22 +68,16 @@ async function promoteTopics(command: Command, link: LinkRecord, source: Source)
   ])
   const late = [
     ...stopsOf(command, linked),
-    ...differencesOf(command, linked),
     ...pendingRepairs(before, linked.flatMap(partitionsOf)),
     ...leftovers.failures.map(
       (text) => `${text}. Repeat the command, or exclude the group with \`kavka link set ${link.name} --groups\``,
     ),
   ]
   if (late.length > 0) return refused(late)
-  warnings.push(
-    ...copyWarnings(before, currentPartitions(command, linked)),
-    ...emptyEndWarnings(emptyEnds),
-    ...leftovers.warnings,
-    ...others.flat(),
-  )
+  warnings.push(...copyWarnings(before, currentPartitions(command, linked)), ...leftovers.warnings, ...others.flat())
   if (linked.length > 0) await stored.store(warnings)
   const { timeMs } = stored.origin
-  const partitions = await release(command, link, topics, { state: 'promoted', before, emptyEnds, timeMs })
+  const partitions = await release(command, link, topics, { state: 'promoted', before, timeMs })
   return { obstacles, warnings: stored.withEarlier(warnings, isCutoverOf(topics)), partitions }
 }
 
@@ -116,12 +95,11 @@ export async function failOver(command: Command): Promise<LinkCutover> {
     ...excludedGroups(link, groups.all),
     ...pendingRepairs(before, topics.flatMap(partitionsOf)),
     ...copyWarnings(before, currentPartitions(command, topics)),
-    ...emptyEndWarnings(emptyEndsOf(before, topics.flatMap(partitionsOf))),
   )
   // Until the cut is stored, even a clean election keeps only the records below the high watermark.
   const endOf: EndOf = (partition) => {
     const record = ports.image().links.topics.get(partition.topicId)?.partitions.get(partition.partition)
-    return record !== undefined && record.cutOffset >= 0 ? record.cutOffset : (before.of(partition)?.endOffset ?? null)
+    return (record && cutOffsetOf(record)) ?? before.of(partition)?.endOffset ?? null
   }
   const stored = new StoredWarnings(command, link, { topicId: linked[0]?.topicId })
   const isRepeated = isFailoverOf(topics, topicsOf(ports.image(), link))
@@ -195,12 +173,12 @@ async function release(
   command: Command,
   { linkId, name }: LinkRecord,
   topics: readonly LinkedTopic[],
-  { state, before, emptyEnds = [], timeMs }: Release,
+  { state, before, timeMs }: Release,
 ): Promise<LinkCutover['partitions']> {
   const { ports, request } = command
   // A leader reports its partition until it accepts writes.
   const isWritable = (progress: ClusterProgress, record: NamedPartition): boolean =>
-    record.nextOffset >= 0 && progress.of(record) === null
+    record.state === 'writable' && progress.of(record) === null
   let after = before
   if (!request.validateOnly) {
     command.checkAwaited()
@@ -209,7 +187,6 @@ async function release(
       topicIds: topics.map(({ topicId }) => topicId),
       ...(state === 'promoted' && {
         partitionCounts: Object.fromEntries(topics.map(({ topicId, partitions }) => [topicId, partitions.size])),
-        emptyEnds,
       }),
       state,
       endsLink: request.topics.length === 0,
@@ -224,9 +201,7 @@ async function release(
   }
   return currentPartitions(command, topics).map((record) => {
     const known = before.of(record)
-    // A promotion reaches the source's end, although its dry run does not use up the empty offsets there.
-    const endOffset = state === 'promoted' && known?.lagRecords === 0 ? known.sourceEndOffset : known?.endOffset
-    const cutOffset = record.cutOffset < 0 ? (endOffset ?? null) : record.cutOffset
+    const cutOffset = cutOffsetOf(record) ?? known?.endOffset ?? null
     return {
       topic: record.topic,
       partition: record.partition,
@@ -235,9 +210,7 @@ async function release(
       missingRecords: known?.sourceEndOffset == null ? null : Math.max(0, known.sourceEndOffset - cutOffset!),
       lagMs: state === 'promoted' ? 0 : longestLagMs(known),
       abortedTransactions:
-        record.nextOffset < 0
-          ? (known?.openTransactions ?? null)
-          : record.nextOffset - Math.max(record.cutOffset, record.gapEndOffset),
+        record.state === 'writable' ? record.cut.nextOffset - cutEndOf(record.cut) : (known?.openTransactions ?? null),
     }
   })
 }

@@ -5,13 +5,13 @@
  */
 import { ClientError } from '@kavka/client'
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
+import { safeOffsetAfter } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { failure } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
 import { topicPartitionName } from '@kavka/protocol'
 import type { Uuid } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
-import { gapEndOf } from '../copy/release.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -146,7 +146,7 @@ function dueWrite(group: ListedGroup, former: CommittedOffset, planned: Committe
 /** No new record gets a lower offset. */
 function limitOf(partition: NamedPartition, endOf: EndOf): number | null {
   const endOffset = endOf(partition)
-  return endOffset === null ? null : Math.max(endOffset, gapEndOf(partition, endOffset))
+  return endOffset === null ? null : safeOffsetAfter(partition, endOffset)
 }
 
 function inTime<Value>({ scheduler }: LinkPorts, call: () => Promise<Value>): Promise<Result<Value, Error>> {

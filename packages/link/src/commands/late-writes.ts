@@ -1,5 +1,6 @@
 /** A link only reads the source, so it cannot keep a producer from writing there after a cutover. */
 import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
+import { cutOffsetOf, storedStop } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { success } from '@kavka/kernel'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
@@ -69,7 +70,7 @@ async function recordsAfterCut(
 ): Promise<{ checked: LinkCutover['partitions']; failures: string[] }> {
   const pendingCuts = new Map(reported.map((one) => [topicPartitionName(one), one.cutOffset]))
   const records = (await formerCopies(command, link, source)).flatMap((record) => {
-    const cutOffset = record.cutOffset < 0 ? pendingCuts.get(topicPartitionName(record)) : record.cutOffset
+    const cutOffset = record.cutOffset ?? pendingCuts.get(topicPartitionName(record))
     return cutOffset == null ? [] : [{ ...record, cutOffset, time: OffsetTime.LATEST }]
   })
   const ends = await listOffsets(source.client, records, { isLogEnd: true })
@@ -89,7 +90,7 @@ async function recordsAfterCut(
     ),
     ([cause, failed]) => `${failed.map(({ item }) => topicPartitionName(item)).join(', ')}: ${cause}`,
   )
-  const checked = records.flatMap(({ topic, partition, cutOffset, nextOffset, stopReason }, index) => {
+  const checked = records.flatMap(({ topic, partition, cutOffset, state, stopReason }, index) => {
     const end = ends[index]!.value?.offset
     const { error, hasOtherRecords } = outcomes[index]!
     if (end === undefined || (error !== null && end === cutOffset)) return []
@@ -99,7 +100,7 @@ async function recordsAfterCut(
       topic,
       partition,
       cutOffset,
-      isWritable: nextOffset >= 0,
+      isWritable: state === 'writable',
       missingRecords,
       lagMs: 0,
       abortedTransactions: 0,
@@ -125,8 +126,9 @@ async function formerCopies({ ports, request }: Command, link: LinkRecord, sourc
   return [...copiesOf(ports.image(), link, sources).values()].filter(isSelected).flatMap((topic) =>
     partitionsOf(topic).flatMap((record) => {
       const cutOffset = returnOffsetOf(topic, record.partition)
-      if (cutOffset === null) return { ...record, hasLaterCut: false }
-      return cutOffset === Infinity ? [] : { ...record, cutOffset, stopReason: '', hasLaterCut: true }
+      if (cutOffset === null)
+        return { ...record, cutOffset: cutOffsetOf(record), stopReason: storedStop(record)?.reason, hasLaterCut: false }
+      return cutOffset === Infinity ? [] : { ...record, cutOffset, stopReason: undefined, hasLaterCut: true }
     }),
   )
 }

@@ -1,6 +1,6 @@
 /** Checks that the source's writers have stopped and that the copy is complete. No check changes a log. */
-import { bytesText, linkDifferenceText, listed } from '@kavka/client'
-import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
+import { bytesText, listed } from '@kavka/client'
+import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode, topicPartitionName } from '@kavka/protocol'
 import type { LinkPartitionProgress, LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
@@ -14,7 +14,7 @@ import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 import type { LinkRunner } from '../sync/link-runner.ts'
 import type { Command } from './command.ts'
-import { emptyEndsOf, pendingRepairs } from './record-warnings.ts'
+import { pendingRepairs } from './record-warnings.ts'
 import { sourceEnds, writersSince } from './source-writers.ts'
 import type { SourceEnds } from './source-writers.ts'
 
@@ -22,7 +22,6 @@ const ROUND_BACKOFF_MS = 100
 
 interface PromotionCheck {
   readonly obstacles: readonly string[]
-  readonly emptyEnds?: readonly EmptyEnd[]
 }
 
 export async function checkPromotion(
@@ -37,7 +36,7 @@ export async function checkPromotion(
   if (topics.length === 0) return { obstacles: await uncopied(command, link, source) }
   const partitions = topics.flatMap(partitionsOf)
   const names = new Set(topics.map(({ name }) => name))
-  const stops = [...stopsOf(command, topics), ...differencesOf(command, topics)]
+  const stops = stopsOf(command, topics)
   if (stops.length > 0) return { obstacles: stops }
   const absent = await absentTopics(link, source, [...names])
   if (absent.length > 0) return { obstacles: absent }
@@ -48,7 +47,6 @@ export async function checkPromotion(
     client.pause(Math.max(0, request.quietMs)),
   ])
   if (unloaded.length > 0) return { obstacles: unloaded }
-  let emptyEnds: EmptyEnd[] = []
   const checks = [
     () => writersSince(client, ends),
     async () => {
@@ -58,7 +56,6 @@ export async function checkPromotion(
         wait,
         (now) => incomplete(runner.link, now, ends, sinceMs).length === 0,
       )
-      emptyEnds = emptyEndsOf(progress, partitions)
       return incomplete(runner.link, progress, ends, sinceMs)
     },
     // A stalled broker differs only once the source has changed, which can happen while the command waits.
@@ -73,7 +70,7 @@ export async function checkPromotion(
     const obstacles = [...stopsOf(command, topics), ...found]
     if (obstacles.length > 0) return { obstacles }
   }
-  return { obstacles: [], emptyEnds }
+  return { obstacles: [] }
 }
 
 export async function disagreements({ ports, request }: Command, link: LinkRecord, source: Source): Promise<string[]> {
@@ -150,7 +147,7 @@ function incomplete(
     if (copied === null) return `${subject} has no leader that responds. Run \`kavka cluster health\``
     if (copied.problem !== null) return `${subject} is not being copied. ${copied.problem}`
     if (copied.corruption !== undefined) return pendingRepairs(progress, [partition])
-    if (copied.endOffset + (copied.emptyEndOffsets ?? 0) !== endOffsets[index])
+    if (copied.endOffset !== endOffsets[index])
       return `${subject} ends at offset ${copied.endOffset}, but at ${endOffsets[index]} in the source. ${delayOf(link, copied)}`
     if (copied.openTransactions > 0)
       return `${subject} lacks the marker of a transaction that has ended in the source. A failover would abort it`
@@ -177,15 +174,8 @@ export function currentPartitions({ ports }: Command, topics: readonly LinkedTop
 
 export function stopsOf(command: Command, topics: readonly LinkedTopic[]): string[] {
   return currentPartitions(command, topics)
-    .filter(({ stopReason }) => stopReason !== '')
-    .map((record) => `Partition ${topicPartitionName(record)} has stopped. ${record.stopMessage}`)
-}
-
-/** A stopped partition offers only the choices of its stop. */
-export function differencesOf(command: Command, topics: readonly LinkedTopic[]): string[] {
-  return currentPartitions(command, topics)
-    .filter(({ stopReason, difference }) => stopReason === '' && difference !== '')
-    .map((record) => linkDifferenceText(command.request.name, record, record.difference))
+    .filter((record) => record.state === 'stopped')
+    .map((record) => `Partition ${topicPartitionName(record)} has stopped. ${record.stop.message}`)
 }
 
 export function textOf({ subject, name, message }: LinkProblem): string {

@@ -1,13 +1,11 @@
 /** Names the partitions that may lack records after a cutover. */
-import { counted } from '@kavka/client'
-import type { EmptyEnd, LinkedTopic } from '@kavka/controller'
+import { safeOffsetAfter } from '@kavka/controller'
+import type { LinkedTopic } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkCutover, LinkRecord, TopicPartition } from '@kavka/protocol'
-import { gapEndOf } from '../copy/release.ts'
 import { discardedTopicsOf, partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
-import { laterReplicas, uncheckedReplicas } from '../verify/later-replicas.ts'
 import type { Command } from './command.ts'
 
 export function formerCopies({ ports }: Command, link: LinkRecord, partitions: LinkCutover['partitions']): string[] {
@@ -26,7 +24,7 @@ export function unfinishedRecopies(topics: readonly LinkedTopic[], partitions: L
   const gaps = topics.flatMap(partitionsOf).flatMap((record) => {
     const name = topicPartitionName(record)
     const cutOffset = cuts.get(name) ?? Infinity
-    const endOffset = gapEndOf(record, cutOffset)
+    const endOffset = safeOffsetAfter(record, cutOffset)
     return cutOffset < endOffset ? `${name} (offsets ${cutOffset} to ${endOffset - 1})` : []
   })
   return gaps.length === 0
@@ -46,75 +44,7 @@ export function pendingRepairs(progress: ClusterProgress, partitions: readonly T
 }
 
 export function copyWarnings(progress: ClusterProgress, partitions: readonly NamedPartition[]): string[] {
-  return [
-    ...differenceWarnings(partitions),
-    ...epochWarnings(partitions),
-    ...compactionWarnings(partitions),
-    ...sizeWarnings(progress, partitions),
-    ...startWarnings(partitions),
-    ...laterReplicas(partitions),
-    ...uncheckedReplicas(partitions),
-  ]
-}
-
-export function emptyEndsOf(progress: ClusterProgress, partitions: readonly NamedPartition[]): EmptyEnd[] {
-  return partitions.flatMap(({ topic, topicId, partition }) => {
-    const copied = progress.of({ topic, partition })
-    if (copied?.emptyEndOffsets === undefined) return []
-    return {
-      topic,
-      topicId,
-      partition,
-      startOffset: copied.endOffset,
-      endOffset: copied.endOffset + copied.emptyEndOffsets,
-    }
-  })
-}
-
-export function emptyEndWarnings(ends: readonly EmptyEnd[]): string[] {
-  const affected = ends.map(
-    (end) => `${topicPartitionName(end)} (${counted(end.endOffset - end.startOffset, 'offset')})`,
-  )
-  return affected.length === 0
-    ? []
-    : [
-        `The source's leader returns no records at the end of ${affected.join(', ')}, so this cluster has none there. Compaction in an old Kafka release can cause this. So can a corrupt batch, whose records an unreachable replica of the source may still have`,
-      ]
-}
-
-function differenceWarnings(partitions: readonly NamedPartition[]): string[] {
-  return partitions
-    .filter(({ difference }) => difference !== '')
-    .map((one) => `Partition ${topicPartitionName(one)} failed its last verification. ${one.difference}`)
-}
-
-function epochWarnings(partitions: readonly NamedPartition[]): string[] {
-  const unchecked = partitions.filter(({ lacksEpochCheck }) => lacksEpochCheck)
-  return unchecked.length === 0
-    ? []
-    : [
-        `The link could not check the source's leader epochs of these partitions, so it can have missed an unclean leader election: ${unchecked.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` if you have not`,
-      ]
-}
-
-function compactionWarnings(partitions: readonly NamedPartition[]): string[] {
-  const unverified = partitions.filter(({ unverifiedVersion }) => unverifiedVersion >= 0)
-  return unverified.length === 0
-    ? []
-    : [
-        `These partitions are not verified. They can have deleted keys if the source removed a tombstone during their first copy, or lack committed records if it has lost a transaction marker, delayed compaction or turned it off: ${unverified.map(topicPartitionName).join(', ')}. Run \`kavka link verify\` while the source is reachable and all local replicas are in the ISR`,
-      ]
-}
-
-function startWarnings(partitions: readonly NamedPartition[]): string[] {
-  const later = partitions.flatMap((one) =>
-    one.deletedOffsets === 0 ? [] : `${topicPartitionName(one)} (${counted(one.deletedOffsets, 'offset')})`,
-  )
-  return later.length === 0
-    ? []
-    : [
-        `The source has older records than the copy of ${later.join(', ')}. They can be deleted records that an election has brought back, or records that this cluster needs. Keep the source until you have checked them`,
-      ]
+  return [...sizeWarnings(progress, partitions)]
 }
 
 function sizeWarnings(progress: ClusterProgress, partitions: readonly TopicPartition[]): string[] {

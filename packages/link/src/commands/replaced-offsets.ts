@@ -1,5 +1,5 @@
 /** A `rewind` or `recopy` replaces local offsets with the source's, which can be wrong for some groups. */
-import { copyEpochOf } from '@kavka/controller'
+import { copyEpochOf, storedStop } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { NamedPartition } from '../link-metadata.ts'
 import { isShareGroup } from '../source/group-offsets.ts'
@@ -33,7 +33,7 @@ export async function noteReplacedOffsets(command: Command, partitions: readonly
   const shareGroups = truncated.filter(({ group }) => isShareGroup(group))
   if (shareGroups.length > 0)
     warnings.push(
-      `These share groups were past the offset at which the source lost records: ${namesOf(shareGroups, ({ partition }) => partition.stopOffset)}. The source can keep their higher start offsets, and the link then copies them. Move the groups back in both clusters, or they can skip the new records`,
+      `These share groups were past the offset at which the source lost records: ${namesOf(shareGroups, ({ partition }) => storedStop(partition)!.offset!)}. The source can keep their higher start offsets, and the link then copies them. Move the groups back in both clusters, or they can skip the new records`,
     )
   return warnings
 }
@@ -45,8 +45,9 @@ async function withLocalCommits(groups: readonly LocalGroup[], unused: UnusedGro
   return moved
 }
 
-function isPastTruncation({ committed, partition: { stopReason, stopOffset } }: LocalOffset): boolean {
-  return stopReason === 'truncated' && stopOffset >= 0 && committed.offset > stopOffset
+function isPastTruncation({ committed, partition }: LocalOffset): boolean {
+  const stop = storedStop(partition)
+  return stop?.reason === 'truncated' && committed.offset > (stop.offset ?? Infinity)
 }
 
 function withOffsets(groups: readonly LocalGroup[], isWanted: (offset: LocalOffset) => boolean): LocalGroup[] {

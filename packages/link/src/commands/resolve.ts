@@ -1,14 +1,13 @@
-/** Applies the operator's choice to the stopped or different partitions that offer it. */
+/** Applies the operator's choice to the stopped partitions that offer it. */
 import { groupBy, listed, listTrash, trashDisabledReason } from '@kavka/client'
 import { choicesOf } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
-import { LINK_CHOICES, topicPartitionName, ZERO_UUID } from '@kavka/protocol'
+import { LINK_CHOICES, ZERO_UUID } from '@kavka/protocol'
 import type { LinkChoice, LinkResults } from '@kavka/protocol'
 import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
-import type { NamedPartition } from '../link-metadata.ts'
+import type { NamedStop } from '../link-metadata.ts'
 import { withSource } from '../source/source.ts'
 import { reachAgreed } from '../source/stalled-metadata.ts'
-import { stopOf } from '../status/link-status.ts'
 import { invalid, linkOf, selectedTopics } from './command.ts'
 import type { Command } from './command.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
@@ -81,7 +80,7 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   const replaced = choice === 'rewind' ? rewinds : choice === 'recopy' ? recopied : []
   const effects = [...(choice === 'recopy' ? await erasureWarnings(command) : (plan?.warnings ?? [])), ...ofGroups]
   await stored.store([...effects, ...deletedOffsetWarnings(groups), ...uncheckedReaders(replaced)])
-  if (!request.validateOnly) await applyChoice(command, choice, stopped, rewinds)
+  if (!request.validateOnly) await applyChoice(command, choice, stopped)
   const runner = choice === 'recopy' && !request.validateOnly ? command.runnerOf(link.linkId) : null
   await runner?.sync('topics')
   const warnings = [
@@ -90,7 +89,13 @@ export async function resolveStops(command: Command): Promise<LinkResults['resol
   ]
   await stored.update([...ofGroups, ...warnings])
   return {
-    partitions: stopped.map(({ topic, partition, stop }) => ({ topic, partition, ...stop })),
+    partitions: stopped.map(({ topic, partition, stop: { reason, message }, choices }) => ({
+      topic,
+      partition,
+      reason,
+      message,
+      choices,
+    })),
     warnings: withEarlier([...effects, ...warnings, ...unchangedTopics(command, topics, stopped)]),
   }
 }
@@ -103,32 +108,18 @@ function isRepeatedBy({ request: { topics } }: Command, current: Origin): (earli
 }
 
 async function prepareRewind(command: Command, rewinds: readonly Rewind[]): Promise<void> {
-  await refuseFullDisks(
-    command,
-    rewinds.map((one) => (one.restarts ? { ...one, offset: 0 } : one)),
-  )
+  await refuseFullDisks(command, rewinds)
   const term = command.request.validateOnly
     ? ZERO_UUID
     : (await command.runnerOf(linkOf(command).linkId).portsInTerm()).term
   await rewindGroups(command, rewinds, term)
 }
 
-async function applyChoice(
-  command: Command,
-  choice: LinkChoice,
-  stopped: readonly NamedPartition[],
-  rewinds: readonly Rewind[],
-): Promise<void> {
+async function applyChoice(command: Command, choice: LinkChoice, stopped: readonly NamedStop[]): Promise<void> {
   const { ports } = command
   const link = linkOf(command)
-  const restarts = new Map(rewinds.filter((one) => one.restarts).map((one) => [topicPartitionName(one), one.offset]))
   for (const [topicId, records] of groupBy(stopped, (one) => one.topicId)) {
-    const partitions = records.map(({ topic, partition, version, stopReason, difference }) => ({
-      partition,
-      version,
-      difference: stopReason === '' ? difference : undefined,
-      restartOffset: restarts.get(topicPartitionName({ topic, partition })),
-    }))
+    const partitions = records.map(({ partition, version }) => ({ partition, version }))
     await changeLink(ports, link.linkId, {
       kind: 'resolve',
       topicId,
@@ -143,7 +134,7 @@ async function applyChoice(
 function unchangedTopics(
   { request }: Command,
   selected: readonly LinkedTopic[],
-  stopped: readonly NamedPartition[],
+  stopped: readonly NamedStop[],
 ): string[] {
   const changed = new Set(stopped.map(({ topic }) => topic))
   const names = selected.map(({ name }) => name).filter((name) => !changed.has(name))
@@ -153,33 +144,20 @@ function unchangedTopics(
 }
 
 function nothingSelected({ request }: Command, choice: LinkChoice): string {
-  const condition =
-    choice === 'accept' ? 'is copying after a failed verification' : `has stopped with the choice ${choice}`
-  const hint = choice === 'recopy' && request.topics.length === 0 ? ' After a failed verification, add --topic.' : ''
-  return `No selected partition ${condition}.${hint} See \`kavka link status ${request.name}\``
+  return `No selected partition has stopped with the choice ${choice}. See \`kavka link status ${request.name}\``
 }
 
-function stopsWith(command: Command, topics: readonly LinkedTopic[], choice: LinkChoice) {
+function stopsWith({ ports }: Command, topics: readonly LinkedTopic[], choice: LinkChoice) {
   return topics
-    .filter(({ state }) => state === 'linked')
     .flatMap(partitionsOf)
-    .flatMap((record) => {
-      const stop = stopOf(command.ports.image(), record) ?? differenceOf(command, record)
-      return stop?.choices.includes(choice) === true ? [{ ...record, stop }] : []
-    })
-}
-
-/** A `recopy` without topics is meant for the stops, and must not delete a running copy too. */
-function differenceOf({ ports, request }: Command, record: NamedPartition) {
-  return record.difference === '' || (request.choice === 'recopy' && request.topics.length === 0)
-    ? null
-    : ({ reason: 'different', message: record.difference, choices: choicesOf(ports.image(), record) } as const)
+    .flatMap((one) => (one.state === 'stopped' ? { ...one, choices: choicesOf(ports.image(), one) } : []))
+    .filter(({ choices }) => choices.includes(choice))
 }
 
 /** The coordinators raise committed offsets to the new log start offset, but a running consumer keeps its position. */
-async function refuseSkipWithReaders(command: Command, stopped: readonly NamedPartition[]): Promise<void> {
+async function refuseSkipWithReaders(command: Command, stopped: readonly NamedStop[]): Promise<void> {
   const emptied = stopped
-    .filter(({ stopReason }) => stopReason === 'expired')
+    .filter(({ stop }) => stop.reason === 'expired')
     .map((one) => ({ ...one, offset: 0, records: Infinity }))
   if (emptied.length === 0) return
   const reading = await activeReaders(command.ports.local, await localGroups(command, emptied, false), emptied)

@@ -1,5 +1,6 @@
 /** Finds the offsets from which MirrorMaker can append the local records to the source. It changes nothing. */
 import { groupBy, listOffsets, OffsetTime } from '@kavka/client'
+import { cutOffsetOf } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkReturn } from '@kavka/protocol'
 import { hasKnownDifference } from '../link-metadata.ts'
@@ -95,7 +96,8 @@ function obstacleOfEnds(
   if (hasKnownDifference(copy))
     return `failed a verification before its promotion, so the source may have other records. ${FULL_COPY}`
   for (const { item, value } of filled) {
-    const cutOffset = copy.partitions.get(item.partition)?.cutOffset ?? 0
+    const record = copy.partitions.get(item.partition)
+    const cutOffset = record === undefined ? 0 : (cutOffsetOf(record) ?? -1)
     if (value!.offset !== cutOffset)
       return `ends at offset ${value!.offset} in partition ${item.partition} of the source, but was promoted at ${cutOffset}. If the connector has copied those records, restart it instead of repeating this step. Otherwise make a full copy. ${FULL_COPY}`
   }

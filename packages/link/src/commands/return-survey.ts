@@ -1,6 +1,6 @@
 /** Describes the topics of a return in both clusters, for the checks before and after MirrorMaker's copy. */
 import { leaderSource, listOffsets, offsetsAt, OffsetTime, readRecords } from '@kavka/client'
-import { isReadOnlyCopy } from '@kavka/controller'
+import { cutOffsetOf, isReadOnlyCopy } from '@kavka/controller'
 import type { TopicImage } from '@kavka/controller'
 import { ErrorCode, errorName } from '@kavka/protocol'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
@@ -66,11 +66,11 @@ export function returnPartitionsOf(of: ReturnTopic): ReturnPartition[] {
 export async function replacedInSource(ports: LinkPorts, source: Source, partitions: readonly ReturnPartition[]) {
   const cuts = partitions.flatMap(({ topic, partition, of }) => {
     const record = ports.image().links.topics.get(of.topic.id)?.partitions.get(partition)
-    return record === undefined ? [] : { ...record, topic }
+    return record === undefined ? [] : { ...record, topic, cutOffset: cutOffsetOf(record) ?? -1 }
   })
   return [...(await replacedBelowCut(ports, source.client, cuts))].flatMap(([cut, isReplaced]) => {
     if (!isReplaced.ok) throw isReplaced.error
-    return isReplaced.value ? cut : []
+    return isReplaced.value ? { topic: cut.topic, partition: cut.partition } : []
   })
 }
 

@@ -58,7 +58,6 @@ export async function planOf(
       leaderEpoch,
       offset,
       records: Math.max(ends[partition]!, logEnds[partition]!) - offset,
-      hasLostRecords: offset < copied.cutOffset,
       sourceEpoch: source.partitions[partition]!.leaderEpoch,
       sharedEpoch: copied.firstEpoch - 1,
       tombstonesMs: copied.tombstonesMs,

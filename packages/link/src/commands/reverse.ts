@@ -48,7 +48,6 @@ import { refuseFullDisks } from './rewind-space.ts'
 import { refuseReaders, rewindGroups } from './rewound-groups.ts'
 import type { Rewind } from './rewound-groups.ts'
 import { StoredWarnings } from './stored-warnings.ts'
-import { undetectedTruncations } from './undetected-truncations.ts'
 
 type Checked = Awaited<ReturnType<typeof checkReversal>>
 
@@ -93,7 +92,7 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   await refuseWriters(command, rewinds)
   const local = await refuseReaders(command, rewinds, false)
   const leftovers = await offsetsOnlyHere(link, source.client, local)
-  warnings.push(...leftovers.failures, ...leftovers.warnings, ...(await undetectedTruncations(ports, local)))
+  warnings.push(...leftovers.failures, ...leftovers.warnings)
   const settings =
     link.groupPattern === '' ? null : await new ShareSettings(ports, link, source).planAdoption(new Set(names))
   if (settings !== null && settings.replaced.length > 0)
@@ -215,13 +214,11 @@ function earlierRewinds(image: MetadataImage, link: LinkRecord): LinkRewinds['pa
   return topicsOf(image, link)
     .filter(({ state }) => state === 'linked')
     .flatMap(partitionsOf)
-    .filter(({ divergedEndOffset }) => divergedEndOffset >= 0)
-    .map(({ topic, partition, formerEndOffset: offset, divergedEndOffset }) => ({
-      topic,
-      partition,
-      offset,
-      records: divergedEndOffset - offset,
-    }))
+    .flatMap(({ topic, partition, history: { reversal } }) =>
+      reversal?.divergedEndOffset == null
+        ? []
+        : { topic, partition, offset: reversal.endOffset, records: reversal.divergedEndOffset - reversal.endOffset },
+    )
 }
 
 function reported({ topic, partition, offset, records }: Omit<Rewind, 'topicId'>): LinkRewinds['partitions'][number] {

@@ -23,12 +23,8 @@ export interface Rewind extends TopicPartition {
   readonly records: number
   /** In a reversal, all offsets get this epoch. It is below the later ones, so a promotion recognizes them. */
   readonly leaderEpoch?: number
-  /** The log keeps no record, and starts at the offset. */
-  readonly restarts?: boolean
   /** A replica may also set the records below the offset aside, and copy them again. */
   readonly mayEmptyLog?: boolean
-  /** In a reversal: this cluster has lost records that the source had copied from it. */
-  readonly hasLostRecords?: boolean
 }
 
 export function removesRecords({ records, mayEmptyLog = false }: Rewind): boolean {

@@ -1,4 +1,5 @@
 /** An equal copy of the schemas topic can still give other schemas than the source's registry did. */
+import { storedStop } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import type { LinkProblem } from '@kavka/protocol'
 import { topicsOf } from '../link-metadata.ts'
@@ -30,7 +31,7 @@ export function uncopiedSchemas(command: Command, problems: readonly LinkProblem
   const copy = topicsOf(ports.image(), linkOf(command)).find(({ name, state }) => name === topic && state === 'linked')
   const causes = [
     ...problems.flatMap(({ subject, name, message }) => (subject === 'topics' && name === topic ? message : [])),
-    ...[...(copy?.partitions.values() ?? [])].flatMap(({ stopMessage }) => stopMessage || []),
+    ...[...(copy?.partitions.values() ?? [])].flatMap((one) => storedStop(one)?.message ?? []),
   ]
   return causes.map(
     (cause) => `Topic ${topic} has a problem, so schema IDs can be unknown here or refer to other schemas. ${cause}`,

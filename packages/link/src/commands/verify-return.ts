@@ -1,5 +1,6 @@
 /** Checks that MirrorMaker has given the source all committed records of this cluster. It changes nothing. */
 import { listed, offsetsAt, OffsetTime } from '@kavka/client'
+import { cutOffsetOf } from '@kavka/controller'
 import { topicPartitionName, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
@@ -96,9 +97,8 @@ function sharedEndOf(
   const copy = image().links.topics.get(topic.id)
   if (copy?.state !== 'promoted' || copy.sourceClusterId !== link.sourceClusterId) return 0
   if (source.topicId === ZERO_UUID || source.topicId !== copy.sourceTopicId) return 0
-  return hasKnownDifference(copy) || progress.gapsEndOf(partition) > 0
-    ? 0
-    : (copy.partitions.get(partition.partition)?.cutOffset ?? 0)
+  const record = copy.partitions.get(partition.partition)
+  return hasKnownDifference(copy) || progress.gapsEndOf(partition) > 0 ? 0 : ((record && cutOffsetOf(record)) ?? 0)
 }
 
 /** The leader can have extra records below a follower's log start offset, and the follower can lack needed ones. */

@@ -51,17 +51,17 @@ describe.each([true, false])('a fetch from the last copied batch (gaps allowed: 
 })
 
 test.each([
-  [[2, 3, 4], 4, false],
-  [[2, -1, 2], 2, false],
-  [[2, 2, 258], 2, true],
-  [[2, 2, -(2 ** 31)], 2, true],
-  [[2, 3, 2], 2, true],
-  [[0, 2, 2], 2, true],
-])('the epochs %j from a leader in epoch 4 end with epoch %i (corrupt: %s)', (ownEpochs, lastEpoch, isCorrupt) => {
+  [[2, 3, 4], 4],
+  [[2, -1, 2], 2],
+  [[2, 2, 258], 2],
+  [[2, 2, -(2 ** 31)], 2],
+  [[2, 3, 2], 2],
+  [[0, 2, 2], 2],
+])('the epochs %j from a leader in epoch 4 end with epoch %i', (ownEpochs, lastEpoch) => {
   const batches = ownEpochs.map(() => batchOf(1n))
   for (const [index, epoch] of ownEpochs.entries()) setBaseOffsetAndLeaderEpoch(batches[index]!, 0, index + 1, epoch)
   const epochs = [{ epoch: 2, startOffset: 0 }]
   const expected = { position: 1, sourceEnd: 4, epochs, leaderEpoch: 4, continuesEpochs: true, allowsGaps: false }
   const run = inspectFetched(Buffer.concat(batches), expected)
-  expect(run.ok && [run.value.epochs.at(-1)!.epoch, run.value.hasCorruptEpoch]).toEqual([lastEpoch, isCorrupt])
+  expect(run.ok && run.value.epochs.at(-1)!.epoch).toBe(lastEpoch)
 })

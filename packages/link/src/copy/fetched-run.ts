@@ -6,10 +6,8 @@ import {
   BATCH_HEADER_BYTES,
   batchAttributes,
   batchBaseOffset,
-  batchCrc,
   batchesIn,
   batchExactProducerId,
-  batchIsTransactional,
   batchLastOffset,
   batchLeaderEpoch,
   batchMaxTimestamp,
@@ -39,8 +37,8 @@ export interface Fetched {
   readonly sentWallMs: number
   /** The source would have returned a batch of this partition if it had one (KIP-74). */
   readonly isExhaustive: boolean
-  /** The request's size limits had this much room after the partition's records. */
-  readonly spareBytes: number
+  /** A replica's nearly full log directory. The fetch then only follows the log start offset. */
+  readonly fullDirectory: string | null
   /** Kavka verifies the batches that it reads, so its gaps hide no corruption. */
   readonly isKavka: boolean
 }
@@ -51,16 +49,11 @@ export interface FetchedRun {
   /** The new batches. The first can start below the position. */
   readonly batches: Buffer
   readonly epochs: SourceEpochs
-  /** An epoch is impossible or lower than the previous one, so `epochs` can be wrong. */
-  readonly hasCorruptEpoch: boolean
   /** The offsets from the position up to here include some that have no record. -1 if all have one. */
   readonly gapEnd: number
   /** False if all those offsets are in the empty batches with which Kavka fills lost offsets. */
   readonly showsCompaction: boolean
-  readonly hasTransactions: boolean
   readonly lastTimestampMs: number
-  /** The source's checksum of the last batch, which can be the overlap. */
-  readonly lastCrc: number | null
 }
 
 export interface Expectation {
@@ -69,7 +62,7 @@ export interface Expectation {
   readonly epochs: SourceEpochs
   /** The current leader epoch in the source, or -1 if it is unknown. */
   readonly leaderEpoch: number
-  /** The first new batch cannot have a lower epoch than `epochs` gives to the record before it. */
+  /** A first new batch with an impossible epoch gets the one that `epochs` gives to the record before it. */
   readonly continuesEpochs: boolean
   /** If false, the run ends before a gap, so that only its first batch can follow one. */
   readonly allowsGaps: boolean
@@ -86,10 +79,7 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
   const records = converted.value
   const { position, sourceEnd, epochs, allowsGaps } = expected
   const run = { overlap: null as Buffer | null, epochs, gapEnd: -1, showsCompaction: false, lastTimestampMs: -1 }
-  let lastCrc: number | null = null
-  let hasCorruptEpoch = false
-  let hasTransactions = false
-  let epoch = expected.continuesEpochs ? epochBefore(epochs, position) : -1
+  let epoch = expected.continuesEpochs ? Math.max(-1, epochBefore(epochs, position)) : -1
   let [start, end, nextOffset] = [0, 0, position]
   for (const step of batchesIn(records)) {
     if (step.kind === 'truncated') break
@@ -106,7 +96,6 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
       return failure(`offset ${lastOffset} is beyond the high watermark ${sourceEnd}`)
     }
     end = at + step.sizeBytes
-    lastCrc = batchCrc(records, at)
     if (lastOffset < position) {
       const fault = overlapFault(records, at, run.overlap)
       if (fault !== null) return failure(fault)
@@ -119,15 +108,12 @@ export function inspectFetched(fetched: Buffer, expected: Expectation): Result<F
     nextOffset = lastOffset + 1
     if (followsGap || lacksRecords) run.gapEnd = lacksRecords ? nextOffset : baseOffset
     run.showsCompaction ||= followsGap || (lacksRecords && !isFiller(records, at))
-    hasTransactions ||= batchIsTransactional(records, at)
     const ownEpoch = batchLeaderEpoch(records, at)
-    const isPossible = isPossibleEpoch(ownEpoch, expected.leaderEpoch)
-    hasCorruptEpoch ||= !isPossible || (ownEpoch >= 0 && ownEpoch < epoch)
-    if (isPossible) epoch = ownEpoch
+    if (isPossibleEpoch(ownEpoch, expected.leaderEpoch)) epoch = ownEpoch
     run.epochs = withEpoch(run.epochs, epoch, baseOffset, lastOffset)
     run.lastTimestampMs = batchMaxTimestamp(records, at)
   }
-  return success({ ...run, lastCrc, hasCorruptEpoch, hasTransactions, batches: records.subarray(start, end) })
+  return success({ ...run, batches: records.subarray(start, end) })
 }
 
 /** No append checks a batch that the log seems to have, and a corrupt header can make a new batch look like one. */

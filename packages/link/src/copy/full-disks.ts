@@ -26,6 +26,7 @@ export class FullDisks {
   readonly #followers = new Map<NodeId, Follower>()
   /** By local directory, for one tick. */
   readonly #isFull = new Map<string, boolean>()
+  readonly #directories = new Map<LedPartition, string>()
   #nowMs = 0
   #copiedBytes = 0
 
@@ -35,12 +36,23 @@ export class FullDisks {
 
   beginTick(copiedBytes: number): void {
     this.#isFull.clear()
+    this.#directories.clear()
     this.#nowMs = this.#ports.scheduler.monotonicMs()
     this.#copiedBytes = copiedBytes
   }
 
+  /** Call it in each tick. */
+  check(led: LedPartition): void {
+    const directory = this.#find(led)
+    if (directory !== null) this.#directories.set(led, directory)
+  }
+
   /** Names a nearly full directory and its broker, or returns null. */
-  directoryOf({ view, name }: LedPartition): string | null {
+  directoryOf(led: LedPartition): string | null {
+    return this.#directories.get(led) ?? null
+  }
+
+  #find({ view, name }: LedPartition): string | null {
     const { nodeId, isDiskFull } = this.#ports
     const own = dirname(view.log.directory)
     if (!this.#isFull.has(own)) this.#isFull.set(own, isDiskFull(view))

@@ -4,7 +4,10 @@ import type { MetadataResponse } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import type { Source } from '../source/source.ts'
-import type { LedPartition, Route, SourceLeader } from './led-partition.ts'
+import type { LedPartition } from './led-partition.ts'
+import type { ConfirmedLeader, Route } from './route.ts'
+
+type SourceLeader = Omit<ConfirmedLeader, 'timeMs'>
 
 const INTERVAL_MS = 5_000
 /** Limits the load on a large source, while all partitions have a recent confirmation. */
@@ -67,10 +70,10 @@ export class LeaderAudit {
       const leader = newestOf(listings.map((leaders) => leaders.get(led.name)))
       const { route, confirmedLeader: known } = led
       if (leader !== null && !needsAll && leader.epoch < known!.epoch) continue
-      if (leader !== null && leader.brokerId >= 0) led.confirmedLeader = { ...leader, timeMs }
+      if (leader !== null && leader.brokerId >= 0) led.confirmLeader({ ...leader, timeMs })
       if (route === null || route !== routes[index]) continue
       // Kafka 2.8 and 3.0 list topic IDs, but fetch by name.
-      if (leader?.topicId !== route.topicId) led.route = null
+      if (leader?.topicId !== route.topicId) led.reroute(null)
       else if (leader.brokerId !== route.brokerId)
         led.fail(`Broker ${route.brokerId} of the source is not the leader of the partition`)
     }
@@ -89,10 +92,10 @@ function newestOf(listed: readonly (SourceLeader | undefined)[]): SourceLeader |
   return isOrdered ? newest : null
 }
 
-/** The route's broker has all records that the source had committed at this time. -1 if that is unknown. */
-export function confirmedMsOf({ confirmedLeader: known }: LedPartition, route: Route): number {
-  if (known === null) return -1
-  return route.brokerId === known.brokerId || route.listedEpoch > known.epoch ? known.timeMs : -1
+/** The route's broker has all records that the source had committed at this time. Null if that is unknown. */
+export function confirmedMsOf({ confirmedLeader: known }: LedPartition, route: Route): number | null {
+  if (known === null) return null
+  return route.brokerId === known.brokerId || route.listedEpoch > known.epoch ? known.timeMs : null
 }
 
 function leadersOf({ topics }: MetadataResponse): Map<string, SourceLeader> {

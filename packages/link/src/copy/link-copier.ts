@@ -1,5 +1,4 @@
 /** Copies the partitions of one link that this broker leads. */
-import { describeTopicSetting } from '@kavka/client'
 import type { LinkProgress, LinkRecord, Uuid } from '@kavka/protocol'
 import type { PartitionView } from '@kavka/replication'
 import { attempt } from '../attempts.ts'
@@ -10,10 +9,10 @@ import { FullDisks } from './full-disks.ts'
 import { LeaderAudit } from './leader-audit.ts'
 import { LedPartition } from './led-partition.ts'
 import { stopsForLocalLoss } from './local-loss.ts'
-import { followStart, hasSkippedUploads, hasUnstoredStart } from './log-start.ts'
+import { deleteBefore, hasSkippedUploads, hasUnstoredStart, storeStart } from './log-start.ts'
+import { progressOf } from './partition-progress.ts'
 import { PartitionUpdates } from './partition-updates.ts'
 import { advanceRelease } from './release.ts'
-import { storeReplicaStarts } from './replica-starts.ts'
 import { findRoute } from './source-checks.ts'
 import { SourceFetcher } from './source-fetcher.ts'
 
@@ -54,12 +53,11 @@ export class LinkCopier {
     this.#disks.beginTick(this.#rate.totalBytes)
     const unrouted: LedPartition[] = []
     for (const led of this.#led.values()) {
-      if (hasSkippedUploads(led)) led.run(() => followStart(led, led.record.startOffset))
-      else if (led.topic.state !== 'linked') led.run(() => advanceRelease(led))
-      else if (hasUnstoredStart(led)) led.run(() => led.update({ groupStartOffset: led.view.records.startOffset }))
-      else storeReplicaStarts(led)
+      if (hasSkippedUploads(led)) led.run(() => deleteBefore(led, led.record.startOffset))
+      else if (led.record.state === 'releasing') led.run(() => advanceRelease(led))
+      else if (hasUnstoredStart(led)) led.run(() => storeStart(led, 0))
       if (stopsForLocalLoss(led) || !led.isCopying) continue
-      led.fullDirectory = this.#disks.directoryOf(led)
+      this.#disks.check(led)
       if (led.route === null && led.isIdle) unrouted.push(led)
     }
     if (unrouted.length > 0) this.#session ??= this.#connect(link)
@@ -71,8 +69,10 @@ export class LinkCopier {
 
   progress(): Omit<LinkProgress, 'sync'> {
     const leading = [...this.#led.values()].filter(({ isLeading }) => isLeading)
+    const isThrottled = ({ route }: LedPartition): boolean =>
+      route !== null && this.#session?.fetchers.get(route.brokerId)?.isThrottled === true
     return {
-      partitions: leading.map((led) => led.progress()),
+      partitions: leading.map((led) => progressOf(led, isThrottled(led))),
       bytesPerSecond: this.#rate.perSecond,
       copiedBytes: this.#rate.totalBytes,
     }
@@ -80,8 +80,8 @@ export class LinkCopier {
 
   disconnect(): void {
     for (const led of this.#led.values()) {
-      led.route = null
-      led.problem = null
+      led.reroute(null)
+      led.report(null)
     }
     this.#session?.source.close()
     this.#session = null
@@ -97,10 +97,7 @@ export class LinkCopier {
     const { source, fetchers } = session
     session.isRouting = true
     const names = [...new Set(unrouted.map(({ topic }) => topic.name))]
-    const found = await attempt(async () => ({
-      topics: await source.topics(names),
-      retentions: await describeTopicSetting(source.client, names, 'delete.retention.ms'),
-    }))
+    const found = await attempt(() => source.topics(names))
     session.isRouting = false
     if (session !== this.#session) return
     for (const led of unrouted.filter(({ isCopying }) => isCopying)) {
@@ -108,16 +105,11 @@ export class LinkCopier {
         led.fail(found.error.message)
         continue
       }
-      const { name } = led.topic
-      led.sourceRetention = {
-        valueMs: Number(found.value.retentions.get(name) ?? Infinity),
-        localMs: led.view.log.config.deleteRetentionMs,
-      }
-      led.run(() => findRoute(led, found.value.topics.get(name)))
+      led.run(() => findRoute(led, found.value.get(led.topic.name)))
       if (led.route === null) continue
       const { brokerId } = led.route
       if (fetchers.get(brokerId)?.isDone !== false) {
-        fetchers.set(brokerId, new SourceFetcher(this.#ports, source, this.#rate))
+        fetchers.set(brokerId, new SourceFetcher(this.#ports, source, this.#rate, this.#disks))
         void fetchers.get(brokerId)!.run(brokerId)
       }
       fetchers.get(brokerId)!.partitions.set(led, led.route)

@@ -7,6 +7,10 @@ import type { LedPartition } from './led-partition.ts'
 const TIER_TIMEOUT_MS = 10_000
 
 export async function followStart(led: LedPartition, startOffset: number): Promise<void> {
+  if (startOffset > led.view.records.startOffset) await deleteBefore(led, startOffset)
+}
+
+export async function deleteBefore(led: LedPartition, startOffset: number): Promise<void> {
   const { view, ports } = led
   if (view.log.config.remoteStorageEnable === true) {
     const errorCode = await ports.tierOf(view)?.raiseStartOffset(startOffset, TIER_TIMEOUT_MS)
@@ -19,18 +23,9 @@ export async function followStart(led: LedPartition, startOffset: number): Promi
  * Stores the offset to which the coordinators raise committed offsets, and returns true once the record has it. Call it
  * before the deletion, because no further fetch may succeed.
  */
-export async function storeStart(
-  led: LedPartition,
-  sourceStartOffset: number,
-  nextStartOffset: number,
-): Promise<boolean> {
-  const { record } = led
-  const { startOffset } = led.view.records
-  const groupStartOffset = Math.max(startOffset, nextStartOffset)
-  // After a reversal, this log can start later than the source's.
-  const deletedOffsets = sourceStartOffset < 0 ? 0 : Math.max(0, startOffset - sourceStartOffset)
-  const isStored = groupStartOffset === record.groupStartOffset && deletedOffsets === record.deletedOffsets
-  return isStored || led.update({ groupStartOffset, deletedOffsets })
+export async function storeStart(led: LedPartition, nextStartOffset: number): Promise<boolean> {
+  const groupStartOffset = Math.max(led.view.records.startOffset, nextStartOffset)
+  return groupStartOffset === led.record.groupStartOffset || led.update({ kind: 'trim', groupStartOffset })
 }
 
 /** A reversed partition keeps its log start offset, and can stop or pause before its first fetch. */

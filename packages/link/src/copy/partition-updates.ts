@@ -1,5 +1,6 @@
 /** Sends the updates of many partitions to the controller in one request. */
-import type { PartitionUpdate } from '@kavka/controller'
+import { afterLeaderTransition, changedFields, FormatLevel, formatLevel } from '@kavka/controller'
+import type { LeaderTransition, LinkedPartition, PartitionUpdate } from '@kavka/controller'
 import type { Uuid } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { changeLink } from '../link-metadata.ts'
@@ -19,7 +20,13 @@ export class PartitionUpdates {
   }
 
   /** Resolves after one attempt. Only the metadata shows whether the update has taken effect. */
-  send(update: PartitionUpdate): Promise<void> {
+  send(before: LinkedPartition, transition: LeaderTransition, leaderEpoch: number): Promise<void> {
+    const { topicId, partition, version } = before
+    const change =
+      formatLevel(this.#ports.image()) >= FormatLevel.V0_5
+        ? { transition }
+        : { fields: changedFields(before, afterLeaderTransition(before, transition)!) }
+    const update = { topicId, partition, version, leaderEpoch, ...change }
     if (!this.#isSending) this.#ports.scheduler.soon(() => void this.#drain())
     this.#isSending = true
     return new Promise((done) => this.#queue.push({ update, done }))

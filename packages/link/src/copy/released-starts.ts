@@ -2,7 +2,7 @@
  * Stores the log start offsets of the partitions that a link has made writable, until their copied records are gone.
  * The coordinators raise lower committed offsets to them. This work outlasts the link.
  */
-import type { MetadataImage, PartitionUpdate } from '@kavka/controller'
+import type { MetadataImage } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
 import { ZERO_UUID } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
@@ -12,15 +12,17 @@ import { PartitionUpdates } from './partition-updates.ts'
 
 const CHECK_INTERVAL_MS = 500
 
-function hasCopiedRecords({ groupStartOffset, nextOffset }: NamedPartition): boolean {
-  return groupStartOffset < nextOffset
+type Writable = Extract<NamedPartition, { state: 'writable' }>
+
+function hasCopiedRecords(one: NamedPartition): one is Writable {
+  return one.state === 'writable' && one.groupStartOffset < one.cut.nextOffset
 }
 
 export class ReleasedStarts {
   readonly #ports: LinkPorts
   readonly #updates: PartitionUpdates
   #topics: MetadataImage['links']['topics'] | null = null
-  #watched: readonly NamedPartition[] = []
+  #watched: readonly Writable[] = []
   #timer: TimerHandle | null = null
 
   constructor(ports: LinkPorts) {
@@ -40,18 +42,16 @@ export class ReleasedStarts {
     const { topics } = this.#ports.image().links
     if (topics !== this.#topics) this.#watched = [...topics.values()].flatMap(partitionsOf).filter(hasCopiedRecords)
     this.#topics = topics
-    await Promise.all(this.#watched.flatMap((one) => this.#updateOf(one) ?? []).map((one) => this.#updates.send(one)))
+    await Promise.all(this.#watched.flatMap((one) => this.#store(one) ?? []))
     this.#timer = null
     this.schedule()
   }
 
-  #updateOf(record: NamedPartition): PartitionUpdate | null {
-    const { topicId, partition, version, nextOffset } = record
+  #store(record: Writable): Promise<void> | null {
     const view = this.#ports.replicas.partition(record)
-    if (view?.topicId !== topicId || view.role !== 'leader') return null
-    const groupStartOffset = Math.min(view.records.startOffset, nextOffset)
-    return groupStartOffset > record.groupStartOffset
-      ? { topicId, partition, version, leaderEpoch: view.leaderEpoch, fields: { groupStartOffset } }
-      : null
+    if (view?.topicId !== record.topicId || view.role !== 'leader') return null
+    const groupStartOffset = Math.min(view.records.startOffset, record.cut.nextOffset)
+    if (groupStartOffset <= record.groupStartOffset) return null
+    return this.#updates.send(record, { kind: 'trim', groupStartOffset }, view.leaderEpoch)
   }
 }

@@ -3,87 +3,67 @@
  * a backup, and a topic that Kafka before 2.8 has recreated.
  */
 import { ClientError, leaderSource, readBatches } from '@kavka/client'
-import type { KafkaClient } from '@kavka/client'
-import { batchBaseOffset, batchLastOffset, batchLeaderEpoch, recordsOf } from '@kavka/protocol'
+import { batchBaseOffset, batchLastOffset, recordsOf } from '@kavka/protocol'
 import type { LogRecord, Offset } from '@kavka/protocol'
+import { recordsEndOf } from '../source/range-probe.ts'
 import { compareBatch, compareNewest } from '../source/shared-records.ts'
-import { epochBefore } from '../source/source-epochs.ts'
+import { hasOtherEpoch } from '../source/source-epochs.ts'
 import { isFiller } from './fetched-run.ts'
-import type { FetchedRun } from './fetched-run.ts'
+import type { Fetched } from './fetched-run.ts'
 import type { LedPartition } from './led-partition.ts'
-import { PATIENCE_MS } from './source-checks.ts'
+import { stopTruncated } from './source-checks.ts'
 
-/** `overlap` is the source's last batch below the position. Returns an offset with different records, or null. */
-export async function findConflict(
-  led: LedPartition,
-  overlap: Buffer | null,
-  source: { readonly client: KafkaClient; readonly startOffset: number },
-): Promise<number | null> {
-  const { topicPartition } = led.view
-  const range = { startOffset: Math.max(led.startOffset, source.startOffset), endOffset: led.position }
+/** `overlap` is the source's last batch below the position. Stops the partition if the records differ. */
+export async function hasSameHistory(led: LedPartition, overlap: Buffer | null, fetched: Fetched): Promise<boolean> {
+  if (overlap !== null && (await replacesRecords(led, overlap)) && led.isCopying)
+    return stopTruncated(led, batchBaseOffset(overlap, 0)).then(() => false)
   const copy = { batchAt: (offset: number) => localBatch(led, offset), isCurrent: () => led.isCopying }
-  const startedMs = led.ports.scheduler.monotonicMs()
   let verdict = overlap === null ? 'unknown' : await compareBatch(copy, overlap)
-  if (verdict === 'unknown') verdict = await compareNewest(leaderSource(source.client, topicPartition), copy, range)
-  if (verdict === 'unreadable') retryOrSkip(led, startedMs)
-  led.uncomparedSinceMs = null
-  return typeof verdict === 'number' ? verdict : null
+  if (verdict === 'unknown' && led.isCopying) {
+    const startOffset = Math.max(led.startOffset, fetched.data.logStartOffset)
+    const range = { startOffset, endOffset: recordsEndOf(led.record.sourceEpochs, led.position) }
+    verdict = await compareNewest(leaderSource(fetched.client, led.view.topicPartition), copy, range)
+  }
+  if (!led.isCopying) return false
+  if (typeof verdict === 'number')
+    await led.stop(
+      'recreated',
+      `The source has a different record at offset ${verdict}. It has recreated the topic or lost records, or its leader has a batch with a corrupt base offset`,
+    )
+  else if (fetched.isKavka && overlap !== null && hasOtherEpoch(led.record, overlap))
+    await led.stop(
+      'recreated',
+      `The source's record at offset ${batchBaseOffset(overlap, 0)} has another leader epoch than the copied one. An unclean leader election can have replaced it and earlier records`,
+    )
+  else return true
+  return false
 }
 
 /** Reads the source's batch that ends at the position. Returns null if it has none. */
-export async function lastCopiedInSource(
-  { view, position, startOffset }: LedPartition,
-  client: KafkaClient,
-  sourceStart: number,
-): Promise<Buffer | null> {
-  if (position <= Math.max(startOffset, sourceStart)) return null
-  const { batches } = await readBatches(leaderSource(client, view.topicPartition), position - 1, {
-    isolation: 'read_uncommitted',
-    bytesMax: 1,
-  })
+export async function lastCopiedInSource(led: LedPartition, { client, data }: Fetched): Promise<Buffer | null> {
+  const { view, position } = led
+  if (position <= Math.max(led.startOffset, data.logStartOffset)) return null
+  const read = { isolation: 'read_uncommitted', bytesMax: 1 } as const
+  const { batches } = await readBatches(leaderSource(client, view.topicPartition), position - 1, read)
   return batches.find(({ lastOffset }) => lastOffset < position)?.bytes ?? null
 }
 
-/** A bucket that keeps failing must not end the copy, because the standby would fall behind. */
-function retryOrSkip(led: LedPartition, startedMs: number): void {
-  const { scheduler, logger } = led.ports
-  const problem = 'Failed to read the last copied records from the bucket, to compare them with the source'
-  if (scheduler.monotonicMs() - (led.uncomparedSinceMs ??= startedMs) < PATIENCE_MS) throw new ClientError(problem)
-  logger.warn(
-    { event: 'link-comparison-skipped', partition: led.name },
-    `${problem}. Linked partition ${led.name} continues without that check. Run \`kavka link verify\` when the bucket works again`,
-  )
-}
-
 /** Kavka's leader epochs do not show a loss once the filled offsets are only in tiered storage. */
-export async function replacesRecords(led: LedPartition, overlap: Buffer): Promise<boolean> {
+async function replacesRecords(led: LedPartition, overlap: Buffer): Promise<boolean> {
   if (led.view.log.cleaner.isCompacted || !isFiller(overlap, 0)) return false
   const lastOffset = batchLastOffset(overlap, 0)
-  return (await localBatch(led, lastOffset))?.some(({ offset }) => offset === lastOffset) === true
+  return (await localBatch(led, lastOffset)).some(({ offset }) => offset === lastOffset)
 }
 
-/**
- * A replica that has copied a compacted log starts each leader epoch at its first remaining batch. If one gap has both
- * the last copied offset and the start of a later epoch, the source can therefore report too late an end.
- */
-export function hidesEpochEnd({ record, position }: LedPartition, { overlap, batches }: FetchedRun): boolean {
-  if (overlap !== null || batches.length === 0 || batchBaseOffset(batches, 0) < position) return false
-  return batchLeaderEpoch(batches, 0) > epochBefore(record.sourceEpochs, position)
-}
-
-/** Returns null if the bucket fails. */
-export async function localBatch(
-  { view, position }: LedPartition,
-  offset: number,
-): Promise<readonly LogRecord[] | null> {
+async function localBatch({ view, position }: LedPartition, offset: number): Promise<readonly LogRecord[]> {
   const read = await view.records.readOrWait({
     startOffset: offset as Offset,
     endOffsetMax: position as Offset,
     bytesMax: 1,
     minimum: 'at-least-one-batch',
   })
-  if (read.kind === 'failed' && offset < view.log.logStartOffset) return null
-  if (read.kind === 'failed') throw new ClientError(`Failed to read the local log: ${read.message}`)
+  if (read.kind === 'failed')
+    throw new ClientError(`Failed to read the last copied records, to compare them with the source: ${read.message}`)
   if (read.kind !== 'read') return []
   const records = read.sizeBytes === 0 ? null : recordsOf(Buffer.concat(read.records), 0)
   read.memory?.giveBack()

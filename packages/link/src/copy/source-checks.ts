@@ -1,13 +1,13 @@
 /** Checks that the source still continues a partition's log, before any batch is appended. */
 import { BrokerError, offsetsAt, OffsetTime } from '@kavka/client'
-import { tierOf } from '@kavka/controller'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
-import { openTransactionsOf } from '@kavka/lineage'
 import { commonEnd, epochBefore } from '../source/source-epochs.ts'
 import type { EpochEnd } from '../source/source-epochs.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
-import type { LedPartition, Route } from './led-partition.ts'
+import type { LedPartition } from './led-partition.ts'
+import { reopenedInTier } from './reopened-transactions.ts'
+import type { Route } from './route.ts'
 
 /** How long a source broker may have stale metadata. */
 export const PATIENCE_MS = 30_000
@@ -21,12 +21,8 @@ const PROBLEMS: Readonly<Record<number, string>> = {
 }
 
 export async function findRoute(led: LedPartition, topic: SourceTopic | undefined): Promise<void> {
-  const reopenedOffset = reopenedInTier(led)
-  if (reopenedOffset !== undefined)
-    return led.stop(
-      'truncated',
-      `A rewind has reopened the transaction that starts at offset ${reopenedOffset}, but tiered storage has uploaded its records with their former outcome`,
-    )
+  const reopened = reopenedInTier(led)
+  if (reopened !== null) return led.stop('truncated', reopened)
   if (topic === undefined || topic.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
     return led.suspect('deleted', 'The topic no longer exists in the source', PATIENCE_MS)
   if (topic.errorCode !== ErrorCode.NONE) return failWith(led, topic.errorCode)
@@ -47,44 +43,34 @@ export async function findRoute(led: LedPartition, topic: SourceTopic | undefine
   const { leaderId, leaderEpoch } = isOutdated ? { leaderId: known.brokerId, leaderEpoch: known.epoch } : partition
   if (leaderId < 0) return led.fail('The partition has no leader in the source')
   const lastEpoch = epochBefore(led.record.sourceEpochs, led.position)
-  led.route = {
+  led.reroute({
     brokerId: leaderId,
     followerIds: partition.replicaNodes.filter((id) => id !== leaderId),
     listedEpoch: leaderEpoch,
     leaderEpoch: leaderEpoch < 0 ? leaderEpoch : Math.max(leaderEpoch, lastEpoch),
     topicId,
     check: firstCheck(led),
-    hasEpochEnd: false,
     wasInterrupted: false,
-    lastCrc: null,
     isCompacted: false,
-    retentionReadMs: -Infinity,
+    retention: null,
+    transactionFreeMs: null,
     emptySinceMs: null,
-    emptyEnd: null,
-  }
+  })
 }
 
 function firstCheck(led: LedPartition): Route['check'] {
   return epochBefore(led.record.sourceEpochs, led.position) < 0 ? checkAfterEpoch(led) : 'epoch'
 }
 
-function checkAfterEpoch(led: LedPartition): Route['check'] {
-  return led.awaitsSuccessors ? 'successors' : 'overlap'
+function checkAfterEpoch({ position, startOffset, proof, record }: LedPartition): Route['check'] {
+  const hasDependents = position > startOffset || position < (record.history.rewind?.offset ?? 0)
+  return hasDependents && position < (proof.reliesOn?.endOffset ?? 0) ? 'later-records' : 'overlap'
 }
 
 /** Returns the leader epoch of the source whose end the route must check next, or null. */
-export function epochToCheck({ record, position }: LedPartition, { check }: Route): number | null {
-  if (check === 'successors') return record.successorEpoch
-  return check === 'epoch' ? epochBefore(record.sourceEpochs, position) : null
-}
-
-/** Uploads stay below the last stable offset, so only a rewind can remove the marker of uploaded records. */
-function reopenedInTier({ ports, record, view }: LedPartition): number | undefined {
-  const tier = record.isRewinding ? tierOf(ports.image(), record.topicId)?.partitions.get(record.partition) : undefined
-  if (tier === undefined) return undefined
-  return openTransactionsOf(view.log)
-    .map(({ currentTransactionStartOffset }) => currentTransactionStartOffset)
-    .find((offset) => offset < tier.endOffset)
+export function epochToCheck(led: LedPartition, { check }: Route): number | null {
+  if (check === 'later-records') return led.proof.reliesOn!.epoch
+  return check === 'epoch' ? epochBefore(led.record.sourceEpochs, led.position) : null
 }
 
 /** `end` is absent if the source does not support OffsetForLeaderEpoch. */
@@ -98,31 +84,29 @@ export async function checkEpoch(
   const isUnknown = end === undefined || end.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
   if (!isUnknown && end.errorCode !== ErrorCode.NONE) return checkError(led, route, end.errorCode)
   const lacksEnd = isUnknown || end.endOffset < 0
-  if (route.check === 'successors') return checkSuccessors(led, route, lacksEnd ? null : end)
-  route.hasEpochEnd = !lacksEnd
+  if (route.check === 'later-records') return checkLaterRecords(led, route, lacksEnd ? null : end)
   const common = lacksEnd ? led.position : commonEnd(led.record.sourceEpochs, led.position, end)
   if (common < led.position) return stopShorter(led, route, source, common)
   route.check = checkAfterEpoch(led)
 }
 
-/** A rewind empties such a log, even if it keeps the position. */
-async function checkSuccessors(led: LedPartition, route: Route, end: EpochEnd | null): Promise<void> {
+async function checkLaterRecords(led: LedPartition, route: Route, end: EpochEnd | null): Promise<void> {
+  const { endOffset } = led.proof.reliesOn!
+  if (end !== null && end.endOffset < endOffset)
+    return led.stop(
+      'truncated',
+      `The source has lost offsets ${end.endOffset} to ${endOffset - 1}, which an unclean leader election or a reversal can cause. They may have replaced compacted records, or local groups may have read them`,
+      Math.min(led.position, end.endOffset),
+    )
+  route.check = 'overlap'
+}
+
+/** The fetch of the last copied offset is still in range if the source has lost only that one. */
+export async function checkEnd(led: LedPartition, sourceEnd: number): Promise<void> {
   const { position, record } = led
-  // A leader without that epoch can have a longer log, but with other records.
-  if (end === null || (end.leaderEpoch >= record.successorEpoch && end.endOffset >= record.successorEnd)) {
-    route.check = 'overlap'
-    return
-  }
-  const offset = Math.min(position, end.endOffset)
-  const relevance =
-    position < record.rewindOffset
-      ? `Local groups may have read them before the last rewind or reversal, so a rewind moves them back to offset ${offset}`
-      : 'They may have replaced records that compaction had removed before the copy'
-  await led.stop(
-    'truncated',
-    `The source may have lost records below offset ${record.successorEnd}, which an unclean leader election or a reversal can cause. ${relevance}`,
-    offset,
-  )
+  if (sourceEnd >= position || epochBefore(record.sourceEpochs, position) >= 0) return
+  const message = `The source ends at offset ${sourceEnd}, but the copy at ${position}. It has recreated the topic or lost records`
+  await led.suspect('truncated', message, PATIENCE_MS, sourceEnd)
 }
 
 /**
@@ -142,8 +126,7 @@ export async function checkError(led: LedPartition, route: Route, errorCode: num
   if (errorCode !== ErrorCode.FENCED_LEADER_EPOCH || !mayBeUnlisted) return failWith(led, errorCode)
   route.leaderEpoch++
   route.check = firstCheck(led)
-  route.hasEpochEnd = false
-  route.emptySinceMs = route.emptyEnd = null
+  route.emptySinceMs = null
 }
 
 export async function checkRange(led: LedPartition, route: Route, source: Source): Promise<void> {
@@ -168,20 +151,22 @@ async function stopShorter(led: LedPartition, route: Route, { client }: Source, 
   else await stopTruncated(led, offset)
 }
 
-/** Kafka Streams deletes the records of a repartition topic as soon as it has processed them. */
+/**
+ * A first copy would delete these records too, and equals a copy that began later. Kafka Streams deletes the records of
+ * a repartition topic as soon as it has processed them. Otherwise, readers of this cluster can miss the records.
+ */
 export async function expired(led: LedPartition, startOffset: number, endOffset: number): Promise<void> {
-  const { position, record, topic } = led
-  // The status and a failover count the missing records up to this end.
+  const { position, topic, ports } = led
+  // A failover counts the missing records up to this end.
   if (endOffset > position)
-    led.lag.observe({ timeMs: led.ports.calendar.wallMs(), endOffset, confirmedMs: -1 }, led.view.highWatermark)
+    led.lag.observe({ timeMs: ports.calendar.wallMs(), endOffset, confirmedMs: null }, led.view.highWatermark)
   const message = `The source deleted offsets ${position} to ${startOffset - 1} before they were copied`
-  const isNew = led.isUnstarted && led.ports.calendar.wallMs() - record.tombstonesMs < PATIENCE_MS
-  if (!isNew && !topic.name.endsWith('-repartition')) return led.stop('expired', message, startOffset)
-  led.ports.logger.info(
+  if (!led.proof.isFirstCopy && !topic.name.endsWith('-repartition')) return led.stop('expired', message, startOffset)
+  ports.logger.info(
     { event: 'link-start-moved', partition: led.name, startOffset },
     `${message}, so linked partition ${led.name} starts at offset ${startOffset}`,
   )
-  await led.update({ startOffset, groupStartOffset: startOffset, sourceEpochs: [] })
+  await led.update({ kind: 'restart', startOffset })
 }
 
 export function stopTruncated(led: LedPartition, offset: number): Promise<void> {

@@ -9,7 +9,9 @@ import { epochEnds } from '../source/source-epochs.ts'
 import type { Source } from '../source/source.ts'
 import { appendFetched } from './append-fetched.ts'
 import type { CopyRate } from './copy-rate.ts'
-import type { LedPartition, Route } from './led-partition.ts'
+import type { FullDisks } from './full-disks.ts'
+import type { LedPartition } from './led-partition.ts'
+import type { Route } from './route.ts'
 import { checkEpoch, checkError, checkRange, epochToCheck } from './source-checks.ts'
 
 type Routed = readonly [LedPartition, Route]
@@ -27,6 +29,7 @@ const INTERRUPTION_MS = 1_000
 /** Longer than Kafka's default quota window, so that ordinary throttling is not reported. */
 const STARVED_MS = 15_000
 const STARVED = `The source has throttled every fetch for more than ${STARVED_MS / 1_000} s. A batch may be too large for its quota. Raise consumer_byte_rate for the link's user in the source`
+const THROTTLE_SHOWN_MS = 2_000
 const BY_NAME_VERSION = 12
 const BY_ID_VERSION = 13
 
@@ -37,14 +40,22 @@ export class SourceFetcher {
   readonly #ports: LinkPorts
   readonly #source: Source
   readonly #rate: CopyRate
+  readonly #disks: FullDisks
+  /** On the monotonic clock: the end of the source's last throttle time. */
+  #throttledUntilMs = -Infinity
   #responseBytes = RESPONSE_BYTES_MAX
   /** On the monotonic clock: since when the source has answered every fetch only with a throttle time. */
   #starvedSinceMs: number | null = null
 
-  constructor(ports: LinkPorts, source: Source, rate: CopyRate) {
+  constructor(ports: LinkPorts, source: Source, rate: CopyRate, disks: FullDisks) {
     this.#ports = ports
     this.#source = source
     this.#rate = rate
+    this.#disks = disks
+  }
+
+  get isThrottled(): boolean {
+    return this.#ports.scheduler.monotonicMs() < this.#throttledUntilMs + THROTTLE_SHOWN_MS
   }
 
   /** Uses one connection, because the checks of a route say nothing about the process behind the next one. */
@@ -56,7 +67,7 @@ export class SourceFetcher {
     this.isDone = true
     for (const [led, route] of this.partitions) {
       if (led.route !== route) continue
-      if (result.ok) led.route = null
+      if (result.ok) led.reroute(null)
       else led.fail(`Failed to fetch from the source: ${result.error.message}`)
     }
   }
@@ -70,7 +81,7 @@ export class SourceFetcher {
       const [led, route] = routed
       if (!isCurrent(routed)) {
         this.partitions.delete(led)
-        if (led.route === route) led.route = null
+        if (led.route === route) led.reroute(null)
       } else if (led.isIdle && led.view.highWatermark >= led.lastAppend.offset) ready.push(routed)
       else if (!led.isIdle || nowMs - led.lastAppend.timeMs < REPLICATION_MS) waitMs = SHORT_WAIT_MS
     }
@@ -98,7 +109,7 @@ export class SourceFetcher {
       maxWaitMs,
       minBytes: 1,
       maxBytes: Math.min(this.#responseBytes, this.#rate.burstBytes),
-      topics: fetchTopicsOf(routes),
+      topics: fetchTopicsOf(routes, this.#disks),
     }
     const response = await connection.request('Fetch', request, { versionMax })
     throwUnlessNone(response.errorCode)
@@ -106,12 +117,12 @@ export class SourceFetcher {
     const isByName = response.responses.some(({ topic }) => topic !== '')
     const results = resultsOf(response, isByName)
     const receivedMs = scheduler.monotonicMs()
+    if (response.throttleTimeMs > 0) this.#throttledUntilMs = receivedMs + response.throttleTimeMs
     let sizeBytes = 0
     /** The first partition that has returned nothing below its high watermark. */
     let withheld: Routed | null = null
     for (const routed of routes) {
       const [led, route] = routed
-      if (response.throttleTimeMs > 0) led.throttledUntilMs = receivedMs + response.throttleTimeMs
       const { topic, partition } = led.view.topicPartition
       const data = results.get(isByName ? topic : route.topicId)?.get(partition)
       if (data === undefined) continue
@@ -123,8 +134,7 @@ export class SourceFetcher {
       if (!isCurrent(routed)) continue
       if (isByName && receivedMs - (led.fetchedMs ?? receivedMs) > INTERRUPTION_MS) route.wasInterrupted = true
       if ((data.records?.length ?? 0) > 0 && this.partitions.delete(led)) this.partitions.set(led, route)
-      const spareBytes = Math.min(request.maxBytes - sizeBytes, PARTITION_BYTES_MAX - (data.records?.length ?? 0))
-      const fetched = { ...sent, data, isExhaustive, spareBytes }
+      const fetched = { ...sent, data, isExhaustive, fullDirectory: this.#disks.directoryOf(led) }
       if (data.errorCode === ErrorCode.NONE) led.run(() => appendFetched(led, route, fetched))
       else if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) led.run(() => checkRange(led, route, this.#source))
       else led.run(() => checkError(led, route, data.errorCode))
@@ -138,7 +148,7 @@ export class SourceFetcher {
     this.#starvedSinceMs =
       results.size === 0 && response.throttleTimeMs > 0 ? (this.#starvedSinceMs ?? receivedMs) : null
     if (receivedMs - (this.#starvedSinceMs ?? receivedMs) > STARVED_MS)
-      for (const [led] of routes.filter(isCurrent)) led.problem = STARVED
+      for (const [led] of routes.filter(isCurrent)) led.report(STARVED)
     // Old versions of Kafka never serve a response that exceeds the whole window of a quota.
     this.#responseBytes =
       sizeBytes === 0 && response.throttleTimeMs > 0
@@ -165,18 +175,18 @@ async function checkEpochs(source: Source, connection: BrokerConnection, routes:
 }
 
 /** Keeps the order of the partitions, so a topic can appear more than once. */
-function fetchTopicsOf(routes: readonly Routed[]) {
+function fetchTopicsOf(routes: readonly Routed[], disks: FullDisks) {
   const topics: { topic: string; topicId: Uuid; partitions: object[] }[] = []
-  for (const [{ view, fetchOffset, fullDirectory }, { topicId, leaderEpoch }] of routes) {
-    const { topic, partition } = view.topicPartition
+  for (const [led, { topicId, leaderEpoch }] of routes) {
+    const { topic, partition } = led.view.topicPartition
     if (topics.at(-1)?.topic !== topic) topics.push({ topic, topicId, partitions: [] })
     topics
       .at(-1)!
       .partitions.push({
         partition,
-        fetchOffset,
+        fetchOffset: led.fetchOffset,
         currentLeaderEpoch: leaderEpoch,
-        partitionMaxBytes: fullDirectory === null ? PARTITION_BYTES_MAX : RESPONSE_BYTES_MIN,
+        partitionMaxBytes: disks.directoryOf(led) === null ? PARTITION_BYTES_MAX : RESPONSE_BYTES_MIN,
       })
   }
   return topics

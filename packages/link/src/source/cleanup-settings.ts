@@ -25,11 +25,6 @@ export function cautiousCleanup(current: Overrides, wanted: Overrides, defaults:
   return { 'cleanup.policy': before.policy, ...retention, ...(after.lagMs < before.lagMs && lags) }
 }
 
-/** True if `wanted` turns compaction off or delays it. */
-export function compactsLess(current: Overrides, wanted: Overrides, defaults: Defaults): boolean {
-  return compactionLagOf(wanted, defaults) > compactionLagOf(current, defaults)
-}
-
 /** Returns Infinity for a topic without compaction. */
 export function compactionLagOf(overrides: Overrides, defaults: Defaults): number {
   return limitsOf(overrides, defaults).lagMs

@@ -14,7 +14,7 @@ export function foreignSchemas(ports: LinkPorts, link: LinkRecord): string | nul
   const risk =
     'If the source has its own schema registry, the schema IDs in the copied records can refer to other schemas here, so keep their applications on that registry'
   // A reversal replaces the topic's entry, and the former entry looks like that of a deleted topic.
-  const isReversed = (copy?.partitions.get(0)?.formerEpoch ?? -1) >= 0
+  const isReversed = copy?.partitions.get(0)?.history.reversal != null
   const wasCopied = [...links.topics.values()].some(
     (former) => former.name === name && former.sourceClusterId === link.sourceClusterId,
   )

@@ -15,14 +15,16 @@ import type { LogRecord, TopicPartition } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { hasBatchIn } from './range-probe.ts'
+import { hasBatchIn, recordsEndOf } from './range-probe.ts'
 import { compareBatch, compareNewest } from './shared-records.ts'
 import { commonEnd, epochBefore, epochEnds, hasOtherEpoch } from './source-epochs.ts'
+
+type CutPartition = NamedPartition & { readonly cutOffset: number }
 
 const ONE_BATCH = { isolation: 'read_uncommitted', bytesMax: 1 } as const
 
 /** Compares the leader epochs and the newest records below each cut. The source's logs must reach the cuts. */
-export async function replacedBelowCut(ports: LinkPorts, source: KafkaClient, cuts: readonly NamedPartition[]) {
+export async function replacedBelowCut(ports: LinkPorts, source: KafkaClient, cuts: readonly CutPartition[]) {
   const results = await attemptEach(await endsEpochEarlier(source, cuts), async ({ item, value, error }) => {
     if (value === null) throw error!
     return value || hasOtherRecords(ports, source, item)
@@ -33,11 +35,13 @@ export async function replacedBelowCut(ports: LinkPorts, source: KafkaClient, cu
 /** The value is false if the records have no leader epoch, or if the source does not serve OffsetForLeaderEpoch. */
 function endsEpochEarlier(
   client: KafkaClient,
-  cuts: readonly NamedPartition[],
-): Promise<readonly LeaderResult<NamedPartition, boolean>[]> {
+  cuts: readonly CutPartition[],
+): Promise<readonly LeaderResult<CutPartition, boolean>[]> {
   return requestFromLeaders(client, cuts, {
     ask: async (connection, topics) => {
-      const items = topics.flatMap((one) => one.items).map((cut) => ({ ...cut, endOffset: copiedEndOf(cut) }))
+      const items = topics
+        .flatMap((one) => one.items)
+        .map((cut) => ({ ...cut, endOffset: recordsEndOf(cut.sourceEpochs, cut.cutOffset) }))
       const queries = items.flatMap(({ topic, partition, endOffset, sourceEpochs }) => {
         const leaderEpoch = epochBefore(sourceEpochs, endOffset)
         return leaderEpoch < 0 ? [] : { topic, partition, currentLeaderEpoch: -1, leaderEpoch }
@@ -55,13 +59,9 @@ function endsEpochEarlier(
   })
 }
 
-async function hasOtherRecords(
-  { local, image }: LinkPorts,
-  client: KafkaClient,
-  cut: NamedPartition,
-): Promise<boolean> {
+async function hasOtherRecords({ local, image }: LinkPorts, client: KafkaClient, cut: CutPartition): Promise<boolean> {
   const { topic, partition } = cut
-  const endOffset = copiedEndOf(cut)
+  const endOffset = recordsEndOf(cut.sourceEpochs, cut.cutOffset)
   const [sourceStart = 0] = await offsetsAt(client, [cut], OffsetTime.EARLIEST)
   const source = leaderSource(client, { topic, partition })
   if (await hasBatchIn(source, Math.max(endOffset, sourceStart), cut.cutOffset)) return true
@@ -94,9 +94,4 @@ async function recordsAt(
   const records = recordsOf(batches[0]!.bytes, 0)
   if (!records.ok) throw new ClientError(`Failed to read the local log: ${records.error.message}`)
   return records.value.filter((record) => record.offset < endOffset)
-}
-
-/** The empty end of a source's log has no batch to fetch, and its leader epochs are unknown. */
-function copiedEndOf({ cutOffset, emptyStartOffset, emptyEndOffset }: NamedPartition): number {
-  return emptyEndOffset >= cutOffset ? emptyStartOffset : cutOffset
 }

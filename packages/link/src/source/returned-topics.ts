@@ -1,6 +1,6 @@
 /** After a cutover, a later link in either direction can copy more of the topic. Those records are not late writes. */
 import { describeLinkOrigins, groupBy } from '@kavka/client'
-import { currentTopicId, isReadOnlyCopy } from '@kavka/controller'
+import { currentTopicId, cutOffsetOf, isReadOnlyCopy, storedStop } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import { attempt } from '../attempts.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -33,7 +33,7 @@ export async function readReturns(ports: LinkPorts, { client }: Source): Promise
       origin?.sourceClusterId !== ports.clusterId ||
       origin.partitions[0]!.firstEpoch < newest.partitions.get(0)!.firstEpoch
     )
-      return newest === topic ? null : cutOf(newest, partition)
+      return newest === topic ? null : trustedCutOf(newest, partition)
     const { cutOffset = 0, nextOffset = cutOffset } = origin.partitions[partition] ?? {}
     return cutOffset < 0 ? Infinity : nextOffset
   }
@@ -49,7 +49,8 @@ function rankOf(image: MetadataImage, { topicId, cutoverMs }: LinkedTopic): numb
 }
 
 /** The cut of a copy that had stopped does not show which records it has. */
-function cutOf({ partitions }: LinkedTopic, partition: number): number | null {
-  const { cutOffset = 0, stopReason = '' } = partitions.get(partition) ?? {}
-  return stopReason === '' ? cutOffset : null
+function trustedCutOf({ partitions }: LinkedTopic, partition: number): number | null {
+  const record = partitions.get(partition)
+  if (record === undefined) return 0
+  return storedStop(record) === null ? (cutOffsetOf(record) ?? -1) : null
 }

@@ -7,11 +7,11 @@ import { isSameRecord } from '../same-record.ts'
 import { withCurrentFormat } from './legacy-messages.ts'
 
 /** A number is an offset with different records. `unknown`: no offset has a record in both clusters. */
-type Verdict = 'same' | 'unreadable' | 'unknown' | number
+type Verdict = 'same' | 'unknown' | number
 
 export interface ComparedCopy {
-  /** The records of the batch at this offset, or null if it is unreadable. */
-  readonly batchAt: (offset: number) => Promise<readonly LogRecord[] | null>
+  /** The records of the batch at this offset. */
+  readonly batchAt: (offset: number) => Promise<readonly LogRecord[]>
   /** The search ends when this is false. */
   readonly isCurrent: () => boolean
 }
@@ -52,7 +52,6 @@ export async function compareBatch(copy: ComparedCopy, sourceBatch: Buffer): Pro
   const theirs = converted.ok && converted.value.length > 0 ? recordsOf(converted.value, 0) : null
   if (theirs?.ok !== true || theirs.value.length === 0 || !copy.isCurrent()) return 'unknown'
   const ours = await copy.batchAt(theirs.value.at(-1)!.offset)
-  if (ours === null) return 'unreadable'
   const byOffset = new Map(ours.map((record) => [record.offset, record]))
   const shared = theirs.value.filter(({ offset }) => byOffset.has(offset))
   if (shared.length === 0) return 'unknown'

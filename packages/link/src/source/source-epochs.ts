@@ -1,10 +1,11 @@
 /** The leader epochs that the copied batches had in the source. */
 import { groupBy } from '@kavka/client'
 import type { BrokerConnection } from '@kavka/client'
+import type { LinkedPartition } from '@kavka/controller'
 import { batchBaseOffset, batchLeaderEpoch, topicPartitionName } from '@kavka/protocol'
-import type { LinkedPartitionRecord, TopicPartition } from '@kavka/protocol'
+import type { TopicPartition } from '@kavka/protocol'
 
-export type SourceEpochs = LinkedPartitionRecord['sourceEpochs']
+export type SourceEpochs = LinkedPartition['sourceEpochs']
 
 export interface EpochEnd {
   readonly errorCode: number
@@ -15,7 +16,7 @@ export interface EpochEnd {
 /** A divergence in an older epoch is found by the comparison of batches. */
 const EPOCHS_MAX = 32
 
-/** Returns the epoch of the record before `offset`, or -1 if it is unknown. */
+/** Returns the epoch of the record before `offset`, or a negative number if it is unknown. */
 export function epochBefore(epochs: SourceEpochs, offset: number): number {
   return epochs.findLast(({ startOffset }) => startOffset < offset)?.epoch ?? -1
 }
@@ -53,10 +54,14 @@ export function commonEnd(epochs: SourceEpochs, endOffset: number, inSource: Epo
  * Kavka's OffsetForLeaderEpoch does not know where an epoch ended in tiered storage, but the batches there still have
  * their epochs. The shared records of a reversal have an epoch that no batch has.
  */
-export function hasOtherEpoch(record: LinkedPartitionRecord, sourceBatch: Buffer): boolean {
+export function hasOtherEpoch(record: LinkedPartition, sourceBatch: Buffer): boolean {
   const offset = batchBaseOffset(sourceBatch, 0)
   const copiedEpoch = epochBefore(record.sourceEpochs, offset + 1)
-  return offset >= record.formerEndOffset && copiedEpoch >= 0 && copiedEpoch !== batchLeaderEpoch(sourceBatch, 0)
+  return (
+    offset >= (record.history.reversal?.endOffset ?? 0) &&
+    copiedEpoch >= 0 &&
+    copiedEpoch !== batchLeaderEpoch(sourceBatch, 0)
+  )
 }
 
 /** Sends OffsetForLeaderEpoch as a consumer. The results are by partition name. */

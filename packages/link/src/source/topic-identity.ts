@@ -1,5 +1,6 @@
 /** Matches the source's topics with their copies. The source can reuse a name. Pure. */
 import { groupBy } from '@kavka/client'
+import { storedStop } from '@kavka/controller'
 import type { LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, Uuid } from '@kavka/protocol'
@@ -32,7 +33,5 @@ export function copiesOf(
 /** Before Kafka 2.8, topics have no IDs, and only a stop shows that the copied topic is gone. */
 function hasCopied(topic: LinkedTopic, { topicId }: SourceTopic): boolean {
   if (topic.sourceTopicId !== ZERO_UUID && topicId !== ZERO_UUID) return topic.sourceTopicId === topicId
-  return ![...topic.partitions.values()].some(
-    ({ stopReason }) => stopReason === 'recreated' || stopReason === 'deleted',
-  )
+  return ![...topic.partitions.values()].some((one) => ['recreated', 'deleted'].includes(storedStop(one)?.reason ?? ''))
 }

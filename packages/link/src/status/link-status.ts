@@ -1,14 +1,12 @@
 /** Builds the responses to DescribeLinks. Pure. */
-import { choicesOf } from '@kavka/controller'
-import type { LinkedTopic, MetadataImage } from '@kavka/controller'
+import { choicesOf, cutOffsetOf } from '@kavka/controller'
+import type { LinkedPartition, LinkedTopic, MetadataImage } from '@kavka/controller'
 import type {
-  LinkedPartitionRecord,
   LinkOrigin,
   LinkPartitionStatus,
   LinkRecord,
   LinkStatus,
   LinkStop,
-  LinkStopReason,
   LinkSync,
   LinkTopicStatus,
 } from '@kavka/protocol'
@@ -55,11 +53,9 @@ export function linkStatus(
   }
 }
 
-export function stopOf(image: MetadataImage, record: LinkedPartitionRecord): LinkStop | null {
-  const { stopReason, stopMessage } = record
-  return stopReason === ''
-    ? null
-    : { reason: stopReason as LinkStopReason, message: stopMessage, choices: choicesOf(image, record) }
+function stopOf(image: MetadataImage, record: LinkedPartition): LinkStop | null {
+  if (record.state !== 'stopped') return null
+  return { reason: record.stop.reason, message: record.stop.message, choices: choicesOf(image, record) }
 }
 
 export function linkOrigins({ links, topics }: MetadataImage, visible: LinkScope): LinkOrigin[] {
@@ -72,28 +68,24 @@ export function linkOrigins({ links, topics }: MetadataImage, visible: LinkScope
       sourceTopicId: topic.sourceTopicId,
       ...(hasKnownDifference(topic) && { hasKnownDifference: true }),
       cutoverRetentionMs: topic.state === 'linked' ? -1 : topic.formerRetentionMs,
-      partitions: partitionsOf(topic).map(({ firstEpoch, cutOffset, nextOffset, tombstonesMs, sourceEpochs }) => ({
-        firstEpoch,
+      partitions: partitionsOf(topic).map((one) => {
         // An unclean election can lower the cut until the partition is writable.
-        cutOffset: nextOffset < 0 ? -1 : cutOffset,
-        nextOffset,
-        tombstonesMs,
-        sourceEpochs,
-      })),
+        const { offset = -1, nextOffset = -1, timeMs = -1 } = one.state === 'writable' ? one.cut : {}
+        const { firstEpoch, sourceEpochs } = one
+        return { firstEpoch, cutOffset: offset, nextOffset, tombstonesMs: timeMs, sourceEpochs }
+      }),
     }))
 }
 
 function topicStatus(image: MetadataImage, topic: LinkedTopic, progress: ClusterProgress): LinkTopicStatus {
   const isLinked = topic.state === 'linked'
   const partitions = partitionsOf(topic).map((record): LinkPartitionStatus => {
-    const stop = isLinked ? stopOf(image, record) : null
-    const released = record.nextOffset < 0 ? 'releasing' : 'writable'
     return {
       partition: record.partition,
-      state: isLinked ? (stop === null ? 'copying' : 'stopped') : released,
+      state: record.state,
       progress: progress.of(record),
-      stop,
-      cutOffset: record.cutOffset < 0 ? null : record.cutOffset,
+      stop: stopOf(image, record),
+      cutOffset: cutOffsetOf(record),
     }
   })
   const lag = totalOf(isLinked ? partitions.map((one) => one.progress) : [])

@@ -1,4 +1,4 @@
-import type { LinkedPartitionRecord } from '@kavka/protocol'
+import type { LinkedPartition } from '@kavka/controller'
 import { ConfirmedOffsets } from './confirmed-offsets.ts'
 
 interface Round {
@@ -15,7 +15,7 @@ function confirmedIn(...rounds: readonly (Round | 'without the group')[]): (numb
     confirmed.beginRound()
     if (round === 'without the group') return undefined
     const { readMs, fetchedMs, rewindEpoch = -1 } = round
-    const record = { topicId: 'id', partition: 0, rewindEpoch } as LinkedPartitionRecord
+    const record = { topicId: 'id', partition: 0, history: { replacedEpoch: rewindEpoch } } as LinkedPartition
     const source = { topic: 'orders', partition: 0, offset: readMs, leaderEpoch: -1, metadata: '' }
     const progress = { isConfirmedSince: (_: unknown, timeMs: number) => fetchedMs >= timeMs }
     return confirmed.latest('group', record, { source, readMs }, progress)?.offset

@@ -4,7 +4,7 @@
  * offset waits for that fetch across rounds. Pure.
  */
 import type { CommittedOffset } from '@kavka/client'
-import type { LinkedPartitionRecord } from '@kavka/protocol'
+import type { LinkedPartition } from '@kavka/controller'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
 
 export interface ReadOffset {
@@ -26,13 +26,13 @@ export class ConfirmedOffsets {
   /** Returns the latest confirmed offset, which is `read` or the one of an earlier round, or null. */
   latest(
     groupId: string,
-    { topicId, partition, rewindEpoch }: LinkedPartitionRecord,
+    { topicId, partition, history }: LinkedPartition,
     read: ReadOffset,
     progress: Pick<ClusterProgress, 'isConfirmedSince'>,
   ): CommittedOffset | null {
     if (progress.isConfirmedSince(read.source, read.readMs)) return read.source
     // A rewind gives other records to the offsets.
-    const key = `${topicId} ${partition} ${rewindEpoch} ${groupId}`
+    const key = `${topicId} ${partition} ${history.replacedEpoch} ${groupId}`
     const earlier = this.#waited.get(key) ?? read
     const isConfirmed = progress.isConfirmedSince(earlier.source, earlier.readMs)
     this.#waiting.set(key, isConfirmed ? read : earlier)

@@ -1,9 +1,8 @@
 /** Copies the offsets of one group, and finds the differences that remain. */
 import type { CommittedOffset } from '@kavka/client'
-import { copyEpochOf } from '@kavka/controller'
+import { copyEpochOf, safeOffsetAfter } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
-import { gapEndOf } from '../copy/release.ts'
 import { byPartition, FIRST_ASSIGNMENT_EPOCH, hasMembers, isShareGroup } from '../source/group-offsets.ts'
 import { compareActiveGroup } from './active-group.ts'
 import type { ConfirmedOffsets } from './confirmed-offsets.ts'
@@ -21,8 +20,6 @@ interface CopyRound extends ConfirmedRound {
   readonly previous: ReadonlyMap<string, SourceGroup>
   /** The groups of which this round deletes offsets, if a fetch confirms that. */
   readonly deleting: ReadonlySet<string>
-  /** The topics whose empty ends a promotion is about to fill. */
-  readonly promoting: ReadonlySet<string>
 }
 
 export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<Comparison> {
@@ -57,11 +54,10 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
     // An unconfirmed offset is still compared, because a failover must name the differences.
     const source = isUsable ? confirmed : read
     const isReset = isCopiedShare && own !== undefined && source.offset < (local?.offset ?? 0)
-    const filled = round.promoting.has(read.topic) ? (copied?.emptyEndOffsets ?? 0) : 0
     const facts = {
       source,
       local: isReset ? undefined : local,
-      endOffset: isUsable ? Math.max(copied.endOffset + filled, gapEndOf(record, copied.endOffset)) : Infinity,
+      endOffset: isUsable ? safeOffsetAfter(record, copied.endOffset) : Infinity,
       copyEpoch: copyEpochOf(record),
       isFormer: local !== undefined && former.isReplaceable(group.groupId, record, local, source),
       // An offset that the previous round lacked may only have been hidden by an ACL.
@@ -72,7 +68,7 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
     if (isOwn) isMoved = true
     else if (isUsable && source.offset > copied.endOffset && copied.lagRecords !== 0) behind.add(read.topic)
     // The offsets of a stopped partition can refer to other records.
-    const isComparable = commit === null && local !== undefined && (isOwn || record.stopReason === '')
+    const isComparable = commit === null && local !== undefined && (isOwn || record.state === 'copying')
     if (isComparable && local.offset > source.offset) ahead.add(read.topic)
     if (isOwn && local!.offset < Math.min(source.offset, facts.endOffset)) withheld.add(read.topic)
     return commit ?? []
@@ -103,7 +99,7 @@ function unsetOffsets(round: CopyRound, { unset }: SourceGroup, stored: LocalOff
 /** The topics in which the group keeps offsets that the source lacks, other than its own commits. */
 function leftoverTopics(round: CopyRound, group: SourceGroup, locals: readonly CommittedOffset[]): string[] {
   const { former, deleting } = round
-  const linked = locals.filter((one) => recordOf(round, one)?.stopReason === '')
+  const linked = locals.filter((one) => recordOf(round, one)?.state === 'copying')
   if (isShareGroup(group)) {
     const listed = new Set([...group.offsets, ...group.unset].map(topicPartitionName))
     return linked.filter((one) => one.offset > 0 && !listed.has(topicPartitionName(one))).map(({ topic }) => topic)

@@ -3,9 +3,9 @@
  * Leader epochs cannot tell the two apart, because a consumer that reads old records commits their old epochs.
  */
 import type { CommittedOffset, ListedGroup } from '@kavka/client'
-import type { LedgerValues } from '@kavka/controller'
+import type { LedgerValues, LinkedPartition } from '@kavka/controller'
 import { topicPartitionName, UNCHANGED_COPY_EPOCH } from '@kavka/protocol'
-import type { LinkedPartitionRecord, LinkRecord, TopicPartition } from '@kavka/protocol'
+import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { isShareGroup } from '../source/group-offsets.ts'
 import { Ledger } from './ledger.ts'
@@ -47,17 +47,12 @@ export class FormerOffsets {
   }
 
   /** `source` is absent if the source has no offset for the partition. */
-  isReplaceable(
-    groupId: string,
-    record: LinkedPartitionRecord,
-    local: CommittedOffset,
-    source?: CommittedOffset,
-  ): boolean {
+  isReplaceable(groupId: string, record: LinkedPartition, local: CommittedOffset, source?: CommittedOffset): boolean {
     const entry = this.#entries.get(keyOf(groupId, local))
-    if (entry?.leaderEpoch !== local.leaderEpoch || record.formerEpoch < 0) return false
+    if (entry?.leaderEpoch !== local.leaderEpoch || record.history.reversal === null) return false
     // The group has stayed here, unless it commits in the source. Its members were then left over from a crash.
     if (entry.isActive && source?.leaderEpoch === UNCHANGED_COPY_EPOCH) return false
-    return local.offset === entry.offset || local.offset === Math.min(entry.offset, record.rewindOffset)
+    return local.offset === entry.offset || local.offset === Math.min(entry.offset, record.history.rewind!.offset)
   }
 
   /** Call it after copies have replaced these offsets. */

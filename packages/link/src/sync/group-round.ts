@@ -1,7 +1,7 @@
 /** What the steps of one round of `GroupSync` share. */
 import type { ListedGroup } from '@kavka/client'
-import type { LinkedTopic } from '@kavka/controller'
-import type { LinkedPartitionRecord, LinkRecord, TopicPartition } from '@kavka/protocol'
+import type { LinkedPartition, LinkedTopic } from '@kavka/controller'
+import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import type { Source } from '../source/source.ts'
 import type { ClusterProgress } from '../status/cluster-progress.ts'
@@ -27,7 +27,7 @@ export interface ConfirmedRound extends GroupRound {
 export function recordOf(
   { ports, topics }: GroupRound,
   { topic, partition }: TopicPartition,
-): LinkedPartitionRecord | undefined {
+): LinkedPartition | undefined {
   const known = topics.get(topic)
   const current = known && ports.image().links.topics.get(known.topicId)
   return current?.state === 'linked' ? current.partitions.get(partition) : undefined

@@ -19,7 +19,7 @@ export async function storeNewTopicIds(
       linked?.state === 'linked' &&
       linked.sourceTopicId === ZERO_UUID &&
       topicId !== ZERO_UUID &&
-      partitionsOf(linked).every(({ stopReason }) => stopReason === ''),
+      partitionsOf(linked).every(({ state }) => state === 'copying'),
   )
   for (const chunk of chunksOf(await confirmedTopics(ports, link, due), TOPICS_PER_CHANGE))
     await changeLink(ports, link.linkId, {

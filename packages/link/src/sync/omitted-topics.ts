@@ -1,4 +1,5 @@
 /** The source omits the offsets of a topic that it has deleted, recreated or hidden. The local offsets then age. */
+import { storedStop } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem } from '@kavka/protocol'
@@ -37,5 +38,5 @@ export async function findOmissions({
 /** Before Kafka 2.8, only a stop shows that the source has recreated a topic. */
 function isOmitted(topic: LinkedTopic, shown: SourceTopic | undefined): boolean {
   if (shown === undefined || ABSENT.includes(shown.errorCode) || isRecreated(topic, shown.topicId)) return true
-  return [...topic.partitions.values()].some(({ stopReason }) => stopReason === 'recreated' || stopReason === 'deleted')
+  return [...topic.partitions.values()].some((one) => ['recreated', 'deleted'].includes(storedStop(one)?.reason ?? ''))
 }

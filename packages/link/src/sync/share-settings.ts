@@ -1,7 +1,7 @@
 /** Copies the settings of a share group, which decide on its isolation level and its dead-letter queue. */
 import { alterConfigs, ClientError, groupBy } from '@kavka/client'
 import type { ListedGroup } from '@kavka/client'
-import { readOnlyReason, resourceKey } from '@kavka/controller'
+import { readOnlyReason, resourceKey, storedStop } from '@kavka/controller'
 import type { LedgerValues } from '@kavka/controller'
 import { ConfigResourceType } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
@@ -163,8 +163,7 @@ export class ShareSettings {
     const partitions = topicsOf(ports.image(), link)
       .filter(({ state }) => state === 'linked')
       .flatMap(partitionsOf)
-    if (this.#isDoubted || partitions.length === 0 || partitions.some(({ stopReason }) => stopReason !== ''))
-      return false
+    if (this.#isDoubted || partitions.length === 0 || partitions.some((one) => storedStop(one) !== null)) return false
     const isConfirmed = (progress: ClusterProgress): boolean =>
       partitions.every((one) => progress.isConfirmedSince(one, readMs))
     const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, isConfirmed)

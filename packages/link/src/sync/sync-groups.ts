@@ -69,7 +69,7 @@ export class GroupSync {
     const relevant = groups.filter((group) => needsCopy(group, linked))
     const partitions = [...relevant, ...found.deletions]
       .flatMap(({ offsets }) => offsets)
-      .filter((one) => recordOf(begun, one)?.stopReason === '')
+      .filter((one) => recordOf(begun, one)?.state === 'copying')
     const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
       partitions.every((one) => now.isConfirmedSince(one, readMs)),
     )
@@ -79,7 +79,6 @@ export class GroupSync {
       ...begun,
       progress,
       readMs,
-      promoting,
       former: new FormerOffsets(ports, link),
       confirmed: this.#confirmed,
       previous: this.#previous,
@@ -171,7 +170,7 @@ function isTruncated(round: ConfirmedRound, committed: CommittedOffset): boolean
   const record = recordOf(round, committed)
   if (record === undefined) return false
   // A reversal gives all shared records one epoch, which hides where the earlier ones ended.
-  const epochs = record.sourceEpochs.filter(({ startOffset }) => startOffset > 0 || record.formerEndOffset <= 0)
+  const epochs = record.sourceEpochs.filter(({ startOffset }) => startOffset > 0 || !record.history.reversal?.endOffset)
   if (isBeyondItsEpoch(committed, epochs)) return true
   if (!progress.isConfirmedSince(committed, readMs)) return null
   return committed.offset > (progress.of(committed)!.sourceEndOffset ?? Infinity)

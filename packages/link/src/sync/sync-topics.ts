@@ -10,7 +10,6 @@ import { changeLink } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf } from '../source/access-entries.ts'
 import { readAgreed } from '../source/broker-agreement.ts'
-import { compactsLess } from '../source/cleanup-settings.ts'
 import type { Source } from '../source/source.ts'
 import { surveyTopics } from '../source/topic-survey.ts'
 import type { SurveyedTopic } from '../source/topic-survey.ts'
@@ -88,7 +87,6 @@ async function follow(ports: LinkPorts, link: LinkRecord, { client }: Source, to
   const own = link.configs.filter((one) => !(isCompacted && /^(remote|local)\./.test(one.name)))
   const foreign = linked === null ? foreignAclsOf(ports.image().links, link, name) : []
   const revoked = foreign.map(({ entry }) => entry.value as Acl)
-  const current = Object.fromEntries(topicOverrides(ports.image(), name))
   await changeLink(ports, link.linkId, {
     kind: 'topic',
     name,
@@ -96,7 +94,6 @@ async function follow(ports: LinkPorts, link: LinkRecord, { client }: Source, to
     sourceTopicId: topic.topicId,
     replicationFactor,
     configs: { ...configs, ...Object.fromEntries(own.map((one) => [one.name, one.value])) },
-    compactsLess: compactsLess(current, configs, ports.topicConfig('')),
     // The leader finds the start of a partition that is offline now.
     partitions: partitions.map(({ leaderEpoch }, index) => ({
       sourceEpoch: Math.max(0, leaderEpoch),

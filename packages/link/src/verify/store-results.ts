@@ -2,7 +2,6 @@
 import type { PartitionDifference } from '@kavka/controller'
 import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
 import { attempt, chunksOf } from '../attempts.ts'
-import { isFirstCopy } from '../copy/missed-tombstones.ts'
 import { changeLink } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
@@ -17,7 +16,6 @@ export interface Comparison {
   readonly difference: string | null
   /** One cluster has committed records after the compared offsets. */
   readonly isPartial: boolean
-  readonly hasSkippedReplicas: boolean
 }
 
 const PARTITIONS_PER_CHANGE = 1_000
@@ -41,12 +39,6 @@ export async function storeResults(
         message: verdict.message === null ? failure : `${verdict.message}. ${failure}`,
       })
   }
-  const verified = comparisons
-    .filter(coversGaps)
-    .map(({ record: { topicId, partition, unverifiedVersion } }) => ({ topicId, partition, unverifiedVersion }))
-  // After a failure, the checklist only asks again.
-  for (const partitions of chunksOf(verified, PARTITIONS_PER_CHANGE))
-    await attempt(() => changeLink(ports, linkId, { kind: 'verified', partitions }))
   return verdicts
 }
 
@@ -56,16 +48,14 @@ function changedDifference({
   difference,
   isPartial,
 }: Comparison): PartitionDifference[] {
-  const { topicId, partition, differenceEnd } = record
-  if (record.cutOffset >= 0) return []
-  if (difference !== null) return [{ topicId, partition, difference, differenceEnd: endOffset, isRemoved: false }]
+  const { topicId, partition } = record
+  if (difference !== null)
+    return record.state === 'copying' && !record.history.hasAcceptedDifference
+      ? [{ topicId, partition, difference, differenceEnd: endOffset, isRemoved: false }]
+      : []
+  if (record.state !== 'stopped' || record.stop.reason !== 'different') return []
+  const { message, offset } = record.stop
   // A missed marker ends each comparison at the same offset, and shows only while the copy has no lag.
-  if (record.difference === '' || (isPartial && endOffset <= differenceEnd)) return []
-  return [{ topicId, partition, difference: record.difference, differenceEnd, isRemoved: true }]
-}
-
-/** A running first copy can pass further gaps. A missed marker ends the comparison before the gap that hides it. */
-function coversGaps({ record, hasSkippedReplicas, verdict: { verdict, endOffset } }: Comparison): boolean {
-  if (record.unverifiedVersion < 0 || verdict !== 'equal' || hasSkippedReplicas) return false
-  return record.cutOffset >= 0 || (!isFirstCopy(record) && endOffset >= record.tombstonesOffset)
+  if (isPartial && endOffset <= offset!) return []
+  return [{ topicId, partition, difference: message, differenceEnd: offset!, isRemoved: true }]
 }

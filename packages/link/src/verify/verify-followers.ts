@@ -30,9 +30,7 @@ export async function verifyFollowers(
     const leader = await openLog('the leader', local, record, checkAwaited)
     const replica = followerSource(local, record, id, FETCH_TIMEOUT)
     const follower = await openLog(`the follower on broker ${id}`, local, record, checkAwaited, replica)
-    const ownStart = record.replicaStarts.find(({ brokerId }) => brokerId === id)?.startOffset ?? 0
-    const startOffset = Math.max(follower.startOffset, ownStart)
-    const difference = await differenceOf(leader, follower, startOffset, reference)
+    const difference = await differenceOf(leader, follower, follower.startOffset, reference)
     if (difference !== null)
       return {
         skippedIds,

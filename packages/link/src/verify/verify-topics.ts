@@ -1,6 +1,7 @@
 /** `kavka link verify`: the runner reads both sides as a `read_committed` consumer. */
-import { ClientError, offsetsAt, OffsetTime } from '@kavka/client'
+import { ClientError, leaderSource, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
+import { cutOffsetOf, storedStop } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkVerification, TopicPartition } from '@kavka/protocol'
@@ -8,6 +9,7 @@ import { attemptEach } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
+import { comparableEnd } from '../source/range-probe.ts'
 import { withSource } from '../source/source.ts'
 import { reachAgreed } from '../source/stalled-metadata.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
@@ -18,7 +20,6 @@ import type { CompactionRule } from './compaction-rules.ts'
 import { LogComparison } from './compare-logs.ts'
 import type { ComparedLog } from './compare-logs.ts'
 import { openLog, readFrom } from './compared-log.ts'
-import { laterReplicas, uncheckedReplicas } from './later-replicas.ts'
 import { storeResults } from './store-results.ts'
 import type { Comparison } from './store-results.ts'
 import { skippedNote, verifyFollowers } from './verify-followers.ts'
@@ -90,9 +91,11 @@ async function verifyPartition(
   const local = await openLog('the copy', ports.local, record, checkAwaited)
   const source = await openLog('the source', client, record, checkAwaited)
   const sourceHighWatermark = await highWatermarkOf('the source', client, record)
-  const isLinked = record.cutOffset < 0
-  const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, record.cutOffset)
-  const endOffset = Math.min(copiedEnd, source.endOffset)
+  const [cutOffset, stop] = [cutOffsetOf(record), storedStop(record)]
+  const isLinked = cutOffset === null
+  const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, cutOffset)
+  const sharedEnd = Math.min(copiedEnd, source.endOffset)
+  const endOffset = await comparableEnd(leaderSource(client, record), record.sourceEpochs, sharedEnd)
   const startOffset = Math.min(endOffset, Math.max(local.startOffset, source.startOffset))
   const comparison = new LogComparison(
     source,
@@ -110,37 +113,33 @@ async function verifyPartition(
       ? `This cluster has deleted offsets ${source.startOffset} to ${startOffset - 1}, which the source still has`
       : null
   // A linked topic deletes only what its source deletes, but it keeps the log start offset from before a reversal.
-  const trimmed = isLinked && local.startOffset <= record.formerEndOffset ? deleted : null
+  const trimmed = isLinked && local.startOffset <= (record.history.reversal?.endOffset ?? -1) ? deleted : null
   const advice = isLinked
     ? 'To get them, fail the topic over, delete it, and copy it with a new link'
     : 'Check them, and send the new ones again'
   const skipped =
-    (isLinked || record.cutOffset === record.startOffset) &&
-    record.stopReason === '' &&
-    source.startOffset < record.startOffset
+    (isLinked || cutOffset === record.startOffset) && stop === null && source.startOffset < record.startOffset
       ? `The copy began at offset ${record.startOffset}, but the source now starts at ${source.startOffset}. After an unclean election or a reversal there, the offsets between them can have new records. ${advice}`
       : null
   const ofLeaders =
     (await comparison.run()) ??
     (isLinked ? await findMissedMarker(ports, record, local, { ...source, highWatermark: sourceHighWatermark }) : null)
   // The replica with a stored difference can have become a follower since.
-  const mayDiffer = isCompacted || wasCompacted || record.unverifiedVersion >= 0 || record.difference !== ''
+  const mayDiffer = isCompacted || wasCompacted || stop?.reason === 'different'
   const { difference, skippedIds } =
     ofLeaders === null && mayDiffer
       ? await verifyFollowers(ports, record, { source, endOffset, protectionOf }, checkAwaited)
       : { difference: ofLeaders, skippedIds: [] }
   if (mayDiffer && difference === null)
     checkConclusive(record, skippedIds, leaderEpochOf(ports, record) !== leaderEpoch)
-  const ofReplicas = laterReplicas([record])[0] ?? null
-  const unchecked = isLinked ? uncheckedReplicas([record])[0] : undefined
-  const notes = [deleted, unchecked, skippedNote(skippedIds), ahead].filter((note) => note != null)
+  const notes = [deleted, skippedNote(skippedIds), ahead].filter((note) => note != null)
+  const ofStop = stop === null || stop.reason === 'different' ? null : stop.message
   // Records that a running copy has yet to fetch are lag, and not a difference.
-  const message = difference ?? behind ?? trimmed ?? skipped ?? (isLinked ? record.stopMessage || ofReplicas : ahead)
+  const message = difference ?? behind ?? trimmed ?? skipped ?? (isLinked ? ofStop : ahead)
   return {
     record,
     difference,
     isPartial: source.endOffset !== copiedEnd,
-    hasSkippedReplicas: skippedIds.length > 0,
     verdict: {
       verdict: message === null ? 'equal' : 'different',
       startOffset,
@@ -156,7 +155,7 @@ function checkConclusive(record: NamedPartition, skippedIds: readonly number[], 
   // The followers must be compared with the same replica as the source.
   if (hasNewEpoch) throw new ClientError('The leader epoch has changed during the comparison. Repeat the command')
   // The stored difference can be that of a skipped replica, which a later election can make the leader.
-  if (record.cutOffset < 0 && record.difference !== '' && skippedIds.length > 0)
+  if (record.state === 'stopped' && record.stop.reason === 'different' && skippedIds.length > 0)
     throw new ClientError(
       `The earlier difference stays, because these brokers are out of the ISR or in maintenance, so their replicas were not compared: ${skippedIds.join(', ')}`,
     )

@@ -6,6 +6,7 @@ import {
   AUDIT_LOGGER,
   authorizerOf,
   CLUSTER_RESOURCE,
+  cutOffsetOf,
   grownReplicas,
   minInsyncReplicas,
   readOnlyReason,
@@ -85,11 +86,12 @@ function topicOf(name: string, { image, dynamicConfig }: ServiceDependencies): S
   const topic = image().topics.byName.get(name)
   const partition = topic?.partitions[0]
   if (topic === undefined || partition === undefined) return null
+  const linked = image().links.topics.get(topic.id)?.partitions.get(0)
   return {
     id: topic.id,
     partitionCount: topic.partitions.length,
     readOnlyReason: readOnlyReason(image().links, topic.id),
-    cutOffset: image().links.topics.get(topic.id)?.partitions.get(0)?.cutOffset,
+    cutOffset: linked && (cutOffsetOf(linked) ?? -1),
     get isCompacted() {
       return dynamicConfig.topicConfig(name).cleanupPolicy.join() === 'compact'
     },

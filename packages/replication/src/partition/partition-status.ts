@@ -4,7 +4,6 @@ import type { PartitionRegistration } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, NodeId, TopicPartition, Uuid } from '@kavka/protocol'
 import type { CurrentLeader } from '../api.ts'
-import { UNKNOWN_POSITION } from '../core/follower-progress.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { PartitionOptions } from './partition-dependencies.ts'
 import type { PartitionRole } from './partition-role.ts'
@@ -72,11 +71,6 @@ export abstract class PartitionStatus {
 
   get knowsCommitted(): boolean {
     return this.leaderState?.knowsCommitted === true
-  }
-
-  followerStartOffset(follower: NodeId): number | null {
-    const logStart = this.leaderState?.follower(follower)?.logStart ?? UNKNOWN_POSITION
-    return logStart === UNKNOWN_POSITION ? null : logStart
   }
 
   get isUnderReplicated(): boolean {

@@ -259,23 +259,3 @@ test('a marker that is not copied yet is no difference, even while a later trans
     await endFirst(true)
     expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
   }))
-
-test.each([true, false])(
-  'a compacted log that fits in one fetch needs a verification if it has a transaction: %s',
-  (hasTransaction) =>
-    withTwoClusters({}, async (source, target) => {
-      await source.createTopic('orders', {
-        'cleanup.policy': 'compact',
-        'segment.bytes': '1048576',
-        'segment.ms': '1000',
-        'min.cleanable.dirty.ratio': '0.01',
-      })
-      if (hasTransaction) await (await source.beginTransaction('orders', 'payer'))(true)
-      await source.produce('orders', 2, { key: 'replaced' })
-      await source.sleep(2_000)
-      await source.produce('orders', 1, { key: 'last' })
-      await source.until(async () => (await source.records('orders')).length === (hasTransaction ? 3 : 2))
-      await target.follow(source, 'orders')
-      expect((await target.partitionStatus('orders'))!.progress!.hasUnverifiedGaps ?? false).toBe(hasTransaction)
-    }),
-)

@@ -1,5 +1,6 @@
 /** Scripted scenarios of a link that copies a compacted partition again. */
 import { alterReassignments, commitOffsets, fetchCommitted } from '@kavka/client'
+import { cutOffsetOf } from '@kavka/controller'
 import { ClientRole, ErrorCode, nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { recordsIn } from '../../backup/backed-up-cluster.ts'
@@ -76,7 +77,7 @@ describe('a second standby', () => {
 
   test('waits for an emptied log, and then learns of it, because that log can lack tombstones', () =>
     withEmptiedLog(async (original, standby, reconnect) => {
-      const { formerEpoch } = recordOf(original)
+      const formerEpoch = recordOf(original).history.reversal!.epoch
       expect(await epochEnd(original, formerEpoch)).toMatchObject({ errorCode: ErrorCode.OFFSET_NOT_AVAILABLE })
       reconnect()
       await original.untilEqual(standby, 'orders')
@@ -113,8 +114,8 @@ describe('a failover before a compacted partition is copied again', () => {
   test('keeps the gap if the power fails after the cut is stored', () =>
     withEmptiedLog(async (original) => {
       const failover = Promise.allSettled([original.link('failover')])
-      while (recordOf(original).cutOffset < 0) await original.sleep(0.1)
-      expect(recordOf(original).nextOffset).toBe(-1)
+      while (cutOffsetOf(recordOf(original)) === null) await original.sleep(0.1)
+      expect(recordOf(original).state).toBe('releasing')
       await original.restart('power')
       await failover
       await original.link('failover')
@@ -135,7 +136,8 @@ describe('a failover before a compacted partition is copied again', () => {
   test('ends the former local epochs at the cut, and the epochs of the source after the gap', () =>
     withEmptiedLog(async (original) => {
       await original.link('failover')
-      const { formerEpoch, firstEpoch } = recordOf(original)
+      const { history, firstEpoch } = recordOf(original)
+      const formerEpoch = history.reversal!.epoch
       const endOf = async (leaderEpoch: number): Promise<number> => {
         const body = { replicaId: -1, topics: [{ topic: 'orders', partitions: [{ partition: 0, leaderEpoch }] }] }
         const { topics } = await original.succeed<OffsetForLeaderEpochResponse>('OffsetForLeaderEpoch', 4, body)

@@ -64,7 +64,7 @@ test('a rewind reports its missing check of the groups if the runner crashes', (
     await target.follow(source, 'orders', { replicationFactor: 3 })
     await source.electUnclean('orders', 3)
     await target.untilStopped('orders')
-    const isResolved = (): boolean => copyOf(target)!.partitions.get(0)!.stopReason === ''
+    const isResolved = (): boolean => copyOf(target)!.partitions.get(0)!.state === 'copying'
     const { warnings } = await withCrash(target, target.link('resolve', { choice: 'rewind' }), isResolved)
     expect(warnings).toEqual([expect.stringMatching(/was interrupted .* offset 1 of orders-0/)])
     await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow(warnings[0])

@@ -1,12 +1,10 @@
 /** Retention has deleted records on one follower of the former primary, and the standby still has them. */
-import { alterReassignments, cutoverChecklist } from '@kavka/client'
+import { alterReassignments } from '@kavka/client'
 import { ApiKey, ConfigResourceType } from '@kavka/protocol'
 import type { NodeId } from '@kavka/protocol'
 import { SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
-const LATER = expect.stringContaining('before the reversal: orders-0 on broker 3 (log start offset 5)')
-const UNCHECKED = expect.stringMatching(/have not reported their log start offset.*orders-0 on broker 3\./)
 const FOLLOWER = 3 as NodeId
 
 /** A follower applies only retention by size itself. */
@@ -41,72 +39,6 @@ async function reassign(cluster: LinkedCluster, replicas: number[]): Promise<voi
   await alterReassignments(cluster.kafka, [{ topic: 'orders', partition: 0, replicas }])
   await cluster.sleep(SYNC_MS)
 }
-
-test('a verification fails until the follower is re-replicated', () =>
-  withExpiredFollower(async (east, west) => {
-    await reverse(east, west)
-    expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'different', message: LATER }])
-    expect(cutoverChecklist(await east.linkStatus())[0]!.text).toContain('a replica that deleted old records')
-    await reassign(east, [2])
-    await reassign(east, [2, 3])
-    expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'equal', message: null }])
-    expect((await east.link('promote')).warnings).toEqual([])
-    await reassign(east, [3])
-    expect(await east.records('orders')).toEqual(await west.records('orders'))
-  }))
-
-test('a promotion names the follower after it has stopped and the leader has changed', () =>
-  withExpiredFollower(async (east, west) => {
-    await reverse(east, west)
-    await east.hosts.stop(FOLLOWER, 'clean')
-    await reassign(east, [1, 2, 3])
-    await east.hosts.stop(2 as NodeId, 'clean')
-    await east.untilCopied(west, 'orders')
-    expect((await east.link('promote')).warnings).toEqual([LATER])
-  }))
-
-test.each([
-  ['leads', [[3]]],
-  ['has led', [[3], [2]]],
-])('a failover names the replica if it %s while the source is unreachable', (_, assignments) =>
-  withExpiredFollower(async (east, west) => {
-    await reverse(east, west)
-    east.disconnect(west)
-    for (const replicas of assignments) await reassign(east, replicas)
-    expect((await east.link('failover')).warnings).toContainEqual(LATER)
-  }),
-)
-
-test('a promotion names a follower that has been down since before the reversal', () =>
-  withExpiredFollower(async (east, west) => {
-    await east.hosts.stop(FOLLOWER, 'clean')
-    await reverse(east, west)
-    expect((await east.link('promote')).warnings).toEqual([UNCHECKED])
-  }))
-
-test('a promotion names a follower that was down during its removal and its new assignment', () =>
-  withExpiredFollower(async (east, west) => {
-    await reverse(east, west)
-    await east.hosts.stop(FOLLOWER, 'clean')
-    await reassign(east, [2])
-    await reassign(east, [2, 3])
-    expect((await east.link('promote')).warnings).toEqual([UNCHECKED])
-  }))
-
-test('the difference ends when the source deletes the records too', () =>
-  withExpiredFollower(async (east, west) => {
-    await reverse(east, west)
-    await west.trim('orders', 5)
-    await east.sleep(SYNC_MS)
-    expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'equal', message: null }])
-  }))
-
-test('a verification also names the follower of a compacted topic', () =>
-  withExpiredFollower(async (east, west) => {
-    for (const cluster of [east, west]) await cluster.configure('orders', { 'cleanup.policy': 'compact,delete' })
-    await reverse(east, west)
-    expect((await east.link('verify')).partitions).toMatchObject([{ verdict: 'different', message: LATER }])
-  }))
 
 test('the next reversal warns before it deletes the last replica of the records', () =>
   withExpiredFollower(async (east, west) => {

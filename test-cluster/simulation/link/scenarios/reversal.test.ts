@@ -222,7 +222,8 @@ describe('reversal', () => {
       await standby.commit('group', 'jobs', 1)
       await original.link('reverse', { from: standby })
       await original.sleep(SYNC_MS)
-      const leaderEpoch = original.hosts.image.links.topics.values().next().value!.partitions.get(0)!.formerEpoch
+      const leaderEpoch = original.hosts.image.links.topics.values().next().value!.partitions.get(0)!.history
+        .reversal!.epoch
       await commitOffsets(original.kafka, 'group', [{ topic: 'orders', partition: 0, offset: 1, leaderEpoch }])
       await deleteGroup(standby.kafka, 'group')
       await original.sleep(SYNC_MS)

@@ -263,12 +263,8 @@ class SequenceRun {
     if (this.#isOver) return
     await standby.group.read(standby, this.#wasCompacted)
     const { message } = (await standby.cluster.link('verify')).partitions[0]!
-    const namesDownFollower = standby.isFollowerDown && message?.startsWith('These replicas have not reported') === true
-    assert(
-      namesDownFollower || message?.includes('on broker') !== true,
-      `The verification of a follower fails: ${message}`,
-    )
-    if (standby.linkedTopic!.partitions.get(0)!.difference === '') return
+    assert(message?.includes('on broker') !== true, `The verification of a follower fails: ${message}`)
+    if (standby.linkedTopic!.partitions.get(0)!.state !== 'stopped') return
     // Each cluster can have compacted other records before compaction was turned off.
     assert(this.#wasCompacted, `The verification finds a false difference: ${message}`)
     await this.#resolveDifference(this.#differenceCount++ % 2 === 0 ? 'accept' : 'recopy')
@@ -297,11 +293,11 @@ class SequenceRun {
     }
   }
 
-  /** A difference that the operator is asked to look for ends the sequence. */
+  /** Compaction can hide an unclean election from the leader epochs. The verification must then stop the copy. */
   async #judge(title: string): Promise<void> {
     const difference = await this.#difference()
     if (difference === null) return
-    assert(this.#standby.linkedTopic!.partitions.get(0)!.lacksEpochCheck, `${title}: ${difference}`)
+    assert(this.#wasCompacted && this.#primary.lossCount > 0, `${title}: ${difference}`)
     this.#isOver = true
     if (!this.#standby.isLinked) return
     const { partitions } = await this.#standby.cluster.link('verify')

@@ -40,25 +40,7 @@ function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Find
   const unreported = linked.filter(({ progress }) => progress === null || progress.lastFetchAgeMs === null).length
   if (unreported > 0)
     return unknown(`No leader has reported a fetch for ${counted(unreported, 'partition')}.`, 'kavka cluster health')
-  const incomplete = linked.filter(({ progress }) => progress?.hasLaterReplica === true).length
-  if (incomplete > 0)
-    return todo(
-      `Check ${counted(incomplete, 'partition')} with a replica that deleted old records before the reversal.`,
-      `kavka link verify ${link.name}`,
-    )
-  const unchecked = linked.filter(({ progress }) => progress?.lacksEpochCheck === true).length
-  if (unchecked > 0)
-    return unknown(
-      `The link could not check the source's leader epochs of ${counted(unchecked, 'partition')}, so it can have missed an unclean leader election. Verify the copy.`,
-      `kavka link verify ${link.name}`,
-    )
-  const unverified = linked.filter(({ progress }) => progress?.hasUnverifiedGaps === true).length
-  return unverified > 0
-    ? todo(
-        `Verify ${counted(unverified, 'partition')} when the link has caught up and all replicas are in the ISR. Compaction can cause differences during the first copy, or when its settings change.`,
-        `kavka link verify ${link.name}`,
-      )
-    : done(`The link is copying ${counted(linked.length, 'partition')}.`)
+  return done(`The link is copying ${counted(linked.length, 'partition')}.`)
 }
 
 function hiddenTopics({ sync }: LinkStatus): CutoverStep[] {

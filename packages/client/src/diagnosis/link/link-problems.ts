@@ -1,12 +1,12 @@
 import { topicPartitionName } from '@kavka/protocol'
-import type { LinkProblem, LinkStatus, TopicPartition } from '@kavka/protocol'
+import type { LinkProblem, LinkStatus } from '@kavka/protocol'
 import { groupBy } from '../../cluster/group-by.ts'
 import { listed } from '../wording.ts'
 
 type Problem = Omit<LinkProblem, 'subject'> & { readonly subject: LinkProblem['subject'] | 'partitions' }
 
-/** The errors that the runner and the partition leaders are retrying, and failed verifications. */
-export function linkProblemsOf({ name, sync, topics }: LinkStatus): string[] {
+/** The errors that the runner and the partition leaders are retrying. */
+export function linkProblemsOf({ sync, topics }: LinkStatus): string[] {
   const ofLeaders = topics
     .flatMap(({ partitions }) => partitions)
     .flatMap(({ state, progress }): Problem[] =>
@@ -14,19 +14,7 @@ export function linkProblemsOf({ name, sync, topics }: LinkStatus): string[] {
         ? []
         : [{ subject: 'partitions', name: topicPartitionName(progress), message: progress.problem }],
     )
-  const differences = topics
-    .flatMap(({ partitions }) => partitions)
-    .flatMap(({ state, progress }) =>
-      state !== 'copying' || progress?.difference === undefined
-        ? []
-        : linkDifferenceText(name, progress, progress.difference),
-    )
-  return [...linkProblemTexts([...(sync?.problems ?? []), ...ofLeaders]), ...differences]
-}
-
-export function linkDifferenceText(link: string, partition: TopicPartition, difference: string): string {
-  const topic = `--topic ${partition.topic}`
-  return `Partition ${topicPartitionName(partition)} failed its last verification. ${difference}. Repeat \`kavka link verify ${link} ${topic}\` after a repair. If the source has the right records, run \`kavka link resolve ${link} recopy ${topic}\`. If a compacted topic then differs again, write its current values again in the source. To keep the copy as it is, run \`kavka link resolve ${link} accept ${topic}\``
+  return linkProblemTexts([...(sync?.problems ?? []), ...ofLeaders])
 }
 
 /** Returns one text per message, because an unreachable source fails every partition in the same way. */

@@ -1,7 +1,9 @@
 /** Translates the records of backup restores, the trash and cluster links into a `PartitionLineage`. */
-import type { LinkedPartitionRecord, Uuid } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
 import type { MetadataImage } from '../image.ts'
-import { copyEpochOf, readOnlyReason } from '../links-part.ts'
+import { readOnlyReason } from '../links-part.ts'
+import { cutEndOf, cutOf } from '../links/linked-partition.ts'
+import type { Cut, LinkedPartition, Reversal } from '../links/linked-partition.ts'
 import { isLoadingFromBackup, topicFromBackup } from '../restores-part.ts'
 import { formerTopicIds } from '../trash/restored-topics-part.ts'
 import { NO_LINEAGE } from './partition-lineage.ts'
@@ -57,64 +59,72 @@ function withTrash(base: PartitionLineage, image: MetadataImage, topicId: Uuid, 
 }
 
 function withLink(base: PartitionLineage, image: MetadataImage, topicId: Uuid, partition: number): PartitionLineage {
-  const recordOf = (id: Uuid) => image.links.topics.get(id)?.partitions.get(partition)
-  const record = [...formerTopicIds(image, topicId), topicId].map(recordOf).findLast(Boolean)
-  if (record === undefined) return base
-  const { cutOffset, nextOffset, groupStartOffset } = record
-  const withEpochs = (cut: LinkedPartitionRecord): PartitionLineage => ({
+  const linkedAs = (id: Uuid) => image.links.topics.get(id)?.partitions.get(partition)
+  const linked = [...formerTopicIds(image, topicId), topicId].map(linkedAs).findLast(Boolean)
+  if (linked === undefined) return base
+  const { groupStartOffset, history } = linked
+  const cut = cutOf(linked)
+  const withEpochs = (epochs: ForeignEpochs): PartitionLineage => ({
     ...base,
     fillerEndOffset: Infinity,
-    foreignEpochs: [...base.foreignEpochs, linkEpochs(cut)],
+    foreignEpochs: [...base.foreignEpochs, epochs],
   })
-  if (record.topicId !== topicId) {
+  if (linked.topicId !== topicId) {
     // A topic from the trash is an ordinary one, but its committed offsets can still have the source's epochs.
-    const restoredEnd = base.closing?.nextOffset ?? 0
-    return withEpochs({ ...record, cutOffset: cutOffset < 0 ? restoredEnd : cutOffset, nextOffset: -1 })
+    const restored = { offset: base.closing?.nextOffset ?? 0, gapEndOffset: null, timeMs: 0 }
+    return withEpochs({ ...linkEpochs(linked, cut ?? restored), cutoverEpoch: null })
   }
-  const copy = { ...withEpochs(record), copyStartOffset: record.startOffset, rewind: linkRewind(record) }
-  if (nextOffset >= 0)
+  const copy = {
+    ...withEpochs(linkEpochs(linked, cut)),
+    copyStartOffset: linked.startOffset,
+    rewind: linkRewind(linked),
+  }
+  if (linked.state === 'writable') {
+    const { offset, nextOffset } = linked.cut
     return {
       ...copy,
       deletedEndOffset: Math.min(groupStartOffset, nextOffset),
       cutoverOffset: nextOffset,
       producerFloors: [...base.producerFloors, nextOffset],
-      gaps: [...base.gaps, { endOffset: cutOffset, nextOffset }],
+      gaps: [...base.gaps, { endOffset: offset, nextOffset }],
     }
+  }
   const reason = readOnlyReason(image.links, topicId)
   if (reason === null) return copy
-  const recopyEndOffset = Math.max(record.isRewinding ? record.rewindOffset : 0, record.gapEndOffset)
+  const recopyEndOffset = Math.max(history.rewind?.isPending ? history.rewind.offset : 0, cut?.gapEndOffset ?? 0)
   return { ...copy, access: 'read-only', readOnlyReason: reason, deletedEndOffset: groupStartOffset, recopyEndOffset }
 }
 
-function linkEpochs(record: LinkedPartitionRecord): ForeignEpochs {
-  const { firstEpoch, formerEpoch, cutOffset } = record
+function linkEpochs({ state, firstEpoch, history }: LinkedPartition, cut: Cut | null): ForeignEpochs {
   return {
     firstEpoch,
-    endOffset: cutOffset < 0 ? Number.MAX_SAFE_INTEGER : Math.max(cutOffset, record.gapEndOffset),
-    cutoverEpoch: record.nextOffset < 0 ? null : record.rewindEpoch,
-    formerEpoch,
-    formerEnds: reversedEnds(record, cutOffset < 0 ? Infinity : cutOffset),
+    endOffset: cut === null ? Number.MAX_SAFE_INTEGER : cutEndOf(cut),
+    cutoverEpoch: state === 'writable' ? (history.rewind?.epoch ?? -1) : null,
+    formerEpoch: history.reversal?.epoch ?? -1,
+    formerEnds: reversedEnds(history.reversal, cut?.offset ?? Infinity),
     isShared: true,
   }
 }
 
-function linkRewind(record: LinkedPartitionRecord): Rewind {
-  const startOffset = Math.max(record.startOffset, record.groupStartOffset)
+function linkRewind(linked: LinkedPartition): Rewind {
+  const { rewind, reversal, rewoundEnds, replacedEpoch } = linked.history
+  const startOffset = Math.max(linked.startOffset, linked.groupStartOffset)
   return {
-    state: record.cutOffset >= 0 ? 'cutover' : record.isRewinding ? 'pending' : 'complete',
-    epoch: record.rewindEpoch,
-    offset: record.rewindOffset,
-    earlier: [record.rewoundEnds, reversedEnds(record, Infinity)],
-    replacedEpoch: record.replacedEpoch,
-    skippedEpochs: { first: record.formerEpoch + 1, last: copyEpochOf(record) },
-    emptyStart: { offset: startOffset, offsetMax: Math.max(startOffset, record.formerEndOffset) },
+    state: cutOf(linked) !== null ? 'cutover' : rewind?.isPending === true ? 'pending' : 'complete',
+    epoch: rewind?.epoch ?? -1,
+    offset: rewind?.offset ?? -1,
+    earlier: [rewoundEnds, reversedEnds(reversal, Infinity)],
+    replacedEpoch: replacedEpoch ?? -1,
+    skippedEpochs: { first: (reversal?.epoch ?? -1) + 1, last: linked.copyEpoch },
+    emptyStart: { offset: startOffset, offsetMax: Math.max(startOffset, reversal?.endOffset ?? 0) },
   }
 }
 
 /** Reversals have replaced the records of the local leader epochs from these offsets on. */
-function reversedEnds({ earlierEnds, formerEpoch, formerEndOffset }: LinkedPartitionRecord, endOffsetMax: number) {
-  return [...earlierEnds, { epoch: formerEpoch, endOffset: formerEndOffset }].map(({ epoch, endOffset }) => ({
-    epoch: Math.min(epoch, formerEpoch),
-    endOffset: Math.min(endOffset, formerEndOffset, endOffsetMax),
+function reversedEnds(reversal: Reversal | null, endOffsetMax: number) {
+  if (reversal === null) return [{ epoch: -1, endOffset: -1 }]
+  return [...reversal.earlier, reversal].map(({ epoch, endOffset }) => ({
+    epoch: Math.min(epoch, reversal.epoch),
+    endOffset: Math.min(endOffset, reversal.endOffset, endOffsetMax),
   }))
 }

@@ -1,7 +1,7 @@
 /** The lineage of committed offsets. It is derived for each use, because it follows the start offset of a tier. */
-import type { LinkedPartitionRecord, Uuid } from '@kavka/protocol'
+import type { Uuid } from '@kavka/protocol'
 import type { MetadataImage } from '../image.ts'
-import { copyEpochOf } from '../links-part.ts'
+import type { LinkedPartition } from '../links/linked-partition.ts'
 import { topicFromBackup } from '../restores-part.ts'
 import { tierOf } from '../tiers-part.ts'
 import { formerTopicIds } from '../trash/restored-topics-part.ts'
@@ -32,7 +32,8 @@ export function offsetLineageOf(
     const point = topicFromBackup(image, topicId)?.partitions[partition]
     return point === undefined ? UNCHANGED : { ...UNCHANGED, startOffset: (point.tier ?? point).startOffset }
   }
-  const stored = { ...UNCHANGED, copyEpoch: copyEpochOf(record), nextOffset: record.nextOffset }
+  const cutoverOffset = record.state === 'writable' ? record.cut.nextOffset : -1
+  const stored = { ...UNCHANGED, copyEpoch: record.copyEpoch, nextOffset: cutoverOffset }
   if (reader === 'copier') return stored
   const shown: OffsetLineage = { ...stored, hidesEpoch: (offset, epoch) => hidesEpoch(record, offset, epoch) }
   if (linked?.state !== 'discarded') return { ...shown, startOffset: record.groupStartOffset }
@@ -68,10 +69,12 @@ function lastLinked(image: MetadataImage, topicId: Uuid) {
  * because some commit it again, and the link would then replace or delete their offsets. They also get no epoch for an
  * offset among the records from before a reversal: librdkafka never commits a position with a lower epoch.
  */
-function hidesEpoch(record: LinkedPartitionRecord, offset: number, epoch: number): boolean {
-  if ((epoch > record.formerEpoch && epoch < record.firstEpoch) || offset < record.formerEndOffset) return true
+function hidesEpoch(record: LinkedPartition, offset: number, epoch: number): boolean {
+  const { reversal, rewoundEnds } = record.history
+  if ((epoch > (reversal?.epoch ?? -1) && epoch < record.firstEpoch) || offset < (reversal?.endOffset ?? -1))
+    return true
   // After a rewind that has emptied the log, an older epoch ends below the log start offset.
   if (offset > 0 && offset === record.groupStartOffset) return true
   // Such a rewind also gives a new epoch to the records that it has kept, which would look like their truncation.
-  return offset <= (record.rewoundEnds.find((end) => epoch <= end.epoch)?.endOffset ?? -1)
+  return offset <= (rewoundEnds.find((end) => epoch <= end.epoch)?.endOffset ?? -1)
 }

@@ -4,12 +4,13 @@ import type {
   CreateAclsRequest,
   DeleteAclsRequest,
   LinkChoice,
-  LinkedPartitionRecord,
   LinkRecord,
   Uuid,
 } from '@kavka/protocol'
 import type { ExportedUser } from '../scram/exported-users.ts'
 import type { LedgerEntry } from '../link-ledger.ts'
+import type { RecordFields } from './partition-codec.ts'
+import type { LeaderTransition, PlannedReversal } from './partition-transitions.ts'
 
 export type LinkChange =
   | { readonly kind: 'put'; readonly link: LinkRecord }
@@ -27,14 +28,14 @@ export type LinkChange =
       readonly topicIds: readonly Uuid[]
       /** For a promotion: the number of checked partitions of each topic. */
       readonly partitionCounts?: Readonly<Record<string, number>>
-      readonly emptyEnds?: readonly EmptyEnd[]
       readonly state: 'promoted' | 'failed-over'
       readonly endsLink: boolean
       readonly nowMs: number
     }
   | { readonly kind: 'entries'; readonly entries: readonly LedgerEntry[]; readonly isRemoved: boolean }
   | { readonly kind: 'partitions'; readonly updates: readonly PartitionUpdate[] }
-  | { readonly kind: 'verified'; readonly partitions: readonly VerifiedPartition[] }
+  /** Only release 0.4.0 sends it. It changes nothing. */
+  | { readonly kind: 'verified' }
   | { readonly kind: 'differences'; readonly partitions: readonly PartitionDifference[] }
   /** Changes nothing. The sender's metadata is fresh afterwards. */
   | { readonly kind: 'barrier' }
@@ -56,8 +57,6 @@ export interface FollowedTopic {
   readonly sourceTopicId: Uuid
   readonly replicationFactor: number
   readonly configs: Readonly<Record<string, string>>
-  /** The settings turn compaction off or delay it, so a replica may have removed records that the source keeps. */
-  readonly compactsLess?: boolean
   readonly partitions: readonly { readonly sourceEpoch: number; readonly startOffset: number }[]
   /** For a new topic: the ledger entries that `foreignAclsOf` has returned, and the request that deletes their ACLs. */
   readonly foreignAcls?: { readonly entries: readonly LedgerEntry[]; readonly request: DeleteAclsRequest }
@@ -84,18 +83,7 @@ export interface ReversedTopic {
   readonly sourceTopicId: Uuid
   /** The source's lowest `delete.retention.ms` since its cutover. */
   readonly formerRetentionMs?: number
-  readonly partitions: readonly {
-    /** In this local epoch, both clusters had the same records below `offset`. */
-    readonly leaderEpoch: number
-    readonly offset: number
-    /** The number of offsets that are set aside. */
-    readonly records: number
-    readonly sourceEpoch: number
-    /** The source reports the end of the shared records for this epoch, also after it has lost some of them. */
-    readonly sharedEpoch: number
-    readonly tombstonesMs: number
-    readonly tombstonesOffset: number
-  }[]
+  readonly partitions: readonly (PlannedReversal & { readonly sourceEpoch: number })[]
 }
 
 export interface ResolvedStops {
@@ -105,9 +93,7 @@ export interface ResolvedStops {
   readonly partitions: readonly {
     readonly partition: number
     readonly version: number
-    /** Replaces the version for a partition that has not stopped, because its leader keeps changing the record. */
-    readonly difference?: string | undefined
-    /** For a rewind that keeps no record: the source's log start offset. */
+    /** Only release 0.4.0 sends it, for a rewind that keeps no record. The controller rejects that. */
     readonly restartOffset?: number | undefined
   }[]
   readonly nowMs: number
@@ -125,28 +111,20 @@ export interface CopiedAccess {
   readonly isRemoved: boolean
 }
 
-/** `kavka link verify` has found the partition equal to its source. */
-export type VerifiedPartition = Pick<LinkedPartitionRecord, 'topicId' | 'partition' | 'unverifiedVersion'>
-
-/** `kavka link verify` has found this difference, or has found that it no longer exists. */
-export interface PartitionDifference extends Pick<
-  LinkedPartitionRecord,
-  'topicId' | 'partition' | 'difference' | 'differenceEnd'
-> {
+/** A verification has found this difference, or has found that it no longer exists. */
+export interface PartitionDifference {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly difference: string
+  /** The end of the compared offsets. */
+  readonly differenceEnd: number
   readonly isRemoved: boolean
 }
 
-/** A leader's change to the record of its partition. */
-export interface PartitionUpdate extends Pick<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'> {
-  readonly leaderEpoch: number
-  readonly fields: Partial<Omit<LinkedPartitionRecord, 'topicId' | 'partition' | 'version'>>
-}
-
-/** The offsets at the end of a source partition that have no records. */
-export interface EmptyEnd {
-  readonly topic: string
+/** A leader's change to its partition. It has `fields` only while the controller can be of release 0.4.0. */
+export type PartitionUpdate = {
   readonly topicId: Uuid
   readonly partition: number
-  readonly startOffset: number
-  readonly endOffset: number
-}
+  readonly version: number
+  readonly leaderEpoch: number
+} & ({ readonly transition: LeaderTransition } | { readonly fields: RecordFields })

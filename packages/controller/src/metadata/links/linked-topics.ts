@@ -1,11 +1,11 @@
 /** Creates linked topics, keeps them like the source's, and links existing topics in a reversal. */
 import { ConfigResourceType, ErrorCode, ZERO_UUID } from '@kavka/protocol'
-import type { LeaderEpoch, LinkedPartitionRecord, LinkRecord, Uuid } from '@kavka/protocol'
+import type { LeaderEpoch, LinkRecord, Uuid } from '@kavka/protocol'
 import { isFollowedSetting } from './linked-settings.ts'
 import type { DecisionContext } from '../decision.ts'
 import { topicOverrides } from '../effective-configs.ts'
 import type { MetadataImage } from '../image.ts'
-import { copyEpochOf, linkedTopicRecord, needsCutover, readOnlyReason } from '../links-part.ts'
+import { linkedTopicRecord, needsCutover, readOnlyReason } from '../links-part.ts'
 import { newTopicId } from '../new-topic-id.ts'
 import { newPartition, placed } from '../partitions/replica-assignment.ts'
 import type { MetadataRecord } from '../records.ts'
@@ -15,16 +15,10 @@ import { checkTopicName } from '../topic-name-check.ts'
 import { topicConfigs } from '../topics/create-topics.ts'
 import { foreignAclRemovals } from './foreign-acls.ts'
 import type { FollowedTopic, ReversedTopic, SourceIds } from './link-change.ts'
-import {
-  changed,
-  changedInEpoch,
-  EARLIER_ENDS_MAX,
-  keptOffsets,
-  NO_DIFFERENCE,
-  NO_SUCCESSORS,
-  NOT_STOPPED,
-  rewindFloorOf,
-} from './linked-partitions.ts'
+import type { LinkedPartition } from './linked-partition.ts'
+import { changedInEpoch, rewindFloorOf } from './linked-partitions.ts'
+import { encodePartition } from './partition-codec.ts'
+import { newLinkedPartition, reversed } from './partition-transitions.ts'
 import { checkNameIsNotReserved } from './reserved-topic-names.ts'
 import { discardedRetention, raisedRetention } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
@@ -77,14 +71,7 @@ export function decideFollowedTopic(context: DecisionContext, link: LinkRecord, 
           ...newPartition(context, topicId, partition, assignment!.value[partition - existing]!),
           leaderEpoch: firstEpoch,
         },
-        {
-          ...newRecord(topicId, partition),
-          kind: 'linked-partition',
-          firstEpoch,
-          startOffset,
-          groupStartOffset: startOffset,
-          tombstonesMs: wanted.nowMs,
-        },
+        partitionRecord(newLinkedPartition({ topicId, partition }, firstEpoch, startOffset, wanted.nowMs)),
       ]
     }),
     ...changedSettings(name, before, after.value),
@@ -127,17 +114,12 @@ function withCappedLocalRetention(settings: readonly (readonly [string, string])
   return [...capped]
 }
 
-function followedPartition(
-  image: MetadataImage,
-  record: LinkedPartitionRecord,
-  wanted: FollowedTopic,
-): MetadataRecord[] {
+function followedPartition(image: MetadataImage, record: LinkedPartition, wanted: FollowedTopic): MetadataRecord[] {
   const { sourceEpoch } = wanted.partitions[record.partition]!
-  const fields = wanted.compactsLess === true ? { unverifiedVersion: record.version } : null
-  if (sourceEpoch < record.firstEpoch) return fields === null ? [] : [changed(record, fields)]
+  if (sourceEpoch < record.firstEpoch) return []
   const { leaderEpoch } = image.topics.byId.get(record.topicId)!.partitions[record.partition]!
   const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
-  return changedInEpoch(image, record, { ...fields, firstEpoch, copyEpoch: copyEpochOf(record) }, firstEpoch)
+  return changedInEpoch(image, { ...record, firstEpoch }, firstEpoch)
 }
 
 export function decideReversedTopic(
@@ -165,31 +147,9 @@ export function decideReversedTopic(
     linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId, raisedAtMs, formerRetentionMs }, 'linked'),
     ...schemaIdGap(context, topic.name),
     ...partitions.flatMap((planned, partition) => {
-      const { leaderEpoch, offset, records, sourceEpoch, sharedEpoch, tombstonesMs, tombstonesOffset } = planned
-      const firstEpoch = Math.max(leaderEpoch, sourceEpoch) + EPOCH_GAP
-      const previous = image.links.topics.get(topicId)?.partitions.get(partition) ?? newRecord(topicId, partition)
-      const { replicas, leader } = topic.partitions[partition]!
-      const followers = replicas.filter((id) => id !== leader)
-      const fields = {
-        firstEpoch,
-        formerEpoch: leaderEpoch,
-        formerEndOffset: offset,
-        divergedEndOffset: offset + records,
-        earlierEnds: earlierEndsOf(previous, offset),
-        rewoundEnds: previous.rewoundEnds,
-        unverifiedVersion: previous.unverifiedVersion,
-        rewindEpoch: firstEpoch,
-        replacedEpoch: firstEpoch,
-        rewindOffset: offset,
-        groupStartOffset: Math.min(previous.groupStartOffset, offset),
-        replicaStarts: followers.map((brokerId) => ({ brokerId, startOffset: -1 })),
-        isRewinding: true,
-        ...keptOffsets(sharedEpoch, offset),
-        sourceEpochs: offset > 0 ? [{ epoch: sharedEpoch, startOffset: 0 }] : [],
-        tombstonesMs,
-        tombstonesOffset,
-      }
-      return changedInEpoch(image, { ...newRecord(topicId, partition), version: previous.version }, fields, firstEpoch)
+      const firstEpoch = Math.max(planned.leaderEpoch, planned.sourceEpoch) + EPOCH_GAP
+      const before = image.links.topics.get(topicId)?.partitions.get(partition)
+      return changedInEpoch(image, reversed({ topicId, partition }, before, planned, firstEpoch), firstEpoch)
     }),
   ])
 }
@@ -205,59 +165,10 @@ function formerEntry(context: DecisionContext, reversedId: Uuid): MetadataRecord
   const topicId = newTopicId(context)
   return [
     linkedTopicRecord({ ...former, topicId }, former.state, former.cutoverMs),
-    ...Array.from(former.partitions.values(), (record) => ({ ...record, kind: 'linked-partition', topicId }) as const),
+    ...Array.from(former.partitions.values(), (one) => partitionRecord({ ...one, topicId })),
   ]
 }
 
-/** The log cannot show where an epoch ended once a reversal has copied it again. The new end covers higher ones. */
-function earlierEndsOf(previous: LinkedPartitionRecord, formerEndOffset: number): LinkedPartitionRecord['earlierEnds'] {
-  const { earlierEnds, formerEpoch, cutOffset } = previous
-  if (formerEpoch < 0) return []
-  const latest = { epoch: formerEpoch, endOffset: Math.min(previous.formerEndOffset, cutOffset) }
-  return [...earlierEnds.filter(({ endOffset }) => endOffset < latest.endOffset), latest]
-    .filter(({ endOffset }) => endOffset < formerEndOffset)
-    .slice(-EARLIER_ENDS_MAX)
-}
-
-function newRecord(topicId: Uuid, partition: number): LinkedPartitionRecord {
-  return {
-    topicId,
-    partition,
-    version: 0,
-    firstEpoch: 0,
-    formerEpoch: -1,
-    formerEndOffset: -1,
-    startOffset: 0,
-    rewindEpoch: -1,
-    rewindOffset: -1,
-    isRewinding: false,
-    sourceEpochs: [],
-    tombstonesMs: -1,
-    tombstonesOffset: 0,
-    tombstonesBrokerId: -1,
-    acceptedOffset: -1,
-    acceptsGaps: false,
-    lacksEpochCheck: false,
-    deletedOffsets: 0,
-    hasUntrackedGaps: false,
-    unverifiedVersion: -1,
-    ...NO_DIFFERENCE,
-    hasAcceptedDifference: false,
-    hasChosenStart: false,
-    replicaStarts: [],
-    ...NOT_STOPPED,
-    cutOffset: -1,
-    nextOffset: -1,
-    gapEndOffset: -1,
-    emptyStartOffset: -1,
-    emptyEndOffset: -1,
-    earlierEnds: [],
-    rewoundEnds: [],
-    copyEpoch: -1,
-    divergedEndOffset: -1,
-    replacedEpoch: -1,
-    groupStartOffset: 0,
-    reportedLosses: [],
-    ...NO_SUCCESSORS,
-  }
+function partitionRecord(partition: LinkedPartition): MetadataRecord {
+  return { ...encodePartition(partition), kind: 'linked-partition' }
 }

@@ -1,5 +1,5 @@
 import { ApiKey, ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
-import type { LinkChoice, LinkRecord, LinkStopReason, UpdateLinkResponse } from '@kavka/protocol'
+import type { LinkRecord, UpdateLinkResponse } from '@kavka/protocol'
 import { TestCluster } from '../../testing/test-cluster.ts'
 import { legacyChange } from './legacy-link-changes.ts'
 import type { LinkChange } from './link-change.ts'
@@ -81,20 +81,4 @@ test('a term ends with the next term or version, and a delayed request does not 
   update({ kind: 'put', link: { ...LINK, version: 1 } })
   expect(update({ kind: 'barrier' }, second.term)).toBe(ErrorCode.INVALID_UPDATE_VERSION)
   expect(update(termOf(3))).toBe(ErrorCode.INVALID_UPDATE_VERSION)
-})
-
-test('a skip of tombstones does not cover the records that arrive after a rewind', () => {
-  const { cluster, update } = linkedCluster()
-  const topic = { name: 'orders', topicId: null, sourceTopicId: ZERO_UUID, replicationFactor: 1, configs: {} }
-  update({ kind: 'topic', ...topic, partitions: [{ sourceEpoch: 0, startOffset: 0 }], nowMs: 0 })
-  const { id: topicId, partitions } = cluster.image.topics.byName.get('orders')!
-  const record = () => cluster.image.links.topics.get(topicId)!.partitions.get(0)!
-  const resolve = (stopReason: LinkStopReason, stopOffset: number, choice: LinkChoice): number => {
-    const { leaderEpoch } = partitions[0]!
-    update({ kind: 'partitions', updates: [{ ...record(), leaderEpoch, fields: { stopReason, stopOffset } }] })
-    update({ kind: 'resolve', topicId, choice, partitions: [record()], nowMs: 0 })
-    return record().acceptedOffset
-  }
-  expect(resolve('tombstones', 20, 'skip')).toBe(20)
-  expect(resolve('truncated', 10, 'rewind')).toBe(-1)
 })

@@ -21,13 +21,7 @@ import { decideCopiedAccess } from './copied-access.ts'
 import { legacyChangeIn } from './legacy-link-changes.ts'
 import { decideCopiedUsers } from './copied-users.ts'
 import type { LinkChange } from './link-change.ts'
-import {
-  decideResolve,
-  differenceRecords,
-  emptyEndRecords,
-  partitionUpdates,
-  verifiedRecords,
-} from './linked-partitions.ts'
+import { decideResolve, differenceRecords, partitionUpdates } from './linked-partitions.ts'
 import { decideFollowedTopic, decideReversedTopic, decideSourceIds } from './linked-topics.ts'
 import { awaitsRecopy } from './reserved-topic-names.ts'
 import { decideTerm, isCurrentTerm, TERM_ENDED } from './runner-term.ts'
@@ -54,12 +48,11 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
     return rejected(ErrorCode.NOT_COORDINATOR, `Broker ${brokerId} is not the link runner`)
   if (term !== ZERO_UUID && !isCurrentTerm(image.links, linkId, term))
     return rejected(ErrorCode.INVALID_UPDATE_VERSION, TERM_ENDED)
-  if (change.kind === 'barrier') return updated([])
+  if (change.kind === 'barrier' || change.kind === 'verified') return updated([])
   if (change.kind === 'put') return decidePut(image, change.link)
   const link = image.links.byId.get(linkId)
   if (link === undefined) return rejected(ErrorCode.RESOURCE_NOT_FOUND, 'The link has been deleted')
   if (change.kind === 'release') return decideRelease(context, link, change)
-  if (change.kind === 'verified') return updated(verifiedRecords(image, change.partitions))
   if (change.kind === 'differences') return updated(differenceRecords(image, change.partitions))
   if (change.kind === 'entries')
     return updated(change.entries.map((entry) => ledgerRecord(formatLevel(image), linkId, entry, change.isRemoved)))
@@ -147,7 +140,6 @@ function decideRelease(context: DecisionContext, link: LinkRecord, change: LinkC
       `Topic ${grown.name} has got a new partition during the checks, so nothing was promoted. Repeat the command`,
     )
   return updated([
-    ...emptyEndRecords(context.image, change.emptyEnds ?? []),
     ...released.map((topic) => {
       const formerRetentionMs = deleteRetentionMsOf(context, topicOverrides(context.image, topic.name))
       return linkedTopicRecord({ ...topic, formerRetentionMs }, change.state, change.nowMs)

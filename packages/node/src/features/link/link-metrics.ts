@@ -32,11 +32,11 @@ function measure({ image, progress }: LinkMetricsSources) {
   })
 }
 
-/** A leader that has never reached the source must not report a lag of zero. */
+/** A total without one of its partitions would be too low, so one unknown lag makes it unknown. */
 function knownLags(progress: LinkProgress | undefined, field: 'lagRecords' | 'lagMs'): number[] | undefined {
   if (progress === undefined) return undefined
   const known = progress.partitions.flatMap((partition) => partition[field] ?? [])
-  return known.length === 0 && progress.partitions.length > 0 ? undefined : known
+  return known.length < progress.partitions.length ? undefined : known
 }
 
 export function registerLinkMetrics(metrics: Metrics, sources: LinkMetricsSources): void {

@@ -7,9 +7,9 @@ export function linkStopsOf({ links }: MetadataImage): LinkStopEvidence[] {
   return [...links.topics.values()].flatMap(({ linkId, name, state, partitions }) => {
     const link = links.byId.get(linkId)
     if (link === undefined || state !== 'linked') return []
-    const stopped = [...partitions.values()].filter(({ stopReason }) => stopReason !== '')
+    const stopped = [...partitions.values()].filter((one) => one.state === 'stopped')
     if (stopped.length === 0) return []
-    const { partition, stopMessage } = stopped[0]!
-    return [{ link: link.name, topic: name, count: stopped.length, partition, message: stopMessage }]
+    const { partition, stop } = stopped[0]!
+    return [{ link: link.name, topic: name, count: stopped.length, partition, message: stop.message }]
   })
 }
