@@ -141,7 +141,7 @@ export class LogUpload {
       else end = added.value
     }
     if (!draft.isChanged) return outcome.ok ? this.#reached(base) : outcome
-    const written = await this.#context.uploads.run(() => this.#putManifest(draft, continued))
+    const written = await this.#context.uploads.withPriority.run(() => this.#putManifest(draft, continued))
     if (!written.ok) return written
     const cleanedOffset = cleanedOffsetOf(continued, end.endOffset, this.#pin.cleanedByAllOffset)
     this.#reached({ ...base, ...end, ...this.#session.attempt, cleanedOffset, sizeBytes: sizeOf(draft.nodes) })
@@ -156,7 +156,7 @@ export class LogUpload {
 
   /** A broker with thousands of partitions must not wait for a failing bucket once for each of them. */
   #queued<T>(task: () => Work<T>): Work<T> {
-    return this.#context.uploads.run(async () => {
+    return this.#context.uploads.withPriority.run(async () => {
       if (this.#session.isAbandoned()) return problem('the upload was cancelled')
       const result = await task()
       if (!result.ok && result.error.errorCode === undefined) this.#session.bucketFailed(result.error.message)
@@ -187,7 +187,7 @@ export class LogUpload {
     const lastEpoch = this.#epochBefore(chunk.endOffset) ?? -1
     for (const [name, parts] of objects) {
       if (draft.nodes.length > 0 && batchBaseOffset(parts[0]!, 0) < startOffset) return success('overlaps')
-      await uploads.throttle(chunk.sizeBytes)
+      await uploads.withPriority.throttle(chunk.sizeBytes)
       const written = await stored.bucket.put(stored.keyOf(this.#empty, name), parts)
       if (!written.ok) return written
     }

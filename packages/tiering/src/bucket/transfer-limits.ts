@@ -4,6 +4,8 @@ import type { Scheduler, Signal } from '@kavka/kernel'
 
 /** A changed quota takes effect after at most this long. */
 const QUOTA_CHECK_MS = 1_000
+/** One ordinary transfer follows this many bytes with priority, so that a long backup does not stop tiered storage. */
+const PRIORITY_BYTES_MAX = 64 * 2 ** 20
 
 export interface TransferLimitsDependencies {
   readonly scheduler: Scheduler
@@ -13,46 +15,84 @@ export interface TransferLimitsDependencies {
   readonly bytesPerSecond: () => number
 }
 
-export class TransferLimits {
+export interface Transfers {
+  /** Starts the tasks in the order of the calls. */
+  run<T>(task: () => Promise<T>): Promise<T>
+  /** Waits until the earlier transfers are paid for, and then charges this one. */
+  throttle(sizeBytes: number): Promise<void>
+}
+
+interface Queue {
+  readonly waiting: Set<() => void>
+  running: number
+  throttled: number
+}
+
+export class TransferLimits implements Transfers {
+  /** These transfers have their own slots, because a throttled task can keep its slot for minutes. They share the quota. */
+  readonly withPriority: Transfers = {
+    run: (task) => this.#run(this.#priority, task),
+    throttle: (sizeBytes) => this.#throttle(this.#priority, sizeBytes),
+  }
   readonly #dependencies: TransferLimitsDependencies
   readonly #tokens = new TokenBucket()
-  readonly #waiting = new Set<() => void>()
-  #running = 0
+  readonly #ordinary: Queue = { waiting: new Set(), running: 0, throttled: 0 }
+  readonly #priority: Queue = { waiting: new Set(), running: 0, throttled: 0 }
+  /** Since the last ordinary transfer. */
+  #priorityBytes = 0
 
   constructor(dependencies: TransferLimitsDependencies) {
     this.#dependencies = dependencies
   }
 
-  /** Starts the tasks in the order of the calls. */
-  async run<T>(task: () => Promise<T>): Promise<T> {
+  run<T>(task: () => Promise<T>): Promise<T> {
+    return this.#run(this.#ordinary, task)
+  }
+
+  throttle(sizeBytes: number): Promise<void> {
+    return this.#throttle(this.#ordinary, sizeBytes)
+  }
+
+  async #run<T>(queue: Queue, task: () => Promise<T>): Promise<T> {
     await new Promise<void>((resolve) => {
-      this.#waiting.add(resolve)
-      this.#admit()
+      queue.waiting.add(resolve)
+      this.#admit(queue)
     })
     try {
       return await task()
     } finally {
-      this.#running--
-      this.#admit()
+      queue.running--
+      this.#admit(queue)
     }
   }
 
-  /** Waits until the earlier transfers are paid for, and then charges this one. */
-  async throttle(sizeBytes: number): Promise<void> {
+  async #throttle(queue: Queue, sizeBytes: number): Promise<void> {
     const { scheduler, stopped, bytesPerSecond } = this.#dependencies
+    queue.throttled++
     for (let perSecond = bytesPerSecond(); perSecond < LONG_MAX && stopped.count === 0; perSecond = bytesPerSecond()) {
       const allowance = { perSecond, burst: perSecond }
       const waitMs = this.#tokens.waitMs(0, allowance, scheduler.monotonicMs())
-      if (waitMs === 0) return this.#tokens.take(sizeBytes, allowance, scheduler.monotonicMs())
-      await stopped.until(() => stopped.count > 0, scheduler, Math.min(waitMs, QUOTA_CHECK_MS))
+      if (waitMs === 0 && this.#isNext(queue)) {
+        this.#tokens.take(sizeBytes, allowance, scheduler.monotonicMs())
+        this.#priorityBytes = queue === this.#priority ? this.#priorityBytes + sizeBytes : 0
+        break
+      }
+      await stopped.until(() => stopped.count > 0, scheduler, Math.min(waitMs || Infinity, QUOTA_CHECK_MS))
     }
+    queue.throttled--
   }
 
-  #admit(): void {
-    for (const start of this.#waiting) {
-      if (this.#running >= this.#dependencies.concurrencyMax()) return
-      this.#waiting.delete(start)
-      this.#running++
+  #isNext(queue: Queue): boolean {
+    const isOrdinaryDue = this.#priorityBytes >= PRIORITY_BYTES_MAX
+    if (queue === this.#priority) return !isOrdinaryDue || this.#ordinary.throttled === 0
+    return isOrdinaryDue || this.#priority.running + this.#priority.throttled === 0
+  }
+
+  #admit(queue: Queue): void {
+    for (const start of queue.waiting) {
+      if (queue.running >= this.#dependencies.concurrencyMax()) return
+      queue.waiting.delete(start)
+      queue.running++
       start()
     }
   }
