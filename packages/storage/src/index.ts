@@ -42,5 +42,6 @@ export type { LogTrash, TrashedReplica, VerifiedReplica, WantedLog } from './man
 export type { TrashEviction } from './manager/trash-space.ts'
 export { isCorruptTopicId } from './files/partition-metadata.ts'
 export { planRetention } from './log/retention/retention-plan.ts'
+export type { RetentionSegment } from './log/retention/retention-plan.ts'
 export { BatchView } from './log/batches/batch-view.ts'
 export { searchBatch } from './log/batches/timestamp-search.ts'

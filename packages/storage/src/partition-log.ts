@@ -205,8 +205,8 @@ export interface LogRepair {
  * there.
  */
 export interface LogTiering {
-  /** Oldest first. The last one is the active segment. */
-  segments(): readonly RetentionSegment[]
+  /** Oldest first. The last one is the active segment. `writtenMs` is the time of the last write to the segment. */
+  segments(): readonly (RetentionSegment & { readonly writtenMs: number })[]
   /** Closes the active segment if it has records. */
   roll(): void
   /** Returns the aborted transactions that overlap [start, end), or null if they cannot be determined. */

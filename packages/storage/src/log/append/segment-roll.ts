@@ -22,7 +22,7 @@ export function mustRoll(log: LogState, batch: BatchView): boolean {
       incomingMaxTimestampMs: batch.maxTimestampMs,
       nowMs: log.ports.scheduler.wallMs(),
     },
-    { segmentBytes, segmentMs },
+    { segmentBytes, segmentMs, isTiered: config.remoteStorageEnable === true },
   )
   return reason !== null && (log.logEndOffset > segment.baseOffset || reason === 'offset')
 }

@@ -8,7 +8,6 @@ import { abortedRanges } from '../read/aborted-lookup.ts'
 import { LogTruncation } from '../recovery/log-truncation.ts'
 import { replayProducers } from '../recovery/replay-producers.ts'
 import { retentionViews } from '../retention/log-retention.ts'
-import type { RetentionSegment } from '../retention/retention-plan.ts'
 import { producersWithoutMarker } from './marker-search.ts'
 
 export class TieredLog implements LogTiering {
@@ -18,15 +17,21 @@ export class TieredLog implements LogTiering {
     this.#log = log
   }
 
-  segments(): readonly RetentionSegment[] {
+  segments(): ReturnType<LogTiering['segments']> {
     const log = this.#log
-    return retentionViews(log).map((view) => ({
+    const paths = log.segments.all.map(({ logPath }) => logPath)
+    return retentionViews(log).map((view, index) => ({
       baseOffset: view.baseOffset,
       endOffset: view.endOffset,
       sizeBytes: view.sizeBytes,
       // An unreadable timestamp must not make the segment look expired.
       get largestTimestampMs() {
         return log.unavailable() === null ? (log.guarded(() => view.largestTimestampMs) ?? Infinity) : Infinity
+      },
+      get writtenMs() {
+        const modifiedMs = (): number =>
+          log.ports.fs.exists(paths[index]!) ? log.ports.fs.modifiedMs(paths[index]!) : Infinity
+        return log.unavailable() === null ? (log.guarded(modifiedMs) ?? Infinity) : Infinity
       },
     }))
   }
