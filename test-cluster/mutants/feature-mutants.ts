@@ -28,7 +28,7 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'a manifest is committed although an upload failed',
-    file: 'packages/tiering/src/upload/tier-leader.ts',
+    file: 'packages/tiering/src/upload/tier-writer.ts',
     find: 'results.find(({ ok }) => !ok) ??',
     replace: 'results.find(({ ok }) => ok) ??',
     test: 'test-cluster/simulation/tiering/scenarios.test.ts',

@@ -11,7 +11,7 @@ import type {
   UpdateBackupResponse,
 } from '@kavka/protocol'
 import type { ReplicaManager } from '@kavka/replication'
-import type { TieringContext } from '@kavka/tiering'
+import type { Tiering, TieringContext } from '@kavka/tiering'
 
 /** The parts of a broker that the backup and the restores use. */
 export interface BackupContext extends TieringContext {
@@ -19,6 +19,7 @@ export interface BackupContext extends TieringContext {
   /** The `CommitGate` of this broker's transaction coordinator. */
   readonly commits: { drained(timeoutMs: number): Promise<boolean>; hold(durationMsMax: number): () => boolean }
   readonly isTransactionLogLoaded: (partition: number) => boolean
+  readonly tiers: Pick<Tiering, 'requestAudits' | 'isAuditing'>
   /** Resolves with null if no response arrives. */
   readonly sendStep: (brokerId: NodeId, request: BackupStepRequest) => Promise<BackupStepResponse | null>
 }

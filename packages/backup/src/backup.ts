@@ -15,6 +15,8 @@ import type {
 import type { PartitionView } from '@kavka/replication'
 import { problem } from './backup-context.ts'
 import type { BackupContext, Work } from './backup-context.ts'
+import { serveAuditStep } from './check/audit-steps.ts'
+import { PointAudit } from './check/point-audit.ts'
 import { Participant } from './create/participant.ts'
 import { idleReasonOf, PointRunner } from './create/point-runner.ts'
 import { PointExpiry } from './expire/point-expiry.ts'
@@ -32,6 +34,7 @@ export type BackupStatus = Omit<DescribeBackupResponse, 'throttleTimeMs' | 'erro
 
 export class Backup {
   readonly context: BackupContext
+  readonly audit: PointAudit
   readonly #participant: Participant
   readonly #runner: PointRunner
   readonly #expiry: PointExpiry
@@ -47,7 +50,8 @@ export class Backup {
     }
     this.context = context
     this.#participant = new Participant(context)
-    this.#runner = new PointRunner(context)
+    this.#runner = new PointRunner(context, (log) => this.audit.isDamaged(log))
+    this.audit = new PointAudit(context, this.#runner)
     this.#expiry = new PointExpiry(context, () => this.#runner.published)
     this.#restores = new RestoreWork(context)
     context.stopped.subscribe(() => this.#timer?.cancel())
@@ -76,7 +80,8 @@ export class Backup {
   }
 
   step(request: BackupStepRequest): Promise<BackupStepResponse> {
-    return this.#participant.handle(request)
+    const response = serveAuditStep(this.context, this.audit, request.step)
+    return response === null ? this.#participant.handle(request) : Promise.resolve(response)
   }
 
   /** Sends no request. */
@@ -85,7 +90,11 @@ export class Backup {
     const image = this.context.image()
     const backup = image.backup.current
     const points = backup?.state === 'active' ? pointsOf(backup).filter(({ isComplete }) => isComplete) : null
-    const problems = [this.#runner.task.problem ?? [], this.#expiry.task.problem ?? [], this.#restores.problems].flat()
+    const problems = [
+      this.audit.loss ?? [],
+      ...[this.#runner, this.audit, this.#expiry].map(({ task }) => task.problem ?? []),
+      this.#restores.problems,
+    ].flat()
     return {
       nowMs: Math.floor(calendar.wallMs()),
       isEnabled: config().kavkaBackupEnable,
@@ -128,8 +137,13 @@ export class Backup {
     const idleReason = idleReasonOf(image())
     if (idleReason !== null) return problem(idleReason)
     const minSequence = this.#runner.request(request.minSequence, request.full)
-    const point = await this.#runner.publishedFrom(minSequence, POINT_WAIT_MS)
-    return success({ minSequence, point, problem: this.#runner.task.problem?.message ?? null })
+    if (request.minSequence < 0) this.audit.task.reset()
+    const published = await this.#runner.publishedFrom(minSequence, POINT_WAIT_MS)
+    const intact = published === null ? success(null) : await this.audit.intactFrom(minSequence, POINT_WAIT_MS)
+    if (!intact.ok) return intact
+    const point = intact.value
+    const failing = this.#runner.task.problem ?? this.audit.task.problem
+    return success({ minSequence, point, problem: failing?.message ?? null })
   }
 
   restore(request: RestoreBackupRequest): Work<BegunRestore> {
@@ -147,8 +161,11 @@ export class Backup {
 
   #tick(): void {
     const { image, nodeId } = this.context
-    if (this.runnerId === nodeId && this.#isEnabled && idleReasonOf(image()) === null) this.#runner.tick()
-    else this.#runner.resign()
+    const isRunning = this.runnerId === nodeId && this.#isEnabled && idleReasonOf(image()) === null
+    for (const work of [this.#runner, this.audit]) {
+      if (isRunning) work.tick()
+      else work.resign()
+    }
     this.#expiry.tick()
     this.#restores.tick()
     if (this.#hasWork()) return

@@ -6,26 +6,34 @@ const BACKOFF_MS_MAX = 60_000
 /** A leader election fails an attempt or two, which is no reason for a warning. */
 const QUIET_FAILURES = 2
 
+type Task = keyof typeof EVENTS
+
 export interface TaskProblem {
-  readonly task: 'backup' | 'expiry' | 'restore'
+  /** `objects` is no task: the bucket lacks objects of the newest restore point. */
+  readonly task: Task | 'objects'
   readonly message: string
   readonly sinceMs: number
 }
 
-const EVENTS = { backup: 'backup-failed', expiry: 'backup-expiry-failed', restore: 'backup-restore-failed' } as const
+const EVENTS = {
+  backup: 'backup-failed',
+  check: 'backup-check-failed',
+  expiry: 'backup-expiry-failed',
+  restore: 'backup-restore-failed',
+} as const
 
 export class RecurringTask {
   /** The number of consecutive failures. */
   failures = 0
   readonly #context: BackupContext
-  readonly #task: TaskProblem['task']
+  readonly #task: Task
   readonly #purpose: string
   #problem: TaskProblem | null = null
   #isRunning = false
   #retryMs = -Infinity
 
   /** `purpose` completes "Failed to". */
-  constructor(context: BackupContext, task: TaskProblem['task'], purpose: string) {
+  constructor(context: BackupContext, task: Task, purpose: string) {
     this.#context = context
     this.#task = task
     this.#purpose = purpose

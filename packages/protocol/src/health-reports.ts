@@ -64,8 +64,10 @@ export interface BackupReport {
   readonly newest: { readonly ageMs: number; readonly sizeBytes: number } | null
   /** The age of the newest restore point, or of the backup if it has none. Null while it is disabled or idle. */
   readonly unprotectedMs: number | null
-  /** The failing work of this broker. `task` is `backup`, `expiry` or `restore`. */
+  /** The failing work of this broker. `task` is `backup`, `check`, `expiry` or `restore`, or `objects` for a loss. */
   readonly problems: readonly { readonly task: string; readonly message: string; readonly durationMs: number }[]
+  /** Of the newest restore point. Only the runner counts them, and not before 0.5.0. */
+  readonly missingObjects?: number
   readonly loadingTopics: number
   readonly isCreatingTopics: boolean
 }

@@ -66,8 +66,8 @@ export class MemoryObjectStore implements ObjectStore {
   /** The number of requests, including failed ones. */
   readonly requests: Record<StoreOperation, number> = { put: 0, get: 0, delete: 0, list: 0 }
   readonly bytes = { written: 0, read: 0 }
-  /** The keys that `remove` has taken, so that an invariant can tell them from wrong deletions. */
-  readonly removed = new Set<string>()
+  /** The objects that `remove` has taken, so that an invariant can tell them from wrong deletions. */
+  readonly removed = new Map<string, Buffer>()
   /** Called just before a put or a delete takes effect, so that an invariant can inspect the previous state. */
   onWrite: ((operation: 'put' | 'delete', key: string) => void) | undefined
 
@@ -160,7 +160,16 @@ export class MemoryObjectStore implements ObjectStore {
 
   /** Removes an object without a request, as a lifecycle rule or an operator would. */
   remove(key: string): void {
-    if (this.#objects.delete(key)) this.removed.add(key)
+    const content = this.peek(key)
+    if (content !== undefined) this.removed.set(key, content)
+    this.#objects.delete(key)
+  }
+
+  /** Undoes `remove`. */
+  putBack(key: string): void {
+    const content = assertPresent(this.removed.get(key), `object ${key} was not removed`)
+    this.removed.delete(key)
+    this.#objects.set(key, { key, size: content.length, modifiedMs: this.#scheduler.wallMs(), content })
   }
 
   #serve<T>({ operation, effect }: Call<T>, respond: (outcome: Outcome<T>, delayMs: number) => void): void {

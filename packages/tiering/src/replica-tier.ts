@@ -17,9 +17,9 @@ import { StoredPartition } from './manifest/stored-partition.ts'
 import { PartitionBlocks } from './read/partition-blocks.ts'
 import { errorCodeOf, TierReader } from './read/tier-reader.ts'
 import type { TieringContext } from './tiering-context.ts'
+import type { StepError } from './upload/leader-ports.ts'
 import { commitChange } from './upload/tier-commits.ts'
 import { TierLeader } from './upload/tier-leader.ts'
-import type { StepError } from './upload/tier-leader.ts'
 
 /** How long a follower waits for the metadata to show what its leader has done. */
 const METADATA_WAIT_MS = 5_000
@@ -40,6 +40,8 @@ export class ReplicaTier {
   readonly view: PartitionView
   /** Why the background work of this replica fails, or null. */
   problem: TierProblem | null = null
+  /** A requested check of the objects is `running` until the leader has repaired what it can, or has failed. */
+  audit: 'wanted' | 'running' | 'done' = 'done'
   readonly elected: () => void
   readonly followerDeletion: FollowerDeletion
   readonly #context: TieringContext
@@ -86,6 +88,11 @@ export class ReplicaTier {
   get state(): TierPartition | null {
     const tier = this.#context.image().tiers.byId.get(this.tierId)
     return tier?.partitions.get(this.view.topicPartition.partition) ?? null
+  }
+
+  /** The number of objects that this leader knows to be missing. */
+  get missingObjects(): number {
+    return this.view.role === 'leader' ? (this.#leader?.work.audit.missing.length ?? 0) : 0
   }
 
   async nextDownload(timeoutMs: number): Promise<void> {
@@ -137,7 +144,10 @@ export class ReplicaTier {
   async lead(): Promise<boolean> {
     const isLeading = this.#leadership()
     const { topicId, topicPartition, lineage } = this.view
-    if (!isLeading() || lineage.access === 'loading' || isRehearsed(this.#context.image(), topicId)) return false
+    if (!isLeading() || lineage.access === 'loading' || isRehearsed(this.#context.image(), topicId)) {
+      this.audit = 'done'
+      return false
+    }
     if (this.#leader?.epoch !== this.view.leaderEpoch) {
       const context = this.#context
       const work = new TierLeader({
@@ -146,6 +156,7 @@ export class ReplicaTier {
         stored: this.#stored,
         clock: context.calendar,
         config: () => context.topicConfig(this.view.topicPartition.topic),
+        taskIntervalMs: () => context.config().remoteLogManagerTaskIntervalMs,
         state: () => this.state,
         isFromTrash: context.image().tiers.byId.get(this.tierId)!.topicId !== topicId,
         isInheriting: () => isInheriting(context.image(), topicId, topicPartition.partition),
@@ -155,9 +166,15 @@ export class ReplicaTier {
       })
       this.#leader = { epoch: this.view.leaderEpoch, work }
     }
-    const step = await this.#leader.work.step()
-    if (isLeading()) this.#noteProblem(step.ok ? null : step.error)
-    return step.ok && step.value === 'more'
+    const { work } = this.#leader
+    if (this.audit === 'wanted') {
+      work.audit.request()
+      this.audit = 'running'
+    }
+    const step = await work.step()
+    if (this.audit === 'running' && !(step.ok && step.value === 'repaired')) this.audit = 'done'
+    if (isLeading()) this.#noteProblem(step.ok ? work.loss : step.error)
+    return step.ok && step.value !== 'idle'
   }
 
   /**

@@ -111,6 +111,19 @@ export class Tiering {
     }
   }
 
+  /** Has this broker's leaders check their objects now, and repair what they can. */
+  requestAudits(): void {
+    for (const tier of this.replicas()) {
+      if (tier.view.role !== 'leader') continue
+      tier.audit = 'wanted'
+      void this.#run(tier, () => this.#lead(tier))
+    }
+  }
+
+  isAuditing(): boolean {
+    return [...this.replicas()].some(({ view, audit }) => view.role === 'leader' && audit !== 'done')
+  }
+
   statuses(): ReplicaStatus[] {
     return Array.from(this.replicas(), (tier) => this.#monitor.statusOf(tier))
   }

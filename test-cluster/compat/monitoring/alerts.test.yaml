@@ -429,7 +429,19 @@ tests:
         values: 32768x30
       - series: kavka_log_directory_time_to_full_seconds{job="shop", instance="b:8080", directory="/data"}
         values: 32768x30
+      - series: kavka_remote_missing_objects{job="shop", instance="a:8080"}
+        values: 0x30
+      - series: kavka_backup_missing_objects{job="shop", instance="a:8080"}
+        values: 0x5 2x30
     alert_rule_test:
+      - alertname: KafkaBucketObjectsMissing
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {job: shop, severity: critical}
+            exp_annotations:
+              summary: "The bucket of shop lacks 2 objects"
+              description: Tiered records or the newest restore point cannot be read completely. `kavka bucket check` lists the objects and what to do.
+              runbook: docs/runbook.md#kafkabucketobjectsmissing
       - alertname: KafkaRemoteStorageFailing
         eval_time: 25m
         exp_alerts:
@@ -486,7 +498,7 @@ tests:
           - exp_labels: {job: shop, task: expiry, severity: warning}
             exp_annotations:
               summary: "The expiry task of shop fails"
-              description: The brokers cannot create restore points, or cannot delete expired ones. `kavka backup status` shows the error.
+              description: The brokers cannot create or check restore points, or cannot delete expired ones. `kavka backup status` shows the error.
               runbook: docs/runbook.md#kafkabackupfailing
       - alertname: KafkaRestoreFailing
         eval_time: 25m

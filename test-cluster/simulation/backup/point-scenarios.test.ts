@@ -16,30 +16,36 @@ async function replacePoints(cluster: BackedUpCluster): Promise<void> {
 }
 
 describe('uploads', () => {
-  test('a point costs two PUT and two GET requests for each partition with new records, and none for an idle one', () =>
-    withBackedUpCluster({ ...EXPIRING, nodeCount: 3 }, async (cluster) => {
-      const costOf = async (written: readonly string[]) => {
+  test('a scheduled point costs two PUT and two GET requests for each partition with new records, and none for an idle one', () =>
+    withBackedUpCluster(
+      { properties: { ...EXPIRE_AT_ONCE, 'kavka.backup.interval.ms': '3000' }, nodeCount: 3 },
+      async (cluster) => {
+        const costOf = async (written: readonly string[]) => {
+          await replacePoints(cluster)
+          for (const topic of written) await cluster.produce(topic, 1)
+          Object.assign(cluster.bucket.requests, { put: 0, get: 0, delete: 0, list: 0 })
+          const { nextSequence } = cluster.points.backup!
+          await cluster.until(() => cluster.points.backup!.firstSequence === nextSequence)
+          return { ...cluster.bucket.requests }
+        }
+        for (const id of [1, 2, 3]) await cluster.fill(`busy-${id}`, 1, {}, [id])
+        // A runner's first expiry needs more requests.
         await replacePoints(cluster)
-        for (const topic of written) await cluster.produce(topic, 1)
-        Object.assign(cluster.bucket.requests, { put: 0, get: 0, delete: 0, list: 0 })
-        await replacePoints(cluster)
-        return { ...cluster.bucket.requests }
-      }
-      for (const id of [1, 2, 3]) await cluster.fill(`busy-${id}`, 1, {}, [id])
-      // A runner's first expiry needs more requests.
-      await replacePoints(cluster)
-      const own = await costOf([])
-      expect(own.put + own.get + own.delete + own.list).toBeLessThanOrEqual(30)
-      await cluster.fill('idle', 1)
-      await cluster.fill('tiered', 2, TIERED)
-      expect(await costOf([])).toEqual(own)
-      expect(await costOf(['busy-1', 'busy-2'])).toEqual({
-        ...own,
-        put: own.put + 4,
-        get: own.get + 4,
-        delete: own.delete + 2,
-      })
-    }))
+        const own = await costOf([])
+        expect(own.put + own.get + own.delete + own.list).toBeLessThanOrEqual(30)
+        await cluster.fill('idle', 1)
+        await cluster.fill('tiered', 2, TIERED)
+        // The first check of the tier's objects is due within this time.
+        await cluster.sleep(6_000)
+        expect(await costOf([])).toEqual(own)
+        expect(await costOf(['busy-1', 'busy-2'])).toEqual({
+          ...own,
+          put: own.put + 4,
+          get: own.get + 4,
+          delete: own.delete + 2,
+        })
+      },
+    ))
 
   test('a key stays deleted if its tombstone expires while the backup is disabled', () =>
     withBackedUpCluster({ properties: { 'log.cleaner.backoff.ms': '200' } }, async (cluster) => {
@@ -102,10 +108,21 @@ describe('uploads', () => {
       expect(cluster.bucket.bytes.written).toBeLessThan(34e6)
     }))
 
+  test('a point does not wait for a backlog of tiered storage', () =>
+    withBackedUpCluster({ properties: { 'remote.log.manager.copier.thread.pool.size': '1' } }, async (cluster) => {
+      await cluster.fill('history', 33)
+      await cluster.createPoint()
+      await cluster.configure(null, { 'remote.log.manager.copy.max.bytes.per.second': '1000' })
+      await cluster.configure('history', TIERED)
+      await cluster.until(() => cluster.keysWith(`v1/${cluster.cluster.clusterId}/`).length > 0)
+      await cluster.produce('history', 1)
+      expect((await cluster.timed(cluster.createPoint())).elapsedMs).toBeLessThan(5_000)
+    }))
+
   test.each([
     ['manifest.json', false],
     ['point.json', false],
-    ['.log', true],
+    ['.log', false],
     [BACKUPS, true],
   ])('the next point is whole after the loss of %s (full upload requested: %s)', (lost, isFull) =>
     withBackedUpCluster({}, async (cluster) => {

@@ -5,7 +5,7 @@ import { BACKUPS, SUMMARIES } from '../backup/stored-point.ts'
 import type { Cluster } from '../cluster.ts'
 import type { World } from '../world/world.ts'
 import { attemptNameOf, readManifest, tierPrefixOf } from './stored-tier.ts'
-import type { StoredTier } from './stored-tier.ts'
+import type { StoredChunk, StoredTier } from './stored-tier.ts'
 
 export interface CommittedTier extends StoredTier {
   readonly state: TierPartition
@@ -30,6 +30,8 @@ export class BucketChecks {
   readonly #keys = new Map<string, Set<string>>()
   image: MetadataImage = emptyImage
   listener: TierListener | null = null
+  /** Called for each chunk that a commit adds, after the checks of that commit. */
+  onUploaded: ((topic: string, state: TierPartition, chunk: StoredChunk) => void) | null = null
   /** Set when an older metadata log replaces the current one. Its manifests may have been deleted since. */
   isRewound = false
 
@@ -103,7 +105,9 @@ export class BucketChecks {
     const isGarbage = (key: string): boolean =>
       this.#keysAtCommit.has(ATTEMPT_PREFIX.exec(key)![0]) ||
       (!hasStaleListings && key.startsWith(version) && this.#keysAtCommit.get(winner)?.has(key) === true)
-    return expired?.key ?? [...this.#keysOf(this.#prefixOf(state))].find((key) => !keys.has(key) && isGarbage(key))
+    const { removed } = this.#world.bucket
+    const existing = [...this.#keysOf(this.#prefixOf(state))].filter((key) => !removed.has(key))
+    return expired?.key ?? existing.find((key) => !keys.has(key) && isGarbage(key))
   }
 
   #observe(tier: Tier, state: TierPartition): void {
@@ -125,6 +129,9 @@ export class BucketChecks {
     world.note(`tier ${state.tierId}/${state.partition}: ${state.startOffset} to ${state.endOffset}`)
     if (!isSameManifest) this.#judgeManifest(now, origin?.partitions[state.partition]?.tier?.startOffset ?? 0)
     if (origin === null) this.listener?.changed(this.image, tier, now, before)
+    const topic = this.image.topics.byId.get(tier.topicId)?.name
+    if (topic === undefined || this.onUploaded === null) return
+    for (const chunk of now.chunks) if (before?.keys.has(chunk.key) !== true) this.onUploaded(topic, state, chunk)
   }
 
   #judgeManifest({ state, keys, chunks }: CommittedTier, restoredStartOffset: number): void {

@@ -10,6 +10,8 @@ const SMALL_SEGMENTS = { segmentBytes: 2_500 }
 const THREE_NODES = { ...SMALL_SEGMENTS, nodeCount: 3 }
 const KEPT_LOCALLY = { ...TIERED, 'local.retention.ms': '-2' }
 const SEVERAL_ROUNDS_MS = 4 * TASK_INTERVAL_MS
+/** A new leader checks its objects within this time, which must not count as a read. */
+const FIRST_AUDIT_MS = 11 * TASK_INTERVAL_MS
 
 async function createHistory(cluster: TieredCluster, topic: string, count: number, replicas = [1]): Promise<void> {
   await cluster.createTopic(topic, TIERED, replicas)
@@ -150,10 +152,29 @@ describe('uploads and retention', () => {
       await cluster.createTopic('orders', { ...TIERED, ...unlimited, 'local.retention.bytes': '1' })
       const nanoseconds = (index: number): number => 1_797_749_000e9 + index * 2 ** 20
       for (const index of [0, 1, 5, 2, 3, 4, 4]) await cluster.produce('orders', 1, { timestamp: nanoseconds(index) })
-      await cluster.until(async () => (await cluster.offsetAt('orders', Position.earliestLocal)) === 6)
+      await cluster.untilRemote('orders')
       expect(await cluster.offsetAt('orders', nanoseconds(1))).toBe(1)
       expect(await cluster.offsetAt('orders', Position.maxTimestamp)).toBe(2)
       expect(await cluster.readAll('orders')).toEqual(range(0, 7))
+    }))
+
+  test('a trickle of old records becomes one object, also if their timestamps span segment.ms', () =>
+    withTieredCluster({}, async (cluster) => {
+      await cluster.createTopic('orders', { ...TIERED, 'local.retention.ms': '5000', 'segment.ms': '60000' })
+      for (const index of range(0, 8)) {
+        await cluster.produce('orders', 1, { timestamp: index * 3_600_000 })
+        await cluster.sleep(2 * TASK_INTERVAL_MS)
+      }
+      await cluster.untilRemote('orders')
+      expect(cluster.chunkOffsets()).toEqual([0])
+    }))
+
+  test('a timestamp in the future keeps no segment on the disk', () =>
+    withTieredCluster(SMALL_SEGMENTS, async (cluster) => {
+      await cluster.createTopic('orders', TIERED)
+      await cluster.produce('orders', 3, { timestamp: Math.floor(cluster.client.process.wallMs()) + 3_000_000 })
+      await cluster.untilRemote('orders')
+      expect(await cluster.readAll('orders')).toEqual(range(0, 3))
     }))
 
   test('the quotas limit the rates of uploads and downloads', () =>
@@ -234,6 +255,7 @@ describe('reads', () => {
         const [fetched] = await cluster.fetch({ orders: offset }, { isolationLevel: 1, maxBytes: 1 })
         return fetched!.abortedTransactions!.map(({ firstOffset }) => firstOffset)
       }
+      await cluster.sleep(FIRST_AUDIT_MS)
       const before = cluster.bucket.requests.get
       expect(await abortedAt(0)).toEqual([0])
       // The manifest, the records and the aborted transactions.
@@ -253,6 +275,7 @@ describe('reads', () => {
       await createHistory(cluster, 'orders', 1)
       await cluster.createTopic('local', {})
       await cluster.produce('local', 1)
+      await cluster.sleep(FIRST_AUDIT_MS)
       cluster.bucket.faults.latencyMs = 3_000
       const before = cluster.bucket.requests.get
       const mixed = await cluster.timed(cluster.fetch({ orders: 0, local: 0 }))

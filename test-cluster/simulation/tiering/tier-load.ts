@@ -13,6 +13,8 @@ export interface TierLoad {
   readonly latencyMs: number
   /** The bucket has one of these sets of faults at a time, or none. */
   readonly storeFaults: readonly Partial<ObjectStoreFaults>[]
+  /** The bucket loses some of the uploaded objects. */
+  readonly losesObjects?: boolean
 }
 
 const LATE_WRITE_MS_MAX = 3_000
@@ -50,6 +52,7 @@ export function chooseTierLoad(random: Random): TierLoad {
     retentionBytes: pick(-1, -1, 5_000),
     latencyMs: pick(1, 20, 150),
     storeFaults: STORE_FAULTS.filter(() => random.below(2) === 0),
+    losesObjects: random.below(2) === 0,
   }
 }
 

@@ -2,6 +2,7 @@
 import { Client } from '../clients/client.ts'
 import type { Cluster } from '../cluster.ts'
 import { HistoryReader } from './history-reader.ts'
+import { startObjectLosses } from './object-losses.ts'
 import { startStoreFaults } from './store-faults.ts'
 import { runTierAdmin } from './tier-admin.ts'
 import type { TierLoad } from './tier-load.ts'
@@ -26,7 +27,11 @@ export class TierRun {
     this.#admin = new Client('tier-admin', ADMIN_ADDRESS, cluster)
     const { tierHistory } = cluster
     this.#reader = tierHistory && new HistoryReader(new Client('history', READER_ADDRESS, cluster), tierHistory)
-    this.heal = startStoreFaults(load, cluster.world)
+    const ends = [startStoreFaults(load, cluster.world)]
+    // A restore point that uses a lost object stays damaged, and the operator's ledger cannot tell which reads may fail.
+    if (load.losesObjects === true && tierHistory !== null && cluster.swarm.backup === null)
+      ends.push(startObjectLosses(cluster))
+    this.heal = () => ends.forEach((end) => end())
     if (cluster.swarm.backup?.hasTiers === false) return
     void runTierAdmin(this.#admin, load, topics)
     void this.#reader?.sample()

@@ -172,6 +172,7 @@ export const probeNames = [
   'retention passed uploaded records',
   'manifest version contested',
   'manifest has pages',
+  'bucket lost an object',
   'tier ended',
   'restore point published',
   'restore point expired',

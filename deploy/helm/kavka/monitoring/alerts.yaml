@@ -319,6 +319,16 @@ groups:
           description: Records that are not uploaded stay on the local disks. `kavka cluster health` shows the store's error and how long the disks will last.
           runbook: docs/runbook.md#kafkaremotestoragefailing
 
+      - alert: KafkaBucketObjectsMissing
+        expr: sum by (namespace, job) (kavka_remote_missing_objects) > 0 or sum by (namespace, job) (kavka_backup_missing_objects) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The bucket of {{ $labels.job }} lacks {{ $value }} objects"
+          description: Tiered records or the newest restore point cannot be read completely. `kavka bucket check` lists the objects and what to do.
+          runbook: docs/runbook.md#kafkabucketobjectsmissing
+
       - alert: KafkaRemoteCopyLagging
         expr: max by (namespace, job) (kavka_cluster_problems{kind="uploads-lagging"}) > 0
         for: 15m
@@ -356,7 +366,7 @@ groups:
           severity: warning
         annotations:
           summary: "The {{ $labels.task }} task of {{ $labels.job }} fails"
-          description: The brokers cannot create restore points, or cannot delete expired ones. `kavka backup status` shows the error.
+          description: The brokers cannot create or check restore points, or cannot delete expired ones. `kavka backup status` shows the error.
           runbook: docs/runbook.md#kafkabackupfailing
 
       - alert: KafkaRestoreFailing

@@ -1,6 +1,6 @@
 /**
  * The backup's part of `kavka bucket check`. It checks the newest restore point, because all later points continue it.
- * Its tiered records belong to the check of the tiers.
+ * Its tiered records belong to the check of the tiers, unless the point has an older manifest of them.
  */
 import { failure, success } from '@kavka/kernel'
 import { newestRestorePoint } from '@kavka/controller'
@@ -12,6 +12,7 @@ import type { BackupContext } from '../backup-context.ts'
 import { logKey } from '../stored/point-content.ts'
 import type { BackedUpLog, PointContent } from '../stored/point-content.ts'
 import { ownBucket, StoredBackup } from '../stored/stored-backup.ts'
+import { findMissingInPoint } from './missing-in-point.ts'
 
 const REQUEST_MS = 3_000
 
@@ -41,14 +42,15 @@ export class PointCheck {
     const stored = new StoredBackup(ownBucket(this.#context), backup!.backupId)
     const read = await stored.point(point)
     const next = read.ok ? await this.#checkLogs(stored, read.value, from, isWanted) : read
-    if (next.ok && this.#found.faults.length === 0) return success({ ...this.#found, next: next.value })
     // Expiry deletes the summary first, and only after a newer point exists.
     const summary = await stored.bucket.probe(stored.summaryKey(point), 0)
     if (!summary.ok && newestRestorePoint(this.#context.image().backup.current) !== point)
       return success({ next: from })
-    if (next.ok) return success({ ...this.#found, next: next.value })
-    const advice = isLost(next.error) ? '. The newest restore point is unusable; run `kavka backup now --full`' : ''
-    return failure({ ...next.error, message: next.error.message + advice })
+    const owner = summary.ok ? await stored.bucket.probe(stored.ownerKey, 0) : summary
+    const checked = owner.ok ? next : owner
+    if (checked.ok) return success({ ...this.#found, next: checked.value })
+    const advice = isLost(checked.error) ? '. The newest restore point is unusable; run `kavka backup now --full`' : ''
+    return failure({ ...checked.error, message: checked.error.message + advice })
   }
 
   get #isDue(): boolean {
@@ -57,24 +59,56 @@ export class PointCheck {
 
   async #checkLogs(
     stored: StoredBackup,
-    { topics, logs }: PointContent,
+    content: PointContent,
     from: Position,
     isWanted: (topic: string) => boolean,
   ): Outcome<Position | null> {
+    const { topics, logs } = content
     const names = new Map(topics.filter(({ name }) => isWanted(name)).map(({ topicId, name }) => [topicId, name]))
     const left = logs.filter(
-      (log) => names.has(log.topicId) && log.manifestVersion > 0 && logKey(log) >= (from.token ?? ''),
+      (log) =>
+        names.has(log.topicId) && (log.manifestVersion > 0 || log.tier !== null) && logKey(log) >= (from.token ?? ''),
     )
     for (const log of left.toSorted((one, other) => (logKey(one) < logKey(other) ? -1 : 1))) {
       const token = logKey(log)
-      if (this.#found.backupPartitions > 0 && this.#isDue) return success({ ...BACKUP_POSITION, token })
+      if (token !== from.token && this.#isDue) return success({ ...BACKUP_POSITION, token })
       const offset = Math.max(log.startOffset, token === from.token ? from.offset : 0)
-      const rest = await this.#checkLog(stored, log, names.get(log.topicId)!, offset)
+      const topic = names.get(log.topicId)!
+      const tiered = offset === log.startOffset ? await this.#checkFormerTier(stored, content, log, topic) : DONE
+      if (!tiered.ok) return tiered
+      if (log.manifestVersion === 0) continue
+      const rest = await this.#checkLog(stored, log, topic, offset)
       if (!rest.ok) return rest
       if (rest.value !== null) return success({ ...BACKUP_POSITION, token, offset: rest.value })
       this.#found.backupPartitions++
     }
     return success(null)
+  }
+
+  /** The point's manifest of a tier can list objects that a repair or retention has dropped from the current one. */
+  async #checkFormerTier(stored: StoredBackup, content: PointContent, log: BackedUpLog, topic: string): Outcome<void> {
+    const { partition, tier } = log
+    const current = tier && this.#context.image().tiers.byId.get(tier.tierId)
+    const isCurrent =
+      current?.isDeleting === false && current.partitions.get(partition)?.manifestAttempt === tier!.manifestAttempt
+    if (tier === null || isCurrent) return DONE
+    const found = await findMissingInPoint(this.#context, stored, {
+      ...content,
+      logs: [{ ...log, manifestVersion: 0 }],
+    })
+    if (!found.ok) return found
+    for (const { key, startOffset, endOffset } of found.value.missing)
+      this.#found.faults.push({
+        topic,
+        isInTrash: false,
+        partition,
+        key,
+        problem: 'missing',
+        content: 'backup',
+        startOffset,
+        endOffset,
+      })
+    return DONE
   }
 
   /** Returns the offset at which to continue, or null at the end of the log. */

@@ -36,6 +36,7 @@ export class PointRunner {
   /** The newest restore point that this runner has seen published. */
   published: BackupPoint | null = null
   readonly #context: BackupContext
+  readonly #isDamaged: (log: BackedUpLog) => boolean
   readonly #attempted = new Signal()
   /** The backup of which the bucket has no later points than the metadata. */
   #confirmedId: Uuid | null = null
@@ -44,7 +45,9 @@ export class PointRunner {
   #wantedSequence = -1
   #fullSequence = -1
 
-  constructor(context: BackupContext) {
+  /** `isDamaged` selects the partitions that need a full upload, because the bucket has lost one of their objects. */
+  constructor(context: BackupContext, isDamaged: (log: BackedUpLog) => boolean) {
+    this.#isDamaged = isDamaged
     this.#context = context
     this.task = new RecurringTask(context, 'backup', 'create a restore point')
     context.stopped.subscribe(() => this.#attempted.notify())
@@ -172,7 +175,7 @@ export class PointRunner {
     const last = points.get(nextSequence - 1)
     if (last === undefined || this.#isFull) return success([])
     const read = await stored.point(last)
-    if (read.ok) return success(read.value.logs)
+    if (read.ok) return success(read.value.logs.filter((log) => !this.#isDamaged(log)))
     const shared = isLost(read.error) ? await checkBucketHas(stored, this.#context.nodeId) : read
     return shared.ok ? success([]) : shared
   }

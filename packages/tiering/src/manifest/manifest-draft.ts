@@ -23,6 +23,12 @@ export interface Expiry {
   readonly excessBytes: number
 }
 
+/** Chunks that take the place of a chunk or a page. */
+export interface Replacement {
+  readonly node: ManifestNode
+  readonly chunks: readonly Chunk[]
+}
+
 export class ManifestDraft {
   readonly nodes: ManifestNode[]
   /** The pages to write before the manifest, by name. */
@@ -73,6 +79,15 @@ export class ManifestDraft {
     return success(undefined)
   }
 
+  /** Writes the pages above the replaced nodes again. Call it without `expire`, and without a later `add`. */
+  async replace(replacements: readonly Replacement[], readPage: ReadPage): Outcome<void> {
+    const replaced = await this.#replaced(this.nodes, replacements, readPage)
+    if (!replaced.ok) return replaced
+    this.nodes.splice(0, this.nodes.length, ...replaced.value)
+    this.#isChanged = true
+    return success(undefined)
+  }
+
   add(chunk: Chunk): void {
     const { nodes } = this
     assert(chunk.startOffset >= (nodes.at(-1)?.endOffset ?? 0), 'chunks never overlap', { name: chunk.name })
@@ -84,6 +99,39 @@ export class ManifestDraft {
       nodes.splice(-NODES_PER_PAGE, NODES_PER_PAGE, this.#pageOf(run, height + 1))
     }
     nodes.push(chunk)
+  }
+
+  async #replaced(
+    nodes: readonly ManifestNode[],
+    replacements: readonly Replacement[],
+    readPage: ReadPage,
+  ): Outcome<ManifestNode[]> {
+    const result: ManifestNode[] = []
+    for (const node of nodes) {
+      const own = replacements.find((one) => one.node.name === node.name)
+      const contains = (one: Replacement): boolean =>
+        one.node.startOffset >= node.startOffset && one.node.endOffset <= node.endOffset
+      if (own !== undefined) {
+        const run = new ManifestDraft([], this.#attempt)
+        for (const chunk of own.chunks) run.add(chunk)
+        for (const [name, page] of run.pages) this.pages.set(name, page)
+        result.push(...run.nodes)
+        const kept = new Set(own.chunks.flatMap(objectsOf))
+        this.obsolete.push(...objectsOf(node).filter((name) => !kept.has(name)))
+      } else if (isChunk(node) || !replacements.some(contains)) {
+        result.push(node)
+      } else {
+        const page = await readPage(node.name)
+        const content = page.ok ? await this.#replaced(page.value.nodes, replacements, readPage) : page
+        if (!content.ok) return content
+        // A page is higher than its content, which keeps the names of the pages apart.
+        result.push(
+          this.#pageOf(content.value, Math.max(node.height, ...content.value.map(({ height }) => height + 1))),
+        )
+        this.obsolete.push(node.name)
+      }
+    }
+    return success(result)
   }
 
   #pageOf(nodes: readonly ManifestNode[], height: number): Page {

@@ -35,11 +35,14 @@ interface ChunkOptions {
   readonly nowMs: number
 }
 
-/** `endOffset` is the end of a closed segment, at or below the last stable offset. The error is a message. */
+/**
+ * `endOffset` is at or below the last stable offset. It is the end of a closed segment, unless `endsInSegment` is set.
+ * The error is a message.
+ */
 export async function readChunk(
   log: PartitionLog,
   range: ChunkRange,
-  options: ChunkOptions,
+  options: ChunkOptions & { readonly endsInSegment?: boolean },
   spanning: SpanningTransactions = [],
 ): Promise<Result<ChunkUpload & { readonly spanningTransactions: SpanningTransactions }, string>> {
   const read = await readRecords(log, range, { ...options, source: 'files' })
@@ -49,7 +52,7 @@ export async function readChunk(
   const ranges = log.hasProducerGap ? null : log.tiering!.abortedRanges(range.startOffset, endOffset)
   if (ranges === null) return failure(`the aborted transactions at offset ${range.startOffset} are unknown`)
   const aborted: AbortedContent = { aborted: ranges.map((one) => [one.producerId, one.firstOffset, one.lastOffset]) }
-  const hasCheckpoint = endOffset === range.endOffset
+  const hasCheckpoint = endOffset === range.endOffset && options.endsInSegment !== true
   const snapshot = hasCheckpoint ? log.tiering!.producersAt(endOffset) : null
   const producers = snapshot !== null && snapshot.length > EMPTY_SNAPSHOT_BYTES ? snapshot : null
   const objects = new Map(read.value.objects)

@@ -1,7 +1,7 @@
 /** Applies the retention settings of a tiered topic to its two tiers. Pure. */
 import type { TopicConfig } from '@kavka/kernel'
 import { planRetention } from '@kavka/storage'
-import type { LogTiering } from '@kavka/storage'
+import type { LogTiering, RetentionSegment } from '@kavka/storage'
 import type { Expiry } from '../manifest/manifest-draft.ts'
 import { sizeOf } from '../manifest/manifest.ts'
 
@@ -18,6 +18,8 @@ export interface Limits {
 }
 
 const SAME_AS_TOTAL = -2
+/** With a longer local retention, an active segment of old records is closed after this long without a write. */
+const QUIET_MS_MAX = 3_600_000
 
 export function totalLimits({ cleanupPolicy, retentionMs, retentionBytes }: RetentionConfig): Limits {
   return cleanupPolicy.includes('delete') ? { retentionMs, retentionBytes } : { retentionMs: -1, retentionBytes: -1 }
@@ -35,8 +37,32 @@ function capped(local: number, total: number): number {
   return local === SAME_AS_TOTAL || (total >= 0 && (local < 0 || local > total)) ? total : local
 }
 
+/**
+ * Dates the segments for local retention, which deletes no record. A timestamp in the future counts as the time of the
+ * write, or it would keep all later segments on the disk. The active segment does not expire while it is being written,
+ * or a trickle of old records would become one object per task interval.
+ */
+export function byLocalAge(segments: Segments, { retentionMs }: Limits, nowMs: number): RetentionSegment[] {
+  return segments.map((segment, index) => ({
+    baseOffset: segment.baseOffset,
+    endOffset: segment.endOffset,
+    sizeBytes: segment.sizeBytes,
+    // Both times can need the disk, and retention asks only for those of the oldest segments.
+    get largestTimestampMs() {
+      const { writtenMs } = segment
+      const isWritten = index === segments.length - 1 && nowMs - writtenMs <= Math.min(retentionMs, QUIET_MS_MAX)
+      return isWritten ? Infinity : Math.min(segment.largestTimestampMs, writtenMs)
+    },
+  }))
+}
+
 /** Returns the end of the last local segment that is beyond the limits, or 0. Only stable segments count. */
-export function expiredLocalEnd(segments: Segments, limits: Limits, stableOffset: number, nowMs: number): number {
+export function expiredLocalEnd(
+  segments: readonly RetentionSegment[],
+  limits: Limits,
+  stableOffset: number,
+  nowMs: number,
+): number {
   const state = { logStartOffset: 0, highWatermark: stableOffset, nowMs, countMax: Infinity }
   const plan = planRetention(segments, { ...limits, cleanupPolicy: ['delete'] }, state)
   return plan === null ? 0 : segments[plan.count - 1]!.endOffset
@@ -45,7 +71,7 @@ export function expiredLocalEnd(segments: Segments, limits: Limits, stableOffset
 /** A local segment that is partly uploaded does not count, because no byte may count twice. */
 export function expiryOf(
   tier: { readonly startOffset: number; readonly endOffset: number; readonly sizeBytes: number },
-  segments: Segments,
+  segments: readonly RetentionSegment[],
   { retentionMs, retentionBytes }: Limits,
   nowMs: number,
 ): Expiry {

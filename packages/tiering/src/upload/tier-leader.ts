@@ -3,35 +3,34 @@
  * objects. A step writes new objects, has the controller commit their manifest, and only then deletes anything.
  */
 import { expiryTimeMs, failure, success } from '@kavka/kernel'
-import type { Clock, Logger, Random, Result, TopicConfig } from '@kavka/kernel'
+import type { Result } from '@kavka/kernel'
 import type { TierPartition } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LeaderEpoch, Offset } from '@kavka/protocol'
 import { epochBefore } from '@kavka/replication'
-import type { PartitionView } from '@kavka/replication'
 import { isLost } from '../bucket/bucket.ts'
 import type { Outcome, TierError } from '../bucket/bucket.ts'
-import { encodeChecked } from '../bucket/checked-json.ts'
 import {
   ADOPTION_VERSION_STEP,
-  LAYOUT_VERSION,
   manifestName,
   newAttempt,
   OUTDATED_VERSION_GAP,
   versionPrefix,
 } from '../bucket/layout.ts'
 import type { Attempt } from '../bucket/layout.ts'
-import type { TransferLimits } from '../bucket/transfer-limits.ts'
+import { TierAudit } from '../check/tier-audit.ts'
 import { ManifestDraft } from '../manifest/manifest-draft.ts'
 import { findCheckpoint } from '../manifest/manifest-search.ts'
-import { EMPTY_MANIFEST, maxTimestampOf, sizeOf } from '../manifest/manifest.ts'
+import { EMPTY_MANIFEST, sizeOf } from '../manifest/manifest.ts'
 import type { ManifestContent, ManifestNode, ManifestOrigin } from '../manifest/manifest.ts'
 import { ancestorOf, findDescendant, listManifests } from '../manifest/newest-manifest.ts'
-import type { StoredPartition } from '../manifest/stored-partition.ts'
 import { readChunk } from './chunk-source.ts'
+import type { LeaderPorts, StepError } from './leader-ports.ts'
 import { ObsoleteObjects } from './obsolete-objects.ts'
-import { expiredLocalEnd, expiryOf, localLimits, segmentsToUpload, totalLimits } from './retention-rules.ts'
+import { byLocalAge, expiredLocalEnd, expiryOf, localLimits, segmentsToUpload, totalLimits } from './retention-rules.ts'
 import type { TierChange } from './tier-commits.ts'
+import { TierRepair } from './tier-repair.ts'
+import { TierWriter, totalsOf } from './tier-writer.ts'
 
 /** Other partitions get their turn after this many chunks. */
 const CHUNKS_PER_STEP_MAX = 16
@@ -41,31 +40,7 @@ const CHUNKS_PER_STEP_MAX = 16
  */
 const CATCH_UP_MS = 10_000
 
-/** `local`: the local log could not be read. */
-export type StepError = TierError | { readonly kind: 'local'; readonly message: string }
-type Step = Promise<Result<'more' | 'idle', StepError>>
-
-export interface TierLeaderDependencies {
-  readonly clusterId: string
-  readonly view: PartitionView
-  readonly stored: StoredPartition
-  readonly uploads: TransferLimits
-  readonly clock: Clock
-  readonly random: Random
-  readonly logger: Logger
-  readonly config: () => TopicConfig
-  readonly state: () => TierPartition | null
-  /** The topic was restored from the trash with this tier. */
-  readonly isFromTrash: boolean
-  /** A restore still copies objects of the first manifest, so none of them may expire or be deleted. */
-  readonly isInheriting: () => boolean
-  /** Restore points use earlier manifests. The backup deletes the obsolete objects when those points expire. */
-  readonly hasBackup: () => boolean
-  /** False for ever once this leader epoch or the tier has ended. */
-  readonly isLeading: () => boolean
-  /** Repeats the request until the metadata shows its result. Returns false if the leadership ends first. */
-  readonly commit: (change: TierChange) => Promise<boolean>
-}
+type Step = Promise<Result<'more' | 'repaired' | 'idle', StepError>>
 
 interface CommittedManifest extends Required<Omit<ManifestContent, 'obsolete'>> {
   readonly attempt: string
@@ -76,12 +51,13 @@ const IDLE = success('idle' as const)
 const MORE = success('more' as const)
 
 export class TierLeader {
-  readonly #dependencies: TierLeaderDependencies
+  readonly audit: TierAudit
+  readonly #writer: TierWriter
+  readonly #repair: TierRepair
+  readonly #dependencies: LeaderPorts
   readonly #obsolete: ObsoleteObjects
   /** The committed manifest stays in memory, so that an idle partition sends no request. */
   #manifest: CommittedManifest | null = null
-  /** An earlier leader or a failed step may have written objects for the next version. */
-  #isContested = true
   /** The bucket has no manifest above this version. */
   #searchedVersion = -1
   /** When local retention last advanced the log start offset. */
@@ -89,9 +65,17 @@ export class TierLeader {
   #firstVersion = 1
   #chunksMax = CHUNKS_PER_STEP_MAX
 
-  constructor(dependencies: TierLeaderDependencies) {
+  constructor(dependencies: LeaderPorts) {
     this.#dependencies = dependencies
     this.#obsolete = new ObsoleteObjects(dependencies.stored)
+    this.audit = new TierAudit(dependencies)
+    this.#writer = new TierWriter(dependencies)
+    this.#repair = new TierRepair(dependencies, this.audit, this.#writer)
+  }
+
+  /** The objects that are known to be missing, as an error. */
+  get loss(): TierError | null {
+    return this.#repair.loss
   }
 
   /** Steps must not overlap. */
@@ -106,18 +90,45 @@ export class TierLeader {
     const adopted = this.#manifest === null && hasBackup() ? await this.#adoptIfSuperseded(tier) : null
     if (adopted !== null) return adopted
     const loaded = await this.#loadManifest(tier)
-    if (!loaded.ok && loaded.error.kind === 'not-found') return (await this.#adoptNewerManifest(tier)) ?? loaded
-    if (!loaded.ok) return loaded
+    if (!loaded.ok) return (isLost(loaded.error) ? await this.#replaceManifest(tier, loaded.error) : null) ?? loaded
     if (!isLeading()) return IDLE
     // The tasks are independent, so that a bucket that refuses deletions still receives uploads.
-    const retained = await this.#applyLocalRetention(loaded.value)
+    const retained = await this.#applyLocalRetention(tier, loaded.value)
+    if (!retained.ok && isLost(retained.error)) this.audit.suspectLoss()
+    const audited = await this.#auditIfDue(tier, loaded.value)
+    const repaired = await this.#repairObjects(tier)
+    if (repaired !== null) return repaired
     const uploaded = isLeading() ? await this.#writeNextVersion(loaded.value) : IDLE
     this.#chunksMax = uploaded.ok ? CHUNKS_PER_STEP_MAX : 1
     if (!uploaded.ok) return uploaded
     if (hasBackup()) this.#obsolete.leaveToBackup()
     const deleted = isInheriting() ? IDLE : await this.#obsolete.delete()
     if (uploaded.value === 'more') return uploaded
-    return !retained.ok ? retained : deleted.ok ? IDLE : deleted
+    return [retained, audited, deleted].find((one) => !one.ok) ?? IDLE
+  }
+
+  async #auditIfDue(tier: TierPartition, nodes: readonly ManifestNode[]): Outcome<unknown> {
+    const checked = await this.audit.checkIfDue(tier, nodes)
+    if (checked.ok && checked.value) this.#repair.retryUnreadable()
+    return checked
+  }
+
+  /** Returns null if there is nothing that this leader can repair. */
+  async #repairObjects(tier: TierPartition): Promise<Awaited<Step> | null> {
+    const known = this.#manifest?.attempt === tier.manifestAttempt ? this.#manifest : null
+    if (!this.#dependencies.isLeading() || (known?.restoreMarksDue ?? 0) > 0) return null
+    const content = known && { nodes: known.nodes, ancestors: known.ancestors, obsolete: this.#obsolete.remaining }
+    const repaired = await this.#repair.repair(tier, content)
+    return repaired.ok ? (repaired.value ? success('repaired') : null) : repaired
+  }
+
+  /** Returns null if neither the bucket nor the local log can replace the lost manifest. */
+  async #replaceManifest(tier: TierPartition, { kind }: TierError): Promise<Awaited<Step> | null> {
+    const adopted = kind === 'not-found' ? await this.#adoptNewerManifest(tier) : null
+    if (adopted !== null) return adopted
+    this.audit.suspectLoss()
+    const audited = await this.#auditIfDue(tier, [])
+    return audited.ok ? this.#repairObjects(tier) : audited
   }
 
   /** From now on, the metadata has the log start offset, also in a backup. This step needs no bucket. */
@@ -149,7 +160,7 @@ export class TierLeader {
     const ended = await draft.endAt(endOffset, stored.readPage)
     if (!ended.ok) return ended
     const startOffset = Math.min(endOffset, Math.max(tier.startOffset, found.value.logStartOffset))
-    const written = await this.#putManifest(
+    const written = await this.#writer.putManifest(
       draft,
       attempt,
       // The backup follows these lists to the objects whose deletion it has postponed.
@@ -229,13 +240,15 @@ export class TierLeader {
   }
 
   /** The local log starts at a checkpoint, because a new follower needs the producer state at that offset. */
-  async #applyLocalRetention(nodes: readonly ManifestNode[]): Outcome<void> {
-    const { view, stored, config, state, clock, commit } = this.#dependencies
+  async #applyLocalRetention(tier: TierPartition, nodes: readonly ManifestNode[]): Outcome<void> {
+    const { view, stored, config, clock, commit } = this.#dependencies
     const { log } = view
     const segments = log.tiering!.segments()
     const isReadOnly = config().remoteLogCopyDisable
     const limits = isReadOnly ? totalLimits(config()) : localLimits(config())
-    const expiredEnd = expiredLocalEnd(segments, limits, log.lastStableOffset, expiryTimeMs(clock))
+    const nowMs = expiryTimeMs(clock)
+    const aged = isReadOnly ? segments : byLocalAge(segments, limits, nowMs)
+    const expiredEnd = expiredLocalEnd(aged, limits, log.lastStableOffset, nowMs)
     if (expiredEnd <= log.logStartOffset) return success(undefined)
     if (expiredEnd > segments.at(-1)!.baseOffset) log.tiering!.roll()
     // Without uploads, local records expire in place, after all older records in the bucket.
@@ -243,10 +256,15 @@ export class TierLeader {
       if (nodes.length === 0 && (await commit({ startOffset: expiredEnd }))) this.#deleteLocallyBefore(expiredEnd)
       return success(undefined)
     }
-    const found = await findCheckpoint(nodes, stored.readPage, Math.min(expiredEnd, state()?.endOffset ?? 0))
+    const lost = this.audit.missing.find(({ endOffset }) => endOffset > log.logStartOffset)
+    const uploadedEnd = lost?.startOffset ?? tier.endOffset
+    const found = await findCheckpoint(nodes, stored.readPage, Math.min(expiredEnd, uploadedEnd))
     if (!found.ok) return found
     const isWaiting = view.isr.length < view.replicas.length && clock.monotonicMs() < this.#retainedMs + CATCH_UP_MS
     if (found.value === null || found.value.endOffset <= log.logStartOffset || isWaiting) return success(undefined)
+    const isInBucket = await this.audit.hasRange(tier, log.logStartOffset, found.value.endOffset)
+    if (!isInBucket.ok) return isInBucket
+    if (!isInBucket.value) return success(undefined)
     this.#retainedMs = clock.monotonicMs()
     this.#deleteLocallyBefore(found.value.endOffset)
     return success(undefined)
@@ -273,7 +291,7 @@ export class TierLeader {
     const expiry = expiryOf(bounds, view.log.tiering!.segments(), totalLimits(config()), expiryTimeMs(clock))
     const expired = this.#dependencies.isInheriting() ? IDLE : await draft.expire(expiry, stored.readPage)
     if (!expired.ok) return expired
-    const wasContested = this.#isContested
+    const wasContested = this.#writer.isContested
     const uploaded = isRestoreMark ? success({}) : await this.#uploadChunks(draft, attempt, tier)
     if (!uploaded.ok) return uploaded
     // The manifest records DeleteRecords too, or a restore of older metadata would bring the records back.
@@ -287,7 +305,7 @@ export class TierLeader {
       obsolete: [...this.#obsolete.remaining, ...previous, ...draft.obsolete],
       ...(restoreMarksDue > 0 && { restoreMarksDue }),
     }
-    const written = await this.#putManifest(draft, attempt, content, startOffset)
+    const written = await this.#writer.putManifest(draft, attempt, content, startOffset)
     if (!written.ok) return written
     if (!(await commit({ ...attempt, ...uploaded.value, ...totalsOf(draft), startOffset }))) return IDLE
     this.#manifest = {
@@ -297,7 +315,7 @@ export class TierLeader {
       logStartOffset: startOffset,
       restoreMarksDue,
     }
-    this.#isContested = false
+    this.#writer.isContested = false
     this.#obsolete.committed(attempt, content.obsolete, wasContested)
     return MORE
   }
@@ -323,42 +341,11 @@ export class TierLeader {
       const { chunk, objects, spanningTransactions } = read.value
       const lastEpoch = epochBefore(log, chunk.endOffset) ?? -1
       await uploads.throttle(chunk.sizeBytes)
-      const written = await this.#put(objects)
+      const written = await this.#writer.put(objects)
       if (!written.ok) return written
       draft.add(chunk)
       change = { endOffset: chunk.endOffset, lastEpoch, spanningTransactions }
     }
     return success(change)
   }
-
-  #putManifest(
-    draft: ManifestDraft,
-    attempt: Attempt,
-    content: ManifestContent,
-    logStartOffset: number,
-  ): Outcome<void> {
-    const { clusterId, view, clock } = this.#dependencies
-    const origin: ManifestOrigin = {
-      layout: LAYOUT_VERSION,
-      clusterId,
-      ...view.topicPartition,
-      topicId: view.topicId,
-      leaderEpoch: view.leaderEpoch,
-      logStartOffset,
-      writtenAtMs: Math.floor(clock.wallMs()),
-    }
-    const documents = [...draft.pages, [manifestName(attempt), { ...origin, ...content }] as const]
-    return this.#put(new Map(documents.map(([name, document]) => [name, [encodeChecked(document)]])))
-  }
-
-  async #put(objects: ReadonlyMap<string, readonly Buffer[]>): Outcome<void> {
-    const { bucket, prefix } = this.#dependencies.stored
-    this.#isContested = true
-    const results = await Promise.all(Array.from(objects, ([name, parts]) => bucket.put(prefix + name, parts)))
-    return results.find(({ ok }) => !ok) ?? success(undefined)
-  }
-}
-
-function totalsOf({ nodes }: ManifestDraft): TierChange {
-  return { sizeBytes: sizeOf(nodes), maxTimestampMs: maxTimestampOf(nodes) }
 }

@@ -12,7 +12,16 @@ const COMMON = { reason: 'unknown', command: 'kavka backup status', count: 1 } a
 const ENABLE = '`kavka config set broker all kavka.backup.enable=true`'
 const RETRY_FIX = 'Resolve the error that `kavka backup status` shows. The brokers retry by themselves.'
 
-const FAILURES: Readonly<Record<string, Pick<Verdict, 'kind' | 'severity' | 'cause'>>> = {
+const FAILURES: Readonly<Record<string, Pick<Verdict, 'kind' | 'severity' | 'cause'> & Partial<Verdict>>> = {
+  objects: {
+    kind: 'backup-damaged',
+    reason: 'bucket-object',
+    severity: 'warning',
+    cause: 'The newest restore point cannot be restored completely, because objects are missing from the bucket.',
+    fix: 'The brokers upload again what their disks still have. `kavka bucket check` lists the missing objects and what to do.',
+    command: 'kavka bucket check',
+  },
+  check: { kind: 'backup-check-failed', severity: 'warning', cause: 'The newest restore point cannot be checked.' },
   backup: { kind: 'backup-failed', severity: 'warning', cause: 'The backup fails to create restore points.' },
   restore: { kind: 'restore-failed', severity: 'warning', cause: 'A restore from a bucket fails.' },
   // Another cluster's restore may rightly hold the oldest point for hours.
@@ -61,8 +70,8 @@ function failures(reporters: readonly Reporter[]): Verdict[] {
       )
     return verdict({
       ...COMMON,
-      ...symptom,
       fix: RETRY_FIX,
+      ...symptom,
       evidence,
       count: found.length,
       nodes: ascending(found.map(({ id }) => id)),

@@ -3,6 +3,8 @@
 export const TIERING_VERDICT_KINDS = ['tiering-failed', 'bucket-unreadable', 'uploads-lagging'] as const
 export const BACKUP_VERDICT_KINDS = [
   'restore-failed',
+  'backup-damaged',
+  'backup-check-failed',
   'backup-failed',
   'backup-stale',
   'restore-loading',

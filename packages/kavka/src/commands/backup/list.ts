@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { listBackups } from '@kavka/client'
+import { backupStatus, listBackups } from '@kavka/client'
 import { section } from '../../output/table.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
@@ -8,7 +8,11 @@ import { parseSourceUrl } from './source-url.ts'
 import { pointJson, pointTable } from './texts.ts'
 
 export function addListBackupsCommand(backup: Command): void {
-  clientCommand(backup, 'list', 'list the restore points, oldest first')
+  clientCommand(
+    backup,
+    'list',
+    "list the restore points, oldest first; the exit code is 1 if the cluster's newest point is known to be damaged",
+  )
     .option('--from <url>', "list the backups in this bucket instead of the cluster's own backup", parseSourceUrl)
     .action((options: ClientOptions & { readonly from?: string }) =>
       runAndPrint(options, async (client) => {
@@ -21,6 +25,12 @@ export function addListBackupsCommand(backup: Command): void {
           sections.push(
             'Only the newest point was read. `kavka restore --at TIME --dry-run` lists the topics of another one.\n',
           )
+        const problems = from === null ? (await backupStatus(client)).problems : []
+        const damage = problems.find(({ task }) => task === 'objects')?.message ?? null
+        process.exitCode = damage === null ? 0 : 1
+        if (damage !== null) sections.push(`${damage}.\n`)
+        if (from !== null && backups.length > 0)
+          sections.push('The objects of these points were not checked. `kavka restore --dry-run` checks one point.\n')
         const empty =
           from === null
             ? 'This cluster has no restore points; see `kavka backup status`. Use --from URL for the backup of another cluster.\n'
@@ -29,6 +39,7 @@ export function addListBackupsCommand(backup: Command): void {
           json: backups.map(({ backupId, clusterId, points }) => ({
             backupId,
             clusterId: clusterId || null,
+            damage,
             points: points.map((point) => pointJson(point)),
           })),
           text: sections.join('\n') || empty,

@@ -7,8 +7,15 @@ import { runAndPrint } from '../../session/session.ts'
 import { pointJson, pointTable } from './texts.ts'
 
 export function addBackupNowCommand(backup: Command): void {
-  clientCommand(backup, 'now', 'create a restore point and wait for it')
-    .option('--full', 'upload all local records again, for example after the bucket has lost an object')
+  clientCommand(
+    backup,
+    'now',
+    'create a restore point and check its objects; the exit code is 1 if a missing object cannot be replaced',
+  )
+    .option(
+      '--full',
+      'upload all local records again, for example after the bucket was emptied or an object is corrupt',
+    )
     .action((options: ClientOptions & { readonly full?: true }) =>
       runAndPrint(options, async (client) => {
         let printed = ''

@@ -134,7 +134,15 @@ function explained({ topic, isInTrash, partition, key, problem, content, startOf
   const unreadable = `Consumers cannot read ${offsets} from the bucket`
   const putBack = 'Put the object back, from an earlier version in the bucket or from a copy.'
   const trim = `${isInTrash ? 'restore the topic from the trash and ' : ''}run \`kavka topic trim ${topic} --partition ${partition} --before ${endOffset}\``
-  const giveUp = `${putBack} To give up all records before offset ${endOffset} instead, ${trim}. A standby cluster then deletes its copy of them too. If this topic is a linked copy whose source still has all its records, fail it over, delete it, and copy it with a new link instead.`
+  const fromDisk =
+    problem === 'missing'
+      ? 'If the leader still has all these records on its disk, it uploads them again now; repeat this check. Otherwise, put the object back, from an earlier version in the bucket or from a copy.'
+      : putBack
+  const isList = content === 'page' || content === 'manifest'
+  const keepLocal = isList
+    ? ' If the earliest local offset is lower, use that offset, and the leader uploads the rest again.'
+    : ''
+  const giveUp = `${fromDisk} To give up all records before offset ${endOffset} instead, ${trim}.${keepLocal} A standby cluster then deletes its copy of them too. If this topic is a linked copy whose source still has all its records, fail it over, delete it, and copy it with a new link instead.`
   const [effect, fix] = {
     producers: [
       `No record is affected. A replica whose log starts at offset ${endOffset} cannot recognize retries of earlier batches.`,
@@ -142,7 +150,7 @@ function explained({ topic, isInTrash, partition, key, problem, content, startOf
     ],
     backup: [
       `The newest restore point cannot restore ${offsets}, and later points may use the same object.`,
-      'Run `kavka backup now --full`. Earlier points that use the object work again only if you put it back.',
+      `Run \`kavka backup now${problem === 'missing' ? '' : ' --full'}\`, which uploads again what the disks still have. Earlier points that use the object work again only if you put it back.`,
     ],
     aborted: [`${unreadable}, because their aborted transactions are not known.`, giveUp],
     page: [`${unreadable}, because the list of their objects is lost.`, giveUp],

@@ -19,6 +19,7 @@ export function backupFeature(
     ...tiering.context,
     logger: loggers.get('kavka.Backup'),
     replicas,
+    tiers: tiering,
     commits: transactions.markers.commits,
     isTransactionLogLoaded: (partition) => transactions.coordinator.isLoaded(partition),
     sendStep: (brokerId, request) => brokers.request(brokerId, 'BackupStep', request),

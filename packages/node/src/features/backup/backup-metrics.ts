@@ -33,6 +33,11 @@ export function registerBackupMetrics(
   gauge('kavka_backup_restore_points', 'Restore points of the cluster.', (one) => one.points)
   gauge('kavka_backup_size_bytes', 'Size of the newest restore point.', (one) => one.newest?.sizeBytes ?? 0)
   gauge(
+    'kavka_backup_missing_objects',
+    'Objects of the newest restore point that the bucket lacks. Only the broker that creates the points counts them.',
+    (one) => one.missingObjects ?? 0,
+  )
+  gauge(
     'kavka_backup_loading_topics',
     'Topics of the cluster that a restore has not loaded yet.',
     (one) => one.loadingTopics,
@@ -43,7 +48,7 @@ export function registerBackupMetrics(
     labels: ['task'],
     isExposed,
     collect: () =>
-      ['backup', 'expiry', 'restore'].map((task): GaugeSample => [
+      ['backup', 'check', 'expiry', 'restore'].map((task): GaugeSample => [
         report()?.problems.filter((one) => one.task === task).length ?? 0,
         task,
       ]),

@@ -33,6 +33,7 @@ export class BackupReporter {
       newest: point === undefined ? null : { ageMs: since(point.timeMs), sizeBytes: point.sizeBytes },
       unprotectedMs: this.#dueSinceMs === null ? null : since(point?.timeMs ?? startedMs ?? this.#dueSinceMs),
       problems: problems.map(({ task, message, sinceMs }) => ({ task, message, durationMs: since(sinceMs) })),
+      missingObjects: this.#backup.audit.missingObjects,
       loadingTopics: restores.reduce((sum, one) => sum + one.loadingTopics, 0),
       isCreatingTopics: restores.some(({ state }) => state === 'creating'),
     }

@@ -1,12 +1,12 @@
 /** Serves CheckBucket, the request of `kavka bucket check`. */
-import { BACKUP_POSITION, oldestTierManifest, PointCheck } from '@kavka/backup'
+import { BACKUP_POSITION, oldestTierManifest, PointCheck, reportLosses } from '@kavka/backup'
 import type { Backup } from '@kavka/backup'
 import { CLUSTER } from '@kavka/broker'
 import type { BrokerServices, ExtensionHandler } from '@kavka/broker'
 import { failure, success } from '@kavka/kernel'
 import { ApiKey, ErrorCode } from '@kavka/protocol'
 import type { CheckBucketRequest, CheckBucketResponse, Encodable, Uuid } from '@kavka/protocol'
-import { checkBucket, tieredTopics } from '@kavka/tiering'
+import { checkBucket, isLost, tieredTopics } from '@kavka/tiering'
 import type { Tiering } from '@kavka/tiering'
 
 const CATCH_UP_ATTEMPTS = 5
@@ -21,10 +21,12 @@ export const checkBucketHandler = (tiering: Tiering, backup: Backup): ExtensionH
     ],
     refused: (errorCode) => ({ errorCode }),
   },
-  handle: async (request, _context, services, may) => ({
-    kind: 'response',
-    body: await respond(request, services, { tiering, backup }, (topic) => may('Describe Topic', topic)),
-  }),
+  async handle(request, _context, services, may) {
+    const body = await respond(request, services, { tiering, backup }, (topic) => may('Describe Topic', topic))
+    const faults = (body.faults ?? []) as CheckBucketResponse['faults']
+    if (faults.length > 0) reportLosses(backup.context, faults)
+    return { kind: 'response', body }
+  },
 })
 
 async function respond(
@@ -40,6 +42,7 @@ async function respond(
   if (request.from?.tierId === BACKUP_POSITION.tierId) {
     const isWanted = (topic: string): boolean => (request.topic ?? topic) === topic && isVisible(topic)
     const point = await new PointCheck(backup.context, request.verify).run(request.from, isWanted)
+    if (!point.ok && isLost(point.error)) reportLosses(backup.context, [])
     return point.ok
       ? { ...point.value, bucket }
       : { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, errorMessage: point.error.message }

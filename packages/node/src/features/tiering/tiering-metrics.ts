@@ -7,7 +7,7 @@ import { oncePerScrape } from '../../metrics/once-per-scrape.ts'
 const KAFKA_PREFIX = 'kafka_server_brokertopicmetrics_remote'
 
 export interface TieringMetricsSource {
-  readonly tiering: Pick<Tiering, 'context' | 'statuses'>
+  readonly tiering: Pick<Tiering, 'context' | 'statuses' | 'replicas'>
   readonly reportOf: (statuses: readonly ReplicaStatus[]) => TieringReport
 }
 
@@ -47,6 +47,12 @@ export function registerTieringMetrics(
   })
   gauge('kavka_remote_failing_partitions', 'Replicas whose tiered storage fails, by cause.', ['cause'], () =>
     failuresIn(measured().report),
+  )
+  gauge(
+    'kavka_remote_missing_objects',
+    'Objects that the bucket lacks, for the partitions that this broker leads.',
+    [],
+    () => [[[...tiering.replicas()].reduce((sum, one) => sum + one.missingObjects, 0)]],
   )
   gauge('kavka_remote_cache_bytes', 'Memory used by records from the bucket.', [], () => [[memory.usedBytes]])
   gauge('kavka_remote_cache_max_bytes', 'The limit of that memory (kavka.remote.cache.bytes).', [], () => [
