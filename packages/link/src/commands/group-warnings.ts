@@ -6,7 +6,6 @@ import type { LinkSync } from '@kavka/protocol'
 import { partitionsOf } from '../link-metadata.ts'
 import { HIDDEN_GROUPS } from '../source/permissions.ts'
 import type { DeletionHistory } from '../sync/deletion-history.ts'
-import type { FormerGroup } from '../sync/former-offsets.ts'
 import type { SyncedGroup } from '../sync/group-status.ts'
 
 export function promotionWarnings(groups: readonly SyncedGroup[], promoted: readonly LinkedTopic[]): string[] {
@@ -42,16 +41,6 @@ export function deletionWarnings(history: DeletionHistory, topics: readonly Link
     ? []
     : [
         `The source has deleted, expired or lost the offsets of these groups, so they can apply auto.offset.reset here too: ${groups.join(', ')}. The log event link-offsets-deleted has the old offsets, which \`kavka group seek\` can set again`,
-      ]
-}
-
-/** `groups` exist in both clusters. */
-export function reversalWarnings(groups: readonly FormerGroup[]): string[] {
-  const active = groups.filter(({ isActive }) => isActive).map(({ group }) => group.groupId)
-  return active.length === 0
-    ? []
-    : [
-        `These groups have members in this cluster, possibly from before a crash, so they may keep their own offsets and settings: ${active.join(', ')}. If they run in the source now, compare them in both clusters before you return`,
       ]
 }
 

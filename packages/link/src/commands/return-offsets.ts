@@ -5,7 +5,6 @@ import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, LinkReturn } from '@kavka/protocol'
 import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { followerStarts } from '../source/follower-starts.ts'
 import { withSource } from '../source/source.ts'
 import { isRecreated } from '../source/topic-identity.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
@@ -52,21 +51,16 @@ export function returnOffsets(command: Command): Promise<LinkReturn> {
         topic,
         `has lost copied records in partition ${partition} of the source, which has reused their offsets. ${FULL_COPY}`,
       )
-    const followers = await followerStarts(source, appended)
-    for (const { topic, partition } of await deletedOnlyInSource(ports, source, appended, followers))
+    for (const { topic, partition } of await deletedOnlyInSource(ports, source, appended))
       obstacles.set(
         topic,
-        `has unexpired records in partition ${partition} that the source has deleted on at least one replica. Delete them here too, or make a full copy. ${FULL_COPY}`,
+        `has unexpired records in partition ${partition} that the source has deleted. Delete them here too, or make a full copy. ${FULL_COPY}`,
       )
     const found = obstacleTexts(obstacles)
     if (found.length > 0) return { obstacles: found, warnings: [], partitions: [] }
     return {
       obstacles: [],
-      warnings: [
-        ...omittedTopics(ports, new Set(obstacles.keys())),
-        ...stillLinkedTopics(ports, link),
-        ...followers.warnings,
-      ],
+      warnings: [...omittedTopics(ports, new Set(obstacles.keys())), ...stillLinkedTopics(ports, link)],
       partitions: ends.map(({ item: { topic, partition }, value }) => ({ topic, partition, offset: value!.offset })),
     }
   })

@@ -6,7 +6,6 @@ import { ErrorCode, errorName } from '@kavka/protocol'
 import type { LinkRecord, TopicPartition } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 import { scopeOf } from '../source/link-scope.ts'
-import type { FollowerStarts } from '../source/follower-starts.ts'
 import { replacedBelowCut } from '../source/replaced-records.ts'
 import { describeReplicas } from '../source/replica-settings.ts'
 import type { Source, SourceTopic } from '../source/source.ts'
@@ -75,14 +74,8 @@ export async function replacedInSource(ports: LinkPorts, source: Source, partiti
 }
 
 /** Each cluster deletes whole segments at its own time, so records past the local `retention.ms` do not count. */
-export async function deletedOnlyInSource(
-  ports: LinkPorts,
-  source: Source,
-  partitions: readonly ReturnPartition[],
-  followers: FollowerStarts,
-) {
-  const leaders = await offsetsAt(source.client, partitions, OffsetTime.EARLIEST)
-  const theirs = partitions.map((one, index) => Math.max(followers.of(one), leaders[index]!))
+export async function deletedOnlyInSource(ports: LinkPorts, source: Source, partitions: readonly ReturnPartition[]) {
+  const theirs = await offsetsAt(source.client, partitions, OffsetTime.EARLIEST)
   const ours = await offsetsAt(ports.local, partitions, OffsetTime.EARLIEST)
   const later = partitions.flatMap((partition, index) => {
     if (theirs[index]! <= ours[index]!) return []

@@ -14,8 +14,8 @@ import { entryText, quotaKeyOf } from '../sync/sync-access.ts'
 type Entry = Acl | QuotaValue
 
 /**
- * Finds the local entries that the source lacks. If the former link has copied them, they were deleted after
- * the cutover, and `adopt` has this link delete them too.
+ * Finds the local entries that the source lacks. If a former link has copied them in either direction, they were
+ * deleted after the cutover, and `adopt` has this link delete them too.
  */
 export async function entriesDeletedInSource(
   ports: LinkPorts,
@@ -24,6 +24,9 @@ export async function entriesDeletedInSource(
   reversing: readonly string[],
 ) {
   const former = link.copiesAcls || link.copiesQuotas ? await oppositeLinks(ports, client) : []
+  const beforeDrill = [...ports.image().links.byId.values()].filter(
+    ({ state, sourceClusterId }) => state === 'ended' && sourceClusterId === link.sourceClusterId,
+  )
   const warnings = new Map<string, string>()
   // The ACLs of these topics are listed too, so that they are deleted if the link replaces the topic.
   const unreversed = new PromotedAccess(independentTopics(ports.image(), link, reversing), [], [])
@@ -41,7 +44,8 @@ export async function entriesDeletedInSource(
     const isForeign = (one: Entry): boolean =>
       ledger.isOfOtherSource(one) && !('permission' in one && one.permission === 'ALLOW' && namesOneOf(one, reversed))
     const ours = [...((await read(ports.local)) ?? [])]
-    const wasCopied = former.some((one) => one[setting])
+    const hasCopiedAll = former.some((one) => one[setting])
+    const wasCopied = (one: Entry): boolean => hasCopiedAll || beforeDrill.some((ended) => ledger.has(one, ended))
     const quotas = new Set(theirs.flatMap((one) => ('permission' in one ? [] : quotaKeyOf(one))))
     const compare = (entries: readonly Entry[]): void => {
       const extra = entries.filter((one) =>
@@ -49,14 +53,15 @@ export async function entriesDeletedInSource(
           ? !kept.has(JSON.stringify(one)) && unreversed.isFollowed(one)
           : !quotas.has(quotaKeyOf(one)),
       )
-      for (const [key, some, verb, reason] of [
-        [kind, extra.filter((one) => !isForeign(one)), wasCopied ? 'deletes' : 'keeps', 'only this cluster has'],
-        [`foreign ${kind}`, extra.filter(isForeign), 'keeps', 'its source lacks, but another link has copied'],
+      const isDeleted = (one: Entry): boolean => wasCopied(one) && !isForeign(one)
+      for (const [verb, some] of [
+        ['deletes', extra.filter(isDeleted)],
+        ['keeps', extra.filter((one) => !isDeleted(one))],
       ] as const)
         if (some.length > 0)
           warnings.set(
-            key,
-            `The link ${verb} ${counted(some.length, kind === 'acl' ? 'ACL' : kind)} that ${reason}: ${some.map(entryText).join(', ')}`,
+            `${verb} ${kind}`,
+            `The link ${verb} ${counted(some.length, kind === 'acl' ? 'ACL' : kind)} that only this cluster has: ${some.map(entryText).join(', ')}`,
           )
     }
     compare(ours)
@@ -66,7 +71,7 @@ export async function entriesDeletedInSource(
       const earlier = new Set(ours.map((one) => JSON.stringify(one)))
       compare(current.filter((one) => earlier.has(JSON.stringify(one)) || !ledger.has(one)))
       // The source can delete a shared entry before the link's first round.
-      await ledger.add(current.filter((one) => (wasCopied && !isForeign(one)) || kept.has(JSON.stringify(one))))
+      await ledger.add(current.filter((one) => (wasCopied(one) && !isForeign(one)) || kept.has(JSON.stringify(one))))
     })
   }
   return { warnings: () => [...warnings.values()], adopt: () => Promise.all(adoptions.map((adopt) => adopt())) }

@@ -1,29 +1,13 @@
 /** Finds the differences between the clusters that a reversal cannot resolve by itself. */
-import { describeTopicSetting, listed, listOffsets, offsetsAt, OffsetTime } from '@kavka/client'
+import { listed, offsetsAt, OffsetTime } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
-import type { TopicPartition } from '@kavka/protocol'
-import { followerStarts } from '../source/follower-starts.ts'
 import { hiddenAmong, uncopyableAmong } from '../source/hidden-topics.ts'
 import type { Source } from '../source/source.ts'
+import type { FormerGroup } from '../sync/former-offsets.ts'
 import { invalid } from './command.ts'
 import type { Command } from './command.ts'
 import type { Rewind } from './rewound-groups.ts'
-
-const COMPACTION_DELAYS = [
-  {
-    key: 'min.compaction.lag.ms',
-    field: 'minCompactionLagMs',
-    lacking: 'records',
-    advice: 'Run `kavka link verify` before you promote them',
-  },
-  {
-    key: 'delete.retention.ms',
-    field: 'deleteRetentionMs',
-    lacking: 'tombstones',
-    advice: 'Let their consumers catch up in the source before you move them here',
-  },
-] as const
 
 /** The advice for an absent topic is to delete it here, which must not follow from a missing permission. */
 export async function refuseHiddenTopics(source: Source, absent: readonly string[]): Promise<void> {
@@ -63,19 +47,17 @@ export async function refuseWriters({ ports: { local }, request }: Command, rewi
     )
 }
 
+/** The link does not copy older records, and follows the source's deletions. */
 export async function differentStarts(
   local: KafkaClient,
   source: Source,
-  partitions: readonly (TopicPartition & { readonly offset: number })[],
+  partitions: readonly Rewind[],
 ): Promise<string[]> {
-  const queries = partitions.map(({ topic, partition }) => ({ topic, partition, time: OffsetTime.EARLIEST }))
-  const [ours, theirs] = await Promise.all([listOffsets(local, queries), listOffsets(source.client, queries)])
-  const startingLater = (later: typeof ours, earlier: typeof ours): string =>
+  const ours = await offsetsAt(local, partitions, OffsetTime.EARLIEST)
+  const theirs = await offsetsAt(source.client, partitions, OffsetTime.EARLIEST)
+  const startingLater = (later: readonly number[], earlier: readonly number[]): string =>
     partitions
-      .filter(
-        ({ offset }, index) =>
-          Math.min(offset, later[index]!.value?.offset ?? 0) > (earlier[index]!.value?.offset ?? Infinity),
-      )
+      .filter(({ offset }, index) => Math.min(offset, later[index]!) > earlier[index]!)
       .map(topicPartitionName)
       .join(', ')
   const [here, there] = [startingLater(ours, theirs), startingLater(theirs, ours)]
@@ -86,40 +68,17 @@ export async function differentStarts(
     )
   if (there !== '')
     warnings.push(
-      `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, or stops as expired. After an unclean election here, they can include new records that the source has never had. Save them before the reversal if you need them`,
+      `The source has deleted old records of ${there} that this cluster still has. The link deletes them here too, or stops as expired. Save them before the reversal if you need them`,
     )
-  const followers = await followerStarts(source, partitions)
-  const endangered = partitions.filter(
-    (one, index) =>
-      Math.min(one.offset, followers.of(one)) >
-      Math.max(ours[index]!.value?.offset ?? 0, theirs[index]!.value?.offset ?? 0),
-  )
-  if (endangered.length > 0)
-    warnings.push(
-      `A follower in the source has deleted old records of ${endangered.map(topicPartitionName).join(', ')}. Both clusters lose them when it becomes the leader. If you need them, save them, or replace the followers there with a reassignment`,
-    )
-  const unknown = partitions.filter((_, index) => ours[index]!.value === null || theirs[index]!.value === null)
-  if (unknown.length > 0)
-    warnings.push(
-      `Failed to compare the log start offsets of ${unknown.map(topicPartitionName).join(', ')}. If the source has deleted old records there, the link deletes them here too`,
-    )
-  return [...warnings, ...followers.warnings]
+  return warnings
 }
 
-export async function earlierCompaction(
-  { ports }: Command,
-  source: Source,
-  names: readonly string[],
-): Promise<string[]> {
-  const compacted = names.filter((name) => ports.topicConfig(name).cleanupPolicy.includes('compact'))
-  const warnings: string[] = []
-  for (const { key, field, lacking, advice } of compacted.length === 0 ? [] : COMPACTION_DELAYS) {
-    const theirs = await describeTopicSetting(source.client, compacted, key)
-    const shorter = compacted.filter((name) => ports.topicConfig(name)[field] < Number(theirs.get(name)))
-    if (shorter.length > 0)
-      warnings.push(
-        `These topics have a shorter ${key} here, so they can lack ${lacking} that the source keeps: ${shorter.join(', ')}. ${advice}`,
-      )
-  }
-  return warnings
+/** `groups` exist in both clusters. */
+export function activeGroupWarnings(groups: readonly FormerGroup[]): string[] {
+  const active = groups.filter(({ isActive }) => isActive).map(({ group }) => group.groupId)
+  return active.length === 0
+    ? []
+    : [
+        `These groups have members in this cluster, possibly from before a crash, so they may keep their own offsets and settings: ${active.join(', ')}. If they run in the source now, compare them in both clusters before you return`,
+      ]
 }

@@ -1,4 +1,4 @@
-/** Finds the last offset that each partition of a local topic shares with its promoted or failed-over copy. */
+/** Finds the last offset that each partition of a local topic shares with the other side of a cutover. */
 import { offsetsAt, OffsetTime, throwUnlessNone } from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import { readOnlyReason, rewindFloorOf, tierOf, topicFromBackup } from '@kavka/controller'
@@ -6,8 +6,6 @@ import type { MetadataImage, ReversedTopic, TopicImage } from '@kavka/controller
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkOrigin, TopicPartition, Uuid } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
-import { attempt } from '../attempts.ts'
-import { settingOn } from '../source/broker-setting.ts'
 import { commonEnd, epochBefore, epochEnds } from '../source/source-epochs.ts'
 import type { SourceTopic } from '../source/source.ts'
 import { invalid } from './command.ts'
@@ -19,8 +17,16 @@ export interface Plan extends ReversedTopic {
   readonly partitions: readonly (ReversedTopic['partitions'][number] & Rewind)[]
 }
 
+type SharedPartition = Omit<LinkOrigin['partitions'][number], 'nextOffset'>
+
+/** The cutover at which the two topics parted. `topicId` is that of the source's topic. */
+export interface SharedHistory extends Pick<LinkOrigin, 'topicId' | 'cutoverRetentionMs'> {
+  readonly isDrill?: boolean
+  readonly partitions: readonly SharedPartition[]
+}
+
 /** The trash can be disabled, or be erased for space, so the advice does not rely on it. */
-const COPY_AGAIN =
+export const COPY_AGAIN =
   'Save any records that only this cluster has, because they are neither counted nor set aside. Then delete the topic here, and the link copies it completely. Start its consumers here only when their groups are ready'
 
 export async function planOf(
@@ -28,18 +34,16 @@ export async function planOf(
   sourceClient: KafkaClient,
   { id, name, partitions }: TopicImage,
   source: SourceTopic,
-  origin: LinkOrigin | undefined,
+  origin: SharedHistory | undefined,
 ): Promise<Plan> {
   const readOnly = readOnlyReason(ports.image().links, id)
   if (readOnly !== null) throw invalid(readOnly)
   if (origin?.topicId !== source.topicId)
     throw invalid(
-      'The topic in the source is not a promoted or failed-over copy of this one, or has been restored from the trash since. Keep both with --exclude-topics. If you no longer need the local topic, delete it, and the link copies the other one',
+      'The topic in the source is not a promoted or failed-over copy of this one, or one of them has been created again or restored since. Keep both with --exclude-topics. If you no longer need the local topic, delete it, and the link copies the other one',
     )
   if (source.partitions.length < partitions.length)
     throw invalid(`It has ${partitions.length} partitions. Add the missing ones in the source, and repeat the command`)
-  if (await isCompactedOnlyHere(ports, sourceClient, name))
-    throw invalid(`Only this cluster compacts it, so it may lack records that the source keeps. ${COPY_AGAIN}`)
   const targets = partitions.map(({ partition }) => ({ topic: name, partition }))
   const ends = await offsetsAt(ports.local, targets, OffsetTime.LATEST)
   // Records above the high watermark can have been acknowledged with acks=1.
@@ -69,6 +73,7 @@ export async function planOf(
     name,
     topicId: id,
     sourceTopicId: source.topicId,
+    ...(origin.isDrill === true && { isDrill: true }),
     formerRetentionMs: origin.cutoverRetentionMs,
     partitions: planned,
   }
@@ -82,15 +87,6 @@ export async function recounted({ local }: LinkPorts, plan: Plan): Promise<Plan>
     records: Math.max(one.records, ends[index]! - one.offset),
   }))
   return { ...plan, partitions }
-}
-
-async function isCompactedOnlyHere({ topicConfig }: LinkPorts, source: KafkaClient, name: string): Promise<boolean> {
-  if (!topicConfig(name).cleanupPolicy.includes('compact')) return false
-  const policy = await attempt(async () =>
-    settingOn(source, await source.leaderOf({ topic: name, partition: 0 }), name, 'cleanup.policy'),
-  )
-  if (!policy.ok) throw invalid(`Failed to read cleanup.policy in the source: ${policy.error.message}`)
-  return policy.value?.includes('compact') === false
 }
 
 /** OffsetForLeaderEpoch reports the end of the tier for each epoch that has ended inside it. */
@@ -113,7 +109,7 @@ async function sharedEnd(
   { local, image }: LinkPorts,
   target: TopicPartition & { readonly topicId: Uuid },
   currentLeaderEpoch: number,
-  { cutOffset, sourceEpochs }: LinkOrigin['partitions'][number],
+  { cutOffset, sourceEpochs }: SharedPartition,
 ): Promise<number> {
   const restored = topicFromBackup(image(), target.topicId)
   const connection = await local.connectTo(await local.leaderOf(target))

@@ -1,18 +1,18 @@
-/** Makes local topics follow their own promoted or failed-over copies. */
+/** Makes local topics follow their own promoted or failed-over copies, or their source again after a drill. */
 import {
   BrokerError,
   ClientClosedError,
   ClientError,
-  describeLinkOrigins,
   describeTransaction,
   listTransactions,
   terminateTransaction,
 } from '@kavka/client'
-import type { MetadataImage } from '@kavka/controller'
+import type { MetadataImage, TopicImage } from '@kavka/controller'
 import { ZERO_UUID } from '@kavka/protocol'
 import type { LinkOrigin, LinkRecord, LinkRewinds } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
-import { changeLink, hasKnownDifference, partitionsOf, topicsOf } from '../link-metadata.ts'
+import { changeLink, partitionsOf, topicsOf } from '../link-metadata.ts'
+import { originsOf } from '../source/access-entries.ts'
 import { groupsOf } from '../source/group-offsets.ts'
 import { scopeOf } from '../source/link-scope.ts'
 import { withSource } from '../source/source.ts'
@@ -28,19 +28,19 @@ import { refuseSecondAclSource } from './acl-sources.ts'
 import { findLink, invalid } from './command.ts'
 import type { Command } from './command.ts'
 import { compactionEffects } from './compaction-effects.ts'
-import { reversalWarnings } from './group-warnings.ts'
 import { uncheckedReaders, watchReaders } from './late-readers.ts'
 import { offsetsOnlyHere } from './leftover-offsets.ts'
 import { prepareLink, storeNewLink } from './manage.ts'
 import { entriesDeletedInSource } from './reversal-access.ts'
 import {
+  activeGroupWarnings,
   differentStarts,
-  earlierCompaction,
   refuseAbsentTopics,
   refuseDeniedTopics,
   refuseHiddenTopics,
   refuseWriters,
 } from './reversal-checks.ts'
+import { confirmDrill, drilledCopy, historyBeforeDrill, refuseDrillGroups } from './reversal-drill.ts'
 import { planOf, recounted } from './reversal-plan.ts'
 import type { Plan } from './reversal-plan.ts'
 import { cleanupObstacles } from './reversal-settings.ts'
@@ -70,7 +70,7 @@ export async function reverse(command: Command): Promise<LinkRewinds> {
 /** Changes nothing, so every foreseeable refusal belongs here. */
 async function checkReversal(command: Command, link: LinkRecord, source: Source) {
   const { ports } = command
-  const { isFirst, done, earlier, planned, different } = await planTopics(command, link, source)
+  const { isFirst, done, earlier, planned } = await planTopics(command, link, source)
   const plans = planned.flatMap(([, result]) => (result.ok ? [result.value] : []))
   const { rewinds, warnings: ofCompaction } = await compactionEffects(
     command,
@@ -80,17 +80,17 @@ async function checkReversal(command: Command, link: LinkRecord, source: Source)
   await refuseDeniedTopics(source, names)
   const entries = await entriesDeletedInSource(ports, link, source, names)
   const warnings = [
+    ...confirmDrill(command, plans),
     ...(await differentStarts(ports.local, source, rewinds)),
     ...ofCompaction,
-    ...(await earlierCompaction(command, source, names)),
   ]
-  if (different.length > 0)
-    warnings.push(
-      `These topics failed a verification before their cutover, and a reversal does not copy the older records: ${different.join(', ')}. Run \`kavka link verify ${link.name}\` before you promote them here`,
-    )
   await refuseFullDisks(command, rewinds)
   await refuseWriters(command, rewinds)
   const local = await refuseReaders(command, rewinds, false)
+  const running = local.flatMap(({ group, isActive, offsets }) =>
+    isActive ? { group, isActive, offsets: offsets.map(({ committed }) => committed) } : [],
+  )
+  refuseDrillGroups(plans, await sharedGroups(link, source, running))
   const leftovers = await offsetsOnlyHere(link, source.client, local)
   warnings.push(...leftovers.failures, ...leftovers.warnings)
   const settings =
@@ -112,7 +112,7 @@ async function reverseTopics(
   const lateReaders = await watchReaders(command)
   const former = await rewindGroups(command, rewinds, ZERO_UUID)
   const groups = await sharedGroups(link, source, former)
-  warnings.push(...reversalWarnings(groups))
+  warnings.push(...activeGroupWarnings(groups))
   const stored = new StoredWarnings(command, link)
   const found = (): string[] => [...entries.warnings(), ...warnings, ...abortWarnings(aborted)]
   if (!request.validateOnly) {
@@ -160,7 +160,7 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
   const { ports } = command
   await reachAgreed(source, { ports, link, names: [] })
   const sources = await source.topics('all')
-  const origins = await describeLinkOrigins(source.client)
+  const origins = await originsOf(source.client)
   const scope = scopeOf(link)
   const image = ports.image()
   const own = topicsOf(image, link)
@@ -172,7 +172,9 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
   const byTopicId = new Map(
     origins.filter((origin) => isLatestCutover(image, origin)).map((origin) => [origin.sourceTopicId, origin]),
   )
-  if (own.length === 0 && !selected.some(({ id }) => byTopicId.has(id)))
+  const drilled = (topic: TopicImage) => drilledCopy(image, link, topic, origins)
+  const related = selected.filter((topic) => byTopicId.has(topic.id) || drilled(topic) !== null)
+  if (own.length === 0 && related.length === 0)
     throw invalid(
       origins.some((one) => isCutOver(one) && selected.some(({ id }) => id === one.sourceTopicId))
         ? 'The source has only copies from before a later reversal of this cluster, so their shared records are unknown. Run this command on the cluster that was the source of the latest cutover, or save and delete the topics here and use `kavka link create`'
@@ -183,22 +185,20 @@ async function planTopics(command: Command, link: LinkRecord, source: Source) {
   const obstacleOf = await cleanupObstacles(
     ports,
     source,
-    selected.flatMap(({ id, name }) => (byTopicId.has(id) ? name : [])),
+    related.map(({ name }) => name),
   )
   const planned = await attemptEach(selected, async (topic) => {
     if (copies.has(topic.name))
       throw invalid(`Link ${link.name} has already made it writable. To reverse it again, use a new link name`)
     if (!sources.has(topic.name)) throw invalid('The source does not have it, so it stays writable here')
-    const plan = await planOf(ports, source.client, topic, sources.get(topic.name)!, byTopicId.get(topic.id))
+    const copy = drilled(topic)
+    const history = copy === null ? byTopicId.get(topic.id) : historyBeforeDrill(copy, topic)
+    const plan = await planOf(ports, source.client, topic, sources.get(topic.name)!, history)
     const obstacle = obstacleOf(topic.name)
     if (obstacle !== null) throw invalid(obstacle)
     return plan
   })
-  const different = selected.flatMap(({ id, name }) => {
-    const former = image.links.topics.get(id)
-    return byTopicId.get(id)?.hasKnownDifference || (former !== undefined && hasKnownDifference(former)) ? name : []
-  })
-  return { isFirst: own.length === 0, done, earlier: earlierRewinds(image, link), planned, different }
+  return { isFirst: own.length === 0, done, earlier: earlierRewinds(image, link), planned }
 }
 
 async function applyPlan(command: Command, link: LinkRecord, plan: Plan): Promise<Plan> {

@@ -6,8 +6,6 @@ import type { LinkRecord, LinkResults } from '@kavka/protocol'
 import { attemptEach } from '../attempts.ts'
 import { hasKnownDifference } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
-import { followerStarts } from '../source/follower-starts.ts'
-import type { FollowerStarts } from '../source/follower-starts.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { reachAgreed } from '../source/stalled-metadata.ts'
@@ -32,11 +30,6 @@ import type { ReturnPartition } from './return-survey.ts'
 
 type Compared = Awaited<ReturnType<typeof comparePartition>>
 
-interface Bounds {
-  readonly sharedEnd: number
-  readonly followers: FollowerStarts
-}
-
 const UNKNOWN = { verdict: 'unknown', startOffset: 0, endOffset: 0, records: 0 } as const
 /** Each comparison of keys has its own memory limit. */
 const PARTITIONS_AT_ONCE = 2
@@ -48,11 +41,9 @@ export function verifyReturn(command: Command): Promise<LinkResults['verify-retu
     const { topics, obstacles } = await surveyReturn(command, link, source)
     const progress = await clusterProgress(ports, ZERO_UUID)
     const selected = topics.flatMap(returnPartitionsOf)
-    const followers = await followerStarts(source, selected)
     const results = await attemptEach(
       selected,
-      (one) =>
-        comparePartition(command, source, one, { sharedEnd: sharedEndOf(ports, link, one, progress), followers }),
+      (one) => comparePartition(command, source, one, sharedEndOf(ports, link, one, progress)),
       PARTITIONS_AT_ONCE,
     )
     // A stalled broker differs only once the source has changed, which can happen during the comparison.
@@ -77,11 +68,7 @@ export function verifyReturn(command: Command): Promise<LinkResults['verify-retu
         ...(result.ok ? result.value.result : { ...UNKNOWN, message: result.error.message }),
       })),
       obstacles: [...obstacleTexts(obstacles), ...writers],
-      warnings: [
-        ...omittedTopics(ports, new Set(obstacles.keys())),
-        ...stillLinkedTopics(ports, link),
-        ...followers.warnings,
-      ],
+      warnings: [...omittedTopics(ports, new Set(obstacles.keys())), ...stillLinkedTopics(ports, link)],
     }
   })
 }
@@ -101,41 +88,22 @@ function sharedEndOf(
   return hasKnownDifference(copy) || progress.gapsEndOf(partition) > 0 ? 0 : ((record && cutOffsetOf(record)) ?? 0)
 }
 
-/** The leader can have extra records below a follower's log start offset, and the follower can lack needed ones. */
-async function comparePartition(command: Command, source: Source, partition: ReturnPartition, bounds: Bounds) {
-  const ofLeader = await compareFrom(command, source, partition, bounds, 0)
-  if (ofLeader.result.verdict !== 'equal') return ofLeader
-  const { startOffset, endOffset } = ofLeader.leader
-  // A compacted topic has been compared whole, and its replicas can lack the epochs of removed records.
-  const needsCheck = !isCompacted(partition.of.ours) && startOffset < bounds.sharedEnd && bounds.sharedEnd <= endOffset
-  if (needsCheck && (await replacedInSource(command.ports, source, [partition])).length > 0) {
-    const message = `The source has lost records below offset ${bounds.sharedEnd} since the promotion, and has reused their offsets`
-    return { ...ofLeader, result: { ...ofLeader.result, verdict: 'different' as const, message } }
-  }
-  const followerStart = bounds.followers.of(partition)
-  if (followerStart <= ofLeader.logs.source.startOffset) return ofLeader
-  const { result } = await compareFrom(command, source, partition, bounds, followerStart)
-  const message = `A follower in the source has deleted the offsets below ${followerStart}. This would be the result after its election: ${result.message}`
-  return result.verdict === 'equal' ? ofLeader : { ...ofLeader, result: { ...result, message } }
-}
-
-async function compareFrom(
+async function comparePartition(
   { ports, checkAwaited }: Command,
   source: Source,
   partition: ReturnPartition,
-  { sharedEnd, followers }: Bounds,
-  startOffsetMin: number,
+  sharedEnd: number,
 ) {
   const { ours, theirs } = partition.of
-  const [local, leader] = await Promise.all([
+  const [local, remote] = await Promise.all([
     openLog('this cluster', ports.local, partition, checkAwaited),
     openLog('the source', source.client, partition, checkAwaited),
   ])
-  const remote = { ...leader, startOffset: Math.max(leader.startOffset, startOffsetMin) }
   const isAligned =
     !isCompacted(ours) &&
     [local, remote].every(({ startOffset, endOffset }) => startOffset <= sharedEnd && sharedEnd <= endOffset) &&
-    (await deletedOnlyInSource(ports, source, [partition], followers)).length === 0
+    (await deletedOnlyInSource(ports, source, [partition])).length === 0 &&
+    (sharedEnd === 0 || (await replacedInSource(ports, source, [partition])).length === 0)
   const start = isAligned && { startOffset: sharedEnd }
   const nowMs = ports.calendar.wallMs()
   const logs = {
@@ -152,7 +120,7 @@ async function compareFrom(
       ? `This cluster has deleted offsets ${remote.startOffset} to ${local.startOffset - 1}, which the source still has`
       : null
   const { startOffset, endOffset } = logs.local
-  return { partition, leader, logs, result: { ...found, startOffset, endOffset, message: found.message ?? deleted } }
+  return { partition, logs, result: { ...found, startOffset, endOffset, message: found.message ?? deleted } }
 }
 
 /** The comparison ends at the last stable offsets. It does not cover open transactions or later records. */

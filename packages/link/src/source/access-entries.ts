@@ -2,6 +2,7 @@
 import {
   BrokerError,
   describeCredentials,
+  describeLinkOrigins,
   describeLinks,
   describeLinkUpstreams,
   describeQuotas,
@@ -12,7 +13,7 @@ import {
 } from '@kavka/client'
 import type { Acl, KafkaClient, QuotaEntity } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
-import type { LinkStatus, LinkUpstream } from '@kavka/protocol'
+import type { LinkOrigin, LinkStatus, LinkUpstream } from '@kavka/protocol'
 import type { LinkPorts } from '../link-ports.ts'
 
 export interface QuotaValue {
@@ -102,6 +103,10 @@ export async function oppositeLinks({ clusterId }: LinkPorts, client: KafkaClien
 
 export async function linksOf(client: KafkaClient): Promise<readonly LinkStatus[]> {
   return (await ifSupported(describeLinks(client))) ?? []
+}
+
+export async function originsOf(client: KafkaClient): Promise<readonly LinkOrigin[]> {
+  return (await ifSupported(describeLinkOrigins(client))) ?? []
 }
 
 export async function upstreamsOf(client: KafkaClient): Promise<readonly LinkUpstream[]> {

@@ -49,7 +49,7 @@ export class FormerOffsets {
   /** `source` is absent if the source has no offset for the partition. */
   isReplaceable(groupId: string, record: LinkedPartition, local: CommittedOffset, source?: CommittedOffset): boolean {
     const entry = this.#entries.get(keyOf(groupId, local))
-    if (entry?.leaderEpoch !== local.leaderEpoch || record.history.reversal === null) return false
+    if (entry?.leaderEpoch !== local.leaderEpoch || record.history.replacedEpoch === null) return false
     // The group has stayed here, unless it commits in the source. Its members were then left over from a crash.
     if (entry.isActive && source?.leaderEpoch === UNCHANGED_COPY_EPOCH) return false
     return local.offset === entry.offset || local.offset === Math.min(entry.offset, record.history.rewind!.offset)

@@ -81,6 +81,8 @@ export interface ReversedTopic {
   readonly kind: 'reverse'
   readonly topicId: Uuid
   readonly sourceTopicId: Uuid
+  /** From format level 5: the topic has failed over from this source, and continues that copy. */
+  readonly isDrill?: boolean
   /** The source's lowest `delete.retention.ms` since its cutover. */
   readonly formerRetentionMs?: number
   readonly partitions: readonly (PlannedReversal & { readonly sourceEpoch: number })[]

@@ -18,7 +18,7 @@ import type { FollowedTopic, ReversedTopic, SourceIds } from './link-change.ts'
 import type { LinkedPartition } from './linked-partition.ts'
 import { changedInEpoch, rewindFloorOf } from './linked-partitions.ts'
 import { encodePartition } from './partition-codec.ts'
-import { newLinkedPartition, reversed } from './partition-transitions.ts'
+import { newLinkedPartition, resumedAfterDrill, reversed } from './partition-transitions.ts'
 import { checkNameIsNotReserved } from './reserved-topic-names.ts'
 import { discardedRetention, raisedRetention } from './tombstone-retention.ts'
 import { schemaIdGap } from '../configs/schema-id-gap.ts'
@@ -125,11 +125,17 @@ function followedPartition(image: MetadataImage, record: LinkedPartition, wanted
 export function decideReversedTopic(
   context: DecisionContext,
   link: LinkRecord,
-  { topicId, sourceTopicId, formerRetentionMs = -1, partitions }: ReversedTopic,
+  { topicId, sourceTopicId, isDrill = false, formerRetentionMs = -1, partitions }: ReversedTopic,
 ): Update {
   const { image } = context
   const topic = image.topics.byId.get(topicId)
+  const former = image.links.topics.get(topicId)
+  const isBelowCut = (offset: number, partition: number): boolean => {
+    const before = former?.partitions.get(partition)
+    return before?.state === 'writable' && offset <= before.cut.offset
+  }
   const isAsExpected =
+    (!isDrill || partitions.every(({ offset }, index) => isBelowCut(offset, index))) &&
     topic?.partitions.length === partitions.length &&
     readOnlyReason(image.links, topicId) === null &&
     partitions.every(
@@ -143,12 +149,14 @@ export function decideReversedTopic(
   const raisedAtMs =
     formerRetentionMs < 0 ? -1 : partitions.reduce((latest, one) => Math.max(latest, one.tombstonesMs + 1), -1)
   return updated([
-    ...formerEntry(context, topicId),
+    ...(isDrill ? [] : formerEntry(context, topicId)),
     linkedTopicRecord({ ...link, topicId, name: topic.name, sourceTopicId, raisedAtMs, formerRetentionMs }, 'linked'),
     ...schemaIdGap(context, topic.name),
     ...partitions.flatMap((planned, partition) => {
+      const before = former?.partitions.get(partition)
+      const nextEpoch = planned.leaderEpoch + 1
+      if (isDrill) return changedInEpoch(image, resumedAfterDrill(before!, planned.offset, nextEpoch), nextEpoch)
       const firstEpoch = Math.max(planned.leaderEpoch, planned.sourceEpoch) + EPOCH_GAP
-      const before = image.links.topics.get(topicId)?.partitions.get(partition)
       return changedInEpoch(image, reversed({ topicId, partition }, before, planned, firstEpoch), firstEpoch)
     }),
   ])

@@ -252,6 +252,18 @@ export function reversed(
   }
 }
 
+/**
+ * Continues the copy that a failover has ended. Unlike a reversal, it keeps the source's leader epochs, which are below
+ * the local ones. The replicas apply the rewind in `epoch`.
+ */
+export function resumedAfterDrill(before: LinkedPartition, offset: number, epoch: number): CopyingPartition {
+  assert(before.state === 'writable' && offset <= before.cut.offset, 'a drill keeps only copied records')
+  const { cut, stop: _, ...log } = before
+  const { proof } = newLinkedPartition(before, before.firstEpoch, 0, cut.timeMs)
+  const copying = rewound({ ...log, state: 'copying', proof }, offset, epoch)
+  return { ...copying, proof: { ...copying.proof, tombstones: { timeMs: cut.timeMs, offset } } }
+}
+
 /** The log cannot show where an epoch ended once a reversal has copied it again. The new end covers higher ones. */
 function earlierEndsOf(before: LinkedPartition, sharedEndOffset: number): EpochEnd[] {
   const { reversal } = before.history

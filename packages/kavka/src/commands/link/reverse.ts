@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import { alterLink, counted } from '@kavka/client'
 import { topicPartitionName } from '@kavka/protocol'
 import type { LinkRewinds } from '@kavka/protocol'
+import { willPrompt } from '../../output/confirm.ts'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { definitionFields, durationOf, withDefinitionOptions, withPreviewOptions } from './link-options.ts'
@@ -13,13 +14,15 @@ export function addReverseCommand(link: Command): void {
   const command = clientCommand(
     link,
     'reverse <name>',
-    'on the original cluster: follow the promoted or failed-over cluster of --from, and set diverged records aside; exit code 1 if a topic is not reversed',
+    'follow --from again and set diverged records aside: on the old primary after a cutover, or on the standby after a drill; exit code 1 if a topic is not reversed',
   ).option('--quiet-period <duration>', 'how long this cluster must receive no records; 0s skips the check', '2s')
   withPreviewOptions(withDefinitionOptions(command)).action(
     (name: string, options: DefinitionOptions & PreviewOptions & { readonly quietPeriod: string }) =>
       runAndPrint(options, async (client) => {
         const quietMs = durationOf(options.quietPeriod, '--quiet-period')
-        const fields = { name, quietMs, ...(await definitionFields(options)) }
+        // Other reversals need no --yes in a script.
+        const choice = options.yes === true || willPrompt(options) ? 'rewind' : ''
+        const fields = { name, quietMs, choice, ...(await definitionFields(options)) }
         const rewinds = await runPreviewed(options, {
           run: (validateOnly) => alterLink(client, 'reverse', { ...fields, validateOnly }),
           questionOf: (preview) => paragraphs(details(preview), `Make ${effect(preview)}?`),

@@ -1,0 +1,71 @@
+/**
+ * Lets a standby follow its primary again after a drill, which is a failover while the primary keeps running. The
+ * standby sets its records since the failover aside. Its link then checks the shared ones as after any interruption.
+ */
+import { counted, listed } from '@kavka/client'
+import { FormatLevel, formatLevel } from '@kavka/controller'
+import type { LinkedTopic, MetadataImage, TopicImage } from '@kavka/controller'
+import type { LinkOrigin, LinkRecord } from '@kavka/protocol'
+import { partitionsOf } from '../link-metadata.ts'
+import type { FormerGroup } from '../sync/former-offsets.ts'
+import { invalid } from './command.ts'
+import type { Command } from './command.ts'
+import { COPY_AGAIN } from './reversal-plan.ts'
+import type { Plan, SharedHistory } from './reversal-plan.ts'
+
+/** The topic's entry if it has failed over from the link's source, and the source has not copied it since. */
+export function drilledCopy(
+  { links }: MetadataImage,
+  link: LinkRecord,
+  { id }: TopicImage,
+  origins: readonly LinkOrigin[],
+): LinkedTopic | null {
+  const copy = links.topics.get(id)
+  if (copy?.state !== 'failed-over' || copy.sourceClusterId !== link.sourceClusterId) return null
+  const ownEpoch = copy.partitions.get(0)!.firstEpoch
+  return origins.some((one) => one.sourceTopicId === id && one.partitions[0]!.firstEpoch > ownEpoch) ? null : copy
+}
+
+/** Throws unless the copy was a prefix of the source's topic at the failover. */
+export function historyBeforeDrill(copy: LinkedTopic, topic: TopicImage): SharedHistory {
+  if (topic.partitions.length > copy.partitions.size)
+    throw invalid(`It has got more partitions since its failover. ${COPY_AGAIN}`)
+  const partitions = partitionsOf(copy).map((one) => {
+    if (one.state !== 'writable') throw invalid('Its failover is not complete. Repeat the command when it is writable')
+    if (one.stop !== null || one.cut.gapEndOffset !== null)
+      throw invalid(`Partition ${one.partition} was stopped or being copied again at its failover. ${COPY_AGAIN}`)
+    // The end of this epoch is below the cut if an unclean election has lost copied records since.
+    const sourceEpochs = [{ epoch: one.firstEpoch - 1, startOffset: 0 }]
+    return { firstEpoch: one.firstEpoch, cutOffset: one.cut.offset, tombstonesMs: one.cut.timeMs, sourceEpochs }
+  })
+  return {
+    isDrill: true,
+    topicId: copy.sourceTopicId,
+    cutoverRetentionMs: copy.raisedAtMs < 0 ? -1 : copy.formerRetentionMs,
+    partitions,
+  }
+}
+
+/** Returns the warning for the operator's confirmation. After a real failover, these are the only new records. */
+export function confirmDrill({ ports, request }: Command, plans: readonly Plan[]): string[] {
+  const drilled = plans.filter(({ isDrill }) => isDrill)
+  if (drilled.length === 0) return []
+  if (formatLevel(ports.image()) < FormatLevel.V0_5)
+    throw invalid(
+      "A standby can follow again only when this cluster's upgrade is finalized. See `kavka cluster upgrade`",
+    )
+  const records = drilled.flatMap(({ partitions }) => partitions).reduce((sum, one) => sum + one.records, 0)
+  const effect = `This cluster has failed over from the source. To follow it again, it sets aside everything that it has received since: ${counted(records, 'record')} in ${listed(drilled.map(({ name }) => name))}. After a real failover, run the command on the other cluster instead`
+  if (!request.validateOnly && request.choice !== 'rewind') throw invalid(`${effect}. To end a drill, add --yes`)
+  return [effect]
+}
+
+/** Such a group would keep the offsets from the drill, and skip the source's records after the next failover. */
+export function refuseDrillGroups(plans: readonly Plan[], shared: readonly FormerGroup[]): void {
+  const drilled = new Set(plans.flatMap(({ isDrill, name }) => (isDrill ? name : [])))
+  const active = shared.filter(({ isActive, offsets }) => isActive && offsets.some(({ topic }) => drilled.has(topic)))
+  if (active.length > 0)
+    throw invalid(
+      `Stop the consumers of these groups in this cluster first, because the source's offsets must replace theirs: ${listed(active.map(({ group }) => group.groupId))}`,
+    )
+}
