@@ -114,6 +114,8 @@ export interface LinkGroupStatus {
   readonly unsetPartitions: readonly TopicPartition[]
   /** The linked topics in which it has offsets here, but which the source has deleted, recreated or hidden. */
   readonly omittedTopics: readonly string[]
+  /** The linked topics in which it keeps copied offsets although the source has none. Absent in release 0.4.0. */
+  readonly keptTopics?: readonly string[]
 }
 
 export interface LinkProblem {

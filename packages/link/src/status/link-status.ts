@@ -115,6 +115,7 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
         unlinkedTopics: shown(group.unlinkedTopics),
         withheldTopics: shown(group.withheldTopics),
         omittedTopics: shown(group.omittedTopics),
+        keptTopics: shown(group.keptTopics ?? []),
         skippedTopics: shown(group.skippedTopics),
         aheadTopics: shown(group.aheadTopics),
         unsetPartitions: group.unsetPartitions.filter(({ topic }) => visible.topic(topic)),

@@ -1,28 +1,21 @@
-/** Copies the offsets of one group, and finds the differences that remain. */
+/**
+ * Copies the offsets of one group. If the link cannot prove that a change is right, the local offset stays, and the
+ * comparison names its topic.
+ */
 import type { CommittedOffset } from '@kavka/client'
 import { copyEpochOf, safeOffsetAfter } from '@kavka/controller'
 import { topicPartitionName } from '@kavka/protocol'
 import type { TopicPartition } from '@kavka/protocol'
 import { byPartition, FIRST_ASSIGNMENT_EPOCH, hasMembers, isShareGroup } from '../source/group-offsets.ts'
 import { compareActiveGroup } from './active-group.ts'
-import type { ConfirmedOffsets } from './confirmed-offsets.ts'
-import type { FormerOffsets } from './former-offsets.ts'
-import { recordOf } from './group-round.ts'
+import { deleteOffsets, followsDeletions } from './deleted-offsets.ts'
+import { isInherited, recordOf } from './group-round.ts'
 import type { ConfirmedRound } from './group-round.ts'
 import type { Comparison, SourceGroup } from './group-status.ts'
 import { LocalOffsets } from './local-offsets.ts'
 import { isLocalCommit, offsetToCommit } from './offset-rule.ts'
 
-interface CopyRound extends ConfirmedRound {
-  readonly former: FormerOffsets
-  readonly confirmed: ConfirmedOffsets
-  /** The source's groups in the previous round. */
-  readonly previous: ReadonlyMap<string, SourceGroup>
-  /** The groups of which this round deletes offsets, if a fetch confirms that. */
-  readonly deleting: ReadonlySet<string>
-}
-
-export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<Comparison> {
+export async function copyGroup(round: ConfirmedRound, group: SourceGroup): Promise<Comparison> {
   const { ports, topics, localGroups, unused, former, progress, readMs } = round
   const own = localGroups.get(group.groupId)
   const isActive = own !== undefined && (await hasMembers(ports.local, own))
@@ -37,10 +30,9 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
     (own === undefined ? stored.assignmentEpoch === FIRST_ASSIGNMENT_EPOCH : await unused.check(own))
   const previous = byPartition(round.previous.get(group.groupId)?.offsets ?? group.offsets)
   const behind = new Set<string>()
-  const leftovers = [...new Set(leftoverTopics(round, group, [...locals.values()]))]
-  const ahead = new Set(leftovers)
+  const ahead = new Set<string>()
   const withheld = new Set<string>()
-  let isMoved = group.offsets.length === 0 && locals.size > 0 && !isCopiedShare
+  let isMoved = isShareGroup(group) && group.offsets.length === 0 && locals.size > 0 && !isCopiedShare
   const commits = group.offsets.flatMap((read) => {
     const record = recordOf(round, read)
     if (record === undefined) return []
@@ -77,9 +69,14 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
   const written = await stored.write(commits, topics)
   for (const { topic } of commits.slice(written.length)) behind.add(topic)
   await former.release(group.groupId, written)
+  const absent = absentOffsets(round, group, [...locals.values()])
+  const isDeletable = own !== undefined && followsDeletions(round, own, stored)
+  const deleted = isDeletable ? await deleteOffsets(round, own, absent) : []
+  const kept = absent.filter((one) => !deleted.includes(one)).map(({ topic }) => topic)
+  const leftovers = isDeletable ? [] : [...new Set(kept)]
   return {
-    behind: [...behind],
-    aheadTopics: [...ahead],
+    behind: [...new Set([...behind, ...(isDeletable ? kept : [])])],
+    aheadTopics: [...new Set([...leftovers, ...ahead])],
     withheldTopics: [...withheld],
     skippedTopics: isMoved ? leftovers : [],
     isMoved,
@@ -87,7 +84,7 @@ export async function copyGroup(round: CopyRound, group: SourceGroup): Promise<C
 }
 
 /** The coordinator would take these partitions for added ones, and start the group at offset 0 in them. */
-function unsetOffsets(round: CopyRound, { unset }: SourceGroup, stored: LocalOffsets): CommittedOffset[] {
+function unsetOffsets(round: ConfirmedRound, { unset }: SourceGroup, stored: LocalOffsets): CommittedOffset[] {
   // An empty partition would read as offset 0, which the source lacks.
   const isEmpty = (one: TopicPartition): boolean => round.progress.of(one)?.endOffset === 0
   const known = new Set([...stored.offsets, ...stored.unset].map(topicPartitionName))
@@ -96,18 +93,10 @@ function unsetOffsets(round: CopyRound, { unset }: SourceGroup, stored: LocalOff
     .map((one) => ({ ...one, offset: -1, leaderEpoch: -1, metadata: '' }))
 }
 
-/** The topics in which the group keeps offsets that the source lacks, other than its own commits. */
-function leftoverTopics(round: CopyRound, group: SourceGroup, locals: readonly CommittedOffset[]): string[] {
-  const { former, deleting } = round
-  const linked = locals.filter((one) => recordOf(round, one)?.state === 'copying')
-  if (isShareGroup(group)) {
-    const listed = new Set([...group.offsets, ...group.unset].map(topicPartitionName))
-    return linked.filter((one) => one.offset > 0 && !listed.has(topicPartitionName(one))).map(({ topic }) => topic)
-  }
-  const theirs = byPartition(group.offsets)
-  return (deleting.has(group.groupId) ? [] : linked).flatMap((one) => {
-    const record = recordOf(round, one)!
-    const isInherited = one.leaderEpoch === copyEpochOf(record) || former.isReplaceable(group.groupId, record, one)
-    return isInherited && !theirs.has(topicPartitionName(one)) ? one.topic : []
-  })
+/** The inherited offsets that the source no longer has. Those of a stopped partition cannot be compared. */
+function absentOffsets(round: ConfirmedRound, group: SourceGroup, locals: readonly CommittedOffset[]) {
+  const theirs = new Set([...group.offsets, ...group.unset].map(topicPartitionName))
+  return locals
+    .filter((one) => !theirs.has(topicPartitionName(one)) && !round.omitted.has(one.topic))
+    .filter((one) => recordOf(round, one)?.state === 'copying' && isInherited(round, group, one))
 }

@@ -21,13 +21,6 @@ export interface Comparison extends Pick<SyncedGroup, 'behind' | 'aheadTopics' |
   readonly isMoved: boolean
 }
 
-export interface Omission extends Pick<SyncedGroup, 'groupId' | 'omittedTopics'> {
-  readonly hasMembers: boolean
-}
-
-/** The topics in which a group still has copied offsets that the source lacks. */
-export type PendingDeletion = Pick<SyncedGroup, 'groupId' | 'topics'>
-
 export type UncommittedGroup = LinkSync['uncommittedGroups'][number]
 
 interface Findings {
@@ -35,6 +28,9 @@ interface Findings {
   readonly comparison: Comparison | undefined
   readonly hasFailed: boolean
   readonly hasDifferentSettings: boolean
+  /** The linked topics in which the group has inherited offsets here. The source may have deleted them. */
+  readonly localTopics: readonly string[]
+  readonly omittedTopics: readonly string[]
   /** A share group's partitions that the source does not list, and that this cluster would read from offset 0. */
   readonly unlisted: readonly TopicPartition[]
   readonly isLinked: (topic: string) => boolean
@@ -46,12 +42,19 @@ interface Findings {
 /** A source often fails in steps, so the `previous` findings stay until a round can check them again. */
 export function groupStatus(
   { groupId, offsets, unset, hasSourceMembers }: SourceGroup,
-  { comparison, hasFailed, hasDifferentSettings, unlisted, isLinked, isTruncated, isExpired }: Findings,
+  findings: Findings,
   previous: SyncedGroup | undefined,
 ): SyncedGroup {
-  const names = [...new Set([...offsets, ...unset].map(({ topic }) => topic))].toSorted()
+  const { comparison, hasFailed, localTopics, omittedTopics, unlisted, isLinked, isTruncated, isExpired } = findings
+  const read = [...offsets, ...unset].map(({ topic }) => topic)
+  const names = [...new Set([...read, ...localTopics, ...omittedTopics])].toSorted()
   const topics = names.filter((name) => isLinked(name))
   const { aheadTopics = [], withheldTopics = [], skippedTopics = [] } = comparison ?? previous ?? {}
+  // Offsets expire in the source after a group has moved or ended, so those that stay here skip nothing.
+  const higher =
+    read.length === 0
+      ? { aheadTopics: [], skippedTopics: [], keptTopics: [...new Set([...aheadTopics, ...skippedTopics])] }
+      : { aheadTopics, skippedTopics, keptTopics: [] }
   const isMoved = comparison?.isMoved ?? previous?.state === 'moved'
   const behind = hasFailed || comparison === undefined ? topics : comparison.behind
   const known = new Set(previous?.truncatedPartitions.map(topicPartitionName))
@@ -60,10 +63,9 @@ export function groupStatus(
     .map(({ topic, partition }): TopicPartition => ({ topic, partition }))
   const expiredPartitions = offsets.filter(isExpired).map(({ topic, partition }) => ({ topic, partition }))
   const unsetPartitions = [...unset.filter(({ topic }) => isLinked(topic)), ...unlisted]
-  const needsReview =
-    [aheadTopics, truncatedPartitions, expiredPartitions, unsetPartitions].some(({ length }) => length > 0) ||
-    hasDifferentSettings
-  const copiedState = hasSourceMembers ? 'active' : needsReview ? 'review' : 'ready'
+  const doubts = [aheadTopics, truncatedPartitions, expiredPartitions, unsetPartitions, omittedTopics]
+  const needsReview = findings.hasDifferentSettings || doubts.some(({ length }) => length > 0)
+  const copiedState = hasSourceMembers && omittedTopics.length === 0 ? 'active' : needsReview ? 'review' : 'ready'
   return {
     groupId,
     state: isMoved ? 'moved' : hasFailed || behind.length > 0 ? 'behind' : copiedState,
@@ -72,40 +74,12 @@ export function groupStatus(
     unlinkedTopics: names.filter((name) => !isLinked(name)),
     behind,
     withheldTopics,
-    aheadTopics,
-    skippedTopics,
+    ...higher,
     truncatedPartitions,
     expiredPartitions,
     unsetPartitions,
-    omittedTopics: [],
+    omittedTopics,
   }
-}
-
-/** Adds the offsets that only this cluster has, also of groups without others. `read` are all groups of the source. */
-export function withLocalOffsets(
-  statuses: readonly SyncedGroup[],
-  omissions: readonly Omission[],
-  deletions: readonly PendingDeletion[],
-  read: readonly SourceGroup[],
-): SyncedGroup[] {
-  const active = new Set(read.filter(({ hasSourceMembers }) => hasSourceMembers).map(({ groupId }) => groupId))
-  const byId = new Map(statuses.map((one) => [one.groupId, one]))
-  for (const { groupId, omittedTopics, hasMembers } of omissions) {
-    const status = byId.get(groupId) ?? statusWithoutOffsets(groupId, active.has(groupId))
-    const isCopied = status.state === 'ready' || status.state === 'active'
-    const state = hasMembers ? 'moved' : isCopied ? 'review' : status.state
-    const topics = [...new Set([...status.topics, ...omittedTopics])].toSorted()
-    byId.set(groupId, { ...status, state, topics, omittedTopics })
-  }
-  for (const { groupId, topics } of deletions) {
-    const status = byId.get(groupId) ?? statusWithoutOffsets(groupId, active.has(groupId))
-    const pending = topics.filter((name) => !status.omittedTopics.includes(name))
-    if (pending.length === 0) continue
-    const withPending = (names: readonly string[]): string[] => [...new Set([...names, ...pending])].toSorted()
-    const state = status.state === 'moved' ? 'moved' : 'behind'
-    byId.set(groupId, { ...status, state, topics: withPending(status.topics), behind: withPending(status.behind) })
-  }
-  return [...byId.values()]
 }
 
 /** The first commit of such a group can come after a cutover. */
@@ -123,20 +97,6 @@ export function withoutOffsetsIn(group: SyncedGroup, newTopics: ReadonlySet<stri
   return pending.length === 0
     ? group
     : { ...group, state: 'behind', behind: [...new Set([...group.behind, ...pending])] }
-}
-
-function statusWithoutOffsets(groupId: string, hasSourceMembers: boolean): SyncedGroup {
-  const differences = {
-    behind: [],
-    withheldTopics: [],
-    aheadTopics: [],
-    skippedTopics: [],
-    truncatedPartitions: [],
-    expiredPartitions: [],
-    unsetPartitions: [],
-    omittedTopics: [],
-  }
-  return { groupId, state: 'ready', hasSourceMembers, topics: [], unlinkedTopics: [], ...differences }
 }
 
 export function groupProblems(

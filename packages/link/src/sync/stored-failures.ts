@@ -19,37 +19,20 @@ export class StoredFailures {
   }
 
   async store(subject: LinkProblem['subject'], problems: readonly LinkProblem[]): Promise<void> {
-    const stored = this.#ledger.entries.filter((one) => one.subject === subject)
-    const names = new Set(problems.map(({ name }) => name))
+    const current = this.#relevant(problems)
+      .slice(0, PROBLEMS_MAX)
+      .map((one) => ({ ...one, message: one.message.slice(0, MESSAGE_LENGTH_MAX) }))
     // A round that has failed as a whole shows nothing about single topics and groups.
-    const solved = names.has(null) ? [] : stored.filter(({ name }) => !names.has(name))
-    const current = this.#relevant(problems).map((one) => ({
-      ...one,
-      message: one.message.slice(0, MESSAGE_LENGTH_MAX),
-    }))
-    const isKnown = (one: LinkProblem): boolean => stored.some((other) => isSameFailure(one, other))
-    const added = current
-      .filter((one) => !isKnown(one))
-      .slice(0, Math.max(0, PROBLEMS_MAX - stored.length + solved.length))
-    const changed = current.filter((one) => isKnown(one) && !this.#ledger.has(one))
-    await this.#ledger.add([...added, ...changed])
-    await this.#ledger.remove([
-      ...solved,
-      ...stored.filter((one) => changed.some((other) => isSameFailure(one, other))),
-    ])
+    const isPartial = problems.some(({ name }) => name === null)
+    const names = new Set(current.map(({ name }) => name))
+    await this.#ledger.set(current, (one) => one.subject === subject && (!isPartial || names.has(one.name)))
   }
 
-  /** Returns the problems that are not among the `current` ones. */
+  /** Returns the problems of the topics and groups that have no `current` one. */
   except(current: readonly LinkProblem[]): LinkProblem[] {
     return this.#relevant(this.#link.state === 'ended' ? [] : this.#ledger.entries)
-      .filter((stored) => !current.some((one) => one.subject === stored.subject && isSameFailure(one, stored)))
-      .map((one) => {
-        const hasNewer = current.some(({ subject, name }) => subject === one.subject && name === one.name)
-        return {
-          ...one,
-          message: `${hasNewer ? 'Before its current problem' : 'At the last contact with the source'}: ${one.message}`,
-        }
-      })
+      .filter((stored) => !current.some(({ subject, name }) => subject === stored.subject && name === stored.name))
+      .map((one) => ({ ...one, message: `At the last contact with the source: ${one.message}` }))
   }
 
   /** `AbsentTopics` has the topics without a copy. */
@@ -59,9 +42,4 @@ export class StoredFailures {
     const linked = new Set(topics.flatMap(({ name, state }) => (state === 'linked' ? name : [])))
     return problems.filter(({ subject, name }) => subject !== 'topics' || name === null || linked.has(name))
   }
-}
-
-/** The first words name the step, so a failed read of a failing source does not replace a failed copy. */
-function isSameFailure(one: LinkProblem, other: LinkProblem): boolean {
-  return one.name === other.name && one.message.split(' ', 3).join() === other.message.split(' ', 3).join()
 }

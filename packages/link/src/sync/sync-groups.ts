@@ -11,17 +11,14 @@ import type { Source } from '../source/source.ts'
 import { awaitProgress, CONFIRMATION_MS } from '../status/cluster-progress.ts'
 import { ConfirmedOffsets } from './confirmed-offsets.ts'
 import { copyGroup } from './copy-group.ts'
-import { applyDeletions, findDeletions } from './deleted-offsets.ts'
-import { DeletionHistory } from './deletion-history.ts'
 import { FormerOffsets } from './former-offsets.ts'
-import { recordOf } from './group-round.ts'
-import type { ConfirmedRound } from './group-round.ts'
-import { groupProblems, groupStatus, uncommittedGroups, withLocalOffsets, withoutOffsetsIn } from './group-status.ts'
+import { isInherited, recordOf } from './group-round.ts'
+import type { ConfirmedRound, GroupRound } from './group-round.ts'
+import { groupProblems, groupStatus, uncommittedGroups, withoutOffsetsIn } from './group-status.ts'
 import type { Comparison, SourceGroup, SyncedGroup, UncommittedGroup } from './group-status.ts'
 import { isBeyondItsEpoch } from './offset-rule.ts'
-import { findOmissions } from './omitted-topics.ts'
 import { ShareSettings } from './share-settings.ts'
-import { readSourceGroups } from './source-groups.ts'
+import { omittedTopics, readSourceGroups, readUnlistedGroups } from './source-groups.ts'
 import { TruncatedOffsets } from './truncated-offsets.ts'
 import { UnusedGroups } from './unused-groups.ts'
 
@@ -60,45 +57,46 @@ export class GroupSync {
     const promoted = [...promoting].flatMap((name) => topics.get(name) ?? []).flatMap(partitionsOf)
     const { groups, problems } = await readSourceGroups(link, source, this.#previous.values(), promoted)
     const localGroups = await this.#localGroups(link)
-    const begun = { ports, link, source, topics, localGroups, unused: new UnusedGroups(ports, link) }
-    const [found, omitted] = await Promise.all([findDeletions(begun, groups), findOmissions(begun)])
-    const unread = new Set(problems.map(({ name }) => name))
-    problems.push(...found.problems.filter(({ name }) => !unread.has(name)))
-    const readMs = ports.scheduler.monotonicMs()
-    const linked = new Set([...topics.values()].flatMap(({ name, state }) => (state === 'linked' ? name : [])))
-    const relevant = groups.filter((group) => needsCopy(group, linked))
-    const partitions = [...relevant, ...found.deletions]
-      .flatMap(({ offsets }) => offsets)
-      .filter((one) => recordOf(begun, one)?.state === 'copying')
-    const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
-      partitions.every((one) => now.isConfirmedSince(one, readMs)),
-    )
-    this.#confirmed.beginRound()
-    const settings = new ShareSettings(ports, link, source)
-    const round = {
-      ...begun,
-      progress,
-      readMs,
+    const linked = [...topics.values()].filter(({ state }) => state === 'linked')
+    const names = new Set(linked.map(({ name }) => name))
+    const begun: GroupRound = {
+      ports,
+      link,
+      source,
+      topics,
+      localGroups,
+      omitted: await omittedTopics(source, localGroups.size === 0 ? [] : linked),
+      previous: this.#previous,
+      unused: new UnusedGroups(ports, link),
       former: new FormerOffsets(ports, link),
       confirmed: this.#confirmed,
-      previous: this.#previous,
-      deleting: new Set(found.deletions.map(({ groupId }) => groupId)),
+      confirmedDeletions: this.#confirmedDeletions,
     }
+    const locals = await dependentOffsets(begun)
+    const listed = new Set([...groups.map(({ groupId }) => groupId), ...problems.map(({ name }) => name)])
+    const unlisted = await readUnlistedGroups(
+      source,
+      [...localGroups.values()].filter(({ groupId }) => locals.has(groupId) && !listed.has(groupId)),
+    )
+    const relevant = [...groups, ...unlisted.groups].filter((one) => needsCopy(one, names) || locals.has(one.groupId))
+    const round = await confirmedRound(begun, [
+      ...relevant.flatMap(({ offsets }) => offsets),
+      ...[...locals.values()].flat(),
+    ])
+    const settings = new ShareSettings(ports, link, source)
     const copies = new Map<SourceGroup, Comparison>()
     const results = await attemptEach(relevant, async (group) => {
       const copied = await copyGroup(round, group)
       copies.set(group, copied)
-      if (isShareGroup(group)) await settings.copyListed(group.groupId, copied.isMoved)
+      if (isShareGroup(group) && listed.has(group.groupId)) await settings.copyListed(group.groupId, copied.isMoved)
     })
-    const deleted = await applyDeletions(round, found.deletions, this.#confirmedDeletions)
-    problems.push(...deleted.problems)
-    await new DeletionHistory(ports, link).prune(groups)
-    const truncated = new TruncatedOffsets(ports, link)
-    await truncated.prune(groups)
-    const handled = new Set([...relevant, ...groups.filter((one) => !isShareGroup(one))].map(({ groupId }) => groupId))
+    await new TruncatedOffsets(ports, link).prune(groups)
+    const handled = new Set(
+      groups.filter((one) => !isShareGroup(one) || relevant.includes(one)).map(({ groupId }) => groupId),
+    )
     if (link.groupPattern !== '')
       problems.push(...(await settings.copyPrepared(handled, (id) => this.#isUnstarted(localGroups.get(id)))))
-    problems.push(...groupProblems(results, 'Failed to copy the group'), ...omitted.problems)
+    problems.push(...unlisted.problems, ...groupProblems(results, 'Failed to copy the group'))
     const failed = new Set(problems.map(({ name }) => name))
     const unchecked = [...this.differentSettings].filter(([id]) => failed.has(id) || failed.has(null))
     this.differentSettings = new Map([...unchecked, ...settings.differences])
@@ -112,13 +110,13 @@ export class GroupSync {
         comparison: copies.get(group),
         hasFailed: failed.has(groupId),
         hasDifferentSettings: this.differentSettings.has(groupId),
-        ...offsetFindings(round, truncated, group),
+        ...offsetFindings(round, group, locals.get(groupId) ?? []),
       }
       return groupStatus(group, findings, statuses.get(groupId))
     })
-    this.uncommitted = uncommittedGroups(groups, linked)
-    this.#last = { link, topics, groups: withLocalOffsets(compared, omitted.omissions, deleted.pending, groups) }
-    this.readMs = readMs
+    this.uncommitted = uncommittedGroups(groups, names)
+    this.#last = { link, topics, groups: compared }
+    this.readMs = round.readMs
     return problems
   }
 
@@ -142,8 +140,36 @@ function needsCopy(group: SourceGroup, linked: ReadonlySet<string>): boolean {
   return [...offsets, ...unset].some(({ topic }) => linked.has(topic)) || (isShareGroup(group) && offsets.length === 0)
 }
 
-function offsetFindings(round: ConfirmedRound, truncated: TruncatedOffsets, group: SourceGroup) {
+/** By group: the local offsets that come from the source, or that it can no longer be asked about. */
+async function dependentOffsets(round: GroupRound): Promise<Map<string, CommittedOffset[]>> {
+  const reads = await attemptEach([...round.localGroups.values()], async (group) => {
+    const offsets = await offsetsOf(round.ports.local, group, false)
+    return offsets.filter((one) => round.omitted.has(one.topic) || isInherited(round, group, one))
+  })
+  return new Map(
+    reads.flatMap(([{ groupId }, read]) => (read.ok && read.value.length > 0 ? [[groupId, read.value]] : [])),
+  )
+}
+
+/** Waits briefly for a fetch of each of these partitions. */
+async function confirmedRound(round: GroupRound, partitions: readonly TopicPartition[]): Promise<ConfirmedRound> {
+  const { ports, link, omitted } = round
+  const readMs = ports.scheduler.monotonicMs()
+  const awaited = partitions.filter((one) => recordOf(round, one)?.state === 'copying' && !omitted.has(one.topic))
+  const progress = await awaitProgress(ports, { linkId: link.linkId, timeoutMs: CONFIRMATION_MS }, (now) =>
+    awaited.every((one) => now.isConfirmedSince(one, readMs)),
+  )
+  round.confirmed.beginRound()
+  round.confirmedDeletions.beginRound()
+  return { ...round, progress, readMs }
+}
+
+function offsetFindings(round: ConfirmedRound, group: SourceGroup, locals: readonly CommittedOffset[]) {
+  const truncated = new TruncatedOffsets(round.ports, round.link)
+  const localTopics = [...new Set(locals.map(({ topic }) => topic))].toSorted()
   return {
+    localTopics,
+    omittedTopics: localTopics.filter((name) => round.omitted.has(name)),
     unlisted: isShareGroup(group) ? unlistedPartitions(round, group) : [],
     isLinked: (topic: string) => round.topics.has(topic),
     isTruncated: (one: CommittedOffset) =>

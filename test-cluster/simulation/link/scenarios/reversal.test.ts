@@ -171,7 +171,7 @@ describe('reversal', () => {
       expect((await original.link('verify')).partitions).toMatchObject([{ verdict: 'different', startOffset: 2 }])
     }))
 
-  test('a former local group is deleted with its copy, and a group without a copy is kept', () =>
+  test('groups that have run here keep the offsets that the source lacks, and need a review', () =>
     withLinkedOrders(2, async (original, standby) => {
       await original.commit('copied', 'orders', 1)
       await original.joinAndLeave('copied')
@@ -181,9 +181,9 @@ describe('reversal', () => {
       await original.sleep(SYNC_MS)
       await deleteGroup(standby.kafka, 'copied')
       await original.sleep(SYNC_MS)
-      expect([await original.committed('copied', 'orders'), await original.committed('late', 'orders')]).toEqual([
-        -1, 2,
-      ])
+      expect([await original.committed('copied', 'orders'), await original.committed('late', 'orders')]).toEqual([1, 2])
+      const kept = { state: 'review', keptTopics: ['orders'] }
+      expect((await original.linkStatus()).sync?.groups).toMatchObject([kept, kept])
     }))
 
   test('among the records from before the reversal, a copied offset shows no epoch and a local commit is kept', () =>
