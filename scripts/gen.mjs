@@ -8,6 +8,7 @@ import { emitApis, emitIndex } from './gen/emit-index.mjs'
 import { emitModule } from './gen/emit-module.mjs'
 import { emitStoredMessages } from './gen/emit-stored-messages.mjs'
 import { versionedFiles } from './gen/emit-version.mjs'
+import { withImports } from './gen/imports.mjs'
 import { buildModel } from './gen/model.mjs'
 import { parseSchema } from './gen/parse-schema.mjs'
 
@@ -33,9 +34,7 @@ else write()
 
 /** Returns all non-test messages, each with its schema directory. */
 function modelsOfProduct() {
-  const schemas = foldersOf(schemaRoot)
-    .filter((folder) => folder !== TEST_FOLDER)
-    .flatMap(readFolder)
+  const schemas = readFolders(foldersOf(schemaRoot).filter((folder) => folder !== TEST_FOLDER))
   return schemas
     .filter(({ schema }) => schema.versions !== null)
     .map(({ schema, folder }) => ({ ...buildModel(schema), folder }))
@@ -43,7 +42,7 @@ function modelsOfProduct() {
 
 /** Returns path and content pairs for the schemas in `folders`. `withApis` adds the API table. */
 function generate(folders, target, runtimePath, withApis) {
-  const schemas = folders.flatMap(readFolder).sort((a, b) => (a.schema.name < b.schema.name ? -1 : 1))
+  const schemas = readFolders(folders).sort((a, b) => (a.schema.name < b.schema.name ? -1 : 1))
   const subjects = groupBySubject(schemas.filter(({ schema }) => schema.versions !== null))
   const files = subjects.map((subject) => [subject.file, emitModule(subject, runtimePath)])
   files.push(['index.ts', emitIndex(subjects)])
@@ -78,6 +77,12 @@ function foldersOf(root) {
     .filter((entry) => entry.isDirectory())
     .map((entry) => entry.name)
     .sort()
+}
+
+function readFolders(folders) {
+  const read = folders.flatMap(readFolder)
+  const byName = new Map(read.map(({ schema }) => [schema.name, schema]))
+  return read.map((one) => ({ ...one, schema: withImports(one.schema, (name) => byName.get(name)) }))
 }
 
 function readFolder(folder) {

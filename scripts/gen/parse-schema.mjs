@@ -26,7 +26,17 @@ function parseLines(lines) {
   const [head, ...rest] = lines
   const [kind, name] = head.text.split(' ')
   if (!KINDS.includes(kind)) throw new Error(`unknown kind ${kind}`)
-  const schema = { kind, name, apiKey: -1, listeners: [], versions: null, flexible: null, fields: [], structs: [] }
+  const schema = {
+    kind,
+    name,
+    apiKey: -1,
+    listeners: [],
+    imports: [],
+    versions: null,
+    flexible: null,
+    fields: [],
+    structs: [],
+  }
   for (const flag of Object.values(FLAGS)) schema[flag] = false
   const sections = splitSections(rest)
   for (const line of sections.header) readProperty(schema, line)
@@ -51,6 +61,7 @@ function readProperty(schema, line) {
   if (word in FLAGS) schema[FLAGS[word]] = true
   else if (word === 'api-key') schema.apiKey = Number(values[0])
   else if (word === 'listeners') schema.listeners = values
+  else if (word === 'imports') schema.imports = values
   else if (word === 'versions') schema.versions = parseVersions(values[0])
   else if (word === 'flexible') schema.flexible = parseVersions(values[0])
   else throw new Error(`line ${line.number}: unknown property ${word}`)

@@ -1,6 +1,6 @@
 /** Reads and changes the metadata of a link. */
 import { BrokerError, throwUnlessNone } from '@kavka/client'
-import { currentTopicId, legacyChange, nodeRequest, storedStop } from '@kavka/controller'
+import { currentTopicId, formatLevel, nodeRequest, storedStop, updateLinkRequest } from '@kavka/controller'
 import type { LinkChange, LinkedPartition, LinkedTopic, MetadataImage } from '@kavka/controller'
 import { ApiKey, ErrorCode, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, UpdateLinkResponse, Uuid } from '@kavka/protocol'
@@ -21,9 +21,10 @@ export class ControllerTimeoutError extends BrokerError {
 export async function changeLink(ports: LinkPorts, linkId: Uuid, change: LinkChange): Promise<void> {
   const { nodeId, controller, changes, image, scheduler, stopped } = ports
   if (stopped.count > 0) throw new BrokerError(ErrorCode.NOT_COORDINATOR, `Broker ${nodeId} is stopping`)
-  const body = { brokerId: nodeId, linkId, term: ports.term ?? ZERO_UUID, change: legacyChange(change) }
+  const sender = { brokerId: nodeId, linkId, term: ports.term ?? ZERO_UUID }
+  const request = updateLinkRequest(formatLevel(image()), sender, change)
   const reply = await controller.request(
-    nodeRequest(nodeId, { apiKey: ApiKey.UpdateLink, apiVersion: 0, body }),
+    nodeRequest(nodeId, { apiKey: ApiKey.UpdateLink, ...request }),
     REQUEST_TIMEOUT_MS,
   )
   if (reply.kind !== 'answered') throw new ControllerTimeoutError()

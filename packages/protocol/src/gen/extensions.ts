@@ -5412,14 +5412,471 @@ export interface UpdateLinkRequest {
   readonly brokerId: number
   readonly linkId: Uuid
   readonly term: Uuid
-  readonly change: Buffer
+  readonly legacyJson: Buffer
+  readonly change: UpdateLinkRequestLinkChange
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestLinkChange {
+  readonly barrier: boolean
+  readonly put: UpdateLinkRequestLinkRecord | null
+  readonly term: UpdateLinkRequestNewTerm | null
+  readonly entries: UpdateLinkRequestChangedEntries | null
+  readonly access: UpdateLinkRequestCopiedAccess | null
+  readonly topic: UpdateLinkRequestFollowedTopic | null
+  readonly discard: UpdateLinkRequestDiscardedTopic | null
+  readonly sourceIds: readonly UpdateLinkRequestSourceId[] | null
+  readonly reverse: UpdateLinkRequestReversedTopic | null
+  readonly resolve: UpdateLinkRequestResolvedStops | null
+  readonly release: UpdateLinkRequestRelease | null
+  readonly differences: readonly UpdateLinkRequestDifference[] | null
+  readonly partitions: readonly UpdateLinkRequestPartitionUpdate[] | null
+  readonly users: readonly UpdateLinkRequestExportedUser[] | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestLinkRecord {
+  readonly linkId: Uuid
+  readonly name: string
+  readonly version: number
+  readonly state: string
+  readonly sourceClusterId: string
+  readonly isReversed: boolean
+  readonly properties: readonly UpdateLinkRequestProperty[]
+  readonly topicPattern: string
+  readonly excludePattern: string
+  readonly groupPattern: string
+  readonly copiesAcls: boolean
+  readonly copiesQuotas: boolean
+  readonly throttle: number
+  readonly replicationFactor: number
+  readonly configs: readonly UpdateLinkRequestConfig[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestProperty {
+  readonly name: string
+  readonly pieces: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestConfig {
+  readonly name: string
+  readonly value: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestNewTerm {
+  readonly term: Uuid
+  readonly version: number
+  readonly previous: UpdateLinkRequestRunnerTerm | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestRunnerTerm {
+  readonly version: number
+  readonly term: Uuid
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestChangedEntries {
+  readonly entries: readonly UpdateLinkRequestLedgerEntry[]
+  readonly isRemoved: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestLedgerEntry {
+  readonly acl: UpdateLinkRequestCopiedAcl | null
+  readonly quota: UpdateLinkRequestCopiedQuota | null
+  readonly group: UpdateLinkRequestCopiedGroup | null
+  readonly setting: UpdateLinkRequestCopiedSetting | null
+  readonly offset: UpdateLinkRequestNotedOffset | null
+  readonly deletion: UpdateLinkRequestDeletion | null
+  readonly mark: UpdateLinkRequestMark | null
+  readonly problem: UpdateLinkRequestProblem | null
+  readonly upstream: UpdateLinkRequestUpstream | null
+  readonly warning: UpdateLinkRequestWarningPart | null
+  readonly term: UpdateLinkRequestRunnerTerm | null
+  readonly verified: UpdateLinkRequestVerified | null
+  readonly lateWrite: UpdateLinkRequestLateWrite | null
+  readonly broker: UpdateLinkRequestSourceBroker | null
+  readonly user: UpdateLinkRequestCopiedUser | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCopiedAcl {
+  readonly principal: string
+  readonly host: string
+  readonly resourceType: string
+  readonly resourceName: string
+  readonly patternType: string
+  readonly operation: string
+  readonly permission: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCopiedQuota {
+  readonly entity: readonly UpdateLinkRequestQuotaEntityPart[]
+  readonly key: string
+  readonly value: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestQuotaEntityPart {
+  readonly type: string
+  readonly name: string | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCopiedGroup {
+  readonly groupId: string
+  readonly epoch: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCopiedSetting {
+  readonly groupId: string
+  readonly name: string
+  readonly value: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestNotedOffset {
+  readonly reason: string
+  readonly groupId: string
+  readonly isActive: boolean
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly leaderEpoch: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestDeletion {
+  readonly groupId: string
+  readonly topic: string
+  readonly partitions: readonly number[]
+  readonly timeMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestMark {
+  readonly mark: string
+  readonly name: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestProblem {
+  readonly subject: string
+  readonly name: string | null
+  readonly message: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestUpstream {
+  readonly subject: string
+  readonly clusterIds: readonly string[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestWarningPart {
+  readonly commandId: Uuid
+  readonly action: string
+  readonly timeMs: number
+  readonly topicId: string | null
+  readonly choice: string | null
+  readonly topic: string | null
+  readonly warning: number
+  readonly start: number
+  readonly text: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestVerified {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly offset: number
+  readonly basis: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestLateWrite {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly records: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestSourceBroker {
+  readonly bootstrapServers: string
+  readonly nodeId: number
+  readonly address: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCopiedUser {
+  readonly name: string
+  readonly fingerprint: string
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCopiedAccess {
+  readonly version: number
+  readonly entries: readonly UpdateLinkRequestLedgerEntry[]
+  readonly isRemoved: boolean
+  readonly createAcls: UpdateLinkRequestCreateAclsRequest | null
+  readonly deleteAcls: UpdateLinkRequestDeleteAclsRequest | null
+  readonly alterQuotas: UpdateLinkRequestAlterClientQuotasRequest | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCreateAclsRequest {
+  readonly creations: readonly UpdateLinkRequestAclCreation[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestAclCreation {
+  readonly resourceType: number
+  readonly resourceName: string
+  readonly resourcePatternType: number
+  readonly principal: string
+  readonly host: string
+  readonly operation: number
+  readonly permissionType: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestDeleteAclsRequest {
+  readonly filters: readonly UpdateLinkRequestDeleteAclsFilter[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestDeleteAclsFilter {
+  readonly resourceTypeFilter: number
+  readonly resourceNameFilter: string | null
+  readonly patternTypeFilter: number
+  readonly principalFilter: string | null
+  readonly hostFilter: string | null
+  readonly operation: number
+  readonly permissionType: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestAlterClientQuotasRequest {
+  readonly entries: readonly UpdateLinkRequestEntryData[]
+  readonly validateOnly: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestEntryData {
+  readonly entity: readonly UpdateLinkRequestEntityData[]
+  readonly ops: readonly UpdateLinkRequestOpData[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestEntityData {
+  readonly entityType: string
+  readonly entityName: string | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestOpData {
+  readonly key: string
+  readonly value: number
+  readonly remove: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestFollowedTopic {
+  readonly name: string
+  readonly topicId: Uuid
+  readonly sourceTopicId: Uuid
+  readonly replicationFactor: number
+  readonly configs: readonly UpdateLinkRequestConfig[]
+  readonly partitions: readonly UpdateLinkRequestFollowedPartition[]
+  readonly foreignAcls: UpdateLinkRequestForeignAcls | null
+  readonly nowMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestFollowedPartition {
+  readonly sourceEpoch: number
+  readonly startOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestForeignAcls {
+  readonly entries: readonly UpdateLinkRequestLedgerEntry[]
+  readonly request: UpdateLinkRequestDeleteAclsRequest
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestDiscardedTopic {
+  readonly topicId: Uuid
+  readonly nowMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestSourceId {
+  readonly topicId: Uuid
+  readonly sourceTopicId: Uuid
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestReversedTopic {
+  readonly topicId: Uuid
+  readonly sourceTopicId: Uuid
+  readonly formerRetentionMs: number
+  readonly isDrill: boolean
+  readonly partitions: readonly UpdateLinkRequestReversedPartition[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestReversedPartition {
+  readonly leaderEpoch: number
+  readonly offset: number
+  readonly records: number
+  readonly sourceEpoch: number
+  readonly sharedEpoch: number
+  readonly tombstonesMs: number
+  readonly tombstonesOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestResolvedStops {
+  readonly topicId: Uuid
+  readonly choice: string
+  readonly partitions: readonly UpdateLinkRequestResolvedPartition[]
+  readonly nowMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestResolvedPartition {
+  readonly partition: number
+  readonly version: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestRelease {
+  readonly topics: readonly UpdateLinkRequestReleasedTopic[]
+  readonly state: string
+  readonly endsLink: boolean
+  readonly nowMs: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestReleasedTopic {
+  readonly topicId: Uuid
+  readonly partitionCount: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestDifference {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly difference: string
+  readonly differenceEnd: number
+  readonly isRemoved: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestPartitionUpdate {
+  readonly topicId: Uuid
+  readonly partition: number
+  readonly version: number
+  readonly leaderEpoch: number
+  readonly transition: UpdateLinkRequestTransition
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestTransition {
+  readonly append: UpdateLinkRequestAppend | null
+  readonly checkpoint: UpdateLinkRequestCheckpoint | null
+  readonly rewound: boolean
+  readonly trim: UpdateLinkRequestTrim | null
+  readonly restart: UpdateLinkRequestRestart | null
+  readonly stop: UpdateLinkRequestStop | null
+  readonly cut: UpdateLinkRequestCut | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestAppend {
+  readonly sourceEpochs: readonly UpdateLinkRequestSourceEpoch[]
+  readonly tombstones: UpdateLinkRequestTombstones | null
+  readonly reliesOn: UpdateLinkRequestEpochEnd | null
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestSourceEpoch {
+  readonly epoch: number
+  readonly startOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestTombstones {
+  readonly timeMs: number
+  readonly offset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestEpochEnd {
+  readonly epoch: number
+  readonly endOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCheckpoint {
+  readonly tombstones: UpdateLinkRequestTombstones | null
+  readonly hasCaughtUp: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestTrim {
+  readonly groupStartOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestRestart {
+  readonly startOffset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestStop {
+  readonly reason: string
+  readonly message: string
+  readonly offset: number
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestCut {
+  readonly leaderEpoch: number
+  readonly logEndOffset: number
+  readonly timeMs: number
+  readonly groupStartOffset: number
+  readonly isComplete: boolean
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestExportedUser {
+  readonly name: string
+  readonly credentials: readonly UpdateLinkRequestExportedCredential[]
+  readonly unknownTags?: readonly UnknownTag[]
+}
+
+export interface UpdateLinkRequestExportedCredential {
+  readonly mechanism: number
+  readonly iterations: number
+  readonly salt: Buffer
+  readonly storedKey: Buffer
+  readonly serverKey: Buffer
   readonly unknownTags?: readonly UnknownTag[]
 }
 
 export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCodec({
   name: 'UpdateLinkRequest',
   apiKey: 10027,
-  versions: [0, 0],
+  versions: [0, 1],
   flexibleFrom: 0,
   functions: () => {
     function defaultUpdateLinkRequest(): UpdateLinkRequest {
@@ -5427,32 +5884,2374 @@ export const updateLinkRequestCodec: MessageCodec<UpdateLinkRequest> = defineCod
         brokerId: 0,
         linkId: ZERO_UUID,
         term: ZERO_UUID,
-        change: NO_BYTES,
+        legacyJson: NO_BYTES,
+        change: defaultUpdateLinkRequestLinkChange(),
       }
     }
 
-    function readUpdateLinkRequest(r: Reader, _v: number): UpdateLinkRequest {
+    function readUpdateLinkRequest(r: Reader, v: number): UpdateLinkRequest {
       const brokerId: number = r.int32()
       const linkId: Uuid = r.uuid()
       const term: Uuid = r.uuid()
-      const change: Buffer = r.compactBytes()
+      const legacyJson: Buffer = v <= 0 ? r.compactBytes() : NO_BYTES
+      const change: UpdateLinkRequestLinkChange = v <= 0 ? defaultUpdateLinkRequestLinkChange() : readUpdateLinkRequestLinkChange(r, v)
       const unknownTags = r.unknownTags()
       if (unknownTags !== undefined) {
-        return { brokerId, linkId, term, change, unknownTags }
+        return { brokerId, linkId, term, legacyJson, change, unknownTags }
       }
-      return { brokerId, linkId, term, change }
+      return { brokerId, linkId, term, legacyJson, change }
     }
 
-    function writeUpdateLinkRequest(w: Writer, x: Encodable<UpdateLinkRequest>, _v: number): void {
+    function writeUpdateLinkRequest(w: Writer, x: Encodable<UpdateLinkRequest>, v: number): void {
       const brokerId = x.brokerId ?? 0
       w.int32(brokerId)
       const linkId = x.linkId ?? ZERO_UUID
       w.uuid(linkId)
       const term = x.term ?? ZERO_UUID
       w.uuid(term)
-      const change = x.change ?? NO_BYTES
-      w.compactBytes(change)
+      const legacyJson = x.legacyJson ?? NO_BYTES
+      if (v <= 0) {
+        w.compactBytes(legacyJson)
+      } else {
+        if (legacyJson.length !== 0) w.lacks('legacyJson', v)
+      }
+      const change = x.change ?? {}
+      if (v <= 0) {
+        if (!isDefaultUpdateLinkRequestLinkChange(change)) w.lacks('change', v)
+      } else {
+        writeUpdateLinkRequestLinkChange(w, change, v)
+      }
       w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function defaultUpdateLinkRequestLinkChange(): UpdateLinkRequestLinkChange {
+      return {
+        barrier: false,
+        put: null,
+        term: null,
+        entries: null,
+        access: null,
+        topic: null,
+        discard: null,
+        sourceIds: null,
+        reverse: null,
+        resolve: null,
+        release: null,
+        differences: null,
+        partitions: null,
+        users: null,
+      }
+    }
+
+    function isDefaultUpdateLinkRequestLinkChange(x: Encodable<UpdateLinkRequestLinkChange>): boolean {
+      const barrier = x.barrier ?? false
+      if (barrier) return false
+      const put = x.put ?? null
+      if (put !== null) return false
+      const term = x.term ?? null
+      if (term !== null) return false
+      const entries = x.entries ?? null
+      if (entries !== null) return false
+      const access = x.access ?? null
+      if (access !== null) return false
+      const topic = x.topic ?? null
+      if (topic !== null) return false
+      const discard = x.discard ?? null
+      if (discard !== null) return false
+      const sourceIds = x.sourceIds ?? null
+      if (sourceIds !== null) return false
+      const reverse = x.reverse ?? null
+      if (reverse !== null) return false
+      const resolve = x.resolve ?? null
+      if (resolve !== null) return false
+      const release = x.release ?? null
+      if (release !== null) return false
+      const differences = x.differences ?? null
+      if (differences !== null) return false
+      const partitions = x.partitions ?? null
+      if (partitions !== null) return false
+      const users = x.users ?? null
+      if (users !== null) return false
+      return x.unknownTags === undefined || x.unknownTags.length === 0
+    }
+
+    function readUpdateLinkRequestLinkChange(r: Reader, v: number): UpdateLinkRequestLinkChange {
+      let n = 0
+      let barrier: boolean = false
+      let put: UpdateLinkRequestLinkRecord | null = null
+      let term: UpdateLinkRequestNewTerm | null = null
+      let entries: UpdateLinkRequestChangedEntries | null = null
+      let access: UpdateLinkRequestCopiedAccess | null = null
+      let topic: UpdateLinkRequestFollowedTopic | null = null
+      let discard: UpdateLinkRequestDiscardedTopic | null = null
+      let sourceIds: readonly UpdateLinkRequestSourceId[] | null = null
+      let reverse: UpdateLinkRequestReversedTopic | null = null
+      let resolve: UpdateLinkRequestResolvedStops | null = null
+      let release: UpdateLinkRequestRelease | null = null
+      let differences: readonly UpdateLinkRequestDifference[] | null = null
+      let partitions: readonly UpdateLinkRequestPartitionUpdate[] | null = null
+      let users: readonly UpdateLinkRequestExportedUser[] | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            barrier = r.bool()
+            break
+          case 1:
+            put = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestLinkRecord(r, v))
+            break
+          case 2:
+            term = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestNewTerm(r, v))
+            break
+          case 3:
+            entries = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestChangedEntries(r, v))
+            break
+          case 4:
+            access = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestCopiedAccess(r, v))
+            break
+          case 5:
+            topic = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestFollowedTopic(r, v))
+            break
+          case 6:
+            discard = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestDiscardedTopic(r, v))
+            break
+          case 7:
+            sourceIds = ((n = r.compactNullableArrayCount(33)) < 0 ? null : readUpdateLinkRequestSourceIdList(r, v, n))
+            break
+          case 8:
+            reverse = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestReversedTopic(r, v))
+            break
+          case 9:
+            resolve = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestResolvedStops(r, v))
+            break
+          case 10:
+            release = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestRelease(r, v))
+            break
+          case 11:
+            differences = ((n = r.compactNullableArrayCount(31)) < 0 ? null : readUpdateLinkRequestDifferenceList(r, v, n))
+            break
+          case 12:
+            partitions = ((n = r.compactNullableArrayCount(30)) < 0 ? null : readUpdateLinkRequestPartitionUpdateList(r, v, n))
+            break
+          case 13:
+            users = ((n = r.compactNullableArrayCount(3)) < 0 ? null : readUpdateLinkRequestExportedUserList(r, v, n))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
+      if (unknownTags !== undefined) {
+        return {
+          barrier,
+          put,
+          term,
+          entries,
+          access,
+          topic,
+          discard,
+          sourceIds,
+          reverse,
+          resolve,
+          release,
+          differences,
+          partitions,
+          users,
+          unknownTags,
+        }
+      }
+      return {
+        barrier,
+        put,
+        term,
+        entries,
+        access,
+        topic,
+        discard,
+        sourceIds,
+        reverse,
+        resolve,
+        release,
+        differences,
+        partitions,
+        users,
+      }
+    }
+
+    function writeUpdateLinkRequestLinkChange(w: Writer, x: Encodable<UpdateLinkRequestLinkChange>, v: number): void {
+      const barrier = x.barrier ?? false
+      const put = x.put ?? null
+      const term = x.term ?? null
+      const entries = x.entries ?? null
+      const access = x.access ?? null
+      const topic = x.topic ?? null
+      const discard = x.discard ?? null
+      const sourceIds = x.sourceIds ?? null
+      const reverse = x.reverse ?? null
+      const resolve = x.resolve ?? null
+      const release = x.release ?? null
+      const differences = x.differences ?? null
+      const partitions = x.partitions ?? null
+      const users = x.users ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (barrier) tags++
+      if (put !== null) tags++
+      if (term !== null) tags++
+      if (entries !== null) tags++
+      if (access !== null) tags++
+      if (topic !== null) tags++
+      if (discard !== null) tags++
+      if (sourceIds !== null) tags++
+      if (reverse !== null) tags++
+      if (resolve !== null) tags++
+      if (release !== null) tags++
+      if (differences !== null) tags++
+      if (partitions !== null) tags++
+      if (users !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (barrier) {
+        const start = w.beginTag(0)
+        w.bool(barrier)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (put !== null) {
+        const start = w.beginTag(1)
+        if (put === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestLinkRecord(w, put, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 2)
+      if (term !== null) {
+        const start = w.beginTag(2)
+        if (term === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestNewTerm(w, term, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 3)
+      if (entries !== null) {
+        const start = w.beginTag(3)
+        if (entries === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestChangedEntries(w, entries, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 4)
+      if (access !== null) {
+        const start = w.beginTag(4)
+        if (access === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestCopiedAccess(w, access, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 5)
+      if (topic !== null) {
+        const start = w.beginTag(5)
+        if (topic === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestFollowedTopic(w, topic, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 6)
+      if (discard !== null) {
+        const start = w.beginTag(6)
+        if (discard === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestDiscardedTopic(w, discard, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 7)
+      if (sourceIds !== null) {
+        const start = w.beginTag(7)
+        if (sourceIds === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(sourceIds.length + 1)
+          writeUpdateLinkRequestSourceIdList(w, sourceIds, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 8)
+      if (reverse !== null) {
+        const start = w.beginTag(8)
+        if (reverse === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestReversedTopic(w, reverse, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 9)
+      if (resolve !== null) {
+        const start = w.beginTag(9)
+        if (resolve === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestResolvedStops(w, resolve, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 10)
+      if (release !== null) {
+        const start = w.beginTag(10)
+        if (release === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestRelease(w, release, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 11)
+      if (differences !== null) {
+        const start = w.beginTag(11)
+        if (differences === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(differences.length + 1)
+          writeUpdateLinkRequestDifferenceList(w, differences, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 12)
+      if (partitions !== null) {
+        const start = w.beginTag(12)
+        if (partitions === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(partitions.length + 1)
+          writeUpdateLinkRequestPartitionUpdateList(w, partitions, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 13)
+      if (users !== null) {
+        const start = w.beginTag(13)
+        if (users === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(users.length + 1)
+          writeUpdateLinkRequestExportedUserList(w, users, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readUpdateLinkRequestLinkRecord(r: Reader, v: number): UpdateLinkRequestLinkRecord {
+      const linkId: Uuid = r.uuid()
+      const name: string = r.compactString()
+      const version: number = r.int32()
+      const state: string = r.compactString()
+      const sourceClusterId: string = r.compactString()
+      const isReversed: boolean = r.bool()
+      const properties: readonly UpdateLinkRequestProperty[] = readUpdateLinkRequestPropertyList(r, v, r.compactArrayCount(3))
+      const topicPattern: string = r.compactString()
+      const excludePattern: string = r.compactString()
+      const groupPattern: string = r.compactString()
+      const copiesAcls: boolean = r.bool()
+      const copiesQuotas: boolean = r.bool()
+      const throttle: number = r.int64()
+      const replicationFactor: number = r.int16()
+      const configs: readonly UpdateLinkRequestConfig[] = readUpdateLinkRequestConfigList(r, v, r.compactArrayCount(3))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          linkId,
+          name,
+          version,
+          state,
+          sourceClusterId,
+          isReversed,
+          properties,
+          topicPattern,
+          excludePattern,
+          groupPattern,
+          copiesAcls,
+          copiesQuotas,
+          throttle,
+          replicationFactor,
+          configs,
+          unknownTags,
+        }
+      }
+      return {
+        linkId,
+        name,
+        version,
+        state,
+        sourceClusterId,
+        isReversed,
+        properties,
+        topicPattern,
+        excludePattern,
+        groupPattern,
+        copiesAcls,
+        copiesQuotas,
+        throttle,
+        replicationFactor,
+        configs,
+      }
+    }
+
+    function writeUpdateLinkRequestLinkRecord(w: Writer, x: Encodable<UpdateLinkRequestLinkRecord>, v: number): void {
+      const linkId = x.linkId ?? ZERO_UUID
+      w.uuid(linkId)
+      const name = x.name ?? ''
+      w.compactString(name)
+      const version = x.version ?? 0
+      w.int32(version)
+      const state = x.state ?? ''
+      w.compactString(state)
+      const sourceClusterId = x.sourceClusterId ?? ''
+      w.compactString(sourceClusterId)
+      const isReversed = x.isReversed ?? false
+      w.bool(isReversed)
+      const properties = x.properties ?? []
+      w.unsignedVarint(properties.length + 1)
+      writeUpdateLinkRequestPropertyList(w, properties, v)
+      const topicPattern = x.topicPattern ?? ''
+      w.compactString(topicPattern)
+      const excludePattern = x.excludePattern ?? ''
+      w.compactString(excludePattern)
+      const groupPattern = x.groupPattern ?? ''
+      w.compactString(groupPattern)
+      const copiesAcls = x.copiesAcls ?? false
+      w.bool(copiesAcls)
+      const copiesQuotas = x.copiesQuotas ?? false
+      w.bool(copiesQuotas)
+      const throttle = x.throttle ?? 0
+      w.int64(throttle)
+      const replicationFactor = x.replicationFactor ?? 0
+      w.int16(replicationFactor)
+      const configs = x.configs ?? []
+      w.unsignedVarint(configs.length + 1)
+      writeUpdateLinkRequestConfigList(w, configs, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestProperty(r: Reader, _v: number): UpdateLinkRequestProperty {
+      const name: string = r.compactString()
+      const pieces: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, pieces, unknownTags }
+      }
+      return { name, pieces }
+    }
+
+    function readUpdateLinkRequestPropertyList(r: Reader, v: number, count: number): UpdateLinkRequestProperty[] {
+      const list: UpdateLinkRequestProperty[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestProperty(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestProperty(w: Writer, x: Encodable<UpdateLinkRequestProperty>, _v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const pieces = x.pieces ?? []
+      w.unsignedVarint(pieces.length + 1)
+      w.compactStrings(pieces)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestPropertyList(w: Writer, list: readonly Encodable<UpdateLinkRequestProperty>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestProperty(w, item, v)
+    }
+
+    function readUpdateLinkRequestConfig(r: Reader, _v: number): UpdateLinkRequestConfig {
+      const name: string = r.compactString()
+      const value: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, value, unknownTags }
+      }
+      return { name, value }
+    }
+
+    function readUpdateLinkRequestConfigList(r: Reader, v: number, count: number): UpdateLinkRequestConfig[] {
+      const list: UpdateLinkRequestConfig[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestConfig(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestConfig(w: Writer, x: Encodable<UpdateLinkRequestConfig>, _v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const value = x.value ?? ''
+      w.compactString(value)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestConfigList(w: Writer, list: readonly Encodable<UpdateLinkRequestConfig>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestConfig(w, item, v)
+    }
+
+    function readUpdateLinkRequestNewTerm(r: Reader, v: number): UpdateLinkRequestNewTerm {
+      const term: Uuid = r.uuid()
+      const version: number = r.int32()
+      const previous: UpdateLinkRequestRunnerTerm | null = (r.int8() < 0 ? null : readUpdateLinkRequestRunnerTerm(r, v))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { term, version, previous, unknownTags }
+      }
+      return { term, version, previous }
+    }
+
+    function writeUpdateLinkRequestNewTerm(w: Writer, x: Encodable<UpdateLinkRequestNewTerm>, v: number): void {
+      const term = x.term ?? ZERO_UUID
+      w.uuid(term)
+      const version = x.version ?? 0
+      w.int32(version)
+      const previous = x.previous ?? null
+      if (previous === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeUpdateLinkRequestRunnerTerm(w, previous, v)
+      }
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestRunnerTerm(r: Reader, _v: number): UpdateLinkRequestRunnerTerm {
+      const version: number = r.int32()
+      const term: Uuid = r.uuid()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { version, term, unknownTags }
+      }
+      return { version, term }
+    }
+
+    function writeUpdateLinkRequestRunnerTerm(w: Writer, x: Encodable<UpdateLinkRequestRunnerTerm>, _v: number): void {
+      const version = x.version ?? 0
+      w.int32(version)
+      const term = x.term ?? ZERO_UUID
+      w.uuid(term)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestChangedEntries(r: Reader, v: number): UpdateLinkRequestChangedEntries {
+      const entries: readonly UpdateLinkRequestLedgerEntry[] = readUpdateLinkRequestLedgerEntryList(r, v, r.compactArrayCount(1))
+      const isRemoved: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { entries, isRemoved, unknownTags }
+      }
+      return { entries, isRemoved }
+    }
+
+    function writeUpdateLinkRequestChangedEntries(w: Writer, x: Encodable<UpdateLinkRequestChangedEntries>, v: number): void {
+      const entries = x.entries ?? []
+      w.unsignedVarint(entries.length + 1)
+      writeUpdateLinkRequestLedgerEntryList(w, entries, v)
+      const isRemoved = x.isRemoved ?? false
+      w.bool(isRemoved)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestLedgerEntry(r: Reader, v: number): UpdateLinkRequestLedgerEntry {
+      let acl: UpdateLinkRequestCopiedAcl | null = null
+      let quota: UpdateLinkRequestCopiedQuota | null = null
+      let group: UpdateLinkRequestCopiedGroup | null = null
+      let setting: UpdateLinkRequestCopiedSetting | null = null
+      let offset: UpdateLinkRequestNotedOffset | null = null
+      let deletion: UpdateLinkRequestDeletion | null = null
+      let mark: UpdateLinkRequestMark | null = null
+      let problem: UpdateLinkRequestProblem | null = null
+      let upstream: UpdateLinkRequestUpstream | null = null
+      let warning: UpdateLinkRequestWarningPart | null = null
+      let term: UpdateLinkRequestRunnerTerm | null = null
+      let verified: UpdateLinkRequestVerified | null = null
+      let lateWrite: UpdateLinkRequestLateWrite | null = null
+      let broker: UpdateLinkRequestSourceBroker | null = null
+      let user: UpdateLinkRequestCopiedUser | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            acl = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestCopiedAcl(r, v))
+            break
+          case 1:
+            quota = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestCopiedQuota(r, v))
+            break
+          case 2:
+            group = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestCopiedGroup(r, v))
+            break
+          case 3:
+            setting = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestCopiedSetting(r, v))
+            break
+          case 4:
+            offset = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestNotedOffset(r, v))
+            break
+          case 5:
+            deletion = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestDeletion(r, v))
+            break
+          case 6:
+            mark = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestMark(r, v))
+            break
+          case 7:
+            problem = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestProblem(r, v))
+            break
+          case 8:
+            upstream = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestUpstream(r, v))
+            break
+          case 9:
+            warning = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestWarningPart(r, v))
+            break
+          case 10:
+            term = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestRunnerTerm(r, v))
+            break
+          case 11:
+            verified = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestVerified(r, v))
+            break
+          case 12:
+            lateWrite = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestLateWrite(r, v))
+            break
+          case 20:
+            broker = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestSourceBroker(r, v))
+            break
+          case 21:
+            user = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestCopiedUser(r, v))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
+      if (unknownTags !== undefined) {
+        return {
+          acl,
+          quota,
+          group,
+          setting,
+          offset,
+          deletion,
+          mark,
+          problem,
+          upstream,
+          warning,
+          term,
+          verified,
+          lateWrite,
+          broker,
+          user,
+          unknownTags,
+        }
+      }
+      return {
+        acl,
+        quota,
+        group,
+        setting,
+        offset,
+        deletion,
+        mark,
+        problem,
+        upstream,
+        warning,
+        term,
+        verified,
+        lateWrite,
+        broker,
+        user,
+      }
+    }
+
+    function readUpdateLinkRequestLedgerEntryList(r: Reader, v: number, count: number): UpdateLinkRequestLedgerEntry[] {
+      const list: UpdateLinkRequestLedgerEntry[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestLedgerEntry(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestLedgerEntry(w: Writer, x: Encodable<UpdateLinkRequestLedgerEntry>, v: number): void {
+      const acl = x.acl ?? null
+      const quota = x.quota ?? null
+      const group = x.group ?? null
+      const setting = x.setting ?? null
+      const offset = x.offset ?? null
+      const deletion = x.deletion ?? null
+      const mark = x.mark ?? null
+      const problem = x.problem ?? null
+      const upstream = x.upstream ?? null
+      const warning = x.warning ?? null
+      const term = x.term ?? null
+      const verified = x.verified ?? null
+      const lateWrite = x.lateWrite ?? null
+      const broker = x.broker ?? null
+      const user = x.user ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (acl !== null) tags++
+      if (quota !== null) tags++
+      if (group !== null) tags++
+      if (setting !== null) tags++
+      if (offset !== null) tags++
+      if (deletion !== null) tags++
+      if (mark !== null) tags++
+      if (problem !== null) tags++
+      if (upstream !== null) tags++
+      if (warning !== null) tags++
+      if (term !== null) tags++
+      if (verified !== null) tags++
+      if (lateWrite !== null) tags++
+      if (broker !== null) tags++
+      if (user !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (acl !== null) {
+        const start = w.beginTag(0)
+        if (acl === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestCopiedAcl(w, acl, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (quota !== null) {
+        const start = w.beginTag(1)
+        if (quota === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestCopiedQuota(w, quota, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 2)
+      if (group !== null) {
+        const start = w.beginTag(2)
+        if (group === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestCopiedGroup(w, group, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 3)
+      if (setting !== null) {
+        const start = w.beginTag(3)
+        if (setting === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestCopiedSetting(w, setting, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 4)
+      if (offset !== null) {
+        const start = w.beginTag(4)
+        if (offset === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestNotedOffset(w, offset, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 5)
+      if (deletion !== null) {
+        const start = w.beginTag(5)
+        if (deletion === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestDeletion(w, deletion, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 6)
+      if (mark !== null) {
+        const start = w.beginTag(6)
+        if (mark === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestMark(w, mark, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 7)
+      if (problem !== null) {
+        const start = w.beginTag(7)
+        if (problem === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestProblem(w, problem, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 8)
+      if (upstream !== null) {
+        const start = w.beginTag(8)
+        if (upstream === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestUpstream(w, upstream, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 9)
+      if (warning !== null) {
+        const start = w.beginTag(9)
+        if (warning === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestWarningPart(w, warning, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 10)
+      if (term !== null) {
+        const start = w.beginTag(10)
+        if (term === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestRunnerTerm(w, term, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 11)
+      if (verified !== null) {
+        const start = w.beginTag(11)
+        if (verified === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestVerified(w, verified, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 12)
+      if (lateWrite !== null) {
+        const start = w.beginTag(12)
+        if (lateWrite === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestLateWrite(w, lateWrite, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 20)
+      if (broker !== null) {
+        const start = w.beginTag(20)
+        if (broker === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestSourceBroker(w, broker, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 21)
+      if (user !== null) {
+        const start = w.beginTag(21)
+        if (user === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestCopiedUser(w, user, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function writeUpdateLinkRequestLedgerEntryList(w: Writer, list: readonly Encodable<UpdateLinkRequestLedgerEntry>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestLedgerEntry(w, item, v)
+    }
+
+    function readUpdateLinkRequestCopiedAcl(r: Reader, _v: number): UpdateLinkRequestCopiedAcl {
+      const principal: string = r.compactString()
+      const host: string = r.compactString()
+      const resourceType: string = r.compactString()
+      const resourceName: string = r.compactString()
+      const patternType: string = r.compactString()
+      const operation: string = r.compactString()
+      const permission: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          principal,
+          host,
+          resourceType,
+          resourceName,
+          patternType,
+          operation,
+          permission,
+          unknownTags,
+        }
+      }
+      return { principal, host, resourceType, resourceName, patternType, operation, permission }
+    }
+
+    function writeUpdateLinkRequestCopiedAcl(w: Writer, x: Encodable<UpdateLinkRequestCopiedAcl>, _v: number): void {
+      const principal = x.principal ?? ''
+      w.compactString(principal)
+      const host = x.host ?? ''
+      w.compactString(host)
+      const resourceType = x.resourceType ?? ''
+      w.compactString(resourceType)
+      const resourceName = x.resourceName ?? ''
+      w.compactString(resourceName)
+      const patternType = x.patternType ?? ''
+      w.compactString(patternType)
+      const operation = x.operation ?? ''
+      w.compactString(operation)
+      const permission = x.permission ?? ''
+      w.compactString(permission)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestCopiedQuota(r: Reader, v: number): UpdateLinkRequestCopiedQuota {
+      const entity: readonly UpdateLinkRequestQuotaEntityPart[] = readUpdateLinkRequestQuotaEntityPartList(r, v, r.compactArrayCount(3))
+      const key: string = r.compactString()
+      const value: number = r.float64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { entity, key, value, unknownTags }
+      }
+      return { entity, key, value }
+    }
+
+    function writeUpdateLinkRequestCopiedQuota(w: Writer, x: Encodable<UpdateLinkRequestCopiedQuota>, v: number): void {
+      const entity = x.entity ?? []
+      w.unsignedVarint(entity.length + 1)
+      writeUpdateLinkRequestQuotaEntityPartList(w, entity, v)
+      const key = x.key ?? ''
+      w.compactString(key)
+      const value = x.value ?? 0
+      w.float64(value)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestQuotaEntityPart(r: Reader, _v: number): UpdateLinkRequestQuotaEntityPart {
+      const type: string = r.compactString()
+      const name: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { type, name, unknownTags }
+      }
+      return { type, name }
+    }
+
+    function readUpdateLinkRequestQuotaEntityPartList(r: Reader, v: number, count: number): UpdateLinkRequestQuotaEntityPart[] {
+      const list: UpdateLinkRequestQuotaEntityPart[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestQuotaEntityPart(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestQuotaEntityPart(w: Writer, x: Encodable<UpdateLinkRequestQuotaEntityPart>, _v: number): void {
+      const type = x.type ?? ''
+      w.compactString(type)
+      const name = x.name === undefined ? '' : x.name
+      w.compactNullableString(name)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestQuotaEntityPartList(w: Writer, list: readonly Encodable<UpdateLinkRequestQuotaEntityPart>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestQuotaEntityPart(w, item, v)
+    }
+
+    function readUpdateLinkRequestCopiedGroup(r: Reader, _v: number): UpdateLinkRequestCopiedGroup {
+      const groupId: string = r.compactString()
+      const epoch: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, epoch, unknownTags }
+      }
+      return { groupId, epoch }
+    }
+
+    function writeUpdateLinkRequestCopiedGroup(w: Writer, x: Encodable<UpdateLinkRequestCopiedGroup>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const epoch = x.epoch ?? 0
+      w.int32(epoch)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestCopiedSetting(r: Reader, _v: number): UpdateLinkRequestCopiedSetting {
+      const groupId: string = r.compactString()
+      const name: string = r.compactString()
+      const value: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, name, value, unknownTags }
+      }
+      return { groupId, name, value }
+    }
+
+    function writeUpdateLinkRequestCopiedSetting(w: Writer, x: Encodable<UpdateLinkRequestCopiedSetting>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const name = x.name ?? ''
+      w.compactString(name)
+      const value = x.value ?? ''
+      w.compactString(value)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestNotedOffset(r: Reader, _v: number): UpdateLinkRequestNotedOffset {
+      const reason: string = r.compactString()
+      const groupId: string = r.compactString()
+      const isActive: boolean = r.bool()
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const leaderEpoch: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { reason, groupId, isActive, topic, partition, offset, leaderEpoch, unknownTags }
+      }
+      return { reason, groupId, isActive, topic, partition, offset, leaderEpoch }
+    }
+
+    function writeUpdateLinkRequestNotedOffset(w: Writer, x: Encodable<UpdateLinkRequestNotedOffset>, _v: number): void {
+      const reason = x.reason ?? ''
+      w.compactString(reason)
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const isActive = x.isActive ?? false
+      w.bool(isActive)
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const leaderEpoch = x.leaderEpoch ?? 0
+      w.int32(leaderEpoch)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestDeletion(r: Reader, _v: number): UpdateLinkRequestDeletion {
+      const groupId: string = r.compactString()
+      const topic: string = r.compactString()
+      const partitions: readonly number[] = r.int32s(r.compactArrayCount(4))
+      const timeMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupId, topic, partitions, timeMs, unknownTags }
+      }
+      return { groupId, topic, partitions, timeMs }
+    }
+
+    function writeUpdateLinkRequestDeletion(w: Writer, x: Encodable<UpdateLinkRequestDeletion>, _v: number): void {
+      const groupId = x.groupId ?? ''
+      w.compactString(groupId)
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      w.int32s(partitions)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestMark(r: Reader, _v: number): UpdateLinkRequestMark {
+      const mark: string = r.compactString()
+      const name: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { mark, name, unknownTags }
+      }
+      return { mark, name }
+    }
+
+    function writeUpdateLinkRequestMark(w: Writer, x: Encodable<UpdateLinkRequestMark>, _v: number): void {
+      const mark = x.mark ?? ''
+      w.compactString(mark)
+      const name = x.name ?? ''
+      w.compactString(name)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestProblem(r: Reader, _v: number): UpdateLinkRequestProblem {
+      const subject: string = r.compactString()
+      const name: string | null = r.compactNullableString()
+      const message: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { subject, name, message, unknownTags }
+      }
+      return { subject, name, message }
+    }
+
+    function writeUpdateLinkRequestProblem(w: Writer, x: Encodable<UpdateLinkRequestProblem>, _v: number): void {
+      const subject = x.subject ?? ''
+      w.compactString(subject)
+      const name = x.name === undefined ? '' : x.name
+      w.compactNullableString(name)
+      const message = x.message ?? ''
+      w.compactString(message)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestUpstream(r: Reader, _v: number): UpdateLinkRequestUpstream {
+      const subject: string = r.compactString()
+      const clusterIds: readonly string[] = r.compactStrings(r.compactArrayCount(1))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { subject, clusterIds, unknownTags }
+      }
+      return { subject, clusterIds }
+    }
+
+    function writeUpdateLinkRequestUpstream(w: Writer, x: Encodable<UpdateLinkRequestUpstream>, _v: number): void {
+      const subject = x.subject ?? ''
+      w.compactString(subject)
+      const clusterIds = x.clusterIds ?? []
+      w.unsignedVarint(clusterIds.length + 1)
+      w.compactStrings(clusterIds)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestWarningPart(r: Reader, _v: number): UpdateLinkRequestWarningPart {
+      const commandId: Uuid = r.uuid()
+      const action: string = r.compactString()
+      const timeMs: number = r.int64()
+      const topicId: string | null = r.compactNullableString()
+      const choice: string | null = r.compactNullableString()
+      const topic: string | null = r.compactNullableString()
+      const warning: number = r.int32()
+      const start: number = r.int32()
+      const text: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { commandId, action, timeMs, topicId, choice, topic, warning, start, text, unknownTags }
+      }
+      return { commandId, action, timeMs, topicId, choice, topic, warning, start, text }
+    }
+
+    function writeUpdateLinkRequestWarningPart(w: Writer, x: Encodable<UpdateLinkRequestWarningPart>, _v: number): void {
+      const commandId = x.commandId ?? ZERO_UUID
+      w.uuid(commandId)
+      const action = x.action ?? ''
+      w.compactString(action)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      const topicId = x.topicId ?? null
+      w.compactNullableString(topicId)
+      const choice = x.choice ?? null
+      w.compactNullableString(choice)
+      const topic = x.topic ?? null
+      w.compactNullableString(topic)
+      const warning = x.warning ?? 0
+      w.int32(warning)
+      const start = x.start ?? 0
+      w.int32(start)
+      const text = x.text ?? ''
+      w.compactString(text)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestVerified(r: Reader, _v: number): UpdateLinkRequestVerified {
+      const topicId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const basis: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, partition, offset, basis, unknownTags }
+      }
+      return { topicId, partition, offset, basis }
+    }
+
+    function writeUpdateLinkRequestVerified(w: Writer, x: Encodable<UpdateLinkRequestVerified>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const basis = x.basis ?? ''
+      w.compactString(basis)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestLateWrite(r: Reader, _v: number): UpdateLinkRequestLateWrite {
+      const topic: string = r.compactString()
+      const partition: number = r.int32()
+      const offset: number = r.int64()
+      const records: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topic, partition, offset, records, unknownTags }
+      }
+      return { topic, partition, offset, records }
+    }
+
+    function writeUpdateLinkRequestLateWrite(w: Writer, x: Encodable<UpdateLinkRequestLateWrite>, _v: number): void {
+      const topic = x.topic ?? ''
+      w.compactString(topic)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const records = x.records ?? 0
+      w.int64(records)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestSourceBroker(r: Reader, _v: number): UpdateLinkRequestSourceBroker {
+      const bootstrapServers: string = r.compactString()
+      const nodeId: number = r.int32()
+      const address: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { bootstrapServers, nodeId, address, unknownTags }
+      }
+      return { bootstrapServers, nodeId, address }
+    }
+
+    function writeUpdateLinkRequestSourceBroker(w: Writer, x: Encodable<UpdateLinkRequestSourceBroker>, _v: number): void {
+      const bootstrapServers = x.bootstrapServers ?? ''
+      w.compactString(bootstrapServers)
+      const nodeId = x.nodeId ?? 0
+      w.int32(nodeId)
+      const address = x.address ?? ''
+      w.compactString(address)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestCopiedUser(r: Reader, _v: number): UpdateLinkRequestCopiedUser {
+      const name: string = r.compactString()
+      const fingerprint: string = r.compactString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, fingerprint, unknownTags }
+      }
+      return { name, fingerprint }
+    }
+
+    function writeUpdateLinkRequestCopiedUser(w: Writer, x: Encodable<UpdateLinkRequestCopiedUser>, _v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const fingerprint = x.fingerprint ?? ''
+      w.compactString(fingerprint)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestCopiedAccess(r: Reader, v: number): UpdateLinkRequestCopiedAccess {
+      const version: number = r.int32()
+      const entries: readonly UpdateLinkRequestLedgerEntry[] = readUpdateLinkRequestLedgerEntryList(r, v, r.compactArrayCount(1))
+      const isRemoved: boolean = r.bool()
+      const createAcls: UpdateLinkRequestCreateAclsRequest | null = (r.int8() < 0 ? null : readUpdateLinkRequestCreateAclsRequest(r, v))
+      const deleteAcls: UpdateLinkRequestDeleteAclsRequest | null = (r.int8() < 0 ? null : readUpdateLinkRequestDeleteAclsRequest(r, v))
+      const alterQuotas: UpdateLinkRequestAlterClientQuotasRequest | null = (r.int8() < 0 ? null : readUpdateLinkRequestAlterClientQuotasRequest(r, v))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { version, entries, isRemoved, createAcls, deleteAcls, alterQuotas, unknownTags }
+      }
+      return { version, entries, isRemoved, createAcls, deleteAcls, alterQuotas }
+    }
+
+    function writeUpdateLinkRequestCopiedAccess(w: Writer, x: Encodable<UpdateLinkRequestCopiedAccess>, v: number): void {
+      const version = x.version ?? 0
+      w.int32(version)
+      const entries = x.entries ?? []
+      w.unsignedVarint(entries.length + 1)
+      writeUpdateLinkRequestLedgerEntryList(w, entries, v)
+      const isRemoved = x.isRemoved ?? false
+      w.bool(isRemoved)
+      const createAcls = x.createAcls ?? null
+      if (createAcls === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeUpdateLinkRequestCreateAclsRequest(w, createAcls, v)
+      }
+      const deleteAcls = x.deleteAcls ?? null
+      if (deleteAcls === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeUpdateLinkRequestDeleteAclsRequest(w, deleteAcls, v)
+      }
+      const alterQuotas = x.alterQuotas ?? null
+      if (alterQuotas === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeUpdateLinkRequestAlterClientQuotasRequest(w, alterQuotas, v)
+      }
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestCreateAclsRequest(r: Reader, v: number): UpdateLinkRequestCreateAclsRequest {
+      const creations: readonly UpdateLinkRequestAclCreation[] = readUpdateLinkRequestAclCreationList(r, v, r.compactArrayCount(8))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { creations, unknownTags }
+      }
+      return { creations }
+    }
+
+    function writeUpdateLinkRequestCreateAclsRequest(w: Writer, x: Encodable<UpdateLinkRequestCreateAclsRequest>, v: number): void {
+      const creations = x.creations ?? []
+      w.unsignedVarint(creations.length + 1)
+      writeUpdateLinkRequestAclCreationList(w, creations, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestAclCreation(r: Reader, _v: number): UpdateLinkRequestAclCreation {
+      const resourceType: number = r.int8()
+      const resourceName: string = r.compactString()
+      const resourcePatternType: number = r.int8()
+      const principal: string = r.compactString()
+      const host: string = r.compactString()
+      const operation: number = r.int8()
+      const permissionType: number = r.int8()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          resourceType,
+          resourceName,
+          resourcePatternType,
+          principal,
+          host,
+          operation,
+          permissionType,
+          unknownTags,
+        }
+      }
+      return {
+        resourceType,
+        resourceName,
+        resourcePatternType,
+        principal,
+        host,
+        operation,
+        permissionType,
+      }
+    }
+
+    function readUpdateLinkRequestAclCreationList(r: Reader, v: number, count: number): UpdateLinkRequestAclCreation[] {
+      const list: UpdateLinkRequestAclCreation[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestAclCreation(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestAclCreation(w: Writer, x: Encodable<UpdateLinkRequestAclCreation>, _v: number): void {
+      const resourceType = x.resourceType ?? 0
+      w.int8(resourceType)
+      const resourceName = x.resourceName ?? ''
+      w.compactString(resourceName)
+      const resourcePatternType = x.resourcePatternType ?? 3
+      w.int8(resourcePatternType)
+      const principal = x.principal ?? ''
+      w.compactString(principal)
+      const host = x.host ?? ''
+      w.compactString(host)
+      const operation = x.operation ?? 0
+      w.int8(operation)
+      const permissionType = x.permissionType ?? 0
+      w.int8(permissionType)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestAclCreationList(w: Writer, list: readonly Encodable<UpdateLinkRequestAclCreation>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestAclCreation(w, item, v)
+    }
+
+    function readUpdateLinkRequestDeleteAclsRequest(r: Reader, v: number): UpdateLinkRequestDeleteAclsRequest {
+      const filters: readonly UpdateLinkRequestDeleteAclsFilter[] = readUpdateLinkRequestDeleteAclsFilterList(r, v, r.compactArrayCount(8))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { filters, unknownTags }
+      }
+      return { filters }
+    }
+
+    function writeUpdateLinkRequestDeleteAclsRequest(w: Writer, x: Encodable<UpdateLinkRequestDeleteAclsRequest>, v: number): void {
+      const filters = x.filters ?? []
+      w.unsignedVarint(filters.length + 1)
+      writeUpdateLinkRequestDeleteAclsFilterList(w, filters, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestDeleteAclsFilter(r: Reader, _v: number): UpdateLinkRequestDeleteAclsFilter {
+      const resourceTypeFilter: number = r.int8()
+      const resourceNameFilter: string | null = r.compactNullableString()
+      const patternTypeFilter: number = r.int8()
+      const principalFilter: string | null = r.compactNullableString()
+      const hostFilter: string | null = r.compactNullableString()
+      const operation: number = r.int8()
+      const permissionType: number = r.int8()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          resourceTypeFilter,
+          resourceNameFilter,
+          patternTypeFilter,
+          principalFilter,
+          hostFilter,
+          operation,
+          permissionType,
+          unknownTags,
+        }
+      }
+      return {
+        resourceTypeFilter,
+        resourceNameFilter,
+        patternTypeFilter,
+        principalFilter,
+        hostFilter,
+        operation,
+        permissionType,
+      }
+    }
+
+    function readUpdateLinkRequestDeleteAclsFilterList(r: Reader, v: number, count: number): UpdateLinkRequestDeleteAclsFilter[] {
+      const list: UpdateLinkRequestDeleteAclsFilter[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestDeleteAclsFilter(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestDeleteAclsFilter(w: Writer, x: Encodable<UpdateLinkRequestDeleteAclsFilter>, _v: number): void {
+      const resourceTypeFilter = x.resourceTypeFilter ?? 0
+      w.int8(resourceTypeFilter)
+      const resourceNameFilter = x.resourceNameFilter === undefined ? '' : x.resourceNameFilter
+      w.compactNullableString(resourceNameFilter)
+      const patternTypeFilter = x.patternTypeFilter ?? 3
+      w.int8(patternTypeFilter)
+      const principalFilter = x.principalFilter === undefined ? '' : x.principalFilter
+      w.compactNullableString(principalFilter)
+      const hostFilter = x.hostFilter === undefined ? '' : x.hostFilter
+      w.compactNullableString(hostFilter)
+      const operation = x.operation ?? 0
+      w.int8(operation)
+      const permissionType = x.permissionType ?? 0
+      w.int8(permissionType)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestDeleteAclsFilterList(w: Writer, list: readonly Encodable<UpdateLinkRequestDeleteAclsFilter>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestDeleteAclsFilter(w, item, v)
+    }
+
+    function readUpdateLinkRequestAlterClientQuotasRequest(r: Reader, v: number): UpdateLinkRequestAlterClientQuotasRequest {
+      const entries: readonly UpdateLinkRequestEntryData[] = readUpdateLinkRequestEntryDataList(r, v, r.compactArrayCount(3))
+      const validateOnly: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { entries, validateOnly, unknownTags }
+      }
+      return { entries, validateOnly }
+    }
+
+    function writeUpdateLinkRequestAlterClientQuotasRequest(w: Writer, x: Encodable<UpdateLinkRequestAlterClientQuotasRequest>, v: number): void {
+      const entries = x.entries ?? []
+      w.unsignedVarint(entries.length + 1)
+      writeUpdateLinkRequestEntryDataList(w, entries, v)
+      const validateOnly = x.validateOnly ?? false
+      w.bool(validateOnly)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestEntryData(r: Reader, v: number): UpdateLinkRequestEntryData {
+      const entity: readonly UpdateLinkRequestEntityData[] = readUpdateLinkRequestEntityDataList(r, v, r.compactArrayCount(3))
+      const ops: readonly UpdateLinkRequestOpData[] = readUpdateLinkRequestOpDataList(r, v, r.compactArrayCount(11))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { entity, ops, unknownTags }
+      }
+      return { entity, ops }
+    }
+
+    function readUpdateLinkRequestEntryDataList(r: Reader, v: number, count: number): UpdateLinkRequestEntryData[] {
+      const list: UpdateLinkRequestEntryData[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestEntryData(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestEntryData(w: Writer, x: Encodable<UpdateLinkRequestEntryData>, v: number): void {
+      const entity = x.entity ?? []
+      w.unsignedVarint(entity.length + 1)
+      writeUpdateLinkRequestEntityDataList(w, entity, v)
+      const ops = x.ops ?? []
+      w.unsignedVarint(ops.length + 1)
+      writeUpdateLinkRequestOpDataList(w, ops, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestEntryDataList(w: Writer, list: readonly Encodable<UpdateLinkRequestEntryData>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestEntryData(w, item, v)
+    }
+
+    function readUpdateLinkRequestEntityData(r: Reader, _v: number): UpdateLinkRequestEntityData {
+      const entityType: string = r.compactString()
+      const entityName: string | null = r.compactNullableString()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { entityType, entityName, unknownTags }
+      }
+      return { entityType, entityName }
+    }
+
+    function readUpdateLinkRequestEntityDataList(r: Reader, v: number, count: number): UpdateLinkRequestEntityData[] {
+      const list: UpdateLinkRequestEntityData[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestEntityData(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestEntityData(w: Writer, x: Encodable<UpdateLinkRequestEntityData>, _v: number): void {
+      const entityType = x.entityType ?? ''
+      w.compactString(entityType)
+      const entityName = x.entityName === undefined ? '' : x.entityName
+      w.compactNullableString(entityName)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestEntityDataList(w: Writer, list: readonly Encodable<UpdateLinkRequestEntityData>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestEntityData(w, item, v)
+    }
+
+    function readUpdateLinkRequestOpData(r: Reader, _v: number): UpdateLinkRequestOpData {
+      const key: string = r.compactString()
+      const value: number = r.float64()
+      const remove: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { key, value, remove, unknownTags }
+      }
+      return { key, value, remove }
+    }
+
+    function readUpdateLinkRequestOpDataList(r: Reader, v: number, count: number): UpdateLinkRequestOpData[] {
+      const list: UpdateLinkRequestOpData[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestOpData(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestOpData(w: Writer, x: Encodable<UpdateLinkRequestOpData>, _v: number): void {
+      const key = x.key ?? ''
+      w.compactString(key)
+      const value = x.value ?? 0
+      w.float64(value)
+      const remove = x.remove ?? false
+      w.bool(remove)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestOpDataList(w: Writer, list: readonly Encodable<UpdateLinkRequestOpData>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestOpData(w, item, v)
+    }
+
+    function readUpdateLinkRequestFollowedTopic(r: Reader, v: number): UpdateLinkRequestFollowedTopic {
+      const name: string = r.compactString()
+      const topicId: Uuid = r.uuid()
+      const sourceTopicId: Uuid = r.uuid()
+      const replicationFactor: number = r.int16()
+      const configs: readonly UpdateLinkRequestConfig[] = readUpdateLinkRequestConfigList(r, v, r.compactArrayCount(3))
+      const partitions: readonly UpdateLinkRequestFollowedPartition[] = readUpdateLinkRequestFollowedPartitionList(r, v, r.compactArrayCount(13))
+      const foreignAcls: UpdateLinkRequestForeignAcls | null = (r.int8() < 0 ? null : readUpdateLinkRequestForeignAcls(r, v))
+      const nowMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          name,
+          topicId,
+          sourceTopicId,
+          replicationFactor,
+          configs,
+          partitions,
+          foreignAcls,
+          nowMs,
+          unknownTags,
+        }
+      }
+      return {
+        name,
+        topicId,
+        sourceTopicId,
+        replicationFactor,
+        configs,
+        partitions,
+        foreignAcls,
+        nowMs,
+      }
+    }
+
+    function writeUpdateLinkRequestFollowedTopic(w: Writer, x: Encodable<UpdateLinkRequestFollowedTopic>, v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const sourceTopicId = x.sourceTopicId ?? ZERO_UUID
+      w.uuid(sourceTopicId)
+      const replicationFactor = x.replicationFactor ?? 0
+      w.int16(replicationFactor)
+      const configs = x.configs ?? []
+      w.unsignedVarint(configs.length + 1)
+      writeUpdateLinkRequestConfigList(w, configs, v)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeUpdateLinkRequestFollowedPartitionList(w, partitions, v)
+      const foreignAcls = x.foreignAcls ?? null
+      if (foreignAcls === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeUpdateLinkRequestForeignAcls(w, foreignAcls, v)
+      }
+      const nowMs = x.nowMs ?? 0
+      w.int64(nowMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestFollowedPartition(r: Reader, _v: number): UpdateLinkRequestFollowedPartition {
+      const sourceEpoch: number = r.int32()
+      const startOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { sourceEpoch, startOffset, unknownTags }
+      }
+      return { sourceEpoch, startOffset }
+    }
+
+    function readUpdateLinkRequestFollowedPartitionList(r: Reader, v: number, count: number): UpdateLinkRequestFollowedPartition[] {
+      const list: UpdateLinkRequestFollowedPartition[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestFollowedPartition(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestFollowedPartition(w: Writer, x: Encodable<UpdateLinkRequestFollowedPartition>, _v: number): void {
+      const sourceEpoch = x.sourceEpoch ?? 0
+      w.int32(sourceEpoch)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestFollowedPartitionList(w: Writer, list: readonly Encodable<UpdateLinkRequestFollowedPartition>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestFollowedPartition(w, item, v)
+    }
+
+    function readUpdateLinkRequestForeignAcls(r: Reader, v: number): UpdateLinkRequestForeignAcls {
+      const entries: readonly UpdateLinkRequestLedgerEntry[] = readUpdateLinkRequestLedgerEntryList(r, v, r.compactArrayCount(1))
+      const request: UpdateLinkRequestDeleteAclsRequest = readUpdateLinkRequestDeleteAclsRequest(r, v)
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { entries, request, unknownTags }
+      }
+      return { entries, request }
+    }
+
+    function writeUpdateLinkRequestForeignAcls(w: Writer, x: Encodable<UpdateLinkRequestForeignAcls>, v: number): void {
+      const entries = x.entries ?? []
+      w.unsignedVarint(entries.length + 1)
+      writeUpdateLinkRequestLedgerEntryList(w, entries, v)
+      const request = x.request ?? {}
+      writeUpdateLinkRequestDeleteAclsRequest(w, request, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestDiscardedTopic(r: Reader, _v: number): UpdateLinkRequestDiscardedTopic {
+      const topicId: Uuid = r.uuid()
+      const nowMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, nowMs, unknownTags }
+      }
+      return { topicId, nowMs }
+    }
+
+    function writeUpdateLinkRequestDiscardedTopic(w: Writer, x: Encodable<UpdateLinkRequestDiscardedTopic>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const nowMs = x.nowMs ?? 0
+      w.int64(nowMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestSourceId(r: Reader, _v: number): UpdateLinkRequestSourceId {
+      const topicId: Uuid = r.uuid()
+      const sourceTopicId: Uuid = r.uuid()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, sourceTopicId, unknownTags }
+      }
+      return { topicId, sourceTopicId }
+    }
+
+    function readUpdateLinkRequestSourceIdList(r: Reader, v: number, count: number): UpdateLinkRequestSourceId[] {
+      const list: UpdateLinkRequestSourceId[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestSourceId(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestSourceId(w: Writer, x: Encodable<UpdateLinkRequestSourceId>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const sourceTopicId = x.sourceTopicId ?? ZERO_UUID
+      w.uuid(sourceTopicId)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestSourceIdList(w: Writer, list: readonly Encodable<UpdateLinkRequestSourceId>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestSourceId(w, item, v)
+    }
+
+    function readUpdateLinkRequestReversedTopic(r: Reader, v: number): UpdateLinkRequestReversedTopic {
+      const topicId: Uuid = r.uuid()
+      const sourceTopicId: Uuid = r.uuid()
+      const formerRetentionMs: number = r.int64()
+      const isDrill: boolean = r.bool()
+      const partitions: readonly UpdateLinkRequestReversedPartition[] = readUpdateLinkRequestReversedPartitionList(r, v, r.compactArrayCount(45))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, sourceTopicId, formerRetentionMs, isDrill, partitions, unknownTags }
+      }
+      return { topicId, sourceTopicId, formerRetentionMs, isDrill, partitions }
+    }
+
+    function writeUpdateLinkRequestReversedTopic(w: Writer, x: Encodable<UpdateLinkRequestReversedTopic>, v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const sourceTopicId = x.sourceTopicId ?? ZERO_UUID
+      w.uuid(sourceTopicId)
+      const formerRetentionMs = x.formerRetentionMs ?? -1
+      w.int64(formerRetentionMs)
+      const isDrill = x.isDrill ?? false
+      w.bool(isDrill)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeUpdateLinkRequestReversedPartitionList(w, partitions, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestReversedPartition(r: Reader, _v: number): UpdateLinkRequestReversedPartition {
+      const leaderEpoch: number = r.int32()
+      const offset: number = r.int64()
+      const records: number = r.int64()
+      const sourceEpoch: number = r.int32()
+      const sharedEpoch: number = r.int32()
+      const tombstonesMs: number = r.int64()
+      const tombstonesOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return {
+          leaderEpoch,
+          offset,
+          records,
+          sourceEpoch,
+          sharedEpoch,
+          tombstonesMs,
+          tombstonesOffset,
+          unknownTags,
+        }
+      }
+      return { leaderEpoch, offset, records, sourceEpoch, sharedEpoch, tombstonesMs, tombstonesOffset }
+    }
+
+    function readUpdateLinkRequestReversedPartitionList(r: Reader, v: number, count: number): UpdateLinkRequestReversedPartition[] {
+      const list: UpdateLinkRequestReversedPartition[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestReversedPartition(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestReversedPartition(w: Writer, x: Encodable<UpdateLinkRequestReversedPartition>, _v: number): void {
+      const leaderEpoch = x.leaderEpoch ?? 0
+      w.int32(leaderEpoch)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      const records = x.records ?? 0
+      w.int64(records)
+      const sourceEpoch = x.sourceEpoch ?? 0
+      w.int32(sourceEpoch)
+      const sharedEpoch = x.sharedEpoch ?? 0
+      w.int32(sharedEpoch)
+      const tombstonesMs = x.tombstonesMs ?? 0
+      w.int64(tombstonesMs)
+      const tombstonesOffset = x.tombstonesOffset ?? 0
+      w.int64(tombstonesOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestReversedPartitionList(w: Writer, list: readonly Encodable<UpdateLinkRequestReversedPartition>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestReversedPartition(w, item, v)
+    }
+
+    function readUpdateLinkRequestResolvedStops(r: Reader, v: number): UpdateLinkRequestResolvedStops {
+      const topicId: Uuid = r.uuid()
+      const choice: string = r.compactString()
+      const partitions: readonly UpdateLinkRequestResolvedPartition[] = readUpdateLinkRequestResolvedPartitionList(r, v, r.compactArrayCount(9))
+      const nowMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, choice, partitions, nowMs, unknownTags }
+      }
+      return { topicId, choice, partitions, nowMs }
+    }
+
+    function writeUpdateLinkRequestResolvedStops(w: Writer, x: Encodable<UpdateLinkRequestResolvedStops>, v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const choice = x.choice ?? ''
+      w.compactString(choice)
+      const partitions = x.partitions ?? []
+      w.unsignedVarint(partitions.length + 1)
+      writeUpdateLinkRequestResolvedPartitionList(w, partitions, v)
+      const nowMs = x.nowMs ?? 0
+      w.int64(nowMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestResolvedPartition(r: Reader, _v: number): UpdateLinkRequestResolvedPartition {
+      const partition: number = r.int32()
+      const version: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { partition, version, unknownTags }
+      }
+      return { partition, version }
+    }
+
+    function readUpdateLinkRequestResolvedPartitionList(r: Reader, v: number, count: number): UpdateLinkRequestResolvedPartition[] {
+      const list: UpdateLinkRequestResolvedPartition[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestResolvedPartition(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestResolvedPartition(w: Writer, x: Encodable<UpdateLinkRequestResolvedPartition>, _v: number): void {
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const version = x.version ?? 0
+      w.int32(version)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestResolvedPartitionList(w: Writer, list: readonly Encodable<UpdateLinkRequestResolvedPartition>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestResolvedPartition(w, item, v)
+    }
+
+    function readUpdateLinkRequestRelease(r: Reader, v: number): UpdateLinkRequestRelease {
+      const topics: readonly UpdateLinkRequestReleasedTopic[] = readUpdateLinkRequestReleasedTopicList(r, v, r.compactArrayCount(21))
+      const state: string = r.compactString()
+      const endsLink: boolean = r.bool()
+      const nowMs: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topics, state, endsLink, nowMs, unknownTags }
+      }
+      return { topics, state, endsLink, nowMs }
+    }
+
+    function writeUpdateLinkRequestRelease(w: Writer, x: Encodable<UpdateLinkRequestRelease>, v: number): void {
+      const topics = x.topics ?? []
+      w.unsignedVarint(topics.length + 1)
+      writeUpdateLinkRequestReleasedTopicList(w, topics, v)
+      const state = x.state ?? ''
+      w.compactString(state)
+      const endsLink = x.endsLink ?? false
+      w.bool(endsLink)
+      const nowMs = x.nowMs ?? 0
+      w.int64(nowMs)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestReleasedTopic(r: Reader, _v: number): UpdateLinkRequestReleasedTopic {
+      const topicId: Uuid = r.uuid()
+      const partitionCount: number = r.int32()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, partitionCount, unknownTags }
+      }
+      return { topicId, partitionCount }
+    }
+
+    function readUpdateLinkRequestReleasedTopicList(r: Reader, v: number, count: number): UpdateLinkRequestReleasedTopic[] {
+      const list: UpdateLinkRequestReleasedTopic[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestReleasedTopic(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestReleasedTopic(w: Writer, x: Encodable<UpdateLinkRequestReleasedTopic>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partitionCount = x.partitionCount ?? -1
+      w.int32(partitionCount)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestReleasedTopicList(w: Writer, list: readonly Encodable<UpdateLinkRequestReleasedTopic>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestReleasedTopic(w, item, v)
+    }
+
+    function readUpdateLinkRequestDifference(r: Reader, _v: number): UpdateLinkRequestDifference {
+      const topicId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const difference: string = r.compactString()
+      const differenceEnd: number = r.int64()
+      const isRemoved: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, partition, difference, differenceEnd, isRemoved, unknownTags }
+      }
+      return { topicId, partition, difference, differenceEnd, isRemoved }
+    }
+
+    function readUpdateLinkRequestDifferenceList(r: Reader, v: number, count: number): UpdateLinkRequestDifference[] {
+      const list: UpdateLinkRequestDifference[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestDifference(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestDifference(w: Writer, x: Encodable<UpdateLinkRequestDifference>, _v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const difference = x.difference ?? ''
+      w.compactString(difference)
+      const differenceEnd = x.differenceEnd ?? 0
+      w.int64(differenceEnd)
+      const isRemoved = x.isRemoved ?? false
+      w.bool(isRemoved)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestDifferenceList(w: Writer, list: readonly Encodable<UpdateLinkRequestDifference>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestDifference(w, item, v)
+    }
+
+    function readUpdateLinkRequestPartitionUpdate(r: Reader, v: number): UpdateLinkRequestPartitionUpdate {
+      const topicId: Uuid = r.uuid()
+      const partition: number = r.int32()
+      const version: number = r.int32()
+      const leaderEpoch: number = r.int32()
+      const transition: UpdateLinkRequestTransition = readUpdateLinkRequestTransition(r, v)
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { topicId, partition, version, leaderEpoch, transition, unknownTags }
+      }
+      return { topicId, partition, version, leaderEpoch, transition }
+    }
+
+    function readUpdateLinkRequestPartitionUpdateList(r: Reader, v: number, count: number): UpdateLinkRequestPartitionUpdate[] {
+      const list: UpdateLinkRequestPartitionUpdate[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestPartitionUpdate(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestPartitionUpdate(w: Writer, x: Encodable<UpdateLinkRequestPartitionUpdate>, v: number): void {
+      const topicId = x.topicId ?? ZERO_UUID
+      w.uuid(topicId)
+      const partition = x.partition ?? 0
+      w.int32(partition)
+      const version = x.version ?? 0
+      w.int32(version)
+      const leaderEpoch = x.leaderEpoch ?? 0
+      w.int32(leaderEpoch)
+      const transition = x.transition ?? {}
+      writeUpdateLinkRequestTransition(w, transition, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestPartitionUpdateList(w: Writer, list: readonly Encodable<UpdateLinkRequestPartitionUpdate>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestPartitionUpdate(w, item, v)
+    }
+
+    function readUpdateLinkRequestTransition(r: Reader, v: number): UpdateLinkRequestTransition {
+      let append: UpdateLinkRequestAppend | null = null
+      let checkpoint: UpdateLinkRequestCheckpoint | null = null
+      let rewound: boolean = false
+      let trim: UpdateLinkRequestTrim | null = null
+      let restart: UpdateLinkRequestRestart | null = null
+      let stop: UpdateLinkRequestStop | null = null
+      let cut: UpdateLinkRequestCut | null = null
+      let unknownTags: UnknownTag[] | undefined
+      for (let tags = r.unsignedVarint(); tags > 0; tags--) {
+        const tag = r.unsignedVarint()
+        const end = r.tagEnd()
+        switch (tag) {
+          case 0:
+            append = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestAppend(r, v))
+            break
+          case 1:
+            checkpoint = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestCheckpoint(r, v))
+            break
+          case 2:
+            rewound = r.bool()
+            break
+          case 3:
+            trim = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestTrim(r, v))
+            break
+          case 4:
+            restart = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestRestart(r, v))
+            break
+          case 5:
+            stop = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestStop(r, v))
+            break
+          case 6:
+            cut = (r.unsignedVarint() === 0 ? null : readUpdateLinkRequestCut(r, v))
+            break
+          default:
+            unknownTags = r.unknownTag(unknownTags, tag, end)
+        }
+        r.finishTag(end)
+      }
+      if (unknownTags !== undefined) {
+        return { append, checkpoint, rewound, trim, restart, stop, cut, unknownTags }
+      }
+      return { append, checkpoint, rewound, trim, restart, stop, cut }
+    }
+
+    function writeUpdateLinkRequestTransition(w: Writer, x: Encodable<UpdateLinkRequestTransition>, v: number): void {
+      const append = x.append ?? null
+      const checkpoint = x.checkpoint ?? null
+      const rewound = x.rewound ?? false
+      const trim = x.trim ?? null
+      const restart = x.restart ?? null
+      const stop = x.stop ?? null
+      const cut = x.cut ?? null
+      const unknown = x.unknownTags ?? NO_UNKNOWN_TAGS
+      let tags = unknown.length
+      if (append !== null) tags++
+      if (checkpoint !== null) tags++
+      if (rewound) tags++
+      if (trim !== null) tags++
+      if (restart !== null) tags++
+      if (stop !== null) tags++
+      if (cut !== null) tags++
+      w.unsignedVarint(tags)
+      let next = 0
+      next = w.unknownTags(unknown, next, 0)
+      if (append !== null) {
+        const start = w.beginTag(0)
+        if (append === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestAppend(w, append, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 1)
+      if (checkpoint !== null) {
+        const start = w.beginTag(1)
+        if (checkpoint === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestCheckpoint(w, checkpoint, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 2)
+      if (rewound) {
+        const start = w.beginTag(2)
+        w.bool(rewound)
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 3)
+      if (trim !== null) {
+        const start = w.beginTag(3)
+        if (trim === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestTrim(w, trim, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 4)
+      if (restart !== null) {
+        const start = w.beginTag(4)
+        if (restart === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestRestart(w, restart, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 5)
+      if (stop !== null) {
+        const start = w.beginTag(5)
+        if (stop === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestStop(w, stop, v)
+        }
+        w.endTag(start)
+      }
+      next = w.unknownTags(unknown, next, 6)
+      if (cut !== null) {
+        const start = w.beginTag(6)
+        if (cut === null) w.unsignedVarint(0)
+        else {
+          w.unsignedVarint(1)
+          writeUpdateLinkRequestCut(w, cut, v)
+        }
+        w.endTag(start)
+      }
+      w.unknownTags(unknown, next, Number.MAX_SAFE_INTEGER)
+    }
+
+    function readUpdateLinkRequestAppend(r: Reader, v: number): UpdateLinkRequestAppend {
+      const sourceEpochs: readonly UpdateLinkRequestSourceEpoch[] = readUpdateLinkRequestSourceEpochList(r, v, r.compactArrayCount(13))
+      const tombstones: UpdateLinkRequestTombstones | null = (r.int8() < 0 ? null : readUpdateLinkRequestTombstones(r, v))
+      const reliesOn: UpdateLinkRequestEpochEnd | null = (r.int8() < 0 ? null : readUpdateLinkRequestEpochEnd(r, v))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { sourceEpochs, tombstones, reliesOn, unknownTags }
+      }
+      return { sourceEpochs, tombstones, reliesOn }
+    }
+
+    function writeUpdateLinkRequestAppend(w: Writer, x: Encodable<UpdateLinkRequestAppend>, v: number): void {
+      const sourceEpochs = x.sourceEpochs ?? []
+      w.unsignedVarint(sourceEpochs.length + 1)
+      writeUpdateLinkRequestSourceEpochList(w, sourceEpochs, v)
+      const tombstones = x.tombstones ?? null
+      if (tombstones === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeUpdateLinkRequestTombstones(w, tombstones, v)
+      }
+      const reliesOn = x.reliesOn ?? null
+      if (reliesOn === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeUpdateLinkRequestEpochEnd(w, reliesOn, v)
+      }
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestSourceEpoch(r: Reader, _v: number): UpdateLinkRequestSourceEpoch {
+      const epoch: number = r.int32()
+      const startOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { epoch, startOffset, unknownTags }
+      }
+      return { epoch, startOffset }
+    }
+
+    function readUpdateLinkRequestSourceEpochList(r: Reader, v: number, count: number): UpdateLinkRequestSourceEpoch[] {
+      const list: UpdateLinkRequestSourceEpoch[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestSourceEpoch(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestSourceEpoch(w: Writer, x: Encodable<UpdateLinkRequestSourceEpoch>, _v: number): void {
+      const epoch = x.epoch ?? 0
+      w.int32(epoch)
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestSourceEpochList(w: Writer, list: readonly Encodable<UpdateLinkRequestSourceEpoch>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestSourceEpoch(w, item, v)
+    }
+
+    function readUpdateLinkRequestTombstones(r: Reader, _v: number): UpdateLinkRequestTombstones {
+      const timeMs: number = r.int64()
+      const offset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { timeMs, offset, unknownTags }
+      }
+      return { timeMs, offset }
+    }
+
+    function writeUpdateLinkRequestTombstones(w: Writer, x: Encodable<UpdateLinkRequestTombstones>, _v: number): void {
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      const offset = x.offset ?? 0
+      w.int64(offset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestEpochEnd(r: Reader, _v: number): UpdateLinkRequestEpochEnd {
+      const epoch: number = r.int32()
+      const endOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { epoch, endOffset, unknownTags }
+      }
+      return { epoch, endOffset }
+    }
+
+    function writeUpdateLinkRequestEpochEnd(w: Writer, x: Encodable<UpdateLinkRequestEpochEnd>, _v: number): void {
+      const epoch = x.epoch ?? 0
+      w.int32(epoch)
+      const endOffset = x.endOffset ?? 0
+      w.int64(endOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestCheckpoint(r: Reader, v: number): UpdateLinkRequestCheckpoint {
+      const tombstones: UpdateLinkRequestTombstones | null = (r.int8() < 0 ? null : readUpdateLinkRequestTombstones(r, v))
+      const hasCaughtUp: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { tombstones, hasCaughtUp, unknownTags }
+      }
+      return { tombstones, hasCaughtUp }
+    }
+
+    function writeUpdateLinkRequestCheckpoint(w: Writer, x: Encodable<UpdateLinkRequestCheckpoint>, v: number): void {
+      const tombstones = x.tombstones ?? null
+      if (tombstones === null) w.int8(-1)
+      else {
+        w.int8(1)
+        writeUpdateLinkRequestTombstones(w, tombstones, v)
+      }
+      const hasCaughtUp = x.hasCaughtUp ?? false
+      w.bool(hasCaughtUp)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestTrim(r: Reader, _v: number): UpdateLinkRequestTrim {
+      const groupStartOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { groupStartOffset, unknownTags }
+      }
+      return { groupStartOffset }
+    }
+
+    function writeUpdateLinkRequestTrim(w: Writer, x: Encodable<UpdateLinkRequestTrim>, _v: number): void {
+      const groupStartOffset = x.groupStartOffset ?? 0
+      w.int64(groupStartOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestRestart(r: Reader, _v: number): UpdateLinkRequestRestart {
+      const startOffset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { startOffset, unknownTags }
+      }
+      return { startOffset }
+    }
+
+    function writeUpdateLinkRequestRestart(w: Writer, x: Encodable<UpdateLinkRequestRestart>, _v: number): void {
+      const startOffset = x.startOffset ?? 0
+      w.int64(startOffset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestStop(r: Reader, _v: number): UpdateLinkRequestStop {
+      const reason: string = r.compactString()
+      const message: string = r.compactString()
+      const offset: number = r.int64()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { reason, message, offset, unknownTags }
+      }
+      return { reason, message, offset }
+    }
+
+    function writeUpdateLinkRequestStop(w: Writer, x: Encodable<UpdateLinkRequestStop>, _v: number): void {
+      const reason = x.reason ?? ''
+      w.compactString(reason)
+      const message = x.message ?? ''
+      w.compactString(message)
+      const offset = x.offset ?? -1
+      w.int64(offset)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestCut(r: Reader, _v: number): UpdateLinkRequestCut {
+      const leaderEpoch: number = r.int32()
+      const logEndOffset: number = r.int64()
+      const timeMs: number = r.int64()
+      const groupStartOffset: number = r.int64()
+      const isComplete: boolean = r.bool()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { leaderEpoch, logEndOffset, timeMs, groupStartOffset, isComplete, unknownTags }
+      }
+      return { leaderEpoch, logEndOffset, timeMs, groupStartOffset, isComplete }
+    }
+
+    function writeUpdateLinkRequestCut(w: Writer, x: Encodable<UpdateLinkRequestCut>, _v: number): void {
+      const leaderEpoch = x.leaderEpoch ?? 0
+      w.int32(leaderEpoch)
+      const logEndOffset = x.logEndOffset ?? 0
+      w.int64(logEndOffset)
+      const timeMs = x.timeMs ?? 0
+      w.int64(timeMs)
+      const groupStartOffset = x.groupStartOffset ?? 0
+      w.int64(groupStartOffset)
+      const isComplete = x.isComplete ?? false
+      w.bool(isComplete)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function readUpdateLinkRequestExportedUser(r: Reader, v: number): UpdateLinkRequestExportedUser {
+      const name: string = r.compactString()
+      const credentials: readonly UpdateLinkRequestExportedCredential[] = readUpdateLinkRequestExportedCredentialList(r, v, r.compactArrayCount(9))
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { name, credentials, unknownTags }
+      }
+      return { name, credentials }
+    }
+
+    function readUpdateLinkRequestExportedUserList(r: Reader, v: number, count: number): UpdateLinkRequestExportedUser[] {
+      const list: UpdateLinkRequestExportedUser[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestExportedUser(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestExportedUser(w: Writer, x: Encodable<UpdateLinkRequestExportedUser>, v: number): void {
+      const name = x.name ?? ''
+      w.compactString(name)
+      const credentials = x.credentials ?? []
+      w.unsignedVarint(credentials.length + 1)
+      writeUpdateLinkRequestExportedCredentialList(w, credentials, v)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestExportedUserList(w: Writer, list: readonly Encodable<UpdateLinkRequestExportedUser>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestExportedUser(w, item, v)
+    }
+
+    function readUpdateLinkRequestExportedCredential(r: Reader, _v: number): UpdateLinkRequestExportedCredential {
+      const mechanism: number = r.int8()
+      const iterations: number = r.int32()
+      const salt: Buffer = r.compactBytes()
+      const storedKey: Buffer = r.compactBytes()
+      const serverKey: Buffer = r.compactBytes()
+      const unknownTags = r.unknownTags()
+      if (unknownTags !== undefined) {
+        return { mechanism, iterations, salt, storedKey, serverKey, unknownTags }
+      }
+      return { mechanism, iterations, salt, storedKey, serverKey }
+    }
+
+    function readUpdateLinkRequestExportedCredentialList(r: Reader, v: number, count: number): UpdateLinkRequestExportedCredential[] {
+      const list: UpdateLinkRequestExportedCredential[] = []
+      for (let i = 0; i < count; i++) list.push(readUpdateLinkRequestExportedCredential(r, v))
+      return list
+    }
+
+    function writeUpdateLinkRequestExportedCredential(w: Writer, x: Encodable<UpdateLinkRequestExportedCredential>, _v: number): void {
+      const mechanism = x.mechanism ?? 0
+      w.int8(mechanism)
+      const iterations = x.iterations ?? 0
+      w.int32(iterations)
+      const salt = x.salt ?? NO_BYTES
+      w.compactBytes(salt)
+      const storedKey = x.storedKey ?? NO_BYTES
+      w.compactBytes(storedKey)
+      const serverKey = x.serverKey ?? NO_BYTES
+      w.compactBytes(serverKey)
+      w.unknownTagsOnly(x.unknownTags)
+    }
+
+    function writeUpdateLinkRequestExportedCredentialList(w: Writer, list: readonly Encodable<UpdateLinkRequestExportedCredential>[], v: number): void {
+      for (const item of list) writeUpdateLinkRequestExportedCredential(w, item, v)
     }
 
     return { read: readUpdateLinkRequest, write: writeUpdateLinkRequest, defaults: defaultUpdateLinkRequest }
@@ -5469,7 +8268,7 @@ export interface UpdateLinkResponse {
 export const updateLinkResponseCodec: MessageCodec<UpdateLinkResponse> = defineCodec({
   name: 'UpdateLinkResponse',
   apiKey: 10027,
-  versions: [0, 0],
+  versions: [0, 1],
   flexibleFrom: 0,
   functions: () => {
     function defaultUpdateLinkResponse(): UpdateLinkResponse {

@@ -8,12 +8,8 @@ export function legacyChange(change: LinkChange): Buffer {
 }
 
 export function legacyChangeIn(json: Buffer): LinkChange {
-  const change = JSON.parse(json.toString(), revivedBuffer) as LinkChange
+  const change = JSON.parse(json.toString()) as LinkChange
   return withEntries(change, (texts: string[]) => texts.flatMap((text) => legacyEntryIn(text) ?? [])) as LinkChange
-}
-
-function revivedBuffer(_key: string, value: { readonly type?: unknown; readonly data?: unknown } | null): unknown {
-  return value?.type === 'Buffer' && Array.isArray(value.data) ? Buffer.from(value.data) : value
 }
 
 function withEntries(change: LinkChange, convert: (entries: never) => unknown[]): object {

@@ -1,7 +1,7 @@
 import { ApiKey, ErrorCode, uuidFromBytes, ZERO_UUID } from '@kavka/protocol'
 import type { LinkRecord, UpdateLinkResponse } from '@kavka/protocol'
 import { TestCluster } from '../../testing/test-cluster.ts'
-import { legacyChange } from './legacy-link-changes.ts'
+import { updateLinkRequest } from './link-change-messages.ts'
 import type { LinkChange } from './link-change.ts'
 import { newTerm } from './runner-term.ts'
 
@@ -40,13 +40,10 @@ function quotaChange(isRemoved: boolean): LinkChange {
 
 function linkedCluster() {
   const cluster = new TestCluster().start(1)
-  const update = (change: LinkChange, term = ZERO_UUID): number =>
-    cluster.request<UpdateLinkResponse>(ApiKey.UpdateLink, 0, {
-      brokerId: 1,
-      linkId: LINK.linkId,
-      term,
-      change: legacyChange(change),
-    }).errorCode
+  const update = (change: LinkChange, term = ZERO_UUID): number => {
+    const { apiVersion, body } = updateLinkRequest(5, { brokerId: 1, linkId: LINK.linkId, term }, change)
+    return cluster.request<UpdateLinkResponse>(ApiKey.UpdateLink, apiVersion, body).errorCode
+  }
   update({ kind: 'put', link: LINK })
   update({ kind: 'entries', entries, isRemoved: false })
   return { cluster, update }

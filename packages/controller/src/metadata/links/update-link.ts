@@ -18,7 +18,7 @@ import type { Update } from '../runner-updates.ts'
 import { isLiveOrRestorable } from '../trash/trashed-topics.ts'
 import { decideDiscard } from './auto-created-topics.ts'
 import { decideCopiedAccess } from './copied-access.ts'
-import { legacyChangeIn } from './legacy-link-changes.ts'
+import { changeIn } from './link-change-messages.ts'
 import { decideCopiedUsers } from './copied-users.ts'
 import type { LinkChange } from './link-change.ts'
 import { decideResolve, differenceRecords, partitionUpdates } from './linked-partitions.ts'
@@ -31,6 +31,7 @@ const LINKS_MAX = 32
 /** The other entries of a ledger are reports, which say nothing about another link. */
 const OWNED_KINDS: readonly LedgerKind[] = ['acl', 'quota', 'group', 'setting']
 const RECORDS_PER_PASS_MAX = 1_000
+const UNKNOWN_CHANGE = 'The active controller does not know this change. Upgrade all nodes'
 
 export function decideUpdateLink(context: DecisionContext, request: UpdateLinkRequest): Update {
   const tooLarge = 'The change exceeds the size of one metadata batch, which is about 10,000 partitions or topics'
@@ -40,9 +41,11 @@ export function decideUpdateLink(context: DecisionContext, request: UpdateLinkRe
   }
 }
 
-function decideChange(context: DecisionContext, { brokerId, linkId, term, change: text }: UpdateLinkRequest): Update {
+function decideChange(context: DecisionContext, request: UpdateLinkRequest): Update {
   const { image } = context
-  const change = legacyChangeIn(text)
+  const { brokerId, linkId, term } = request
+  const change = changeIn(request)
+  if (change === null) return rejected(ErrorCode.UNSUPPORTED_VERSION, UNKNOWN_CHANGE)
   if (change.kind === 'partitions') return updated(partitionUpdates(image, brokerId, change.updates))
   if (brokerId !== runnerOf(image))
     return rejected(ErrorCode.NOT_COORDINATOR, `Broker ${brokerId} is not the link runner`)
@@ -75,10 +78,7 @@ function decideChange(context: DecisionContext, { brokerId, linkId, term, change
     case 'access':
       return decideCopiedAccess(context, link, change)
     default:
-      return rejected(
-        ErrorCode.UNSUPPORTED_VERSION,
-        'The active controller does not know this change. Upgrade all nodes',
-      )
+      return rejected(ErrorCode.UNSUPPORTED_VERSION, UNKNOWN_CHANGE)
   }
 }
 
