@@ -62,8 +62,11 @@ async function localBatch({ view, position }: LedPartition, offset: number): Pro
     bytesMax: 1,
     minimum: 'at-least-one-batch',
   })
+  const place = offset < view.log.logStartOffset ? 'the bucket' : 'the disk'
   if (read.kind === 'failed')
-    throw new ClientError(`Failed to read the last copied records, to compare them with the source: ${read.message}`)
+    throw new ClientError(
+      `Failed to read the last copied records from ${place}, to compare them with the source: ${read.message}`,
+    )
   if (read.kind !== 'read') return []
   const records = read.sizeBytes === 0 ? null : recordsOf(Buffer.concat(read.records), 0)
   read.memory?.giveBack()

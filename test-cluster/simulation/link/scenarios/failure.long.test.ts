@@ -1,5 +1,5 @@
 /** Scripted scenarios of changes in the source that the standby must not follow. */
-import { alterConfigs, alterReassignments, commitOffsets, deleteTopics, fetchCommitted } from '@kavka/client'
+import { alterConfigs, alterReassignments, commitOffsets, deleteTopics } from '@kavka/client'
 import { topicOverrides } from '@kavka/controller'
 import { ConfigResourceType, nodeId } from '@kavka/protocol'
 import { filesIn } from '../../operator/disk-copies.ts'
@@ -174,26 +174,24 @@ describe('a link notices a source that was restored from a cold backup', () => {
     }))
 })
 
-test.each([0, 4])(
-  'a rewind copies a restored source again although it looks truncated (log start offset %i)',
-  (start) =>
-    withTwoClusters({}, async (source, target) => {
-      await source.fill('orders', 1)
-      const restore = await coldBackup(source)
-      await source.produce('orders', 5)
-      await source.trim('orders', start)
-      await target.follow(source, 'orders')
-      await target.commit('moved', 'orders', 6)
-      await target.link('pause')
-      await restore()
-      await source.produce('orders', 2, { key: 'new' })
-      await target.link('resume')
-      expect((await target.untilStopped('orders')).message).toContain('at offsets 3 to 5')
-      const { warnings } = await target.link('resolve', { choice: 'rewind' })
-      expect(warnings).toEqual([expect.stringContaining("go back to the source's log start offset: orders-0")])
-      await target.untilEqual(source, 'orders')
-      expect(await target.committed('moved', 'orders')).toBe(0)
-    }),
+test.each([0, 4])('a restored source needs a recopy although it looks truncated (log start offset %i)', (start) =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 1)
+    const restore = await coldBackup(source)
+    await source.produce('orders', 5)
+    await source.trim('orders', start)
+    await target.follow(source, 'orders')
+    await target.commit('moved', 'orders', 6)
+    await target.link('pause')
+    await restore()
+    await source.produce('orders', 2, { key: 'new' })
+    await target.link('resume')
+    expect((await target.untilStopped('orders')).message).toContain('at offsets 3 to 5')
+    await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow(/below offset 3 .* Choose recopy$/)
+    expect(await target.committed('moved', 'orders')).toBe(6)
+    await target.link('resolve', { choice: 'recopy' })
+    await target.untilEqual(source, 'orders')
+  }),
 )
 
 test('the failover of an expired partition counts the records that it lacks', () =>
@@ -208,44 +206,15 @@ test('the failover of an expired partition counts the records that it lacks', ()
     expect((await target.link('failover')).partitions).toMatchObject([{ missingRecords: 5 }])
   }))
 
-test("a cutover names the source's records below the start of the copy, also after a restart without the source", () =>
+test("a verification names the source's records below the start of the copy", () =>
   withTwoClusters({}, async (source, target) => {
     await source.fill('orders', 3)
     const restore = await coldBackup(source)
     await source.trim('orders', 2)
     await target.follow(source, 'orders')
     await restore()
-    const warning: unknown = expect.stringContaining('older records than the copy of orders-0 (2 offsets)')
-    expect((await target.link('promote', { validateOnly: true })).warnings).toEqual([warning])
-    target.disconnect(source)
-    await target.restart('kill')
-    expect((await target.link('failover')).warnings).toContainEqual(warning)
-  }))
-
-test("a rewind that keeps no record starts at the source's log start offset", () =>
-  withTwoClusters({}, async (source, target) => {
-    await source.createTopic('orders', {})
-    const restore = await coldBackup(source)
-    await source.produce('orders', 5)
-    await target.follow(source, 'orders')
-    const { leaderEpoch } = target.hosts.image.topics.byName.get('orders')!.partitions[0]!
-    await commitOffsets(target.kafka, 'moved', [{ topic: 'orders', partition: 0, offset: 5, leaderEpoch }])
-    await target.link('pause')
-    await restore()
-    await source.produce('orders', 3, { key: 'new' })
-    await source.trim('orders', 1)
-    await target.link('resume')
-    await target.untilStopped('orders')
-    await target.link('pause')
-    await target.link('resolve', { choice: 'rewind' })
-    await target.restart('kill')
-    expect(target.cluster.node(nodeId(1))!.replicas!.partition({ topic: 'orders', partition: 0 })!.log).toMatchObject({
-      logStartOffset: 1,
-      logEndOffset: 1,
-    })
-    await target.link('resume')
-    await target.untilEqual(source, 'orders')
-    expect(await fetchCommitted(target.kafka, 'moved', null)).toMatchObject([{ offset: 1, leaderEpoch: -1 }])
+    const message: unknown = expect.stringContaining('The copy began at offset 2, but the source now starts at 0')
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'different', message }])
   }))
 
 test('a rewind is refused if the source has recreated the topic since the stop', () =>
@@ -284,7 +253,7 @@ test('a local group continues after the records that a skip has left out', () =>
     expect(await target.committed('moved', 'orders')).toBe(4)
   }))
 
-test('a rewound partition does not skip expired records as a new one does', () =>
+test('a rewound partition does not skip expired records as a first copy does', () =>
   withTwoClusters({}, async (source, target) => {
     await source.createTopic('orders', {})
     const restore = await coldBackup(source)
@@ -296,6 +265,49 @@ test('a rewound partition does not skip expired records as a new one does', () =
     await source.trim('orders', 1)
     await target.link('resolve', { choice: 'rewind' })
     expect((await target.untilStopped('orders')).reason).toBe('expired')
+  }))
+
+test('a first copy continues when retention overtakes it, and stops for that only after it has caught up', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 6)
+    await source.commit('billing', 'orders', 1)
+    await target.link('create', { from: source, throttle: 1 })
+    await target.sleep(4 * SYNC_MS)
+    expect(await target.consume('orders')).toEqual([0])
+    await source.trim('orders', 4)
+    await target.restart('kill')
+    await target.link('set', { throttle: 0 })
+    await target.untilEqual(source, 'orders')
+    expect(await target.committed('billing', 'orders')).toBe(4)
+    await target.link('pause')
+    await source.produce('orders', 3)
+    await source.trim('orders', 8)
+    await target.restart('kill')
+    await target.link('resume')
+    expect((await target.untilStopped('orders')).message).toContain('deleted offsets 6 to 7')
+  }))
+
+test('the lag in records is unknown whenever the leader does not see the end of the source', () =>
+  withTwoClusters({}, async (source, target) => {
+    await source.fill('orders', 5)
+    await source.trim('orders', 3)
+    await target.follow(source, 'orders')
+    const lag = async () => {
+      await target.sleep(SYNC_MS)
+      const { lagRecords, lagMs } = await target.linkStatus()
+      return [lagRecords, lagMs && lagMs >= SYNC_MS - 1_000 ? 'growing' : lagMs]
+    }
+    expect(await lag()).toEqual([0, 0])
+    await target.link('pause')
+    expect((await target.linkStatus()).lagRecords).toBeNull()
+    await source.produce('orders', 1)
+    expect(await lag()).toEqual([null, 'growing'])
+    await target.link('resume')
+    expect(await lag()).toEqual([0, 0])
+    target.disconnect(source)
+    expect(await lag()).toEqual([null, 'growing'])
+    await target.restart('kill')
+    expect(await lag()).toEqual([null, null])
   }))
 
 test('a skip accepts only the expired records that its stop has named', () =>
@@ -312,7 +324,7 @@ test('a skip accepts only the expired records that its stop has named', () =>
     expect((await target.untilStopped('orders')).message).toContain('offsets 2 to 3')
   }))
 
-test('an old empty partition does not skip expired records as a new one does', () =>
+test('an empty partition that has caught up stops for expired records', () =>
   withTwoClusters({}, async (source, target) => {
     await source.createTopic('orders', { 'delete.retention.ms': '1000' })
     await target.follow(source, 'orders')

@@ -31,15 +31,14 @@ async function copyFirstGap(original: LinkedCluster): Promise<void> {
   await original.until(() => (replica()?.log.logEndOffset ?? 0) > 1)
 }
 
-test('a reversal names a partition that only this cluster has compacted for a while', () =>
+test('a reversal returns the keys of a partition that only this cluster has compacted for a while', () =>
   withTwoClusters({ source }, async (original, standby) => {
     await createOrders(original)
     await standby.follow(original, 'orders')
     await standby.link('failover')
-    const warnings = async () => (await original.link('reverse', { from: standby, validateOnly: true })).warnings.join()
-    expect(await warnings()).not.toContain('compacted')
     await compactOnce(original)
-    expect(await warnings()).toContain('can lack records that the source keeps: orders-0')
+    await original.link('reverse', { from: standby })
+    await original.untilEqual(standby, 'orders')
   }))
 
 test('a planned reversal keeps the log of a replica that was rebuilt after the last record', () =>
@@ -173,11 +172,11 @@ describe('a tiered copy without local records', () => {
       await standby.untilRemote('orders')
       await original.electUnclean('orders', 3)
       await standby.link('set', { throttle: 0 })
-      expect((await standby.untilStopped('orders')).message).toContain('may have replaced records')
+      expect((await standby.untilStopped('orders')).message).toContain('may have replaced compacted records')
     }))
 })
 
-test('a reversal and a verification report records that a shorter compaction lag has removed', () =>
+test('a verification reports records that a shorter compaction lag has removed', () =>
   withTwoClusters({ source }, async (original, standby) => {
     await createOrders(original, { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': '86400000' })
     await original.produce('orders', 6, { key: 'account' })
@@ -185,7 +184,7 @@ test('a reversal and a verification report records that a shorter compaction lag
     await standby.link('promote')
     await original.configure('orders', { 'min.compaction.lag.ms': '0' })
     await original.until(async () => !(await original.consume('orders')).includes(0))
-    expect((await original.link('reverse', { from: standby })).warnings.join()).toContain('shorter min.compaction.lag')
+    await original.link('reverse', { from: standby })
     await original.sleep(SYNC_MS)
     expect((await original.link('verify')).partitions).toMatchObject([
       { verdict: 'different', message: expect.stringContaining('offset 0, which is younger than') },

@@ -8,7 +8,7 @@ import type { LinkedCluster } from '../linked-cluster.ts'
 
 const LOSS = 'lost offsets 0 to 0 to corruption'
 
-test.each(['recopy', 'retry'] as const)('the partition stops once (choice: %s)', (choice) =>
+test('the partition stops until it is copied again', () =>
   withLinkedOrders(6, async (source, target) => {
     await target.link('pause')
     await target.loseFirstRecord('orders')
@@ -16,13 +16,14 @@ test.each(['recopy', 'retry'] as const)('the partition stops once (choice: %s)',
     await target.link('resume')
     expect(await target.untilStopped('orders')).toMatchObject({ reason: 'unreadable' })
     expect((await target.link('promote')).obstacles.join()).toContain(LOSS)
-    await target.link('resolve', { choice })
+    await target.link('resolve', { choice: 'retry' })
+    expect((await target.untilStopped('orders')).message).toContain(LOSS)
+    await target.link('resolve', { choice: 'recopy' })
     await target.restart('power')
     await target.untilCopied(source, 'orders')
     expect((await target.link('promote')).obstacles).toEqual([])
-    expect(await target.consume('orders')).toHaveLength(choice === 'recopy' ? 6 : 5)
-  }),
-)
+    expect(await target.consume('orders')).toHaveLength(6)
+  }))
 
 async function replaceReplicas(cluster: LinkedCluster): Promise<void> {
   await alterReassignments(cluster.kafka, [{ topic: 'orders', partition: 0, replicas: [3] }])

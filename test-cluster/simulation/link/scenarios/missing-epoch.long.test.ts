@@ -1,5 +1,5 @@
 /** A source whose leader epochs the link cannot check. */
-import { BrokerConnection, cutoverChecklist } from '@kavka/client'
+import { BrokerConnection } from '@kavka/client'
 import { batchBaseOffset, batchesIn, batchLeaderEpoch, ErrorCode, setBaseOffsetAndLeaderEpoch } from '@kavka/protocol'
 import type { FetchResponse, NodeId, OffsetForLeaderEpochResponse } from '@kavka/protocol'
 import { TIERED } from '../../tiering/tiered-cluster.ts'
@@ -51,41 +51,32 @@ async function copyWithPause(source: LinkedCluster, target: LinkedCluster): Prom
   await target.untilCopied(source, 'orders')
 }
 
-async function adviceAfterPause(source: LinkedCluster, target: LinkedCluster) {
-  await copyWithPause(source, target)
-  const [step] = cutoverChecklist(await target.linkStatus())
-  return { step, warnings: (await target.link('promote')).warnings }
-}
-
 test.each([
   ['has records without leader epochs', eraseEpochs],
   ['has a batch with a corrupt leader epoch', () => changeEpochs((epoch, offset) => (offset === 1 ? 256 : epoch))],
   ['denies OffsetForLeaderEpoch', denyEpochs],
-])('the checklist and the promotion advise a verification if the source %s', (_, hideEpochs) =>
+])('the copy continues and is verified if the source %s', (_, hideEpochs) =>
   withTwoClusters({}, async (source, target) => {
     hideEpochs()
-    expect(await adviceAfterPause(source, target)).toMatchObject({
-      step: { state: 'unknown', command: 'kavka link verify east-west' },
-      warnings: [expect.stringContaining('missed an unclean leader election: orders-0')],
-    })
+    await copyWithPause(source, target)
+    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal', records: 4 }])
   }),
 )
 
-test('a failover still warns after a restart without the source', () =>
-  withTwoClusters({}, async (source, target) => {
+test('a verification stops a copy that has missed an unclean election in a source without leader epochs', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
+    const timestamp = Math.floor(source.client.process.wallMs())
     eraseEpochs()
-    await copyWithPause(source, target)
+    await source.fill('orders', 1, {}, [2, 3])
+    await source.hosts.stop(3 as NodeId, 'clean')
+    for (const key of ['old', 'last']) await source.produce('orders', 1, { key, timestamp })
+    await target.follow(source, 'orders')
     await target.link('pause')
-    await target.restart('kill')
-    expect((await target.link('failover')).warnings).toContainEqual(expect.stringContaining('election: orders-0'))
-  }))
-
-test('a source with leader epochs needs no verification, also after a reversal', () =>
-  withTwoClusters({}, async (source, target) => {
-    expect(await adviceAfterPause(source, target)).toMatchObject({ step: { state: 'done' }, warnings: [] })
-    await source.link('reverse', { from: target })
-    await source.untilCopied(target, 'orders')
-    expect((await source.link('promote')).warnings).toEqual([])
+    await source.electUnclean('orders', 3)
+    for (const key of ['new', 'last']) await source.produce('orders', 1, { key, timestamp })
+    await target.link('resume')
+    await target.link('verify')
+    expect((await target.untilStopped('orders')).choices[0]).toBe('recopy')
   }))
 
 test.each([1, 2, 256, -(2 ** 31)])('an epoch that corruption has changed by %i hides no unclean election', (change) =>

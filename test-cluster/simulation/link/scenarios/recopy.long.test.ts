@@ -1,5 +1,5 @@
 /** Scripted scenarios of a link that copies a compacted partition again. */
-import { alterReassignments, commitOffsets, fetchCommitted } from '@kavka/client'
+import { alterReassignments } from '@kavka/client'
 import { cutOffsetOf } from '@kavka/controller'
 import { ClientRole, ErrorCode, nodeId } from '@kavka/protocol'
 import type { OffsetForLeaderEpochResponse } from '@kavka/protocol'
@@ -58,7 +58,7 @@ test('a restart continues the copy of an emptied log, also if the clock is behin
     }
     await original.link('reverse', { from: standby, throttle: 1 })
     await original.sleep(SYNC_MS)
-    expect((await original.linkStatus()).lagMs).toBeGreaterThan(0)
+    expect((await original.linkStatus()).lagRecords).toBeGreaterThan(0)
     await original.restart('kill')
     await original.link('set', { throttle: 0 })
     await original.untilCopied(standby, 'orders')
@@ -227,13 +227,9 @@ describe('a replica that has copied a compacted log', () => {
       await original.hosts.stop(nodeId(3), 'clean')
       await replaceFirstRecord(original)
       await standby.follow(original, 'orders', { replicationFactor: 1 })
-      const leaderEpoch = recordOf(standby).firstEpoch
-      await commitOffsets(standby.kafka, 'local', [{ topic: 'orders', partition: 0, offset: 8, leaderEpoch }])
       await original.electUnclean('orders', 3)
-      expect(await standby.untilStopped('orders')).toMatchObject({ reason: 'truncated' })
-      await standby.link('resolve', { choice: 'rewind' })
-      // The emptied log no longer has the committed epoch, so a client would read it from its start.
-      expect(await fetchCommitted(standby.kafka, 'local', null)).toMatchObject([{ offset: 2, leaderEpoch: -1 }])
+      expect(await standby.untilStopped('orders')).toMatchObject({ reason: 'truncated', choices: ['recopy', 'retry'] })
+      await standby.link('resolve', { choice: 'recopy' })
       await standby.untilCopied(original, 'orders')
       expect(await standby.consume('orders')).toEqual([0, 1])
     }))
@@ -247,8 +243,8 @@ describe('a replica that has copied a compacted log', () => {
       await copyGap(original, standby)
       await original.electUnclean('orders', 3)
       await standby.link('set', { throttle: 0 })
-      expect((await standby.untilStopped('orders')).message).toContain('may have replaced records')
-      await standby.link('resolve', { choice: 'rewind' })
+      expect((await standby.untilStopped('orders')).message).toContain('may have replaced compacted records')
+      await standby.link('resolve', { choice: 'recopy' })
       await standby.untilEqual(original, 'orders')
       expect(await standby.consume('orders')).toEqual([0, 1, 2])
     }))
@@ -258,23 +254,6 @@ describe('a replica that has copied a compacted log', () => {
     await standby.link('create', { from: original, replicationFactor: 1, throttle: 1 })
     await standby.until(async () => ((await standby.partitionStatus('orders'))?.progress?.endOffset ?? 0) > 0)
   }
-
-  test('gets the keys back if the new leader of its source has a longer log from an older epoch', () =>
-    withTwoClusters({ source }, async (original, standby) => {
-      await createOrders(original, [2, 3])
-      await original.produce('orders', 1, { key: 'third' })
-      await original.hosts.stop(nodeId(3), 'clean')
-      await original.produce('orders', 10, { key: 'tail' })
-      await original.electUnclean('orders', 3)
-      await replaceFirstRecord(original)
-      await copyGap(original, standby)
-      await original.electUnclean('orders', 2)
-      await standby.link('set', { throttle: 0 })
-      expect((await standby.untilStopped('orders')).message).toContain('may have replaced records')
-      await standby.link('resolve', { choice: 'rewind' })
-      await standby.untilEqual(original, 'orders')
-      expect(await standby.consume('orders')).toContain(0)
-    }))
 
   test.each([0, 1])('gets the keys back although its topic has no compaction (throttle %d)', (throttle) =>
     withTwoClusters({ source }, async (original, standby) => {
@@ -288,7 +267,7 @@ describe('a replica that has copied a compacted log', () => {
       await original.electUnclean('orders', 3)
       await standby.link('set', { throttle: 0 })
       await standby.untilStopped('orders')
-      await standby.link('resolve', { choice: 'rewind' })
+      await standby.link('resolve', { choice: 'recopy' })
       await standby.untilCopied(original, 'orders')
       expect(await standby.consume('orders')).toEqual([0, 1, 2])
     }),
@@ -320,25 +299,23 @@ describe('a replica that has copied a compacted log', () => {
       expect(standby.filesWith('second').filter((path) => path.includes('-aside/'))).toEqual([])
     }))
 
-  test.each([0, 3])('stops again if its source has lost more records before the rewind, and has %d new ones', (count) =>
+  test.each([0, 3])('stops again if its source has lost more records after a rewind, and has %d new ones', (count) =>
     withTwoClusters({ source: { ...source, nodeCount: 4 } }, async (original, standby) => {
       await createOrders(original, [2, 3, 4])
       await original.hosts.stop(nodeId(4), 'clean')
       await original.produce('orders', 1, { key: 'third' })
       await original.hosts.stop(nodeId(3), 'clean')
-      await replaceFirstRecord(original)
+      await original.produce('orders', 1, { key: 'fourth' })
       await standby.follow(original, 'orders', { replicationFactor: 1 })
       await original.electUnclean('orders', 3)
       await standby.untilStopped('orders')
-      await original.electUnclean('orders', 4)
-      await standby.commit('local', 'orders', 9)
       await standby.link('pause')
       await standby.link('resolve', { choice: 'rewind' })
+      await original.electUnclean('orders', 4)
       await original.produce('orders', count, { key: 'new' })
       await standby.link('resume')
-      expect((await standby.untilStopped('orders')).message).toContain('Local groups may have read them')
+      expect((await standby.untilStopped('orders')).message).toContain('lost')
       await standby.link('resolve', { choice: 'rewind' })
-      expect(await standby.committed('local', 'orders')).toBe(0)
       await standby.untilEqual(original, 'orders')
       await standby.sleep(SYNC_MS)
       expect(await standby.partitionStatus('orders')).toMatchObject({ progress: { problem: null } })

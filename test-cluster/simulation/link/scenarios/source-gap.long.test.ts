@@ -1,10 +1,9 @@
 /** A Kafka leader skips offsets, because of corruption or compaction. */
-import { BrokerConnection, cutoverChecklist, KafkaClient, linkProblemsOf } from '@kavka/client'
+import { BrokerConnection } from '@kavka/client'
 import { batchBaseOffset } from '@kavka/protocol'
-import type { FetchResponse, NodeId } from '@kavka/protocol'
-import { Position } from '../../tiering/tiered-cluster.ts'
+import type { FetchResponse } from '@kavka/protocol'
 import { changeReads } from '../kafka-leader.ts'
-import { LINK_NAME, SYNC_MS, withTwoClusters } from '../linked-cluster.ts'
+import { withTwoClusters } from '../linked-cluster.ts'
 import type { LinkedCluster } from '../linked-cluster.ts'
 
 afterEach(() => jest.restoreAllMocks())
@@ -75,14 +74,12 @@ describe('a compacted topic whose leader returns nothing below its high watermar
       skipOffsets(source, [2, 3])
       await source.commit('billing', 'orders', 4)
       await target.link('create', { from: source })
-      const preview = await target.link('promote', { validateOnly: true })
-      expect(preview).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4, missingRecords: 0 }] })
-      expect(await target.offsetAt('orders', Position.latest)).toBe(2)
+      await target.untilCopied(source, 'orders')
+      await target.restart('kill')
+      expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal', records: 2, message: null }])
       const promotion = await target.link('promote')
       expect(promotion).toMatchObject({ obstacles: [], partitions: [{ cutOffset: 4, missingRecords: 0 }] })
       expect(await target.committed('billing', 'orders')).toBe(4)
-      for (const { warnings } of [preview, promotion])
-        expect(warnings).toEqual([expect.stringContaining('no records at the end of orders-0 (2 offsets)')])
     }))
 
   test('is reported as truncated only once its empty offsets have records', () =>
@@ -98,17 +95,16 @@ describe('a compacted topic whose leader returns nothing below its high watermar
       expect((await target.link('promote')).partitions).toMatchObject([{ cutOffset: 4, missingRecords: null }])
     }))
 
-  test('gets those records from an intact log after a refused promotion', () =>
+  test('stops as different if the source later returns those records', () =>
     withTwoClusters({}, async (source, target) => {
-      await source.fill('orders', 4, COMPACTED)
-      await source.fill('busy', 1)
+      await source.createTopic('orders', COMPACTED)
+      for (const key of 'abcd') await source.produce('orders', 1, { key })
       const repair = skipOffsets(source, [2, 3])
-      await target.link('create', { from: source })
-      const promotion = target.link('promote', { quietMs: 0 })
-      await target.sleep(3_000)
-      await source.produce('busy', 1)
-      expect((await promotion).obstacles).toEqual([expect.stringContaining('busy-0')])
+      await target.follow(source, 'orders')
       repair()
+      await target.link('verify')
+      expect((await target.untilStopped('orders')).reason).toBe('different')
+      await target.link('resolve', { choice: 'recopy' })
       await target.untilEqual(source, 'orders')
     }))
 
@@ -174,24 +170,8 @@ describe('a gap in the first copy of a compacted topic', () => {
     })
   }
 
-  const copyingStep = async (target: LinkedCluster) => cutoverChecklist(await target.linkStatus())[0]
-  const warnings = async (target: LinkedCluster) => (await target.link('promote', { validateOnly: true })).warnings
-  const UNVERIFIED = expect.stringMatching(/not verified.*: orders-0/)
-
-  test('needs a verification, also after a restart', () =>
-    withGap('abcc', async (source, target) => {
-      await target.restart('kill')
-      await target.untilCopied(source, 'orders')
-      await target.sleep(SYNC_MS)
-      expect(await copyingStep(target)).toMatchObject({ state: 'todo', command: `kavka link verify ${LINK_NAME}` })
-      expect(await warnings(target)).toContainEqual(UNVERIFIED)
-      expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
-      expect(await copyingStep(target)).toMatchObject({ state: 'done' })
-      expect(await warnings(target)).toEqual([])
-    }))
-
   describe('after the source has removed a copied record without a successor', () => {
-    const DIFFERENT = expect.stringMatching(/^Partition orders-0 failed its last verification\. Only this cluster has/)
+    const DIFFERENT = expect.stringMatching(/orders-0.*Only this cluster has/)
     const obstacles = async (target: LinkedCluster) => (await target.link('promote')).obstacles
 
     function withDifference(
@@ -210,31 +190,21 @@ describe('a gap in the first copy of a compacted topic', () => {
       )
     }
 
-    test('a verification keeps the difference while a replica is out of the ISR', () =>
-      withDifference(async (source, target) => {
-        await target.hosts.stop(3 as NodeId, 'clean')
-        await source.produce('orders', 1, { key: 'a' })
-        await target.untilCopied(source, 'orders')
-        const message = expect.stringContaining('were not compared: 3')
-        expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'unknown', message }])
-        expect(await obstacles(target)).toEqual([DIFFERENT])
-        await target.heal()
-        expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
-      }, 3))
-
-    test('the copy continues, a promotion refuses and a failover warns, also after a restart', () =>
-      withDifference(async (source, target) => {
+    test('the copy stops, a promotion is rejected and a failover warns, also after a restart', () =>
+      withDifference(async (_source, target) => {
         await target.restart('kill')
-        await source.produce('orders', 1, { key: 'd' })
-        await target.untilCopied(source, 'orders')
-        expect(linkProblemsOf(await target.linkStatus())).toEqual([DIFFERENT])
+        expect(await target.untilStopped('orders')).toMatchObject({
+          reason: 'different',
+          choices: ['recopy', 'accept', 'retry'],
+        })
         expect(await obstacles(target)).toEqual([DIFFERENT])
-        expect((await target.link('failover')).warnings).toEqual(expect.arrayContaining([DIFFERENT, UNVERIFIED]))
+        expect((await target.link('failover')).warnings).toContainEqual(DIFFERENT)
       }))
 
-    test('a verification without a difference allows the promotion', () =>
+    test('retry continues, and a later value of the key ends the difference', () =>
       withDifference(async (source, target) => {
         await source.produce('orders', 1, { key: 'a' })
+        await target.link('resolve', { choice: 'retry' })
         await target.untilCopied(source, 'orders')
         expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal' }])
         expect(await obstacles(target)).toEqual([])
@@ -242,63 +212,30 @@ describe('a gap in the first copy of a compacted topic', () => {
 
     test('only the choice accept allows the promotion of the same records', () =>
       withDifference(async (_source, target) => {
-        for (const choice of ['skip', 'retry', 'rewind'])
+        for (const choice of ['skip', 'rewind'])
           await expect(target.link('resolve', { choice, topics: ['orders'] })).rejects.toThrow('No selected partition')
         expect((await target.link('resolve', { choice: 'accept' })).partitions).toMatchObject([{ reason: 'different' }])
         expect(await obstacles(target)).toEqual([])
         expect(await target.records('orders')).toHaveLength(3)
       }))
 
-    test('an accepted difference is an obstacle to a return, and a reversal warns of it', () =>
-      withDifference(async (source, target) => {
+    test('an accepted difference is an obstacle to a return', () =>
+      withDifference(async (_source, target) => {
         await target.link('resolve', { choice: 'accept' })
         await target.link('promote')
         jest.restoreAllMocks()
         const failed = [expect.stringContaining('failed a verification before')]
         expect((await target.link('return', { topicPattern: 'orders' })).obstacles).toEqual(failed)
-        expect((await source.link('reverse', { from: target })).warnings).toEqual(failed)
       }))
 
-    test('a recopy succeeds although the log start offset changes during the command', () =>
+    test('a recopy removes the difference', () =>
       withDifference(async (source, target) => {
-        await source.configure('orders', { 'cleanup.policy': 'compact,delete' })
-        const { toController } = KafkaClient.prototype
-        jest.spyOn(KafkaClient.prototype, 'toController').mockImplementation(async function (
-          this: KafkaClient,
-          ...args
-        ) {
-          // The command reads the trash settings after it has selected the partitions.
-          if (args[0].includes('Trash')) {
-            await source.trim('orders', 1)
-            await target.until(async () => (await target.offsetAt('orders', Position.earliest)) === 1)
-          }
-          return toController.apply(this, args)
-        })
-        await target.link('resolve', { choice: 'recopy', topics: ['orders'] })
-        expect(await target.offsetAt('orders', Position.earliest)).toBe(1)
-      }))
-
-    test('a recopy must name the topic, and removes the difference', () =>
-      withDifference(async (source, target) => {
-        await expect(target.link('resolve', { choice: 'recopy' })).rejects.toThrow('No selected partition')
         await target.link('resolve', { choice: 'recopy', topics: ['orders'] })
         await target.untilEqual(source, 'orders')
         expect(await obstacles(target)).toEqual([])
       }))
   })
 })
-
-test('a gap after a complete copy needs no verification', () =>
-  withTwoClusters({}, async (source, target) => {
-    await source.createTopic('orders', { ...ONE_SEGMENT, 'cleanup.policy': 'compact' })
-    skipOffsets(source, [2])
-    for (const key of 'ab') await source.produce('orders', 1, { key })
-    await target.follow(source, 'orders')
-    await target.sleep(1_000)
-    for (const key of 'cc') await source.produce('orders', 1, { key })
-    await target.untilCopied(source, 'orders')
-    expect((await target.link('promote')).warnings).toEqual([])
-  }))
 
 test('a verification reports a marker that the copy has skipped, and one that cannot see it keeps that result', () =>
   withTwoClusters({}, async (source, target) => {
@@ -314,20 +251,5 @@ test('a verification reports a marker that the copy has skipped, and one that ca
     await target.link('pause')
     await source.produce('orders', 1, { key: 'uncopied' })
     await target.link('verify')
-    expect(linkProblemsOf(await target.linkStatus())).toEqual([expect.stringContaining('The transaction at offset 0')])
-  }))
-
-test('a verification that ends at an open transaction leaves the later gaps unverified', () =>
-  withTwoClusters({}, async (source, target) => {
-    await source.createTopic('orders', { ...ONE_SEGMENT, 'cleanup.policy': 'compact' })
-    const end = await source.beginTransaction('orders', 'writer')
-    await end(false)
-    await source.produce('orders', 1, { key: 'later' })
-    skipOffsets(source, [1])
-    await target.follow(source, 'orders')
-    await target.sleep(1_000)
-    await target.link('pause')
-    await source.produce('orders', 1, { key: 'uncopied' })
-    expect((await target.link('verify')).partitions).toMatchObject([{ verdict: 'equal', endOffset: 0 }])
-    expect((await target.link('failover')).warnings).toContainEqual(expect.stringContaining('not verified'))
+    expect((await target.untilStopped('orders')).message).toContain('The transaction at offset 0')
   }))

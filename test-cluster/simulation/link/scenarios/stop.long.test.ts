@@ -169,12 +169,12 @@ test('expired: skip also deletes the uploaded records if the source is lost next
     expect(await target.offsetAt('orders', Position.earliest)).toBe(12)
   }))
 
-test('truncated: a loss of records during the stop outlasts a restart, and rules out a rewind', () =>
+test('truncated: a loss of records during the stop causes another stop', () =>
   withStop('truncated', async (_source, target) => {
     await target.loseFirstRecord('orders')
     await target.restart('kill')
-    const message = expect.stringMatching(/^The source.*to corruption/) as unknown
-    expect(await target.untilStopped('orders')).toEqual({ reason: 'truncated', message, choices: ['recopy', 'retry'] })
+    await target.link('resolve', { choice: 'retry' })
+    expect((await target.untilStopped('orders')).message).toContain('to corruption')
   }))
 
 test('recreated: the offsets of the new topic are not copied to the old one', () =>
@@ -452,39 +452,24 @@ test('retry keeps the stop while the link is paused or the source is unreachable
     expect((await target.link('failover')).warnings.join()).toContain('has recreated the topic')
   }))
 
-describe('truncated: the source has lost an open transaction, and has deleted its offsets', () => {
-  async function rewind(source: LinkedCluster, target: LinkedCluster, isTiered: boolean): Promise<void> {
+test('truncated: a rewind is rejected if the source has deleted the records that it would keep', () =>
+  withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
     await source.coordinateOnFirstNode('lost')
-    await source.fill('orders', 1, { 'segment.ms': '1000' }, [2, 3])
-    const configs = Object.entries({ 'remote.storage.enable': `${isTiered}`, 'local.retention.ms': '1' })
-    await target.follow(source, 'orders', { configs: configs.map(([name, value]) => ({ name, value })) })
-    if (isTiered) await target.untilRemote('orders')
+    await source.fill('orders', 1, {}, [2, 3])
     await source.hosts.stop(3 as NodeId, 'clean')
     await source.beginTransaction('orders', 'lost')
     await source.produce('orders', 4)
-    await target.untilCopied(source, 'orders')
+    await target.follow(source, 'orders')
     const reconnect = target.disconnect(source)
     await source.electUnclean('orders', 3)
     await source.produce('orders', 8)
     await deleteRecords(source.kafka, [{ topic: 'orders', partition: 0, beforeOffset: 4 }])
     reconnect()
     await target.untilStopped('orders')
-    await target.link('resolve', { choice: 'rewind' })
-  }
-
-  test('a rewind drops the transaction with the whole log', () =>
-    withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
-      await rewind(source, target, false)
-      await target.untilEqual(source, 'orders')
-    }))
-
-  test('a rewind of a tiered copy keeps the transaction, and stops again', () =>
-    withTwoClusters({ source: { nodeCount: 3 } }, async (source, target) => {
-      await rewind(source, target, true)
-      const message = expect.stringContaining('lacks the transaction that starts at offset 1') as unknown
-      expect(await target.untilStopped('orders')).toMatchObject({ message, choices: ['recopy', 'retry'] })
-    }))
-})
+    await expect(target.link('resolve', { choice: 'rewind' })).rejects.toThrow('cannot be compared. Choose recopy')
+    await target.link('resolve', { choice: 'recopy' })
+    await target.untilEqual(source, 'orders')
+  }))
 
 test.each([
   ['0', [expect.stringContaining('erases the present copy permanently')]],

@@ -3,7 +3,7 @@ import type { LinkChoice, LinkStatus, LinkStopReason } from '@kavka/protocol'
 export const LINK_CHOICE_EFFECTS: Readonly<Record<LinkChoice, string>> = {
   rewind: 'Set aside the records that the source no longer has, and continue',
   skip: 'Continue without the records or tombstones that the source has removed',
-  recopy: 'Delete the whole topic in this cluster, and copy it again if the source has it',
+  recopy: 'Move the whole topic to the trash, and copy it again if the source has it',
   retry: 'Check the source again',
   accept: 'Keep the copy although it differs from the source, and allow its promotion',
 }

@@ -89,6 +89,8 @@ export interface CopyProof {
   readonly tombstones: TombstoneCoverage | null
   /** The source must keep its records up to here. They replace compacted ones, or groups have read them. */
   readonly reliesOn: EpochEnd | null
+  /** The log has compaction gaps, so a rewind below `reliesOn` could lose their keys. */
+  readonly hasGaps: boolean
   /** The operator has accepted that tombstones below this offset may be missing. */
   readonly acceptedOffset: number | null
   /** The operator has accepted gaps that the source's cleanup policy does not explain. */

@@ -83,6 +83,7 @@ function decodeProof(record: LinkedPartitionRecord): CopyProof {
     isFirstCopy: record.tombstonesBrokerId !== CAUGHT_UP && record.rewindEpoch < 0,
     tombstones: timeMs < 0 || offset === Number.MAX_SAFE_INTEGER ? null : { timeMs, offset },
     reliesOn: successorEnd < 0 ? null : { epoch: successorEpoch, endOffset: successorEnd },
+    hasGaps: record.hasUntrackedGaps,
     acceptedOffset: orNull(record.acceptedOffset),
     acceptsGaps: record.acceptsGaps,
   }
@@ -148,8 +149,7 @@ function encodeProof(proof: CopyProof | null) {
     tombstonesOffset: proof?.tombstones?.offset ?? 0,
     successorEpoch: proof?.reliesOn?.epoch ?? -1,
     successorEnd: proof?.reliesOn?.endOffset ?? -1,
-    // After a rollback, this keeps a rewind from trusting the records below `successorEnd`.
-    hasUntrackedGaps: proof?.reliesOn != null,
+    hasUntrackedGaps: proof?.hasGaps ?? false,
     acceptedOffset: proof?.acceptedOffset ?? -1,
     acceptsGaps: proof?.acceptsGaps ?? false,
   }

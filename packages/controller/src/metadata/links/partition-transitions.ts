@@ -74,7 +74,7 @@ export function newLinkedPartition(
     startOffset,
     groupStartOffset: startOffset,
     history: { reversal: null, rewind: null, replacedEpoch: null, rewoundEnds: [], hasAcceptedDifference: false },
-    proof: { isFirstCopy: true, tombstones, reliesOn: null, acceptedOffset: null, acceptsGaps: false },
+    proof: { isFirstCopy: true, tombstones, reliesOn: null, hasGaps: false, acceptedOffset: null, acceptsGaps: false },
   }
 }
 
@@ -88,7 +88,8 @@ export function afterLeaderTransition(before: LinkedPartition, transition: Leade
     case 'append': {
       const tombstones = transition.tombstones ?? proof.tombstones
       const reliesOn = transition.reliesOn ?? proof.reliesOn
-      return { ...before, sourceEpochs: transition.sourceEpochs, proof: { ...proof, tombstones, reliesOn } }
+      const hasGaps = proof.hasGaps || transition.reliesOn !== null
+      return { ...before, sourceEpochs: transition.sourceEpochs, proof: { ...proof, tombstones, reliesOn, hasGaps } }
     }
     case 'checkpoint': {
       const tombstones = transition.tombstones ?? proof.tombstones
@@ -151,7 +152,7 @@ function afterCut(before: ReleasingPartition, transition: CutTransition): Releas
 export function choicesFor({ stop: { reason, offset }, proof }: StoppedPartition, rewindFloor: number): LinkChoice[] {
   switch (reason) {
     case 'truncated':
-      return offset !== null && offset >= Math.max(rewindFloor, proof.reliesOn?.endOffset ?? 0)
+      return offset !== null && offset >= Math.max(rewindFloor, proof.hasGaps ? (proof.reliesOn?.endOffset ?? 0) : 0)
         ? ['rewind', 'recopy', 'retry']
         : ['recopy', 'retry']
     case 'expired':

@@ -10,11 +10,9 @@ import { runPreviewed } from './previewed.ts'
 import { DRY_RUN, paragraphs, shortTable, statusHint, warningList } from './texts.ts'
 
 export function addResolveCommand(link: Command): void {
-  const command = clientCommand(
-    link,
-    'resolve <link>',
-    'continue copying stopped partitions, or resolve a failed verification',
-  ).addArgument(link.createArgument('<choice>', '`kavka link status` explains those that apply').choices(LINK_CHOICES))
+  const command = clientCommand(link, 'resolve <link>', 'continue copying stopped partitions').addArgument(
+    link.createArgument('<choice>', '`kavka link status` explains those that apply').choices(LINK_CHOICES),
+  )
   withPreviewOptions(withTopicOption(command)).action(
     (name: string, choice: LinkChoice, options: SelectionOptions & PreviewOptions) =>
       runAndPrint(options, async (client) => {
@@ -30,8 +28,7 @@ export function addResolveCommand(link: Command): void {
             targetsOf: ({ partitions }) => partitions.map((one) => `${topicPartitionName(one)} ${one.reason}`),
           },
         )
-        const areStopped = resolved.partitions.every(({ reason }) => reason !== 'different')
-        const effect = `${choice} to ${counted(resolved.partitions.length, areStopped ? 'stopped partition' : 'partition')}`
+        const effect = `${choice} to ${counted(resolved.partitions.length, 'stopped partition')}`
         const applied =
           resolved.partitions.length > 0
             ? `Applied ${effect}`
