@@ -112,10 +112,20 @@ export type { GroupEvidence } from './diagnosis/group/lag-history.ts'
 export { lagMsOf, lagOf } from './diagnosis/group/measurement.ts'
 export type { PartitionMeasurement } from './diagnosis/group/measurement.ts'
 export { cutoverChecklist } from './diagnosis/link/cutover-checklist.ts'
-export type { CutoverStep } from './diagnosis/link/cutover-step.ts'
+export type { CutoverStep } from './diagnosis/link/cutover-checklist.ts'
+export { HIDDEN_GROUPS, unselectedGroupFindings } from './diagnosis/link/group-findings.ts'
+export {
+  hiddenTopicFindings,
+  lateWriteFindings,
+  linkFindings,
+  linkProblemsOf,
+  pausedFinding,
+  verificationFindings,
+  verifiedShare,
+} from './diagnosis/link/link-findings.ts'
 export { linkGroupsOf } from './diagnosis/link/link-groups.ts'
 export type { LinkGroup } from './diagnosis/link/link-groups.ts'
-export { linkProblemsOf, linkProblemTexts } from './diagnosis/link/link-problems.ts'
+export { linkProblemTexts, retriedFindings } from './diagnosis/link/link-problems.ts'
 export { LINK_CHOICE_EFFECTS, stoppedPartitionsOf } from './diagnosis/link/stopped-partitions.ts'
 export { bytesText, counted, durationText, listed, numbered } from './diagnosis/wording.ts'
 export { positionIn, resolvePosition } from './admin/positions.ts'

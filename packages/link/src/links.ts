@@ -1,9 +1,17 @@
-/** The cluster links on one broker. While no link has work, only `ReleasedStarts` can have a timer. */
+/** The cluster links on one broker. Without a link, only `ReleasedStarts` can have a timer. */
 import { groupBy } from '@kavka/client'
 import { isReadOnlyCopy, runnerOf } from '@kavka/controller'
 import type { TimerHandle } from '@kavka/kernel'
 import { ErrorCode, ZERO_UUID } from '@kavka/protocol'
-import type { LinkOrigin, LinkProgress, LinkRecord, LinkStatus, LinkUpstream, Uuid } from '@kavka/protocol'
+import type {
+  LinkLateWrite,
+  LinkOrigin,
+  LinkProgress,
+  LinkRecord,
+  LinkStatus,
+  LinkUpstream,
+  Uuid,
+} from '@kavka/protocol'
 import { LinkCommands } from './commands/link-commands.ts'
 import { LinkCopier } from './copy/link-copier.ts'
 import { ReleasedStarts } from './copy/released-starts.ts'
@@ -12,11 +20,14 @@ import type { LinkPorts } from './link-ports.ts'
 import type { LinkScope } from './source/link-scope.ts'
 import { clusterProgress } from './status/cluster-progress.ts'
 import { compactionGaps } from './status/compaction-gaps.ts'
+import { storedLateWrites } from './status/late-writes.ts'
 import { linkOrigins, linkStatus } from './status/link-status.ts'
 import { LinkRunner } from './sync/link-runner.ts'
 import { localUpstreams } from './sync/upstreams.ts'
 
 const TICK_MS = 100
+/** The runner of an ended link only watches for late writes. */
+const WATCH_TICK_MS = 1_000
 
 export class Links {
   readonly commands: LinkCommands
@@ -24,6 +35,7 @@ export class Links {
   readonly #copiers = new Map<Uuid, LinkCopier>()
   readonly #runners = new Map<Uuid, LinkRunner>()
   #timer: TimerHandle | null = null
+  #watchTimer: TimerHandle | null = null
 
   constructor(ports: LinkPorts) {
     this.#ports = {
@@ -61,6 +73,12 @@ export class Links {
     return linkStatus(this.#ports.image(), link, progress, visible)
   }
 
+  lateWrites(): (LinkLateWrite & { readonly link: string })[] {
+    return [...this.#ports.image().links.byId.values()].flatMap((link) =>
+      storedLateWrites(this.#ports, link).map((one) => ({ ...one, link: link.name })),
+    )
+  }
+
   origins(visible: LinkScope): LinkOrigin[] {
     return linkOrigins(this.#ports.image(), visible)
   }
@@ -72,6 +90,7 @@ export class Links {
   #tick(): void {
     const ports = this.#ports
     this.#timer?.cancel()
+    this.#watchTimer?.cancel()
     this.#timer = null
     if (ports.stopped.count > 0) return ports.local.close()
     const { byId, topics } = ports.image().links
@@ -94,5 +113,6 @@ export class Links {
     }
     if ([...byId.values()].some(({ state }) => state !== 'ended') || [...topics.values()].some(isReadOnlyCopy))
       this.#timer = ports.scheduler.after(TICK_MS, () => this.#tick())
+    else if (isRunner) this.#watchTimer = ports.scheduler.after(WATCH_TICK_MS, () => this.#tick())
   }
 }

@@ -1,6 +1,7 @@
 /** The broker reports with the evidence for the cluster's health verdicts. See `broker-reports.ts`. */
 import type { StoreErrorKind } from '@kavka/kernel'
 import type { TopicPartition } from './ids.ts'
+import type { LinkLateWrite } from './link-reports.ts'
 import type { BrokerMode, PlacementIntent } from './placement-commands.ts'
 import type { Degradation } from './degradation.ts'
 
@@ -166,6 +167,7 @@ export interface ClusterEvidence extends TopicsEvidence {
   readonly operation: PlacementIntent['type'] | null
   /** Absent without cluster links, and without Describe on the cluster. */
   readonly linkStops?: readonly LinkStopEvidence[]
+  readonly linkLateWrites?: readonly (LinkLateWrite & { readonly link: string })[]
   /** Absent before 0.5.0, and without Describe on the cluster. */
   readonly upgrade?: UpgradeEvidence
 }

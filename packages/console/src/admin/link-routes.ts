@@ -1,5 +1,13 @@
 /** The status of cluster links. The broker checks the caller's ACLs. */
-import { cutoverChecklist, describeLinks, linkGroupsOf, linkProblemsOf, stoppedPartitionsOf } from '@kavka/client'
+import {
+  cutoverChecklist,
+  describeLinks,
+  linkFindings,
+  linkGroupsOf,
+  linkProblemsOf,
+  stoppedPartitionsOf,
+  verifiedShare,
+} from '@kavka/client'
 import { route } from '@kavka/http'
 import type { Route } from '@kavka/http'
 import type { LinkPartitionStatus, LinkStatus } from '@kavka/protocol'
@@ -50,6 +58,8 @@ export const linkRoutes: readonly Route[] = [
         groups: linkGroupsOf(link),
         groupsAgeMs: link.sync?.groupsAgeMs ?? null,
         stops: stoppedPartitionsOf(link),
+        verified: verifiedShare(link.sync?.verification ?? []),
+        findings: linkFindings(link),
         checklist: cutoverChecklist(link),
       }
     },

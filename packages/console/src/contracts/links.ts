@@ -19,7 +19,7 @@ const linkSummary = z.object({
   remainingMs: count.describe('Null if the lag is unknown or does not shrink'),
   bytesPerSecond: z.number(),
   throttle: z.number().describe('Bytes per second and broker; 0 is unlimited'),
-  problems: names.describe('The errors that the brokers are retrying, and failed verifications'),
+  problems: names.describe('The errors that the brokers are retrying, failed verifications and late writes'),
 })
 const linkGroup = z.object({
   groupId: z.string(),
@@ -35,6 +35,12 @@ const linkStop = z.object({
   message: z.string().describe('The message of the first partition'),
   choices: z.array(z.object({ choice: z.string(), effect: z.string(), command: z.string() })),
 })
+const linkFinding = z.object({
+  code: z.string(),
+  level: z.enum(['error', 'warning', 'note']),
+  blocks: z.enum(['always', 'unless-accepted', 'never']).describe('Whether the finding prevents a promotion'),
+  message: z.string(),
+})
 const cutoverStep = z.object({
   id: z.string(),
   state: z.enum(['done', 'todo', 'unknown']),
@@ -47,6 +53,8 @@ const linkDetail = linkSummary.extend({
   groups: z.array(linkGroup).readonly(),
   groupsAgeMs: count.describe("The time since the source's groups were read"),
   stops: z.array(linkStop),
+  verified: z.string().nullable().describe('The share of the copy that has been compared with the source, such as 42%'),
+  findings: z.array(linkFinding),
   checklist: z.array(cutoverStep),
 })
 
@@ -54,7 +62,7 @@ export const listLinks = { method: 'GET', path: '/links', summary: 'List cluster
 export const getLink = {
   method: 'GET',
   path: '/links/:link',
-  summary: 'Describe a cluster link with its topics, groups, stopped partitions and cutover checklist',
+  summary: 'Describe a cluster link with its topics, groups, stopped partitions, findings and cutover checklist',
   params: z.object({ link: resourceName }),
   response: linkDetail,
 } as const

@@ -1,5 +1,12 @@
 /** `kavka link check`: tries each request that a link sends, from a broker and with the link's credentials. */
-import { BrokerError, describeConfigs, listed } from '@kavka/client'
+import {
+  BrokerError,
+  describeConfigs,
+  HIDDEN_GROUPS,
+  hiddenTopicFindings,
+  listed,
+  unselectedGroupFindings,
+} from '@kavka/client'
 import type { KafkaClient } from '@kavka/client'
 import type { Result } from '@kavka/kernel'
 import { ConfigResourceType, GROUP_METADATA_TOPIC, linkFinding, topicPartitionName } from '@kavka/protocol'
@@ -10,15 +17,16 @@ import { aclsOf, NO_AUTHORIZER, quotasOf, sourceUsersOf } from '../source/access
 import { hasOfflineCoordinator, OFFLINE_COORDINATOR, unloadedCoordinators } from '../source/coordinators.ts'
 import { foreignSchemas } from '../source/foreign-schemas.ts'
 import { groupsOf, offsetsOf } from '../source/group-offsets.ts'
-import { hiddenNames, hiddenNameWarnings, topicAclsOf } from '../source/hidden-names.ts'
+import { hiddenNames, topicAclsOf } from '../source/hidden-names.ts'
 import { scopeOf } from '../source/link-scope.ts'
-import { HIDDEN_GROUPS, mayDescribeCluster, mayDescribeOffsetsTopic } from '../source/permissions.ts'
+import { mayDescribeCluster, mayDescribeOffsetsTopic } from '../source/permissions.ts'
 import { withSource } from '../source/source.ts'
 import type { Source } from '../source/source.ts'
 import { CONFIGS_DENIED, surveyTopics } from '../source/topic-survey.ts'
 import { isUnsupported, SHARE_GROUPS_DISABLED } from '../sync/local-offsets.ts'
 import { UserSync } from '../sync/sync-users.ts'
 import { accessLoop } from '../sync/upstreams.ts'
+import { brokerLimitFindings } from './broker-limits.ts'
 import { diskFinding, partitionSizes } from './disk-usage.ts'
 import { existingCopyFinding } from './existing-copy.ts'
 import { mergedAccessFindings } from './merged-access.ts'
@@ -27,7 +35,9 @@ import { startsInOldFormat } from './old-formats.ts'
 import { quotaFindings } from './quota-findings.ts'
 import { schemaFinding, topicFindings } from './topic-findings.ts'
 import type { CheckedTopic } from './topic-findings.ts'
+import { unselectedGroups } from './unselected-groups.ts'
 import { userFindings } from './user-findings.ts'
+import { writeLockFindings } from './write-lock.ts'
 
 type Outcome = Result<unknown, Error>
 
@@ -46,13 +56,20 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
           `Broker ${ports.nodeId} failed to reach the advertised address of source broker ${nodeId}: ${result.error.message}`,
         )
     if (!fresh.ok) throw fresh.error
-    const hidden = hiddenNameWarnings(await hiddenNames(link, source, await topicAclsOf(source)))
+    const hidden = await hiddenNames(link, source, await topicAclsOf(source))
     const [{ topics, reads }, groups, access] = await Promise.all([
       checkTopics(ports, link, source),
       checkGroups(ports, link, client),
       checkAccess(ports, link, source),
     ])
     const copied = topics.filter(({ obstacle }) => obstacle === null)
+    const unselected = await attempt(() =>
+      unselectedGroups(
+        link,
+        client,
+        copied.map(({ name }) => name),
+      ),
+    )
     const isTiered = link.configs.some(({ name }) => name === 'remote.storage.enable')
     const none: LinkFinding = linkFinding(
       'copy-failed',
@@ -83,8 +100,10 @@ export function checkSource(ports: LinkPorts, link: LinkRecord): Promise<LinkChe
       ],
       findings: [
         ...(topics.length === 0 ? [none] : topicFindings(topics, ports.image().brokers.size)),
-        ...hidden.map((message): LinkFinding => linkFinding('not-checked', 'topics', message)),
+        ...hiddenTopicFindings(hidden, (all) => all.join(', ')),
         ...groups.findings,
+        ...unselectedGroupFindings(unselected.ok ? unselected.value.groups.map(({ groupId }) => groupId) : []),
+        ...(await brokerLimitFindings(ports, client)),
         ...access.findings,
         ...(await mergedAccessFindings(ports, link, client, copied)),
         await diskFinding(ports.local, copied, isTiered),
@@ -211,6 +230,7 @@ async function checkAccess(ports: LinkPorts, link: LinkRecord, source: Source) {
   const findings = [
     ...(copiesAcls ? errorOf('acls', 'the ACLs', 'Describe on the cluster', acls) : []),
     ...(copiesAcls && acls.ok ? aclFindings(acls.value ?? [], ports.config().kavkaSslLegacyPrincipalNames) : []),
+    ...(acls.ok ? writeLockFindings(acls.value ?? []) : []),
     ...(copiesQuotas ? errorOf('quotas', 'the quotas', 'DescribeConfigs on the cluster', quotas) : []),
     ...(quotas.ok ? quotaFindings(quotas.value ?? [], client) : []),
   ]

@@ -9,8 +9,8 @@ import { safeOffsetAfter } from '@kavka/controller'
 import type { LinkedTopic } from '@kavka/controller'
 import { failure } from '@kavka/kernel'
 import type { Result } from '@kavka/kernel'
-import { topicPartitionName } from '@kavka/protocol'
-import type { Uuid } from '@kavka/protocol'
+import { linkFinding, topicPartitionName } from '@kavka/protocol'
+import type { LinkFinding, Uuid } from '@kavka/protocol'
 import { attempt, attemptEach } from '../attempts.ts'
 import { partitionsOf } from '../link-metadata.ts'
 import type { NamedPartition } from '../link-metadata.ts'
@@ -82,10 +82,14 @@ export class GroupsAhead {
   }
 
   /** No later command can find these groups, so the lists are complete. */
-  warnings(endOf: EndOf): string[] {
+  findings(endOf: EndOf): LinkFinding[] {
     if (!this.#groups.ok)
       return [
-        `The local committed offsets were not checked, so a group that is ahead of the copy can skip new records. ${this.#groups.error.message}`,
+        linkFinding(
+          'not-checked',
+          'groups',
+          `The local committed offsets were not checked, so a group that is ahead of the copy can skip new records. ${this.#groups.error.message}`,
+        ),
       ]
     const [stuck, moved, unchecked, unreset] = [[], [], [], []] as [string[], string[], string[], string[]]
     for (const local of this.#groups.value) {
@@ -120,7 +124,9 @@ export class GroupsAhead {
         unreset.join(', '),
       ],
     ]
-    return lists.flatMap(([text, names]) => (names === '' ? [] : `${text}: ${names}`))
+    return lists.flatMap(([text, names]) =>
+      names === '' ? [] : linkFinding('group-offsets', 'groups', `${text}: ${names}`),
+    )
   }
 
   /** Returns false if the group has got members, or keeps changing. */

@@ -69,11 +69,3 @@ function probeOf(name: string): string {
 function isPrefix(name: string): boolean {
   return name.endsWith('*')
 }
-
-export function hiddenNameWarnings(names: readonly string[]): string[] {
-  return names.length === 0
-    ? []
-    : [
-        `The link can miss topics with these names, where * stands for any text: ${names.join(', ')}. In the source, its principal lacks Describe on them, or cannot read their ACLs. Grant Describe on these topics and on the cluster, or compare the link's topics with your own list`,
-      ]
-}

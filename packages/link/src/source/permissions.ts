@@ -6,8 +6,6 @@ import type { LinkRecord } from '@kavka/protocol'
 import { attempt } from '../attempts.ts'
 import { aclsOf } from './access-entries.ts'
 
-export const HIDDEN_GROUPS = `The link can miss groups, because its principal lacks Describe on the source cluster or on topic ${GROUP_METADATA_TOPIC}. Such groups get no offsets, and apply auto.offset.reset. Grant the missing permission, or compare the groups with your own list`
-
 export function isClusterDenial(error: Error): boolean {
   return error instanceof BrokerError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
 }

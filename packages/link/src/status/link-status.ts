@@ -126,6 +126,12 @@ function visiblePartOf(sync: LinkSync, visible: LinkScope): LinkSync {
       .map(({ groupId, topics }) => ({ groupId, topics: topics && shown(topics) }))
       .filter(({ groupId, topics }) => visible.group(groupId) && topics?.length !== 0),
     hiddenTopicNames: [...new Set(sync.hiddenTopicNames.map((name) => (visible.topic(name) ? name : '*')))],
+    unselectedGroups: (sync.unselectedGroups ?? [])
+      .map(({ groupId, topics }) => ({ groupId, topics: shown(topics) }))
+      .filter(({ groupId, topics }) => visible.group(groupId) && topics.length > 0),
+    lockedTopics: shown(sync.lockedTopics ?? []),
+    lateWrites: (sync.lateWrites ?? []).filter(({ topic }) => visible.topic(topic)),
+    ...(sync.verification && { verification: sync.verification.filter(({ topic }) => visible.topic(topic)) }),
     differentSettings: sync.differentSettings.filter(({ groupId }) => visible.group(groupId)),
     problems: sync.problems.filter(
       ({ subject, name }) => name === null || (subject === 'groups' ? visible.group(name) : visible.topic(name)),

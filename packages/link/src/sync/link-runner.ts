@@ -11,6 +11,7 @@ import { rememberBrokers } from '../source/known-brokers.ts'
 import { isClusterDenial, mayHideGroups } from '../source/permissions.ts'
 import { Source } from '../source/source.ts'
 import { StallDetector } from '../source/stalled-metadata.ts'
+import { SourceWatch } from '../status/source-watch.ts'
 import { AbsentTopics } from './absent-topics.ts'
 import { storeChainedTopics } from './chained-topics.ts'
 import { MarkedNames } from './ledger.ts'
@@ -40,6 +41,7 @@ export class LinkRunner {
   readonly source: Source
   readonly groups: GroupSync
   readonly unseen: UnseenTopics
+  readonly watch: SourceWatch
   readonly #ports: Required<LinkPorts>
   readonly #absent: AbsentTopics
   readonly #users: UserSync
@@ -61,6 +63,7 @@ export class LinkRunner {
     this.link = link
     this.source = new Source(ports, link)
     this.groups = new GroupSync(ports)
+    this.watch = new SourceWatch(broker, link)
     this.unseen = new UnseenTopics(ports, link)
     this.#users = new UserSync(ports, link)
     this.#absent = new AbsentTopics(ports, link)
@@ -73,7 +76,9 @@ export class LinkRunner {
     const problems = [...this.#tasks.values()].flatMap((task) => task.problems.slice(0, PROBLEMS_MAX))
     const absent = this.#absent.problems(this.#tasks.get('topics')!.problems).slice(0, PROBLEMS_MAX)
     const unreachable = problems.find(({ subject }) => subject === 'source')
+    const watched = this.watch.report
     return {
+      ...watched,
       groups: groups.map(({ behind: _behind, ...group }) => group),
       groupsAgeMs: readMs === null ? null : Math.round(this.#ports.scheduler.monotonicMs() - readMs),
       uncommittedGroups: this.groups.uncommitted,
@@ -81,7 +86,7 @@ export class LinkRunner {
       mayHideGroups: this.#failed.has('groups'),
       differentSettings: Array.from(differentSettings, ([groupId, names]) => ({ groupId, names })),
       missingUsers: this.#users.missing,
-      findings: this.#users.findings,
+      findings: [...this.#users.findings, ...watched.findings],
       problems: [
         ...absent,
         ...this.#failures.except(problems),
@@ -103,6 +108,7 @@ export class LinkRunner {
   }
 
   tick(): void {
+    this.watch.tick()
     if (this.link.state !== 'active') return
     for (const [subject, { dueMs }] of this.#tasks)
       if (this.#ports.scheduler.monotonicMs() >= dueMs) void this.sync(subject)
@@ -148,6 +154,7 @@ export class LinkRunner {
   close(): void {
     this.#isClosed = true
     this.source.close()
+    this.watch.close()
   }
 
   async #problemsOf(subject: Subject, topics: ReadonlySet<string>): Promise<LinkProblem[]> {

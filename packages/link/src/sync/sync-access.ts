@@ -14,6 +14,7 @@ import type { Acl } from '@kavka/client'
 import { ErrorCode } from '@kavka/protocol'
 import type { LinkProblem, LinkRecord } from '@kavka/protocol'
 import { attempt, attemptEach, chunksOf } from '../attempts.ts'
+import { isWriteLock } from '../check/write-lock.ts'
 import { topicsOf, topicsOfOtherSources } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { aclsOf, NO_AUTHORIZER, quotasOf } from '../source/access-entries.ts'
@@ -37,7 +38,7 @@ export async function syncAcls(
   joining: readonly string[] = [],
 ): Promise<LinkProblem[]> {
   if (!link.copiesAcls) return []
-  const theirs = await readAgreed(source, 'ACLs', aclsOf)
+  const theirs = (await readAgreed(source, 'ACLs', aclsOf))?.filter((acl) => !isWriteLock(acl)) ?? null
   const ours = await aclsOf(ports.local)
   if (theirs === null || (ours === null && theirs.length === 0)) return []
   if (ours === null) return [{ subject: 'acls', name: null, message: NO_AUTHORIZER }]

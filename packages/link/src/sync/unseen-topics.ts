@@ -25,11 +25,6 @@ export class UnseenTopics {
     return this.#withoutCopy(this.#ledger.entries).toSorted()
   }
 
-  /** Asks the source now, and stores nothing. */
-  async probe(source: Source): Promise<string[]> {
-    return this.#withoutCopy(await hiddenNames(this.#link, source, await topicAclsOf(source)))
-  }
-
   async refresh(source: Source): Promise<void> {
     const acls = await topicAclsOf(source)
     const probe = { acls: JSON.stringify(acls), timeMs: this.#ports.scheduler.monotonicMs() }

@@ -14,6 +14,8 @@ export interface Comparison {
   readonly verdict: Verdict
   /** A difference within the compared offsets. The link itself reports different log start and end offsets. */
   readonly difference: string | null
+  /** The offset at which a further comparison continues. */
+  readonly nextOffset: number
   /** One cluster has committed records after the compared offsets. */
   readonly isPartial: boolean
 }

@@ -13,7 +13,7 @@ import { openLog } from './compared-log.ts'
 
 const FETCH_TIMEOUT = { timeoutMs: 15_000 }
 
-interface Reference extends Required<Pick<ComparedRange, 'endOffset' | 'protectionOf'>> {
+interface Reference extends Required<Pick<ComparedRange, 'startOffset' | 'endOffset' | 'protectionOf'>> {
   readonly source: ComparedLog & { readonly startOffset: number }
 }
 
@@ -30,7 +30,8 @@ export async function verifyFollowers(
     const leader = await openLog('the leader', local, record, checkAwaited)
     const replica = followerSource(local, record, id, FETCH_TIMEOUT)
     const follower = await openLog(`the follower on broker ${id}`, local, record, checkAwaited, replica)
-    const difference = await differenceOf(leader, follower, follower.startOffset, reference)
+    const startOffset = Math.max(follower.startOffset, reference.startOffset)
+    const difference = await differenceOf(leader, follower, startOffset, reference)
     if (difference !== null)
       return {
         skippedIds,

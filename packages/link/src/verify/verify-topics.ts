@@ -11,6 +11,7 @@ import type { NamedPartition } from '../link-metadata.ts'
 import type { LinkPorts } from '../link-ports.ts'
 import { comparableEnd } from '../source/range-probe.ts'
 import { withSource } from '../source/source.ts'
+import type { Source } from '../source/source.ts'
 import { reachAgreed } from '../source/stalled-metadata.ts'
 import { uncopiedPartitions } from '../source/uncopied.ts'
 import { clusterProgress } from '../status/cluster-progress.ts'
@@ -20,6 +21,7 @@ import type { CompactionRule } from './compaction-rules.ts'
 import { LogComparison } from './compare-logs.ts'
 import type { ComparedLog } from './compare-logs.ts'
 import { openLog, readFrom } from './compared-log.ts'
+import type { BatchReader } from './log-cursor.ts'
 import { storeResults } from './store-results.ts'
 import type { Comparison } from './store-results.ts'
 import { skippedNote, verifyFollowers } from './verify-followers.ts'
@@ -27,8 +29,19 @@ import { skippedNote, verifyFollowers } from './verify-followers.ts'
 interface PartitionOptions extends CompactionRule {
   readonly checkAwaited: () => void
   readonly wasCompacted: boolean
+  readonly slice: Slice
 }
 
+interface Slice {
+  readonly startOffset: number
+  readonly offsetsMax: number
+  /** Wraps the reads of the source. */
+  readonly paced: (read: BatchReader) => BatchReader
+}
+
+export type Comparer = (record: NamedPartition, slice?: Slice) => Promise<Comparison>
+
+const WHOLE_LOG: Slice = { startOffset: 0, offsetsMax: Infinity, paced: (read) => read }
 const NOT_COMPARED = { startOffset: 0, endOffset: 0, records: 0 }
 const PARTITIONS_AT_ONCE = 4
 const MARKER_ATTEMPTS_MAX = 10
@@ -44,22 +57,13 @@ export function verifyTopics(
     await reachAgreed(source, { ports, link, names })
     const uncopied = await uncopiedPartitions(ports, link, source, names)
     const hidden = names.length === 0 ? await new AbsentTopics(ports, link).hidden(source) : []
-    const progress = await clusterProgress(ports, ZERO_UUID)
-    const ruleOf = await compactionRules(
+    const compare = await comparerOf(
       ports,
       source,
       topics.map(({ name }) => name),
+      checkAwaited,
     )
-    const results = await attemptEach(
-      topics.flatMap(partitionsOf),
-      (record) =>
-        verifyPartition(ports, source.client, record, {
-          ...ruleOf(record.topic),
-          checkAwaited,
-          wasCompacted: progress.gapsEndOf(record) > 0,
-        }),
-      PARTITIONS_AT_ONCE,
-    )
+    const results = await attemptEach(topics.flatMap(partitionsOf), (record) => compare(record), PARTITIONS_AT_ONCE)
     const verdicts = await storeResults(
       ports,
       link,
@@ -80,23 +84,39 @@ export function verifyTopics(
   })
 }
 
+export async function comparerOf(
+  ports: LinkPorts,
+  source: Source,
+  topics: readonly string[],
+  checkAwaited: () => void,
+): Promise<Comparer> {
+  const progress = await clusterProgress(ports, ZERO_UUID)
+  const ruleOf = await compactionRules(ports, source, topics)
+  return (record, slice = WHOLE_LOG) => {
+    const wasCompacted = progress.gapsEndOf(record) > 0
+    return verifyPartition(ports, source.client, record, { ...ruleOf(record.topic), checkAwaited, wasCompacted, slice })
+  }
+}
+
 async function verifyPartition(
   ports: LinkPorts,
   client: KafkaClient,
   record: NamedPartition,
-  { checkAwaited, wasCompacted, isCompacted, protectionOf }: PartitionOptions,
+  { checkAwaited, wasCompacted, isCompacted, protectionOf, slice }: PartitionOptions,
 ): Promise<Comparison> {
   const leaderEpoch = leaderEpochOf(ports, record)
   // In this order, the source cannot end before the copy unless it has lost records.
   const local = await openLog('the copy', ports.local, record, checkAwaited)
-  const source = await openLog('the source', client, record, checkAwaited)
+  const opened = await openLog('the source', client, record, checkAwaited)
+  const source = { ...opened, read: slice.paced(opened.read) }
   const sourceHighWatermark = await highWatermarkOf('the source', client, record)
   const [cutOffset, stop] = [cutOffsetOf(record), storedStop(record)]
   const isLinked = cutOffset === null
   const copiedEnd = isLinked ? local.endOffset : Math.min(local.endOffset, cutOffset)
-  const sharedEnd = Math.min(copiedEnd, source.endOffset)
-  const endOffset = await comparableEnd(leaderSource(client, record), record.sourceEpochs, sharedEnd)
-  const startOffset = Math.min(endOffset, Math.max(local.startOffset, source.startOffset))
+  const firstOffset = Math.max(local.startOffset, source.startOffset, slice.startOffset)
+  const nextOffset = Math.min(copiedEnd, source.endOffset, firstOffset + slice.offsetsMax)
+  const endOffset = await comparableEnd(leaderSource(client, record), record.sourceEpochs, nextOffset)
+  const startOffset = Math.min(endOffset, firstOffset)
   const comparison = new LogComparison(
     source,
     { ...local, name: 'this cluster' },
@@ -128,7 +148,12 @@ async function verifyPartition(
   const mayDiffer = isCompacted || wasCompacted || stop?.reason === 'different'
   const { difference, skippedIds } =
     ofLeaders === null && mayDiffer
-      ? await verifyFollowers(ports, record, { source, endOffset, protectionOf }, checkAwaited)
+      ? await verifyFollowers(
+          ports,
+          record,
+          { source, startOffset: slice.startOffset, endOffset, protectionOf },
+          checkAwaited,
+        )
       : { difference: ofLeaders, skippedIds: [] }
   if (mayDiffer && difference === null)
     checkConclusive(record, skippedIds, leaderEpochOf(ports, record) !== leaderEpoch)
@@ -139,6 +164,7 @@ async function verifyPartition(
   return {
     record,
     difference,
+    nextOffset,
     isPartial: source.endOffset !== copiedEnd,
     verdict: {
       verdict: message === null ? 'equal' : 'different',
@@ -153,7 +179,7 @@ async function verifyPartition(
 /** Throws if a replica can differ although the comparisons have found nothing. */
 function checkConclusive(record: NamedPartition, skippedIds: readonly number[], hasNewEpoch: boolean): void {
   // The followers must be compared with the same replica as the source.
-  if (hasNewEpoch) throw new ClientError('The leader epoch has changed during the comparison. Repeat the command')
+  if (hasNewEpoch) throw new ClientError('The leader epoch has changed during the comparison')
   // The stored difference can be that of a skipped replica, which a later election can make the leader.
   if (record.state === 'stopped' && record.stop.reason === 'different' && skippedIds.length > 0)
     throw new ClientError(

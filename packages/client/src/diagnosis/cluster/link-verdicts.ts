@@ -1,13 +1,36 @@
 import { topicPartitionName } from '@kavka/protocol'
 import type { ClusterEvidence } from '@kavka/protocol'
 import { groupBy } from '../../cluster/group-by.ts'
+import { lateWriteFindings } from '../link/link-findings.ts'
 import { counted, listed } from '../wording.ts'
 import { verdict } from './verdict.ts'
 import type { Verdict } from './verdict.ts'
 
 const EXAMPLES_MAX = 3
 
-export function linkVerdicts({ linkStops = [] }: ClusterEvidence): Verdict[] {
+export function linkVerdicts(evidence: ClusterEvidence): Verdict[] {
+  return [...stopVerdicts(evidence), ...lateWriteVerdicts(evidence)]
+}
+
+function lateWriteVerdicts({ linkLateWrites = [] }: ClusterEvidence): Verdict[] {
+  return Array.from(
+    groupBy(linkLateWrites, ({ link }) => link),
+    ([link, writes]) =>
+      verdict({
+        kind: 'link-late-writes',
+        reason: 'link-source',
+        severity: 'warning',
+        cause: `The source of cluster link ${link} has records that this cluster lacks (late-writes).`,
+        fix: `${lateWriteFindings(link, writes)[0]!.message}.`,
+        command: `kavka link status ${link}`,
+        evidence: [],
+        count: writes.length,
+        topics: [...new Set(writes.map(({ topic }) => topic))],
+      }),
+  )
+}
+
+function stopVerdicts({ linkStops = [] }: ClusterEvidence): Verdict[] {
   return Array.from(
     groupBy(linkStops, ({ link }) => link),
     ([link, stops]) => {

@@ -28,6 +28,7 @@ export const VERDICT_KINDS = [
   ...TIERING_VERDICT_KINDS,
   ...BACKUP_VERDICT_KINDS,
   'link-stopped',
+  'link-late-writes',
   'placement-stalled',
   'reassignment',
   'maintenance',

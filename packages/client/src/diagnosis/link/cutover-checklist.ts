@@ -1,103 +1,128 @@
-/** The steps before the promotion of a cluster link, for `kavka link status` and the console. */
-import type { LinkPartitionStatus, LinkStatus } from '@kavka/protocol'
-import { counted, durationText, listed } from '../wording.ts'
-import { done, todo, unknown } from './cutover-step.ts'
-import type { CutoverStep, Finding } from './cutover-step.ts'
-import { groupSteps } from './group-steps.ts'
-import { isSourceFailing, linkProblemsOf } from './link-problems.ts'
+/** Sorts the findings of a link into the steps before its promotion, for `kavka link status` and the console. */
+import type { LinkFinding, LinkStatus } from '@kavka/protocol'
+import { counted, durationText } from '../wording.ts'
+import { linkFindings } from './link-findings.ts'
+import { hasStaleGroups } from './link-groups.ts'
+import { isSourceFailing } from './link-problems.ts'
 
-/** A promotion waits for the rest of the lag, so a link under load need not reach zero. */
+export interface CutoverStep {
+  readonly id: StepId | 'producers' | 'writable'
+  /** `unknown` if the status has no evidence either way. */
+  readonly state: 'done' | 'todo' | 'unknown'
+  readonly text: string
+  readonly command: string | null
+}
+
+type StepId = keyof typeof STEPS
+
+interface Step {
+  readonly goal: string
+  /** Says why the absence of findings proves nothing, or returns false. */
+  readonly doubt: (link: LinkStatus) => string | false
+}
+
 const CAUGHT_UP_MS = 5_000
 
+const STEPS = {
+  copying: {
+    goal: 'All partitions are being copied',
+    doubt: (link) =>
+      linkedPartitions(link).some(({ progress }) => (progress?.lastFetchAgeMs ?? null) === null) &&
+      'some leaders have not reported a fetch',
+  },
+  lag: {
+    goal: `The lag is under ${durationText(CAUGHT_UP_MS)}`,
+    doubt: ({ lagRecords, lagMs }) =>
+      (lagRecords === null || (lagMs ?? Infinity) >= CAUGHT_UP_MS) && 'the source may have newer records',
+  },
+  verified: {
+    goal: 'The copy is verified',
+    doubt: ({ sync }) => sync?.verification === undefined && 'the link has not reported its verification',
+  },
+  access: {
+    goal: 'ACLs and quotas are copied',
+    doubt: ({ state, sync, copiesAcls, copiesQuotas }) =>
+      copiesAcls && copiesQuotas
+        ? (state !== 'active' || sync === null || isSourceFailing(sync)) && 'they may be out of date'
+        : `the link does not copy ${copiesAcls ? 'quotas' : 'ACLs'}`,
+  },
+  users: {
+    goal: "This cluster has the source's SCRAM users",
+    doubt: ({ sync }) => (sync?.missingUsers ?? null) === null && 'the source has not listed its users',
+  },
+  offsets: { goal: 'Committed offsets are copied', doubt: doubtOfGroups },
+  consumers: { goal: 'No group has members in the source', doubt: doubtOfGroups },
+} satisfies Record<string, Step>
+
 export function cutoverChecklist(link: LinkStatus): CutoverStep[] {
-  const linked = link.topics.filter(({ state }) => state === 'linked').flatMap(({ partitions }) => partitions)
   if (link.topics.length === 0)
-    return [{ id: 'copying', ...unknown('The link has no topics, or none that you may describe.') }]
-  if (linked.length === 0) return [{ id: 'writable', ...writable(link) }]
-  return [
-    { id: 'copying', ...copying(link, linked) },
-    ...hiddenTopics(link),
-    { id: 'lag', ...lag(link) },
-    { id: 'access', ...access(link) },
-    { id: 'users', ...users(link) },
-    ...groupSteps(link),
-    { id: 'producers', ...producers(link, linked) },
-    { id: 'writable', ...writable(link) },
-  ]
+    return [{ id: 'copying', state: 'unknown', text: 'The link has no topics that you may describe.', command: null }]
+  if (linkedPartitions(link).length === 0) return [writable(link)]
+  const findings = linkFindings(link)
+  const steps = (Object.keys(STEPS) as StepId[]).map((id): CutoverStep => {
+    const { goal, doubt }: Step = STEPS[id]
+    const own = findings.filter((finding) => stepOf(finding) === id)
+    const codes = [...new Set(own.map(({ code }) => code))]
+    const remark = codes.length > 0 ? `see ${codes.join(', ')}` : doubt(link)
+    const isOpen = own.some(({ code }) => code !== 'not-checked' && code !== 'group-review')
+    const state = isOpen ? 'todo' : remark === false ? 'done' : 'unknown'
+    const command = id === 'copying' ? copyCommand(link) : null
+    return { id, state, text: remark === false ? `${goal}.` : `${goal}: ${remark}.`, command }
+  })
+  return [...steps, producers(link), writable(link)]
 }
 
-function copying(link: LinkStatus, linked: readonly LinkPartitionStatus[]): Finding {
-  if (link.state === 'paused') return todo('Resume the link.', `kavka link resume ${link.name}`)
-  if (isSourceFailing(link.sync))
-    return todo(
-      `Restore the connection to the source. If its address or credentials have changed, update them with \`kavka link set ${link.name}\`. If the source is lost, fail over instead.`,
-      `kavka link failover ${link.name} --dry-run`,
-    )
-  const stopped = linked.filter(({ state }) => state === 'stopped').length
-  if (stopped > 0) return todo(`Resolve ${counted(stopped, 'stopped partition')}.`)
-  const problems = linkProblemsOf(link).length
-  if (problems > 0) return todo(`Fix ${counted(problems, 'problem')} of the link.`)
-  const unreported = linked.filter(({ progress }) => progress === null || progress.lastFetchAgeMs === null).length
-  if (unreported > 0)
-    return unknown(`No leader has reported a fetch for ${counted(unreported, 'partition')}.`, 'kavka cluster health')
-  return done(`The link is copying ${counted(linked.length, 'partition')}.`)
+function stepOf({ code, level, subject }: LinkFinding): StepId | null {
+  if (level === 'note' || code === 'late-writes' || subject === 'settings') return null
+  if (code === 'group-active') return 'consumers'
+  if (code === 'not-verified' || code === 'copy-differs') return 'verified'
+  if (subject === 'groups') return 'offsets'
+  if (subject === 'acls' || subject === 'quotas') return 'access'
+  if (subject === 'users') return 'users'
+  return code === 'copy-behind' ? 'lag' : 'copying'
 }
 
-function hiddenTopics({ sync }: LinkStatus): CutoverStep[] {
-  const names = sync?.hiddenTopicNames ?? []
-  if (names.length === 0) return []
-  const text = `The link can miss topics with these names, where * stands for any text: ${listed(names)}. Grant its principal Describe on them and on the source cluster, or compare its topics with your own list.`
-  return [{ id: 'hidden-topics', ...unknown(text) }]
+function linkedPartitions({ topics }: LinkStatus) {
+  return topics.flatMap(({ state, partitions }) => (state === 'linked' ? partitions : []))
 }
 
-function lag({ lagRecords, lagMs, remainingMs }: LinkStatus): Finding {
-  if (lagRecords === null) return unknown('The lag is unknown.')
-  if (lagMs !== null && lagMs < CAUGHT_UP_MS && (remainingMs ?? 0) < CAUGHT_UP_MS)
-    return done(`The lag is under ${durationText(CAUGHT_UP_MS)}.`)
-  if (lagRecords === 0) return unknown('The source may have received records since the last fetch.')
-  const left = remainingMs === null ? 'unknown' : `about ${durationText(Math.max(remainingMs, 1_000))}`
-  return todo(`Let the link catch up. The lag is ${counted(lagRecords, 'record')}, and the time left is ${left}.`)
+function doubtOfGroups({ sync, groupPattern }: LinkStatus): string | false {
+  if (groupPattern === '') return 'the link does not copy committed offsets'
+  return (sync === null || hasStaleGroups(sync)) && "the link has not read the source's groups recently"
 }
 
-function access({ state, sync, copiesAcls, copiesQuotas }: LinkStatus): Finding {
-  if (sync?.problems.some(({ subject }) => subject === 'acls' || subject === 'quotas'))
-    return todo('Fix the problems with copying ACLs or quotas.')
-  const omitted = [...(copiesAcls ? [] : ['ACLs']), ...(copiesQuotas ? [] : ['quotas'])]
-  if (omitted.length > 0)
-    return unknown(`The link does not copy ${omitted.join(' or ')}. Create those that your clients need.`)
-  return state !== 'active' || sync === null || isSourceFailing(sync)
-    ? unknown('ACLs and quotas may be out of date.')
-    : done(
-        'The link copies ACLs and quotas, and reports no problem with them. Quotas need a source with Kafka 2.6 or later.',
-      )
+function copyCommand({ name, state, sync }: LinkStatus): string | null {
+  if (state === 'paused') return `kavka link resume ${name}`
+  return isSourceFailing(sync) ? `kavka link failover ${name} --dry-run` : null
 }
 
-function users({ sync }: LinkStatus): Finding {
-  const missing = sync?.missingUsers ?? null
-  if (missing === null) return unknown("The source's users are unknown. Check that your clients can authenticate here.")
-  return missing.length === 0
-    ? done("No SCRAM user of the source is missing. The link's own user is not checked.")
-    : todo(
-        `Create ${counted(missing.length, 'SCRAM user')}: ${listed(missing)}. Use the mechanism that each has in the source.`,
-        'kavka user create USER --mechanism MECHANISM',
-      )
+/** Without a lock, a status cannot show that the producers have stopped. */
+function producers(link: LinkStatus): CutoverStep {
+  const step = { id: 'producers', command: `kavka link promote ${link.name} --dry-run` } as const
+  const open = linkedPartitions(link).filter(({ progress }) => (progress?.openTransactions ?? 0) > 0).length
+  if (open > 0) {
+    const text = `Stop the producers in the source. Transactions are open in ${counted(open, 'partition')}.`
+    return { ...step, state: 'todo', text }
+  }
+  const locked = new Set(link.sync?.lockedTopics)
+  return link.topics.every(({ name, state }) => state !== 'linked' || locked.has(name))
+    ? { ...step, state: 'done', text: 'The source denies Write on all linked topics, except to super users.' }
+    : { ...step, state: 'unknown', text: 'Stop the producers in the source, and deny Write to User:* there.' }
 }
 
-/** One status cannot show that the producers have stopped. Only a promotion watches the source for a quiet period. */
-function producers({ name }: LinkStatus, linked: readonly LinkPartitionStatus[]): Finding {
-  const command = `kavka link promote ${name} --dry-run`
-  const open = linked.filter(({ progress }) => progress !== null && progress.openTransactions > 0).length
-  return open > 0
-    ? todo(`Stop the producers in the source. Transactions are open in ${counted(open, 'partition')}.`, command)
-    : unknown('Stop the producers in the source. A dry run checks whether they have stopped.', command)
-}
-
-function writable({ name, topics }: LinkStatus): Finding {
+function writable({ name, topics }: LinkStatus): CutoverStep {
+  const step = { id: 'writable', state: 'todo' } as const
   const linked = topics.filter(({ state }) => state === 'linked').length
-  if (linked > 0)
-    return todo(`Promote ${counted(linked, 'topic')}, then start the producers here.`, `kavka link promote ${name}`)
+  if (linked > 0) {
+    const text = `Promote ${counted(linked, 'topic')}, then start the producers here.`
+    return { ...step, text, command: `kavka link promote ${name}` }
+  }
   const pending = topics.flatMap(({ partitions }) => partitions).filter(({ state }) => state !== 'writable').length
   return pending > 0
-    ? todo(`Wait for ${counted(pending, 'partition')} to become writable.`, 'kavka cluster health')
-    : done('All topics of the link are writable.')
+    ? {
+        ...step,
+        text: `Wait for ${counted(pending, 'partition')} to become writable.`,
+        command: 'kavka cluster health',
+      }
+    : { ...step, state: 'done', text: 'All topics of the link are writable.', command: null }
 }

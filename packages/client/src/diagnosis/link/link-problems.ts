@@ -1,20 +1,31 @@
-import { topicPartitionName } from '@kavka/protocol'
-import type { LinkProblem, LinkStatus } from '@kavka/protocol'
+import { linkFinding, topicPartitionName } from '@kavka/protocol'
+import type { LinkFinding, LinkProblem, LinkStatus } from '@kavka/protocol'
 import { groupBy } from '../../cluster/group-by.ts'
-import { listed } from '../wording.ts'
+import { counted, listed } from '../wording.ts'
+import { stoppedPartitionsOf } from './stopped-partitions.ts'
 
 type Problem = Omit<LinkProblem, 'subject'> & { readonly subject: LinkProblem['subject'] | 'partitions' }
 
-/** The errors that the runner and the partition leaders are retrying. */
-export function linkProblemsOf({ sync, topics }: LinkStatus): string[] {
-  const ofLeaders = topics
-    .flatMap(({ partitions }) => partitions)
-    .flatMap(({ state, progress }): Problem[] =>
-      state === 'stopped' || progress === null || progress.problem === null
-        ? []
-        : [{ subject: 'partitions', name: topicPartitionName(progress), message: progress.problem }],
-    )
-  return linkProblemTexts([...(sync?.problems ?? []), ...ofLeaders])
+/** The errors that the runner and the partition leaders are retrying, and the stopped partitions. */
+export function problemFindings(link: LinkStatus): LinkFinding[] {
+  const partitions = link.topics.flatMap((topic) => (topic.state === 'linked' ? topic.partitions : []))
+  const copying = partitions.flatMap(({ state, progress }) => (state === 'stopped' ? [] : (progress ?? [])))
+  const ofLeaders = copying.flatMap(({ problem, ...partition }): Problem[] =>
+    problem === null ? [] : [{ subject: 'partitions', name: topicPartitionName(partition), message: problem }],
+  )
+  const stops = stoppedPartitionsOf(link).map(({ topic, partitions: [first, ...others], reason, message }) => {
+    const more = others.length === 0 ? '' : `, like ${counted(others.length, 'more partition')} of the topic`
+    const code = reason === 'different' ? 'copy-differs' : 'partition-stopped'
+    return linkFinding(code, 'topics', `Partition ${topic}-${first} has stopped${more}. ${message}`)
+  })
+  return [...retriedFindings([...(link.sync?.problems ?? []), ...ofLeaders]), ...stops]
+}
+
+export function retriedFindings(problems: readonly Problem[]): LinkFinding[] {
+  return [...groupBy(problems, ({ subject }) => subject)].flatMap(([subject, same]) => {
+    const code = subject === 'source' || subject === 'metadata' ? 'source-unreachable' : 'copy-failed'
+    return linkProblemTexts(same).map((text) => linkFinding(code, subject === 'partitions' ? 'topics' : subject, text))
+  })
 }
 
 /** Returns one text per message, because an unreachable source fails every partition in the same way. */

@@ -1,5 +1,5 @@
 /** The findings of `kavka cluster health` that do not affect its exit code. */
-import { brokersByHost, ClientError, describeLinks, linkProblemsOf, listed } from '@kavka/client'
+import { brokersByHost, ClientError, describeLinks, linkFindings, listed } from '@kavka/client'
 import type { KafkaClient, Verdict } from '@kavka/client'
 import { PROCESS_ID_STEP, visibleLine } from '@kavka/kernel'
 
@@ -29,11 +29,14 @@ function noWarnings(error: unknown): string[] {
   throw error
 }
 
+const HAVE_VERDICTS = new Set(['partition-stopped', 'copy-differs', 'late-writes'])
+
 /** These are no verdicts, because an outage of the source must not block a rolling restart of this cluster. */
 async function checkLinks(client: KafkaClient): Promise<string[]> {
   return (await describeLinks(client)).flatMap((link) => {
-    const ofSource = link.sync?.problems.find(({ subject }) => subject === 'source')
-    const problem = ofSource?.message ?? linkProblemsOf(link)[0]
+    const errors = linkFindings(link).filter(({ level, code }) => level === 'error' && !HAVE_VERDICTS.has(code))
+    const ofSource = errors.find(({ subject }) => subject === 'source')
+    const problem = (ofSource ?? errors[0])?.message
     if (link.state !== 'active' || problem === undefined) return []
     const symptom = ofSource === undefined ? 'has a problem' : 'cannot follow its source'
     return visibleLine(`Cluster link ${link.name} ${symptom}. ${problem}. Run \`kavka link status ${link.name}\`.`)

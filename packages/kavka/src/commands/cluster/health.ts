@@ -69,6 +69,7 @@ const PROBLEMS: Readonly<Partial<Record<VerdictKind, string>>> = {
   'backup-failed': 'backup fails',
   'backup-stale': 'backup is stale',
   'link-stopped': 'cluster link has stopped partitions',
+  'link-late-writes': 'late writes in the source of a cluster link',
 }
 
 export function addHealthCommand(cluster: Command): void {

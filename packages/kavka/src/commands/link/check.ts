@@ -6,7 +6,7 @@ import { runAndPrint } from '../../session/session.ts'
 import { formatSize } from '../../units.ts'
 import { definitionFields, withDefinitionOptions } from './link-options.ts'
 import type { DefinitionOptions } from './link-options.ts'
-import { optionalSection, paragraphs, shortList, shortTable, total } from './texts.ts'
+import { findingList, optionalSection, paragraphs, shortList, shortTable, total } from './texts.ts'
 
 export function addCheckLinkCommand(link: Command): void {
   withDefinitionOptions(
@@ -54,9 +54,7 @@ function checkText(check: LinkCheck): string {
       shortTable(['OPERATION', 'RESOURCE', 'GRANTED', 'PURPOSE'], permissions),
     ),
     optionalSection('USERS TO CREATE', shortList(check.missingUsers ?? [])),
-    optionalSection('NOTES', shortList(messages('note'))),
-    optionalSection('WARNINGS', shortList(messages('warning'))),
-    optionalSection('ERRORS', shortList(messages('error'))),
+    optionalSection('FINDINGS', findingList(check.findings, 20)),
     `Found ${counted(messages('error').length, 'error')} and ${counted(messages('warning').length, 'warning')}. Nothing was changed.\n`,
   )
 }

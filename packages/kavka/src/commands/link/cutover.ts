@@ -1,12 +1,24 @@
 import type { Command } from 'commander'
 import { alterLink, counted, groupBy } from '@kavka/client'
+import { ACCEPTABLE_LINK_FINDINGS } from '@kavka/protocol'
 import type { LinkCutover } from '@kavka/protocol'
 import { clientCommand } from '../../session/client-options.ts'
 import { runAndPrint } from '../../session/session.ts'
 import { durationOf, selectedTopics, withPreviewOptions, withTopicOption } from './link-options.ts'
 import type { PreviewOptions, SelectionOptions } from './link-options.ts'
 import { runPreviewed } from './previewed.ts'
-import { DRY_RUN, lagText, paragraphs, shortList, shortTable, statusHint, total, warningList } from './texts.ts'
+import {
+  DRY_RUN,
+  findingList,
+  lagText,
+  optionalSection,
+  paragraphs,
+  shortList,
+  shortTable,
+  statusHint,
+  total,
+  warningList,
+} from './texts.ts'
 
 interface CutoverOptions extends SelectionOptions, PreviewOptions {
   readonly wait: string
@@ -19,13 +31,18 @@ export function addPromoteCommand(link: Command): void {
     clientCommand(
       link,
       'promote <link>',
-      "make linked topics writable once the source's producers have stopped and all records are copied; exit code 1 otherwise, or if the source has, or may have, received records since a promotion",
+      "make linked topics writable once the source's clients have stopped and all records are copied and verified; exit code 1 if a finding prevents that, or if the source has, or may have, received records since a promotion",
     ),
   )
     .option('--quiet-period <duration>', 'how long the source must receive no records', '2s')
-    .option('--wait <duration>', 'how long to wait for the partitions', '30s')
+    .option('--wait <duration>', 'how long to wait for the copy, for its verification and for the partitions', '30s')
+    .option(
+      '--accept <code>',
+      `promote despite this finding, repeatable: ${ACCEPTABLE_LINK_FINDINGS.join(', ')}`,
+      (codes: string, earlier: string[] = []) => [...earlier, ...codes.split(',')],
+    )
     .option('--dry-run', 'run the checks without changing anything')
-    .action((name: string, options: CutoverOptions & { readonly quietPeriod: string }) =>
+    .action((name: string, options: CutoverOptions & { readonly quietPeriod: string; readonly accept?: string[] }) =>
       runAndPrint(options, async (client) => {
         const cutover = await alterLink(client, 'promote', {
           name,
@@ -33,6 +50,7 @@ export function addPromoteCommand(link: Command): void {
           quietMs: durationOf(options.quietPeriod, '--quiet-period'),
           timeoutMs: durationOf(options.wait, '--wait'),
           validateOnly: options.dryRun === true,
+          accepted: options.accept ?? [],
         })
         if (isIncomplete(cutover, options) || knownMissing(cutover) > 0 || cutover.hasUncheckedPartitions === true)
           process.exitCode = 1
@@ -92,10 +110,13 @@ function scopeText(cutover: LinkCutover): string {
 export function cutoverText(action: Action, name: string, cutover: LinkCutover, options: CutoverOptions): string {
   const [verb, past] = action === 'promote' ? ['promote', 'Promoted'] : ['fail over', 'Failed over']
   if (cutover.obstacles.length > 0) {
+    const obstacles = new Set(cutover.obstacles)
+    const blocking = cutover.findings?.filter(({ message }) => obstacles.has(message)) ?? []
+    const flags = new Set(blocking.flatMap(({ code, blocks }) => (blocks === 'always' ? [] : `--accept ${code}`)))
     return paragraphs(
-      `Cannot ${verb} link ${name}:\n${shortList(cutover.obstacles)}`,
-      warningList(cutover.warnings),
-      'Nothing was changed.\n',
+      `Cannot ${verb} link ${name}:\n${findingList(blocking, 20) || shortList(cutover.obstacles)}`,
+      optionalSection('OTHER FINDINGS', remarks(cutover)),
+      `Nothing was changed.${flags.size === 0 ? '' : ` To take the risk instead of removing its cause, add ${[...flags].join(' ')}.`}\n`,
     )
   }
   if (options.dryRun === true)
@@ -111,9 +132,9 @@ export function cutoverText(action: Action, name: string, cutover: LinkCutover, 
     `${past} ${scopeText(cutover)}. ${outcome}`,
     missing === 0
       ? ''
-      : `The copy is incomplete: the source has ${counted(missing, 'record')} more. See the warnings.\n`,
+      : `The copy is incomplete: the source has ${counted(missing, 'record')} more. See the findings.\n`,
     cutover.hasUncheckedPartitions === true
-      ? 'The source may have records that were not copied. See the warnings.\n'
+      ? 'The source may have records that were not copied. See the findings.\n'
       : '',
   )
 }
@@ -140,10 +161,20 @@ function details(action: Action, cutover: LinkCutover): string {
   const warnings = [
     ...(missing > 0 ? [`This cluster lacks at least ${counted(missing, 'record')} of the source.`] : []),
     ...(isFailover && rows.length > 0 ? [risk] : []),
-    ...cutover.warnings,
   ]
   return paragraphs(
     shortTable(isFailover ? [...heads, 'TIME-LAG', 'ABORTED-TRANSACTIONS'] : heads, rows),
     warningList(warnings),
+    remarks(cutover),
+  )
+}
+
+/** The findings that prevent nothing. The warnings of earlier attempts and of release 0.4.0 have no code. */
+function remarks({ findings = [], obstacles, warnings }: LinkCutover): string {
+  const coded = new Set(findings.map(({ message }) => message))
+  const blocking = new Set(obstacles)
+  return (
+    findingList(findings.filter(({ message }) => !blocking.has(message))) +
+    warningList(warnings.filter((text) => !coded.has(text)))
   )
 }

@@ -2,10 +2,11 @@ import {
   counted,
   cutoverChecklist,
   durationText,
+  linkFindings,
   linkGroupsOf,
-  linkProblemsOf,
   listed,
   stoppedPartitionsOf,
+  verifiedShare,
 } from '@kavka/client'
 import type { CutoverStep, LinkGroup } from '@kavka/client'
 import { visibleLine } from '@kavka/kernel'
@@ -13,13 +14,14 @@ import type { LinkStatus, LinkTopicStatus } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 import { formatSize } from '../../units.ts'
-import { forSameCluster, lagText, omitted, optionalSection, paragraphs, shortList, shortTable } from './texts.ts'
+import { findingList, forSameCluster, lagText, omitted, optionalSection, paragraphs, shortTable } from './texts.ts'
 
 export interface StatusOptions extends ClientOptions {
   readonly partitions?: true
 }
 
 const STOPS_MAX = 5
+const FINDINGS_PER_CODE_MAX = 12
 const MARKS: Readonly<Record<CutoverStep['state'], string>> = { done: '[x]', todo: '[ ]', unknown: '[?]' }
 const GROUP_ORDER: readonly LinkGroup['state'][] = ['review', 'ready', 'behind', 'active', 'unknown', 'moved']
 
@@ -33,7 +35,13 @@ export function statusText(link: LinkStatus, options: StatusOptions): string {
     options.partitions === true ? partitionTable(link) : topicTable(link),
     optionalSection('GROUPS', groupsText(link)),
     optionalSection('STOPPED PARTITIONS', stopsText(link, options)),
-    optionalSection('PROBLEMS', shortList(linkProblemsOf(link))),
+    optionalSection(
+      'FINDINGS',
+      findingList(
+        linkFindings(link).filter(({ code }) => code !== 'partition-stopped'),
+        FINDINGS_PER_CODE_MAX,
+      ),
+    ),
     section('CUTOVER CHECKLIST', checklist.join('')),
   )
 }
@@ -52,6 +60,7 @@ function summary(link: LinkStatus): string {
       Lag: `${lagRecords === null ? 'records unknown' : counted(lagRecords, 'record')}, ${lagText(link.lagMs) ?? 'time unknown'}`,
       ...(lagRecords !== 0 && { 'Time left': remainingMs === null ? 'unknown' : `about ${lagText(remainingMs)}` }),
       Rate: `${formatSize(link.bytesPerSecond)}/s${throttle === 0 ? '' : ` (throttle: ${formatSize(throttle)}/s per broker)`}`,
+      Verified: verifiedShare(link.sync?.verification ?? []) ?? 'unknown',
     }),
   }
   return Object.entries(facts)

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { cutoverChecklist, describeLinks, linkProblemsOf } from '@kavka/client'
+import { cutoverChecklist, describeLinks, linkFindings, linkProblemsOf } from '@kavka/client'
 import { objectTable } from '../../output/table.ts'
 import { watchableCommand } from '../../session/client-options.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
@@ -31,12 +31,16 @@ export function addListLinksCommand(link: Command): void {
 }
 
 export function addLinkStatusCommand(link: Command): void {
-  watchableCommand(link, 'status [link]', 'show the lag, groups, stopped partitions and cutover checklist of links')
+  watchableCommand(link, 'status [link]', 'show the lag, verification, groups, findings and cutover checklist of links')
     .option('--partitions', 'list every partition')
     .action((name: string | undefined, options: StatusOptions) =>
       runAndPrint(options, async (client) => {
         const links = await describeLinks(client, name)
-        const json = links.map((status) => ({ ...status, checklist: cutoverChecklist(status) }))
+        const json = links.map((status) => ({
+          ...status,
+          findings: linkFindings(status),
+          checklist: cutoverChecklist(status),
+        }))
         return {
           json: name === undefined ? json : json[0],
           text: paragraphs(...links.map((status) => statusText(status, options))) || NO_LINKS,

@@ -1,11 +1,13 @@
 /** Output that stays short for a link with thousands of partitions. */
-import { durationText } from '@kavka/client'
+import { durationText, groupBy } from '@kavka/client'
 import { visibleLine } from '@kavka/kernel'
+import type { LinkFinding } from '@kavka/protocol'
 import { section, table } from '../../output/table.ts'
 import type { Cell } from '../../output/table.ts'
 import type { ClientOptions } from '../../session/client-options.ts'
 
 const ROWS_MAX = 20
+const LEVELS = ['error', 'warning', 'note']
 
 export const DRY_RUN = 'This was a dry run; nothing was changed.\n'
 
@@ -22,6 +24,17 @@ export function shortList(lines: readonly string[]): string {
 /** Lists all of them, because a command that cannot be undone does not give its warnings again. */
 export function warningList(warnings: readonly string[]): string {
   return warnings.map((line) => `Warning: ${visibleLine(line)}\n`).join('')
+}
+
+/** Errors come first. A caller that can repeat its command may limit the findings that it shows of each code. */
+export function findingList(findings: readonly LinkFinding[], perCodeMax = Infinity): string {
+  const sorted = findings.toSorted((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level))
+  const shown = [...groupBy(sorted, ({ code }) => code).values()].flatMap((same) => same.slice(0, perCodeMax))
+  // Release 0.4.0 sends no codes.
+  const lines = shown.map(
+    ({ level, code, message }) => `- ${[level, code].join(' ').trim()}: ${visibleLine(message)}\n`,
+  )
+  return lines.join('') + omitted(findings.length - shown.length)
 }
 
 export function omitted(count: number): string {

@@ -18,7 +18,7 @@ export function addVerifyCommand(link: Command): void {
     clientCommand(
       link,
       'verify <link>',
-      'compare the records of both clusters by checksums; exit code 1 unless all are equal',
+      'compare all records of both clusters now, as the link does in the background; exit code 1 unless all are equal',
     ),
   ).action((name: string, options: SelectionOptions) =>
     runAndPrint(options, async (client) => {

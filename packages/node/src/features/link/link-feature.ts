@@ -51,11 +51,14 @@ export function linkFeature(host: FeatureHost, tiering: Tiering, layout: NodeLay
     },
     evidence(image, { isVisible, mayDescribeCluster }) {
       if (!mayDescribeCluster || image.links.byId.size === 0) return {}
-      return { linkStops: linkStopsOf(image).filter(({ topic }) => isVisible(topic)) }
+      return {
+        linkStops: linkStopsOf(image).filter(({ topic }) => isVisible(topic)),
+        linkLateWrites: (loaded?.lateWrites() ?? []).filter(({ topic }) => isVisible(topic)),
+      }
     },
     registerMetrics: (metrics) =>
       registerLinkMetrics(metrics, { clock: scheduler, image: publishedImage, progress: (id) => loaded?.progress(id) }),
-    unusedVerdicts: () => (publishedImage().links.byId.size > 0 ? [] : ['link-stopped']),
+    unusedVerdicts: () => (publishedImage().links.byId.size > 0 ? [] : ['link-stopped', 'link-late-writes']),
     stop() {
       stopped.notify()
       changes.notify()

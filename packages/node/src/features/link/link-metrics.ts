@@ -26,7 +26,9 @@ function measure({ image, progress }: LinkMetricsSources) {
       problems:
         own &&
         own.partitions.filter(({ problem, difference }) => problem !== null || difference !== undefined).length +
-          (own.sync?.problems.length ?? 0),
+          (own.sync?.problems.length ?? 0) +
+          (own.sync?.lateWrites?.length ?? 0),
+      lateRecords: own?.sync?.lateWrites?.reduce((sum, { records }) => sum + records, 0),
       copiedBytes: own?.copiedBytes,
     }
   })
@@ -56,7 +58,12 @@ export function registerLinkMetrics(metrics: Metrics, sources: LinkMetricsSource
   gauge(
     'kavka_link_problems',
     'problems',
-    'Partitions and sync tasks that this broker retries after an error, and partitions that have failed a verification.',
+    'Partitions and sync tasks that this broker retries after an error, and partitions with a failed verification or late writes.',
+  )
+  gauge(
+    'kavka_link_late_records',
+    'lateRecords',
+    'Records that the source has received in promoted topics. One broker reports it.',
   )
   gauge('kavka_link_paused', 'paused', '1 while the link is paused.')
   metrics.observedCounter(

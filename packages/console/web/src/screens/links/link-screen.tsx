@@ -15,6 +15,7 @@ import { GroupLink } from '../../navigation/group-link.tsx'
 import { Tabs } from '../../navigation/tabs.tsx'
 import { TopicLink } from '../../navigation/topic-link.tsx'
 import { ChecklistCard } from './checklist-card.tsx'
+import { FindingsCard } from './findings-card.tsx'
 import { LinkBadges } from './link-badges.tsx'
 import { LinkNotices } from './link-notices.tsx'
 import { PROGRESS_COLUMNS } from './progress-columns.ts'
@@ -63,7 +64,7 @@ function statsOf(link: LinkDetail): Stat[] {
       value: formatByteRate(link.bytesPerSecond),
       detail: link.throttle > 0 && `Throttle: ${formatByteRate(link.throttle)} per broker`,
     },
-    { label: 'Partitions', value: formatCount(link.partitions) },
+    { label: 'Partitions', value: formatCount(link.partitions), detail: link.verified !== null && `${link.verified} verified` },
     { label: 'Groups ready', value: isUnknown ? '–' : `${ready} of ${link.groups.length}` },
   ]
 }
@@ -111,6 +112,7 @@ export function LinkScreen() {
             <LinkNotices link={link} />
             {link.state !== 'ended' && <Stats items={statsOf(link)} />}
             <Tabs label="Link" titles={['Cutover', 'Topics', 'Groups']} />
+            {tab === undefined && <FindingsCard findings={link.findings} />}
             {tab === undefined && <ChecklistCard steps={link.checklist} />}
             {tab === 'topics' && (
               <div className="card">

@@ -43,7 +43,7 @@ function Explanation({ problem, overview }: { problem: Problem; overview: Overvi
           <Link to="/rebalancing">Rebalancing</Link>
         )}
         {kind === 'reassignment' && <Link to="/reassignments">Reassignments</Link>}
-        {kind === 'link-stopped' && <Link to="/links">Links</Link>}
+        {kind.startsWith('link-') && <Link to="/links">Links</Link>}
         {isOfQuorum && <Link to="/quorum">Quorum</Link>}
         {linked.map((id) => (
           <BrokerLink key={id} id={id} />
