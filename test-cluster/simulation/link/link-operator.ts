@@ -24,6 +24,8 @@ const UNCHECKED = /^These followers in the source are out of sync/
 const IDLE = /^These groups may have been idle during an unclean election in this cluster/
 const REPEATED = /^From an earlier attempt/
 const MOVED_SHARE_GROUP = new RegExp(`may keep their own offsets and settings: [^.]*${SHARE_GROUP}`)
+/** The consumers of the workload keep running in the source, and move at any time. */
+const GROUP_FINDINGS = ['group-active', 'group-offsets']
 const WAIT_MS = 6_000
 
 export class LinkOperator {
@@ -99,7 +101,7 @@ export class LinkOperator {
     for (let attempt = 0; attempt < PROMOTIONS_MAX && this.isLinked; attempt++) {
       if (attempt > 0 || random.below(4) > 0) source.writeStops.add('promote')
       await this.resolve(random)
-      await this.#promoteOnce()
+      await this.#promoteOnce(attempt === 0 ? [] : GROUP_FINDINGS)
       if (this.isLinked) await source.sleep(2_000)
     }
     await this.failover()
@@ -144,14 +146,14 @@ export class LinkOperator {
   }
 
   /** X4: a promoted topic owes every record that its source owed when the command began. */
-  async #promoteOnce(): Promise<void> {
+  async #promoteOnce(accepted: string[]): Promise<void> {
     const { history, cluster } = this.target
     const debts = this.source.partitions.map((id) => {
       const { owed, rewinds } = history.of(id)
       return { id, records: [...owed.values()].filter(({ epoch }) => epoch >= (rewinds.at(-1)?.epoch ?? 0)) }
     })
     const missedChange = this.#unansweredPromotion ?? this.target.access.expectChangesOf(this.source.access)
-    const result = await this.#run('promote', { timeoutMs: WAIT_MS })
+    const result = await this.#run('promote', { timeoutMs: WAIT_MS, accepted })
     this.#unansweredPromotion = result === null ? missedChange : null
     if (result === null || result.obstacles.length > 0) return
     if (result.partitions.some(({ isWritable, missingRecords }) => !isWritable || (missingRecords ?? 0) > 0)) return

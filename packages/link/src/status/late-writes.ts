@@ -53,8 +53,8 @@ export async function endsAfterCutover(
       return Array.from({ length }, (_, partition) => {
         // The copy has no record of a partition that the source has added since.
         const record = records[partition]
- const cutOffset = record === undefined ? 0 : (cutOffsetOf(record) ?? Infinity)
- const stopReason = record && storedStop(record)?.reason
+        const cutOffset = record === undefined ? 0 : (cutOffsetOf(record) ?? Infinity)
+        const stopReason = record && storedStop(record)?.reason
         const returnOffset = returnOffsetOf(topic, partition)
         const hasDiverged = returnOffset === null && (stopReason === 'truncated' || stopReason === 'recreated')
         return {

@@ -65,7 +65,7 @@ describe('promotion', () => {
       await expect(target.produce('jobs', 1)).rejects.toThrow(LINK_NAME)
     }))
 
-  test('it warns of offsets that a group with members here does not get', () =>
+  test('offsets that a group with members here does not get prevent it', () =>
     withLinkedOrders(2, async (source, target) => {
       await source.commit('group', 'orders', 2)
       await target.sleep(SYNC_MS)
@@ -74,7 +74,7 @@ describe('promotion', () => {
       await source.commit('group', 'orders', 3)
       await target.sleep(SYNC_MS)
       expect((await target.linkStatus()).sync?.groups).toMatchObject([{ withheldTopics: ['orders'] }])
-      expect((await target.link('promote')).warnings.join()).toContain('later offsets in orders are not copied')
+      await expectRefusal(target, /later offsets in the source are not copied: group \(orders\)/)
     }))
 
   test('a moved consumer that commits the leader epoch from OffsetFetch keeps its offset', () =>

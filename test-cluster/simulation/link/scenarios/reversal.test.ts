@@ -210,7 +210,7 @@ describe('reversal', () => {
       await original.sleep(SYNC_MS)
       await commitOffsets(original.kafka, 'group', [{ topic: 'orders', partition: 0, offset: 1, leaderEpoch: 0 }])
       await original.sleep(SYNC_MS)
-      expect((await original.link('promote')).warnings.join()).toContain('later offsets in orders are not copied')
+      expect((await original.link('promote')).obstacles.join()).toContain('later offsets in the source are not copied')
       expect(await original.committed('group', 'orders')).toBe(1)
     }))
 

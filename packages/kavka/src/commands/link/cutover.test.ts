@@ -1,3 +1,4 @@
+import { linkFinding } from '@kavka/protocol'
 import type { LinkCutover } from '@kavka/protocol'
 import { cutoverText } from './cutover.ts'
 
@@ -16,10 +17,18 @@ test('a promotion ends with the late records of an earlier one, and does not cou
     { ...PROMOTED, topic: 'orders', missingRecords: 2, hadEarlierCutover: true },
   ])
   expect(text).toContain('Promoted 1 topic with 1 partition.')
-  expect(text).toMatch(/The copy is incomplete: the source has 2 records more\. See the warnings\.\n$/)
+  expect(text).toMatch(/The copy is incomplete: the source has 2 records more\. See the findings\.\n$/)
 })
 
 test('a promotion says at its end that it could not check for late records', () => {
   const cutover = { obstacles: [], warnings: [], partitions: [], hasUncheckedPartitions: true } as const
   expect(cutoverText('promote', 'old', cutover, { wait: '30s' })).toMatch(/may have records that were not copied.*\n$/)
+})
+
+test('a refusal shows the codes, and offers --accept only for those that allow it', () => {
+  const findings = [linkFinding('group-active', 'groups', 'A group runs'), linkFinding('copy-behind', 'topics', 'Lag')]
+  const cutover = { findings, obstacles: ['A group runs', 'Lag'], warnings: [], partitions: [] }
+  const text = cutoverText('promote', 'old', cutover, { wait: '30s' })
+  expect(text).toContain('- warning group-active: A group runs\n')
+  expect(text).toMatch(/add --accept group-active\.\n$/)
 })

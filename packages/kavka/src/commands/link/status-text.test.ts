@@ -48,6 +48,7 @@ const SYNC: LinkSync = {
   missingUsers: [],
   problems: [],
 }
+const VERIFICATION = { topic: 'orders', verifiedOffsets: 1, pendingOffsets: 3, problem: null }
 const LINK: LinkStatus = {
   name: 'old',
   state: 'active',
@@ -76,51 +77,34 @@ const partition = (changes: Partial<LinkPartitionStatus>, state: 'linked' | 'pro
 
 test.each<[string, Partial<LinkStatus>, string]>([
   ['an idle source', {}, '[?] Stop the producers'],
+  ['a locked source', sync({ lockedTopics: ['orders'] }), '[x] The source denies Write'],
   ['a small lag under load', { lagRecords: 40, remainingMs: null }, '[x] The lag is under 5 s'],
   ['a backlog', { lagRecords: 900, lagMs: null, remainingMs: 600_000 }, 'time left is about 10 min'],
-  ['an old lag of zero', { lagMs: 60_000 }, '[?] The source may have received records'],
+  ['an old lag of zero', { lagMs: 60_000 }, '[?] The lag is under 5 s: the source may have newer records'],
   ['a lost source', sync({ problems: [{ subject: 'source', name: null, message: 'Timeout' }] }), 'link failover old'],
-  ['a paused link', { state: 'paused' }, '[ ] Resume the link'],
-  ['a partition without a leader', partition({ progress: null }), '[?] No leader has reported'],
-  ['an unresponsive runner', { sync: null }, "[?] The state of the source's groups is unknown"],
-  ['stale groups', sync({ groupsAgeMs: 90_000 }), "[?] The source's groups were last read 90 s ago"],
-  ['no groups', sync({ groups: [] }), 'for these topics yet'],
-  ['a missing user', sync({ missingUsers: ['alice'] }), '[ ] Create 1 SCRAM user: alice'],
-  ['a group in both clusters', group({ state: 'moved', hasSourceMembers: true }), '[ ] Stop the consumers'],
-  ['a group with other topics', group({ unlinkedTopics: ['audit'] }), 'outside the link: audit'],
-  ['withheld offsets', group({ state: 'moved', withheldTopics: ['orders'] }), '[ ] The source has later offsets'],
-  [
-    'members without offsets',
-    sync({ groups: [], uncommittedGroups: [{ groupId: 'app', topics: ['orders'] }] }),
-    '[ ] The members of 1 group (app) read orders',
-  ],
-  [
-    'unknown subscriptions',
-    sync({ groups: [], uncommittedGroups: [{ groupId: 'app', topics: null }] }),
-    '[?] The link cannot see which topics',
-  ],
-  ['hidden topics', sync({ hiddenTopicNames: ['pay*'] }), '[?] The link can miss topics'],
-  ['hidden groups', sync({ groups: [], mayHideGroups: true }), '[?] The link can miss groups'],
-  [
-    'a topic that the source omits',
-    group({ omittedTopics: ['orders'] }),
-    '(billing) in orders. The source has deleted',
-  ],
-  ['a reset after a move', group({ state: 'moved', skippedTopics: ['orders'] }), 'in orders. They are higher'],
-  ['an offset beyond the source', group({ truncatedPartitions: [PROGRESS] }), '(billing) in orders-0. In the source'],
-  ['deleted unread records', group({ expiredPartitions: [PROGRESS] }), '[ ] Let 1 group (billing) catch up'],
-  ['unset start offsets', group({ unsetPartitions: [PROGRESS] }), 'missing start offsets of 1 group (billing)'],
-  ['old start offsets', group({ aheadTopics: ['orders'] }), '[ ] Review the offsets of 1 group (billing) in orders.'],
-  ['other settings', sync({ differentSettings: [{ groupId: 'jobs', names: ['a'] }] }), 'settings of 1 group (jobs)'],
+  ['a paused link', { state: 'paused' }, '[ ] All partitions are being copied: see link-paused'],
+  ['a partition without a leader', partition({ progress: null }), 'some leaders have not reported'],
+  ['an unresponsive runner', { sync: null }, '[?] Committed offsets are copied'],
+  ['stale groups', sync({ groupsAgeMs: 90_000 }), '[?] No group has members in the source'],
+  ['a running verification', sync({ verification: [VERIFICATION] }), 'Verified:  25%'],
+  ['a missing user', sync({ missingUsers: ['alice'] }), 'users-differ: This cluster lacks 1 SCRAM user'],
+  ['a group in both clusters', group({ state: 'moved', hasSourceMembers: true }), 'source: see group-active'],
+  ['members without offsets', sync({ uncommittedGroups: [{ groupId: 'app', topics: ['orders'] }] }), 'group-active'],
+  ['unknown subscriptions', sync({ uncommittedGroups: [{ groupId: 'app', topics: null }] }), 'cannot see which topics'],
+  ['hidden topics', sync({ hiddenTopicNames: ['pay*'] }), 'not-checked: The link can miss topics'],
+  ['hidden groups', sync({ groups: [], mayHideGroups: true }), '[?] Committed offsets are copied: see not-checked'],
+  ['withheld offsets', group({ state: 'moved', withheldTopics: ['orders'] }), 'see group-offsets'],
+  ['a topic that the source omits', group({ omittedTopics: ['orders'] }), 'see group-offsets'],
+  ['a reset after a move', group({ state: 'moved', skippedTopics: ['orders'] }), 'see group-offsets'],
+  ['an offset beyond the source', group({ truncatedPartitions: [PROGRESS] }), 'billing (orders-0)'],
+  ['unset start offsets', group({ unsetPartitions: [PROGRESS] }), 'see group-offsets'],
+  ['higher offsets', group({ aheadTopics: ['orders'] }), '[ ] Committed offsets are copied: see group-offsets'],
+  ['higher offsets after a move', group({ state: 'moved', aheadTopics: ['orders'] }), 'copied: see group-review.'],
+  ['an abandoned group', group({ expiredPartitions: [PROGRESS] }), 'copied: see group-review.'],
+  ['other settings', sync({ differentSettings: [{ groupId: 'jobs', names: ['a'] }] }), 'jobs (a)'],
   ['an incomplete promotion', partition({ state: 'releasing' }, 'promoted'), '[ ] Wait for 1 partition'],
-])('the checklist for %s', (_, changes, line) => {
+])('the status for %s', (_, changes, line) => {
   expect(statusText({ ...LINK, ...changes }, {})).toContain(line)
-})
-
-test('a group that has moved needs no review', () => {
-  const groups = [{ ...GROUP, state: 'moved', aheadTopics: ['orders'], truncatedPartitions: [PROGRESS] }] as const
-  const differentSettings = [{ groupId: 'billing', names: ['share.isolation.level'] }]
-  expect(statusText({ ...LINK, ...sync({ groups, differentSettings }) }, {})).not.toContain('Review')
 })
 
 test('1,000 failing or stopped partitions fit into 100 lines', () => {
@@ -132,7 +116,7 @@ test('1,000 failing or stopped partitions fit into 100 lines', () => {
   const topics = Array.from({ length: 500 }, (_, index) => ({ ...TOPIC, name: `t${index}`, partitions }))
   const text = statusText({ ...LINK, topics }, { commandConfig: 'my file', property: ['ssl.key.password=secret'] })
   expect(text.split('\n').length).toBeLessThan(100)
-  expect(text).toMatch(/^- 500 partitions .*: Connection refused$/m)
+  expect(text).toMatch(/^- error copy-failed: 500 partitions .*: Connection refused$/m)
   expect(text).toContain("kavka link resolve old skip --topic t0 --command-config 'my file'\n")
 })
 

@@ -64,7 +64,11 @@ function statsOf(link: LinkDetail): Stat[] {
       value: formatByteRate(link.bytesPerSecond),
       detail: link.throttle > 0 && `Throttle: ${formatByteRate(link.throttle)} per broker`,
     },
-    { label: 'Partitions', value: formatCount(link.partitions), detail: link.verified !== null && `${link.verified} verified` },
+    {
+      label: 'Partitions',
+      value: formatCount(link.partitions),
+      detail: link.verified !== null && `${link.verified} verified`,
+    },
     { label: 'Groups ready', value: isUnknown ? '–' : `${ready} of ${link.groups.length}` },
   ]
 }
